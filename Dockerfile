@@ -6,6 +6,7 @@ RUN npm ci --ignore-scripts
 COPY tsconfig.json tsconfig.build.json ./
 COPY scripts scripts
 COPY src src
+COPY console console
 RUN npm run build && npm prune --omit=dev --ignore-scripts
 
 FROM node:24-bookworm-slim
@@ -24,8 +25,8 @@ ENV NODE_ENV=production \
     RINGFOLD_DATA_DIR=/data \
     RINGFOLD_LISTEN=0.0.0.0:7400
 VOLUME /data
-# Clients, operators, other nodes, gossip, monitoring.
-EXPOSE 7400 7401 7402 7403/udp 7403/tcp 7404
+# Clients, operators, other nodes, gossip, monitoring, HTTP for clients, HTTP for operators.
+EXPOSE 7400 7401 7402 7403/udp 7403/tcp 7404 7405 7406
 # Asks /readyz: whether the node is a member, and each partition has a leader that it knows. A new cluster waits for all
 # of its nodes.
 HEALTHCHECK --interval=5s --timeout=4s --start-period=60s --retries=3 \

@@ -19,7 +19,7 @@ x-node: &node
 
 x-environment: &environment
   RINGFOLD_GOSSIP_KEY: "${RINGFOLD_GOSSIP_KEY:?make a key with `openssl rand -base64 32` and export it}"
-  # The ports of operators, nodes, gossip and monitoring follow that of clients: 7401 to 7404.
+  # The ports of operators, nodes, gossip, monitoring and HTTP follow that of clients: 7401 to 7406.
   RINGFOLD_LISTEN: 0.0.0.0:7400
 
 services:
@@ -34,6 +34,8 @@ services:
       - 127.0.0.1:7400:7400
       - 127.0.0.1:7401:7401
       - 127.0.0.1:7404:7404
+      - 127.0.0.1:7405:7405
+      - 127.0.0.1:7406:7406
 
   ringfold-2:
     <<: *node
@@ -45,6 +47,8 @@ services:
       - 127.0.0.1:7410:7400
       - 127.0.0.1:7411:7401
       - 127.0.0.1:7414:7404
+      - 127.0.0.1:7415:7405
+      - 127.0.0.1:7416:7406
 
   ringfold-3:
     <<: *node
@@ -56,6 +60,8 @@ services:
       - 127.0.0.1:7420:7400
       - 127.0.0.1:7421:7401
       - 127.0.0.1:7424:7404
+      - 127.0.0.1:7425:7405
+      - 127.0.0.1:7426:7406
 
 volumes:
   ringfold-1:

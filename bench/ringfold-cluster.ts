@@ -30,6 +30,7 @@ export interface ClusterNode {
   readonly controlAddress: string;
   readonly gossipAddress: string;
   readonly metricsAddress: string;
+  readonly httpUrl: string;
 }
 
 /** Ringfold as its users have it: `ringfold start`, a process a node. */
@@ -80,7 +81,7 @@ export class RingfoldCluster {
   private async startNode(dataDirectory: string, listen: string): Promise<ClusterNode> {
     const { partitions, nodeArguments = [] } = this.options;
     const others = this.nodes.filter((node) => node.dataDirectory !== dataDirectory);
-    const anyPort = ['control', 'peer', 'gossip', 'metrics'].flatMap((of) => [
+    const anyPort = ['control', 'peer', 'gossip', 'metrics', 'http', 'control-http'].flatMap((of) => [
       `--${of}-listen`,
       '127.0.0.1:0',
     ]);

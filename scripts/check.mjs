@@ -4,9 +4,11 @@ import { spawnSync } from 'node:child_process';
 
 const steps = [
   ['types', 'node_modules/.bin/tsc', ['-p', 'tsconfig.json']],
+  ['types of the console', 'node_modules/.bin/tsc', ['-p', 'console']],
   ['lint and format', 'node_modules/.bin/biome', ['check', '--error-on-warnings', '.']],
   ['generated code', 'node', ['scripts/generate-codec.mjs', '--check']],
   ['generated descriptors', 'node', ['scripts/generate-descriptors.mjs', '--check']],
+  ['generated Python', 'node', ['scripts/generate-python.mjs', '--check']],
   ['generated docs', 'node', ['scripts/generate-docs.mjs', '--check']],
   ['import rules', 'node_modules/.bin/vitest', ['run', 'test/unit/import-rules.test.ts']],
 ];

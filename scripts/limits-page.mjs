@@ -7,6 +7,7 @@ const SECTIONS = {
   client: 'Client',
   node: 'Ports of a node',
   control: 'Control port',
+  http: 'Each HTTP port',
   cluster: 'Cluster',
   command: 'Command line',
 };

@@ -16,6 +16,7 @@ import { openMemoryStorage } from './adapters/memory/memory-store.js';
 import { type Definition, loadModel } from './adapters/model-file.js';
 import { pinoLogger } from './adapters/pino-logger.js';
 import { PrometheusMetrics } from './adapters/prometheus-metrics.js';
+import { ReadLogFile } from './adapters/read-log-file.js';
 import { sha256Digest } from './adapters/sha256-digest.js';
 import { ownAddress } from './adapters/swim/own-address.js';
 import { familyOf } from './adapters/swim/resolve-host.js';
@@ -23,11 +24,20 @@ import { swimMembership } from './adapters/swim/swim-membership.js';
 import { systemClock } from './adapters/system-clock.js';
 import { systemRandom } from './adapters/system-random.js';
 import { type Config, parseConfig } from './config.js';
+import { UNLOCKED_GATE } from './core/access/gate.js';
 import type { ClusterAdmin } from './core/cluster-admin.js';
 import type { CallContext, CustomerStore } from './core/customer-store.js';
 import type { RingfoldError } from './core/errors.js';
-import type { Model } from './core/model/index.js';
-import { formatHostPort, parseHostPort, portAfter } from './lib/host-port.js';
+import type { Model, Stage } from './core/model/index.js';
+import {
+  type HttpPorts,
+  type HttpServices,
+  portsOfNeighbours,
+  requiredHttpAddresses,
+  startHttpPorts,
+} from './http-ports.js';
+import { formatHostPort, isLoopback, parseHostPort, portAfter } from './lib/host-port.js';
+import { guardedServices } from './node/access/guarded-services.js';
 import { type NodeParts, RingfoldNode } from './node/node.js';
 import { NODE_METRIC_DEFINITIONS } from './node/node-metrics.js';
 import { MeteredCustomerStore } from './node/serve/metered-customer-store.js';
@@ -45,6 +55,8 @@ export { RingfoldError } from './core/errors.js';
 export interface StartNodeOptions extends Partial<Config> {
   /** Aggregates, and indexes and projections of them, beside those of the built-in model and of model files. */
   aggregates?: readonly Definition[];
+  /** Stages that events pass before they are stored, after those of model files. */
+  intake?: readonly Stage[];
   /** Default: standard error, as `logLevel` and `logFormat` say. */
   logger?: Logger;
 }
@@ -57,6 +69,10 @@ export interface RunningNode extends AsyncDisposable {
   readonly controlAddress: string;
   /** HTTP, for monitoring. */
   readonly metricsAddress: string;
+  /** Of the HTTP API and the console, such as `http://127.0.0.1:7405`. Undefined: that port is not served. */
+  readonly httpUrl?: string;
+  /** The same for operators. */
+  readonly controlHttpUrl?: string;
   /** Where other nodes connect. */
   readonly peerAddress: string;
   /** UDP: what `join` of other nodes names. */
@@ -67,7 +83,7 @@ export interface RunningNode extends AsyncDisposable {
   /** Undefined when everything is in memory. */
   readonly dataDirectory: string | undefined;
   readonly partitionCount: number;
-  /** The same store without a network between. */
+  /** The same store without a network between, and with all rights. */
   readonly store: CustomerStore;
   /** What the node knows of its cluster. */
   readonly admin: ClusterAdmin;
@@ -97,23 +113,25 @@ const HAND_OVER_MS = 500;
  *   NODE_REMOVED, STORAGE_DAMAGED, STORAGE_FULL, STORAGE_FAILED
  */
 export async function startNode(options: StartNodeOptions = {}): Promise<RunningNode> {
-  const { aggregates = [], logger: givenLogger, ...flags } = options;
+  const { aggregates = [], intake = [], logger: givenLogger, ...flags } = options;
   const config = parseConfig({ flags });
   const logger = givenLogger ?? pinoLogger({ level: config.logLevel, format: config.logFormat });
-  const model = await loadModel(config.model, aggregates);
+  const model = await loadModel(config.model, aggregates, intake);
   const addresses = addressesOf(config);
   // Before anything is made on disk: what is refused leaves nothing behind.
   const security = await readSecurity(config, { gossip: addresses.gossip, peer: addresses.peer });
   await ownAddress(addresses.gossip, config.advertise || undefined);
   if (!config.ephemeral && !isDataDirectory(config.dataDir)) {
     const { control, peer, gossip, metrics } = addresses;
-    await refuseTaken([config.listen, control, peer, metrics], [gossip]);
+    await refuseTaken([config.listen, control, peer, metrics, ...requiredHttpAddresses(config)], [gossip]);
   }
+  const readLog =
+    config.readLog === '' ? undefined : await ReadLogFile.open(config.readLog, systemClock, logger);
   const opened = config.ephemeral
     ? await openMemoryStorage()
     : await openDataDirectory(config.dataDir, config.storeCacheBytes);
   try {
-    return await serve({ config, addresses, security, model, logger }, opened);
+    return await serve({ config, addresses, security, model, logger, readLog }, opened);
   } catch (error) {
     await opened.storage.close().finally(() => opened.release());
     throw config.ephemeral ? error : directoryError(config.dataDir, error);
@@ -127,10 +145,11 @@ interface ServeOptions {
   readonly security: Security;
   readonly model: Model;
   readonly logger: Logger;
+  readonly readLog: ReadLogFile | undefined;
 }
 
 async function serve(
-  { config, addresses, security, model, logger }: ServeOptions,
+  { config, addresses, security, model, logger, readLog }: ServeOptions,
   opened: OpenDataDirectory,
 ): Promise<RunningNode> {
   let hasStopped: () => void = () => undefined;
@@ -161,6 +180,7 @@ async function serve(
     ...system,
     model,
     digest: sha256Digest,
+    publicPorts: publicPortsOf(config, security),
     softwareVersion: SOFTWARE_VERSION,
     peers: (self) =>
       grpcPeerTransport({
@@ -189,13 +209,16 @@ async function serve(
     await node.close();
     throw error;
   });
-  const running = await startServers(node, config, addresses, security, logger);
+  const running = await startServers(node, { config, addresses, security, model, logger, readLog });
   servers = running;
   try {
     await node.start({
       client: advertised(running.data.address),
       control: advertised(running.control.address),
     });
+    const ports = { client: running.data.port, control: running.control.port };
+    const reservedPorts = portsOfNeighbours(node.record?.members ?? [], node.nodeId);
+    running.http = await startHttpPorts(config, { ...running.services, model, ports }, reservedPorts);
     if (removal !== undefined) throw removal;
     void node.joined.then(() => setServing(running, true));
   } catch (error) {
@@ -206,7 +229,7 @@ async function serve(
   const stopServing = async () => {
     setServing(running, false);
     await node.handOver(HAND_OVER_MS);
-    await shutDown(node, running, opened);
+    await shutDown(node, running, opened).finally(() => readLog?.close());
   };
   stop = () => {
     stopping ??= stopServing().then(hasStopped);
@@ -216,6 +239,8 @@ async function serve(
     address: running.data.address,
     controlAddress: running.control.address,
     metricsAddress: running.metrics.address,
+    httpUrl: running.http.data?.url,
+    controlHttpUrl: running.http.control?.url,
     peerAddress: node.peerAddress,
     gossipAddress: node.gossipAddress,
     nodeId: node.nodeId,
@@ -245,6 +270,9 @@ interface Servers {
   data: GrpcServer;
   control: GrpcServer;
   metrics: MetricsServer;
+  /** Empty until the node has started. */
+  http: HttpPorts;
+  services: Omit<HttpServices, 'model' | 'ports'>;
 }
 
 /** What health checks over gRPC are told. */
@@ -255,41 +283,38 @@ function setServing({ data, control }: Servers, isServing: boolean): void {
 
 async function startServers(
   node: RingfoldNode,
-  config: Config,
-  addresses: ListenAddresses,
-  { tls }: Security,
-  logger: Logger,
+  { config, addresses, security: { tls }, model, logger, readLog }: ServeOptions,
 ): Promise<Servers> {
   const started: { close(graceMs: number): Promise<void> }[] = [];
   const metrics = new PrometheusMetrics({ definitions: NODE_METRIC_DEFINITIONS, ofProcess: true });
   const store = new MeteredCustomerStore(node.store, metrics, systemClock);
   node.meter(metrics);
-  const common = { logger, clock: systemClock, tls };
+  const guarded = guardedServices({ ...node, store }, { gate: node.gate, model, readLog });
+  const common = { ...guarded, logger, clock: systemClock, tls };
+  const unlocked = config.unlock ? { gate: UNLOCKED_GATE, admin: node.admin, accounts: node.accounts } : {};
+  if (config.unlock) logger.warn({}, '--unlock: anybody on this machine can use the control port');
   try {
     const routes = (context: CallContext) =>
       routeUpdates(node.admin.watchTopology(context), systemClock, () => node.map);
     const data = await startGrpcServer({
-      ...{
-        ...common,
-        store,
-        queries: node.queries,
-        consumers: node.consumers,
-        routes,
-        watches: node.watches,
-      },
+      ...common,
+      routes,
+      watches: node.watches,
       clusterId: () => node.founding.clusterId,
       listen: config.listen,
     });
     started.push(data);
-    const control = await startControlServer({ ...common, admin: node.admin, listen: addresses.control });
+    const control = await startControlServer({ ...common, ...unlocked, listen: addresses.control });
     started.push(control);
     const pages = await startMetricsServer({
       listen: addresses.metrics,
       metrics,
+      gate: node.gate,
       readiness: () => node.readiness,
       logger,
     });
-    return { store, data, control, metrics: pages };
+    const services = { ...common, metrics, admission: control.admission };
+    return { store, data, control, metrics: pages, http: {}, services };
   } catch (error) {
     await Promise.all(started.map((server) => server.close(0)));
     await node.close();
@@ -316,6 +341,14 @@ function addressesOf(config: Config): ListenAddresses {
   };
 }
 
+function publicPortsOf(config: Config, { tls }: Security): NodeParts['publicPorts'] {
+  // The HTTP port of operators serves data too.
+  const addresses = [config.listen, config.httpListen, config.controlHttpListen || config.controlListen];
+  const hosts = addresses.flatMap((address) => parseHostPort(address)?.host ?? []);
+  if (hosts.every(isLoopback)) return undefined;
+  return { hasTls: tls !== undefined, needsCertificates: tls?.certificateAuthorities !== undefined };
+}
+
 function advertisedAddress({ advertise }: Config, bound: string): string {
   return advertise === '' ? bound : formatHostPort({ ...parseHostPort(bound)!, host: advertise });
 }
@@ -338,9 +371,9 @@ function peerTls(tls: Security['tls']): PeerTls | undefined {
 
 /** Callers first: what they were promised is finished before the store goes. */
 async function shutDown(node: RingfoldNode, servers: Servers, opened: OpenDataDirectory): Promise<void> {
-  const { data, control, metrics } = servers;
+  const { data, control, metrics, http } = servers;
   try {
-    await Promise.all([data.close(STOP_GRACE_MS), control.close(STOP_GRACE_MS)]);
+    await Promise.all([data, control, http.data, http.control].map((server) => server?.close(STOP_GRACE_MS)));
     await metrics.close();
   } finally {
     await node.close().finally(() => opened.release());

@@ -101,8 +101,8 @@ async function running(
     lookups: [],
     appends: [
       {
-        how: 'publish with three replicas',
-        toReach: { 256: 2 },
+        how: 'publish with three replicas, acknowledged before any fsync',
+        toReach: { 256: 0.8 },
         call: async () => {
           const at = appended++;
           const subject = `customers.${writers[at % customers]}`;

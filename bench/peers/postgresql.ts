@@ -116,7 +116,7 @@ function insert(pool: pg.Pool, customers: number, appended: { count: number }): 
   const writers = writerNames(customers);
   return {
     how: 'insert of an event, synchronous_commit',
-    toReach: { 64: 3.5, 256: 3.5 },
+    toReach: { 256: 4 },
     call: async () => {
       const at = appended.count++;
       const { type, version, data, occurredAtMs, recordedAtMs } = orderEvent(at);

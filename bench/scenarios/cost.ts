@@ -13,13 +13,14 @@ interface Usage {
   readonly clientCpuUs: number;
   readonly nodesCpuUs: number;
   readonly fsyncs: number;
+  readonly storedRows: number;
   readonly storedBytes: number;
 }
 
 /** CPU time hardly depends on what else the machine does, so it shows a slower version where rates do not. */
 export const costScenario: Scenario = {
   name: 'cost',
-  about: 'CPU time, fsyncs and bytes of an append, and CPU time of a lookup',
+  about: 'CPU time, fsyncs, rows and bytes of an append, and CPU time of a lookup',
   peers: [],
 
   conditions: ({ appendsPerRun, repetitions, comparison: { customers } }) => ({
@@ -60,6 +61,7 @@ async function costs(directory: string, nodeCount: number, scale: Scale): Promis
       row('CPU time of an append in the client', 'µs', appends, (usage) => usage.clientCpuUs),
       row('CPU time of an append in the nodes', 'µs', appends, (usage) => usage.nodesCpuUs),
       row('fsyncs of an append', 'fsyncs', appends, (usage) => usage.fsyncs),
+      row('rows that an append puts or deletes', 'rows', appends, (usage) => usage.storedRows),
       row('bytes that an append gives to the stores', 'bytes', appends, (usage) => usage.storedBytes),
     ];
   } finally {
@@ -79,6 +81,7 @@ async function perCall(ringfold: RunningRingfold, { call }: Operation, scale: Sc
       clientCpuUs: used('clientCpuUs'),
       nodesCpuUs: used('nodesCpuUs'),
       fsyncs: used('fsyncs'),
+      storedRows: used('storedRows'),
       storedBytes: used('storedBytes'),
     });
   }
@@ -96,6 +99,7 @@ export async function usageOf(nodes: readonly ClusterNode[]): Promise<Usage> {
     clientCpuUs: user + system,
     nodesCpuUs: total('process_cpu_seconds_total') * 1e6,
     fsyncs: total('ringfold_store_commit_duration_seconds_count'),
+    storedRows: total('ringfold_store_rows_total'),
     storedBytes: total('ringfold_store_batch_bytes_sum'),
   };
 }

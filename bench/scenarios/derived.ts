@@ -23,7 +23,7 @@ import { usageOf } from './cost.js';
 const CALLERS = 256;
 const INTERVALS = ['100ms', '1s', '10s'];
 const CUSTOMERS: Record<Scale['name'], number> = { full: 2000, small: 50 };
-const APPENDS: Record<Scale['name'], number> = { full: 5000, small: 100 };
+const APPENDS: Record<Scale['name'], number> = { full: 25_000, small: 100 };
 const GOAL = '≥ 85 %';
 
 /** What a node keeps besides events. */

@@ -1,4 +1,5 @@
 import type { Scenario } from '../scenario.js';
+import { accessScenario } from './access.js';
 import { appendsScenario } from './appends.js';
 import { consumersScenario } from './consumers.js';
 import { costScenario } from './cost.js';
@@ -9,6 +10,7 @@ import { growthByCustomers } from './growth-customers.js';
 import { growthByEventSize } from './growth-event-size.js';
 import { growthByEvents } from './growth-events.js';
 import { growthByNodes } from './growth-nodes.js';
+import { httpScenario } from './http.js';
 import { largerThanCacheScenario } from './larger-than-cache.js';
 import { lookupPatternsScenario } from './lookup-patterns.js';
 import { lookupsScenario } from './lookups.js';
@@ -27,9 +29,11 @@ export const SCENARIOS: readonly Scenario[] = [
   threeNodesScenario,
   costScenario,
   derivedScenario,
+  accessScenario,
   openLoopScenario,
   lookupPatternsScenario,
   largerThanCacheScenario,
+  httpScenario,
   findScenario,
   updatesScenario,
   valuesScenario,

@@ -1,4 +1,4 @@
-import { setTimeout as delay } from 'node:timers/promises';
+import { setTimeout as delay, setImmediate as nextTurn } from 'node:timers/promises';
 import { connect } from '../../src/client/index.js';
 import type { GetResult } from '../../src/core/customer-store.js';
 import { customer } from '../../src/core/model/index.js';
@@ -60,7 +60,10 @@ async function fromCommits(directory: string, scale: Scale): Promise<Measurement
 async function fromRowsAndCache(directory: string, scale: Scale): Promise<Measurement[]> {
   const cold = await withFilledNode(directory, scale, { foldCacheBytes: NO_CACHE_BYTES }, async (node) => {
     // The first lookup of each customer has its folded state stored, which happens when the node has a moment.
-    await microsecondsPerLookup(node, scale);
+    await closedLoop(1, scale.customers, async (at) => {
+      await node.store.get(aGet(customerIdOf(at, scale.customers)), anyCall);
+      await nextTurn();
+    });
     await delay(STORING_MS);
     const values = await repeat(scale, () => microsecondsPerLookup(node, scale));
     return measurement('lookup not in the cache, as shipped, 1 caller', 'µs', values, '≤ 40 µs');

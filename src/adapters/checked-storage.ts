@@ -1,7 +1,7 @@
 import { assert } from '../lib/assert.js';
 import type { ByteRange, KeyValueStore, RowScan, ScanOptions, WriteBatch } from '../ports/key-value-store.js';
 import type { RecoverableStorage } from '../ports/recoverable-storage.js';
-import type { RowBatch, StorageState } from '../ports/storage.js';
+import type { CountedBatch, RowBatch, StorageState } from '../ports/storage.js';
 import { BatchSequence } from './checked-storage/batch-sequence.js';
 import { CheckedBatch } from './checked-storage/checked-batch.js';
 import { CheckedRowScan, StrictRowScan } from './checked-storage/checked-scan.js';
@@ -107,7 +107,7 @@ export class CheckedStorage implements RecoverableStorage {
     }
   }
 
-  batch(): RowBatch {
+  batch(): CountedBatch {
     return new CheckedBatch(this.#reading(() => this.#store.batch()));
   }
 

@@ -10,6 +10,7 @@ import { builtInModel } from '../core/model/built-in-model.js';
 import type { Index, Projection } from '../core/model/derived.js';
 import * as modelSurface from '../core/model/index.js';
 import type { Model } from '../core/model/model.js';
+import { isStage, type Stage } from '../core/model/stage.js';
 
 /**
  * What a model file gets when it imports these, wherever it lies and whatever is installed there: the modules of
@@ -25,6 +26,8 @@ const OWN_MODULES = {
 /** What `defineAggregate`, `defineIndex` and `defineProjection` return. */
 export type Definition = Aggregate | Index | Projection;
 
+const INTAKE_RULE = 'intake must be a list of what filter, sanitize and enrich return';
+
 /** A definition, and where the user finds it. */
 interface Found {
   readonly definition: Definition;
@@ -35,15 +38,19 @@ interface Found {
 export async function loadModel(
   paths: readonly string[],
   others: readonly Definition[] = [],
+  otherStages: readonly Stage[] = [],
 ): Promise<Model> {
+  if (!Array.isArray(otherStages) || !otherStages.every(isStage))
+    throw new RingfoldError('INVALID_MODEL', INTAKE_RULE);
   const fromFiles = await Promise.all(paths.map((path) => definitionsIn(path)));
-  const found = [...fromFiles.flat(), ...given(others)];
+  const found = [...fromFiles.flatMap((file) => file.found), ...given(others)];
   checkDiffer(found);
   const definitions = found.map(({ definition }) => definition);
   const isDerived = (one: Definition): one is Index | Projection => 'kind' in one;
   return builtInModel.withAggregates(
     definitions.filter((one): one is Aggregate => !isDerived(one)),
     definitions.filter(isDerived),
+    [...fromFiles.flatMap((file) => file.intake), ...otherStages],
   );
 }
 
@@ -86,11 +93,13 @@ function checkDiffer(found: readonly Found[]): void {
  * not matter. The path is relative to the working directory.
  * @throws INVALID_MODEL (details: `path`) when it is not there, does not load, or exports no definition
  */
-async function definitionsIn(path: string): Promise<Found[]> {
+async function definitionsIn(path: string): Promise<{ found: Found[]; intake: Stage[] }> {
   const absolutePath = resolve(path);
   checkFile(absolutePath);
-  const found = exportedBy(await evaluate(absolutePath), absolutePath);
-  if (found.length > 0) return found;
+  const named = exportsOf(await evaluate(absolutePath));
+  const found = definitionsAmong(named, absolutePath);
+  const intake = intakeAmong(named, absolutePath);
+  if (found.length + intake.length > 0) return { found, intake };
   throw invalidModelFile(
     absolutePath,
     "exports no definition. Export what defineAggregate, defineIndex or defineProjection of 'ringfold/model' returns," +
@@ -146,16 +155,39 @@ function reasonOf(thrown: unknown, path: string): string {
   return `${message}${place}${missing ? '. Install what it imports where the file is' : ''}`;
 }
 
-/** Each once, though `export const cart = …; export default cart` names one twice. */
-function exportedBy(exported: unknown, path: string): Found[] {
+type Exports = readonly (readonly [name: string, value: unknown])[];
+
+function exportsOf(exported: unknown): Exports {
   // Of a CommonJS file this is all that it exports: a definition, or an object with names.
   const byDefault: unknown = Object(exported).default;
   const namedWithin = Array.isArray(byDefault) ? [] : Object.entries(Object(byDefault));
-  const named = [
+  return [
     ['default', byDefault] as const,
     ...namedWithin,
     ...Object.entries(Object(exported)).filter(([name]) => name !== 'default'),
   ];
+}
+
+/** A stage that is exported but would never run is refused: it may be the one that hides a secret. */
+function intakeAmong(named: Exports, path: string): Stage[] {
+  const membersOf = (value: unknown): unknown[] => [value].flat(Number.POSITIVE_INFINITY);
+  const listed = named.find(([name]) => name === 'intake')?.[1];
+  // Model files that are older than stages may use this name for definitions, constants or anything that is no list.
+  const isOther = (one: unknown) => ['string', 'number'].includes(typeof one) || adopt(one) !== undefined;
+  const members = Array.isArray(listed) ? membersOf(listed) : [];
+  const intake = members.every(isOther) ? [] : members.filter((one) => adopt(one) === undefined);
+  if (!intake.every(isStage)) throw invalidModelFile(path, `is wrong: ${INTAKE_RULE}`);
+  const exported = named.flatMap(([, value]) => membersOf(value)).filter(isStage);
+  const unlisted = exported.find((stage) => !intake.includes(stage));
+  if (unlisted === undefined) return intake;
+  throw invalidModelFile(
+    path,
+    `exports the stage '${unlisted.name}', but does not list it in \`export const intake = […]\``,
+  );
+}
+
+/** Each once, though `export const cart = …; export default cart` names one twice. */
+function definitionsAmong(named: Exports, path: string): Found[] {
   const nameOf = new Map(named.flatMap(([name, value]) => [value].flat().map((one) => [one, name] as const)));
   return [...nameOf].flatMap(([value, name]) => {
     const definition = adopt(value);

@@ -1,8 +1,10 @@
 import type { Command } from 'commander';
 import type { AdminClient } from '../client/admin-types.js';
 import type { CallOptions } from '../client/types.js';
+import { formatHostPort, parseHostPort, portAfter } from '../lib/host-port.js';
 import type { ProgramParts } from './program-parts.js';
 import type { Session } from './session.js';
+import { DEFAULT_ADDRESS } from './settings.js';
 
 export const DEFAULT_CONTROL = '127.0.0.1:7401';
 const CONTROL_VARIABLE = 'RINGFOLD_CONTROL';
@@ -19,8 +21,19 @@ export function addControlOption(command: Command): Command {
   );
 }
 
-function controlAddress({ terminal }: Session, { control }: ControlOptions): string {
-  return control ?? (terminal.environment[CONTROL_VARIABLE] || DEFAULT_CONTROL);
+/** The default may belong to another cluster than the node that the user has named. */
+async function controlAddress(
+  { terminal, settings, notes }: Session,
+  { control }: ControlOptions,
+): Promise<string> {
+  const given = control ?? (terminal.environment[CONTROL_VARIABLE] || undefined);
+  if (given !== undefined) return given;
+  if (settings.address === DEFAULT_ADDRESS) return DEFAULT_CONTROL;
+  const client = settings.isAddressTyped ? parseHostPort(settings.address) : undefined;
+  if (client !== undefined) return formatHostPort(portAfter(client, 1));
+  if (!settings.json)
+    await notes.prose(`asking ${DEFAULT_CONTROL}; for another node, set --control or ${CONTROL_VARIABLE}`);
+  return DEFAULT_CONTROL;
 }
 
 /** Connects to a control port, works, and lets go of the connection however it ends. */
@@ -30,7 +43,7 @@ export async function withAdmin<Result>(
   options: ControlOptions,
   work: (admin: AdminClient) => Promise<Result>,
 ): Promise<Result> {
-  const admin = await connectAdmin(await session.connectOptions(controlAddress(session, options)));
+  const admin = await connectAdmin(await session.connectOptions(await controlAddress(session, options)));
   try {
     return await work(admin);
   } finally {

@@ -12,6 +12,7 @@ export const EXIT = {
   degraded: 7,
   removed: 8,
   differs: 9,
+  denied: 10,
   interrupted: 130,
 } as const;
 
@@ -28,6 +29,7 @@ export const EXIT_MEANINGS: Readonly<Record<keyof typeof EXIT, string>> = {
   degraded: 'the cluster has a problem (`status`) or outdated nodes (`upgrade`)',
   removed: 'the node was removed from its cluster (`start`)',
   differs: 'states differ with the new model (`rehearse`)',
+  denied: 'no valid token, or the account lacks the right',
   interrupted: 'interrupted or cancelled',
 };
 
@@ -39,12 +41,16 @@ const BY_ERROR_CODE: Readonly<Record<ErrorCode, ExitCode>> = {
   INVALID_EVENT: EXIT.invalid,
   INVALID_CHECKPOINT: EXIT.invalid,
   INVALID_SESSION_TOKEN: EXIT.invalid,
+  UNAUTHENTICATED: EXIT.denied,
+  PERMISSION_DENIED: EXIT.denied,
   REVISION_CONFLICT: EXIT.conflict,
   APPEND_ID_REUSED: EXIT.conflict,
   REVISION_NOT_REACHED: EXIT.notFound,
   CUSTOMER_REMOVED: EXIT.notFound,
   FOLD_FAILED: EXIT.failed,
   MODEL_OUTDATED: EXIT.failed,
+  STAGE_FAILED: EXIT.failed,
+  STAGE_UNAVAILABLE: EXIT.unavailable,
   RESOURCE_EXHAUSTED: EXIT.unavailable,
   UNAVAILABLE: EXIT.unavailable,
   NOT_OWNER: EXIT.unavailable,

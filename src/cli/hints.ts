@@ -1,4 +1,5 @@
 import type { ErrorCode, RingfoldError } from '../core/errors.js';
+import { printable } from '../lib/printable.js';
 import { systemFailureOf } from '../lib/system-failure.js';
 
 const HELP_OF_COMMAND = 'see `ringfold help <command>`';
@@ -8,7 +9,7 @@ const HINTS: Readonly<Record<ErrorCode, string>> = {
   INVALID_ARGUMENT: HELP_OF_COMMAND,
   REQUEST_TOO_LARGE: 'send less at once; docs/limits.md has the limits',
   UNKNOWN_AGGREGATE: 'for an aggregate of your own, start the node with your --model',
-  UNKNOWN_EVENT: 'for an event of your own, start the node with your --model',
+  UNKNOWN_EVENT: 'check --aggregate; for an event of your own, start the node with your --model',
   INVALID_EVENT: 'docs/models.md lists the events of the built-in customer; your own are in the --model file',
   INVALID_CHECKPOINT: 'to start again, delete the checkpoint and use --from-beginning',
   INVALID_SESSION_TOKEN: 'use the exact token that this cluster returned, or none',
@@ -18,6 +19,10 @@ const HINTS: Readonly<Record<ErrorCode, string>> = {
   CUSTOMER_REMOVED: '',
   FOLD_FAILED: 'correct the fold in the model, then restart the node',
   MODEL_OUTDATED: 'restart the node with the newer model',
+  UNAUTHENTICATED: 'set RINGFOLD_TOKEN to a token from `ringfold access grant`',
+  PERMISSION_DENIED: 'an operator can give the right with `ringfold access grant`',
+  STAGE_FAILED: 'correct the event, or the stage in the model file',
+  STAGE_UNAVAILABLE: 'check the service that the stage calls, then try again',
   RESOURCE_EXHAUSTED: 'the node is busy; try again in a moment',
   UNAVAILABLE: 'is the node running? `ringfold start` starts one; --address or --control names another',
   NOT_OWNER: 'the partition has just moved; try again in a moment',
@@ -30,7 +35,7 @@ const HINTS: Readonly<Record<ErrorCode, string>> = {
   INVALID_MODEL: 'docs/models.md shows what a model file exports',
   DATA_DIRECTORY_IN_USE: 'stop the other process, or choose another directory with --data-dir',
   DATA_DIRECTORY_UNSUPPORTED: 'choose another directory with --data-dir',
-  ADDRESS_IN_USE: 'stop the other process, or choose another port with --listen',
+  ADDRESS_IN_USE: 'stop the other process, or choose another --listen. A node takes 7 ports in a row',
   NODE_REMOVED: '',
   CLOSED: '',
   INTERNAL: 'this is a bug; repeat the command with --verbose and report the output',
@@ -52,12 +57,15 @@ export function hintOf(
 ): string {
   if (code === 'DEADLINE_EXCEEDED' && deadlineMs !== undefined && deadlineMs < USUAL_DEADLINE_MS_MIN)
     return `--deadline was ${deadlineMs} ms; for seconds, write it like 5s`;
+  if (code === 'PERMISSION_DENIED' && details.right !== undefined)
+    return printable(`an operator can run \`ringfold access grant ${details.account} ${details.right}\``);
   // A node has answered, and says itself what it waits for.
   if (code === 'UNAVAILABLE' && details.address === undefined) return '';
   // The node runs; how to connect to it stands in the message.
   if (code === 'UNAVAILABLE' && message.includes(' --c')) return '';
   // Its message says what to ask for instead; nothing was to be appended.
   if (code === 'REQUEST_TOO_LARGE' && command === 'why') return '';
+  if (code === 'REVISION_CONFLICT' && command === 'values') return '';
   // It is not the store of a node; the message says what to do.
   if (code === 'STORAGE_DAMAGED' && details.backup !== undefined) return '';
   // No bug, and other messages say what to do already.

@@ -47,6 +47,10 @@ export interface RunningNode {
   readonly gossipAddress: string;
   /** HTTP, for monitoring. */
   readonly metricsAddress: string;
+  /** Of the HTTP API and the console, such as `http://127.0.0.1:7405`. Undefined: that port is not served. */
+  readonly httpUrl?: string;
+  /** The same for operators. */
+  readonly controlHttpUrl?: string;
   readonly nodeId: string;
   /** Empty while the node is still joining a cluster. */
   readonly clusterId: string;

@@ -1,5 +1,6 @@
 import { Command, Help, type Option } from 'commander';
 import { TLS_FLAGS } from './client-tls.js';
+import { addAccessCommand } from './commands/access.js';
 import { addAppendCommand } from './commands/append.js';
 import { addBackupCommand } from './commands/backup.js';
 import { addClusterCommand } from './commands/cluster.js';
@@ -35,6 +36,7 @@ const CLIENT_OPTIONS = ['--address', '--deadline', ...TLS_FLAGS];
 /** They have an address of their own, that of a control port. */
 const CONTROL_COMMANDS = [
   'status',
+  'access',
   'drain',
   'undrain',
   'transfer-leader',
@@ -86,6 +88,7 @@ export function createProgram(parts: ProgramParts): Command {
   addGenerateCommand(program, parts);
   addRehearseCommand(program, parts);
   addStatusCommand(program, parts);
+  addAccessCommand(program, parts);
   addDrainCommands(program, parts);
   addTransferLeaderCommand(program, parts);
   addPartitionsCommand(program, parts);

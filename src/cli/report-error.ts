@@ -56,6 +56,11 @@ export function reportOutputFailure(terminal: Terminal, style: ErrorStyle): numb
 
 function usageError(thrown: CommanderError): RingfoldError {
   const message = plainUsage(thrown.message);
+  if (/^unknown option '--token\b/.test(message))
+    return new RingfoldError(
+      'INVALID_ARGUMENT',
+      'put the token in RINGFOLD_TOKEN: other users can read a command line',
+    );
   // Shops give out ids like `-MabCdEf`; options with one dash have one letter.
   const advice = /^unknown option '-[^-'][^']/.test(message)
     ? '\nFor a customer id, put -- before it: `ringfold get -- -1a2b`'

@@ -38,7 +38,9 @@ function openSession(command: Command, terminal: Terminal, connect: Connect): Se
   setMaxListeners(0, stopped);
   const connectOptions = async (address: string) => {
     const tls = await readTlsFiles(settings.tlsFiles);
-    return { address, ...(tls !== undefined && { tls }) };
+    // There is no flag for it: other users of the machine can read a command line.
+    const token = terminal.environment.RINGFOLD_TOKEN;
+    return { address, ...(tls !== undefined && { tls }), ...(token !== undefined && { token }) };
   };
   return {
     settings,

@@ -7,6 +7,7 @@ import type { Terminal } from './terminal.js';
 export interface Settings {
   /** `host:port` of the node. */
   address: string;
+  isAddressTyped: boolean;
   tlsFiles: TlsFiles;
   json: boolean;
   verbose: boolean;
@@ -48,6 +49,7 @@ export function settingsOf(command: Command, terminal: Terminal): Settings {
   const { environment, stdout } = terminal;
   return {
     address: options.address ?? (environment[ADDRESS_VARIABLE] || DEFAULT_ADDRESS),
+    isAddressTyped: options.address !== undefined,
     tlsFiles: tlsFilesOf(options, environment),
     json: options.json === true,
     verbose: options.verbose === true || Boolean(environment.DEBUG),

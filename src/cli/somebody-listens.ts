@@ -25,7 +25,8 @@ export function connectWhereSomebodyListens<Connected>(
 /** @throws UNAVAILABLE when there is certainly no node. What else may be wrong, the client says better. */
 async function refuseIfNoNode(address: string, { tls, deadlineMs }: ConnectOptions): Promise<void> {
   const target = parseHostPort(address);
-  if (target === undefined) return;
+  // A token before the host must not be sent to a name server.
+  if (target === undefined || address.includes('@')) return;
   const answer = await answerOf(target, { isPlain: tls === undefined, waitMs: deadlineMs });
   if (answer === 'unknown') return;
   const where = formatHostPort(target);

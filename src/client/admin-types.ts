@@ -14,6 +14,7 @@ import type {
   TopologyUpdate,
   UpgradeView,
 } from '../core/cluster-admin.js';
+import type { AccessControl } from './access-types.js';
 import type { CallOptions } from './types.js';
 
 export interface DescribeNodeOptions extends CallOptions {
@@ -53,6 +54,7 @@ export type {
  * and nothing else, and is repeated within its deadline when the node cannot answer now.
  */
 export interface AdminClient {
+  readonly access: AccessControl;
   /** Everybody who belongs to the cluster, or did. */
   listMembers(options?: CallOptions): Promise<MemberList>;
   /** Every partition: its range, its leader, its replicas. */

@@ -1,4 +1,3 @@
-import { Metadata } from '@grpc/grpc-js';
 import { CLUSTER_HEADER } from '../codec/service.js';
 import { RingfoldError } from '../core/errors.js';
 import type { RoutePartition } from '../core/routes.js';
@@ -51,14 +50,14 @@ export class ClusterConnections implements Pauses {
 
   /** @param keeper keeps states that come from these nodes */
   constructor(
-    { seeds, credentials, discover }: Pick<Target, 'seeds' | 'credentials' | 'discover'>,
+    { seeds, credentials, headers, discover }: Pick<Target, 'seeds' | 'headers' | 'credentials' | 'discover'>,
     keeper?: StateKeeper,
   ) {
     const given = new Set(seeds.map(formatHostPort));
-    const fromNodes = new Metadata();
+    const fromNodes = headers();
     this.pool = new ConnectionPool((address) => {
-      const metadata = given.has(address) ? undefined : fromNodes;
-      return new Connection(parseHostPort(address)!, credentials, keeper, metadata);
+      const metadata = given.has(address) ? headers() : fromNodes;
+      return new Connection(parseHostPort(address)!, credentials, keeper, () => metadata);
     });
     this.discovers = discover;
     for (const seed of given) this.addresses.add(seed);
@@ -109,10 +108,14 @@ export class ClusterConnections implements Pauses {
     return this.likely(isAnother);
   }
 
-  /** Ids of the cluster's nodes, also for a client that asks only those it was given. Empty while they are not known. */
+  /**
+   * Ids of the cluster's nodes, also for a client that asks only those it was given. Empty while they are not known.
+   * @throws UNAUTHENTICATED
+   */
   followNodes(): readonly string[] {
     this.beginOrGoOn();
     this.watch.start();
+    if (this.table.nodeIds.length === 0 && this.watch.refusal !== undefined) throw this.watch.refusal;
     return this.table.nodeIds;
   }
 

@@ -1,7 +1,7 @@
 import type { AdminClient } from './admin-types.js';
 import { Connection } from './connection.js';
 import { GrpcAdminClient } from './grpc-admin-client.js';
-import { targetOf } from './target.js';
+import { headersWith, targetOf } from './target.js';
 import type { ConnectOptions } from './types.js';
 
 /** What a cluster has to agree on may take as long as the election of a leader, and more. */
@@ -16,6 +16,8 @@ const CONTROL_PORT = 7401;
  * @throws INVALID_ARGUMENT
  */
 export function connectAdmin(target: ConnectOptions | string): AdminClient {
-  const { seeds, credentials, deadlineMs } = targetOf(target, DEADLINE_MS_DEFAULT, CONTROL_PORT);
-  return new GrpcAdminClient(new Connection(seeds[0]!, credentials), deadlineMs);
+  const { seeds, credentials, headers, deadlineMs } = targetOf(target, DEADLINE_MS_DEFAULT, CONTROL_PORT);
+  const connect = (token?: string) =>
+    new Connection(seeds[0]!, credentials, undefined, token === undefined ? headers : headersWith(token));
+  return new GrpcAdminClient(connect, deadlineMs);
 }

@@ -53,7 +53,7 @@ interface SingleCall {
 export class Connection implements Pauses {
   readonly address: string;
   private readonly credentials: ChannelCredentials;
-  private readonly metadata: Metadata;
+  private readonly headers: () => Metadata;
   private readonly client: Client;
   /** For calls by themselves: the same, until many of them were cancelled. */
   private callClient: Client;
@@ -68,16 +68,16 @@ export class Connection implements Pauses {
 
   /**
    * @param keeper keeps states that come from here
-   * @param metadata of each call
+   * @param headers of each call
    */
   constructor(
     node: HostPort,
     credentials: ChannelCredentials,
     keeper?: StateKeeper,
-    metadata = new Metadata(),
+    headers = () => new Metadata(),
   ) {
     this.credentials = credentials;
-    this.metadata = metadata;
+    this.headers = headers;
     this.keeper = keeper;
     this.address = formatHostPort(node);
     this.client = this.newClient();
@@ -130,7 +130,7 @@ export class Connection implements Pauses {
         asEncoded,
         method.responseDeserialize,
         request,
-        this.metadata,
+        this.headers(),
         grpcDeadline(bounds),
         (error: ServiceError | null, response?: Response) => {
           release(error?.code);
@@ -172,7 +172,7 @@ export class Connection implements Pauses {
       asEncoded,
       method.responseDeserialize,
       request,
-      this.metadata,
+      this.headers(),
       grpcDeadline(bounds),
     );
     const release = this.noteCall(call, bounds, customerId);
@@ -293,7 +293,7 @@ export class Connection implements Pauses {
       this.client,
       (failure) => this.streamFailureOf(failure),
       streamKeeper,
-      this.metadata,
+      this.headers,
     );
   }
 

@@ -26,7 +26,7 @@ export interface ConsumeOptions {
   timeoutMs?: number | undefined;
   /** For timers that handlers ask for with `later`. */
   onTimer?: TimerHandler | undefined;
-  /** Told of every attempt that failed. Default: nobody is. */
+  /** Told of every attempt that failed, or whose result reached no node. Default: nobody is. */
   onError?: ((error: Error, failed: RecordedEvent | TimerCall) => void) | undefined;
   /** Ends the consumer, as `close` does. */
   signal?: AbortSignal | undefined;
@@ -53,8 +53,10 @@ export interface TimerCall {
   readonly dueAt: Date;
 }
 
+/** What a short handler such as `(event) => fetch(url)` returns in passing. The event is done. */
+type Ignored = null | boolean | number | bigint | string | readonly unknown[] | { readonly ok: boolean };
 // biome-ignore lint/suspicious/noConfusingVoidType: a handler that leads to nothing returns nothing
-type Handled = Effects | undefined | void;
+type Handled = Effects | Ignored | undefined | void;
 export type EventHandler = (event: RecordedEvent, attempt: Attempt) => Handled | Promise<Handled>;
 export type TimerHandler = (timer: TimerCall, attempt: Attempt) => Handled | Promise<Handled>;
 
@@ -64,7 +66,7 @@ export interface Effects {
   state?: unknown;
   /** For any customers. */
   append?: readonly Pick<AppendItem, 'customerId' | 'aggregate' | 'events'>[] | undefined;
-  values?: readonly ({ customerId: string } & ValueChange)[] | undefined;
+  values?: readonly ({ customerId: string; expected?: never } & ValueChange)[] | undefined;
   /** Calls of `onTimer`, by name: one of the same name is replaced. */
   later?: readonly { name: string; afterMs: number; data?: unknown }[] | undefined;
   /** Names of timers that are not wanted any more. */

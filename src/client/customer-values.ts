@@ -89,11 +89,11 @@ export class CustomerValues implements Values {
     const result = await this.call(customerId, () => changes, options, WRITE_OPTIONS);
     const { streams, valueVersion, sessionToken, repeated } = result;
     return answer({
-      appends: streams.map(({ firstRevision, lastRevision, beganStream }) =>
+      appends: streams.map(({ firstRevision, lastRevision, ...others }) =>
         answer({
           firstRevision: BigInt(firstRevision),
           lastRevision: BigInt(lastRevision),
-          beganStream,
+          ...others,
         }),
       ),
       valueVersion: valueVersion === 0 ? undefined : BigInt(valueVersion),

@@ -1,25 +1,48 @@
-import type { DeliveryDone } from '../core/consumers.js';
+import { type DeliveryDone, NO_EFFECTS } from '../core/consumers.js';
+import { LIMITS } from '../core/limits.js';
 import { checkCustomerId, checkValueName } from '../core/names.js';
 import { NO_BYTES } from '../lib/bytes.js';
+import { similarName } from '../lib/similar-name.js';
 import { appendRequest } from './append-request.js';
-import {
-  checkArray,
-  checkMemberNames,
-  checkOptionNames,
-  checkText,
-  invalid,
-  shown,
-} from './check-arguments.js';
+import { checkArray, checkMemberNames, checkText, invalid, shown } from './check-arguments.js';
 import type { Effects } from './consume-types.js';
 import { jsonBytes } from './json-bytes.js';
 import { valueChange } from './write-request.js';
 
 const EFFECTS = ['state', 'append', 'values', 'later', 'cancel'];
 
-/** What a handler has returned, for the node. @throws INVALID_ARGUMENT */
-export function outcomeOf(effects: Effects | undefined): DeliveryDone {
-  if (effects === undefined) return NOTHING;
-  checkOptionNames(effects, EFFECTS);
+/**
+ * What a handler has returned, for the node. A result that is not meant as effects leads to nothing.
+ * @param onDoubt is told the members of an ignored result that may be effects under quite other names
+ * @throws INVALID_ARGUMENT
+ */
+export function outcomeOf(result: unknown, onDoubt: (members: readonly string[]) => void): DeliveryDone {
+  if (typeof result !== 'object' || result === null || ArrayBuffer.isView(result)) return NO_EFFECTS;
+  if (isMeantAsEffects(result)) return checkedEffects(result);
+  const doubtful = (Array.isArray(result) ? result : [result]).find(isPlainObject);
+  const members = Object.keys(doubtful ?? {});
+  if (members.length > 0) onDoubt(members);
+  return NO_EFFECTS;
+}
+
+function isMeantAsEffects(result: object): boolean {
+  const names = Object.keys(result);
+  const isEffect = (name: string) => EFFECTS.includes(name);
+  if (!isPlainObject(result)) return names.length > 0 && names.every(isEffect);
+  // Answers of other systems often have a `status` or a `value`, but seldom one that is an object and nothing else.
+  const isMisspelt = (name: string) =>
+    similarName(name, EFFECTS) !== undefined && typeof result[name] === 'object';
+  return names.some(isEffect) || names.every(isMisspelt);
+}
+
+function isPlainObject(value: unknown): value is Record<string, unknown> {
+  if (typeof value !== 'object' || value === null) return false;
+  const prototype = Object.getPrototypeOf(value);
+  return prototype === null || prototype === Object.prototype;
+}
+
+function checkedEffects(effects: Effects): DeliveryDone {
+  checkMemberNames(effects, EFFECTS, 'what a handler returns');
   const { state, append = [], values = [], later = [], cancel = [] } = effects;
   for (const [name, list] of Object.entries({ append, values, later, cancel })) checkArray(list, name);
   return {
@@ -42,11 +65,15 @@ export function outcomeOf(effects: Effects | undefined): DeliveryDone {
         };
       }),
     ],
-    later: Array.from(later, ({ name, afterMs, data }, at) => {
+    later: Array.from(later, (timer, at) => {
+      checkMemberNames(timer, ['name', 'afterMs', 'data'], `later[${at}]`);
+      const { name, afterMs, data } = timer;
       checkText(name, `later[${at}].name`);
       checkValueName(name);
-      if (!(Number.isFinite(afterMs) && afterMs >= 0))
-        throw invalid(`later[${at}].afterMs must be 0 or more, not ${shown(afterMs)}`);
+      if (!(Number.isFinite(afterMs) && afterMs >= 0 && afterMs <= LIMITS.valueTtlMsMax))
+        throw invalid(
+          `later[${at}].afterMs must be from 0 to ${LIMITS.valueTtlMsMax}, not ${shown(afterMs)}`,
+        );
       const bytes = data === undefined ? NO_BYTES : jsonBytes(data, `later[${at}].data`);
       return { name, afterMs: Math.round(afterMs), data: bytes };
     }),
@@ -56,5 +83,3 @@ export function outcomeOf(effects: Effects | undefined): DeliveryDone {
     }),
   };
 }
-
-const NOTHING: DeliveryDone = { kind: 'done', state: undefined, writes: [], later: [], cancelled: [] };

@@ -1,8 +1,8 @@
-import { randomUUID } from 'node:crypto';
 import type { ConsumerSettings, ConsumerStart, Delivery } from '../core/consumers.js';
 import { RingfoldError } from '../core/errors.js';
+import { LIMITS } from '../core/limits.js';
 import { checkAggregateType, checkConsumerName, checkEventType } from '../core/names.js';
-import { Queue } from '../lib/queue.js';
+import { printable } from '../lib/printable.js';
 import { answer } from './answer.js';
 import {
   checkArray,
@@ -11,11 +11,13 @@ import {
   checkOptionNames,
   checkText,
   invalid,
+  reasonOf,
   shown,
   timeMs,
 } from './check-arguments.js';
 import type { ClusterConnections } from './cluster-connections.js';
 import type { Attempt, ConsumeOptions, Consumer, EventHandler, TimerCall } from './consume-types.js';
+import { CustomerTurns } from './customer-turns.js';
 import { outcomeOf } from './effects.js';
 import { EventSource, type Outcome } from './event-source.js';
 import { parsedJson } from './json-bytes.js';
@@ -24,10 +26,10 @@ import type { RecordedEvent } from './types.js';
 
 /** How often it is looked whether there are other nodes. */
 const LOOK_MS = 250;
-const MESSAGE_LENGTH_MAX = 1_000;
 /** Delays between attempts grow no further. */
 const DOUBLINGS_MAX = 30;
 const TIME_MS_MAX = 2 ** 31 - 1;
+const WARNING_INTERVAL_MS = 10_000;
 
 const NUMBERS = {
   concurrency: { standard: 16, max: 1_000 },
@@ -41,11 +43,6 @@ const OPTIONS = [
   ...Object.keys(NUMBERS),
 ];
 
-interface Given {
-  readonly source: EventSource;
-  readonly delivery: Delivery;
-}
-
 /** Takes events from every node and runs the handler, for several customers at a time. */
 export class EventConsumer implements Consumer {
   readonly closed: Promise<void>;
@@ -55,11 +52,13 @@ export class EventConsumer implements Consumer {
   private readonly numbers: Record<keyof typeof NUMBERS, number>;
   private readonly options: ConsumeOptions;
   private readonly handler: EventHandler;
-  private readonly sessionId = randomUUID();
-  private readonly beganAtMs = performance.now();
+  private readonly madeAtMs = performance.now();
   private readonly sources = new Map<string, EventSource>();
-  private readonly waiting = new Queue<Given>();
-  private readonly running = new Set<Promise<void>>();
+  private readonly turns: CustomerTurns;
+  /** Resolves when it is closing and no handler is at work. */
+  private readonly idle: Promise<void>;
+  private readonly warned = new Set<string>();
+  private warnedAtMs = Number.NEGATIVE_INFINITY;
   /** No new events. */
   private readonly closing = new AbortController();
   private failure: RingfoldError | undefined;
@@ -73,6 +72,10 @@ export class EventConsumer implements Consumer {
     this.consumer = consumer;
     this.start = start;
     this.numbers = numbers;
+    this.turns = new CustomerTurns(numbers.concurrency);
+    this.idle = new Promise((resolve) => {
+      this.closing.signal.addEventListener('abort', () => resolve(this.turns.stop()));
+    });
     const { signal } = options;
     if (signal?.aborted) this.closing.abort();
     signal?.addEventListener('abort', () => this.closing.abort(), { once: true });
@@ -98,7 +101,9 @@ export class EventConsumer implements Consumer {
           const source = this.sourceAt(nodeId);
           this.sources.set(nodeId, source);
           const forget = () => {
-            if (!signal.aborted) this.sources.delete(nodeId);
+            if (signal.aborted) return;
+            this.sources.delete(nodeId);
+            void source.leave();
           };
           const taker = source.run(signal).then(forget, this.fail);
           takers.add(taker);
@@ -111,30 +116,49 @@ export class EventConsumer implements Consumer {
       }
     }
     const sources = [...this.sources.values()];
-    await Promise.all([...takers, ...this.running]);
+    await Promise.all(takers);
+    if (this.turns.isBusy) await this.stayUntilIdle(sources);
     await Promise.all(sources.map((source) => source.leave()));
     if (this.failure !== undefined && this.failure.code !== 'CLOSED') throw this.failure;
+  }
+
+  /** Nodes must hear from the process while its last handlers work, or they would give those events to others. */
+  private async stayUntilIdle(sources: readonly EventSource[]): Promise<void> {
+    const staying = new AbortController();
+    const calls = Promise.allSettled(sources.map((source) => source.run(staying.signal)));
+    await this.idle;
+    staying.abort();
+    await calls;
   }
 
   private sourceAt(nodeId: string): EventSource {
     const source: EventSource = new EventSource({
       ...{ nodes: this.nodes, nodeId },
       request: () => ({
-        ...{ consumer: this.consumer, sessionId: this.sessionId, capacity: this.numbers.concurrency },
-        start: this.start.kind === 'now' ? this.startedNow : this.start,
+        consumer: this.consumer,
+        capacity: this.closing.signal.aborted ? 0 : this.numbers.concurrency,
+        start: this.agedStart,
       }),
       onDeliveries: (deliveries) => {
-        for (const delivery of deliveries) this.waiting.push({ source, delivery });
-        this.runWaiting();
+        for (const delivery of deliveries) {
+          const { subject } = delivery;
+          const { customerId } = subject.kind === 'event' ? subject.event : subject.timer;
+          this.turns.add({ customerId, run: () => this.handle(source, delivery) });
+        }
       },
       onRefusal: (delivery, error) => source.finish(delivery, this.failed(error, delivery)),
+      onUntold: (delivery, cause) => {
+        const message = `the handler's result reached no node, so it may be called again: ${cause.message}`;
+        void this.report(new RingfoldError(cause.code, message, { cause }), delivery);
+      },
     });
     return source;
   }
 
   /** Nodes hear of it at different times, and their clocks may differ from this one. */
-  private get startedNow(): ConsumerStart {
-    return { kind: 'now', beganAgoMs: performance.now() - this.beganAtMs };
+  private get agedStart(): ConsumerStart {
+    const { start } = this;
+    return start.kind === 'now' ? { ...start, beganAgoMs: performance.now() - this.madeAtMs } : start;
   }
 
   /** The cluster refuses the consumer: nothing would become of more attempts. */
@@ -143,63 +167,112 @@ export class EventConsumer implements Consumer {
     this.closing.abort();
   };
 
-  private runWaiting(): void {
-    while (this.running.size < this.numbers.concurrency && !this.closing.signal.aborted) {
-      const next = this.waiting.shift();
-      if (next === undefined) return;
-      const handled = this.handle(next).then(() => {
-        this.running.delete(handled);
-        this.runWaiting();
-      });
-      this.running.add(handled);
-    }
-  }
-
   /** Never rejects. */
-  private async handle({ source, delivery }: Given): Promise<void> {
-    const attempt = new AbortController();
-    const { timeoutMs } = this.numbers;
-    let timer: NodeJS.Timeout | undefined;
-    const isOver = new Promise<never>((_resolve, reject) => {
-      timer = setTimeout(() => {
-        const error = new Error(`the handler has taken longer than ${timeoutMs} ms`);
-        attempt.abort(error);
-        reject(error);
-      }, timeoutMs);
-    });
+  private async handle(source: EventSource, delivery: Delivery): Promise<void> {
+    if (isPoisonous(delivery)) {
+      const message = `${delivery.losses} processes in a row ended or fell silent while they had this event`;
+      return source.finish(delivery, this.failed(new RingfoldError('CANCELLED', message), delivery));
+    }
+    const controller = new AbortController();
     let outcome: Outcome;
     try {
-      outcome = outcomeOf((await Promise.race([this.call(delivery, attempt.signal), isOver])) ?? undefined);
+      const result = this.call(delivery, controller);
+      outcome = outcomeOf(isThenable(result) ? await this.inTime(result, controller) : result, this.onDoubt);
     } catch (thrown) {
       outcome = this.failed(thrown, delivery);
     }
-    clearTimeout(timer);
     source.finish(delivery, outcome);
   }
 
-  private async call(delivery: Delivery, signal: AbortSignal) {
+  private inTime(result: PromiseLike<unknown>, controller: AbortController): Promise<unknown> {
+    const { timeoutMs } = this.numbers;
+    let timer: NodeJS.Timeout | undefined;
+    return new Promise((resolve, reject) => {
+      timer = setTimeout(() => {
+        const error = new RingfoldError(
+          'DEADLINE_EXCEEDED',
+          `the handler has taken longer than ${timeoutMs} ms`,
+        );
+        reject(error);
+        controller.abort(error);
+      }, timeoutMs);
+      result.then(resolve, reject);
+    }).finally(() => clearTimeout(timer));
+  }
+
+  private call(delivery: Delivery, controller: AbortController): unknown {
     const { state, key: id, attempt } = delivery;
     const known = state.length === 0 ? undefined : parsedJson(state, 'a state');
-    const context: Attempt = { state: known, id, attempt, signal };
+    const context: Attempt = {
+      state: known,
+      id,
+      attempt,
+      // A controller makes its signal on first use, which costs more than many handlers do.
+      get signal() {
+        return controller.signal;
+      },
+    };
     const subject = subjectOf(delivery);
-    if (!('name' in subject)) return await this.handler(subject, context);
+    if (!('name' in subject)) return this.handler(subject, context);
     const { onTimer } = this.options;
-    if (onTimer !== undefined) return await onTimer(subject, context);
+    if (onTimer !== undefined) return onTimer(subject, context);
     throw new Error(`the timer '${subject.name}' has come, but the consumer has no onTimer`);
   }
 
   private failed(thrown: unknown, delivery: Delivery): Outcome {
     const error = thrown instanceof Error ? thrown : new Error(shown(thrown));
-    this.options.onError?.(error, subjectOf(delivery));
+    void this.report(error, delivery);
     const { attempt } = delivery;
     const { retryMs, retryMsMax, attempts } = this.numbers;
     return {
       kind: 'failed',
-      message: error.message.slice(0, MESSAGE_LENGTH_MAX),
+      message: String(error.message).slice(0, LIMITS.consumerMessageLengthMax),
       retryAfterMs: Math.min(retryMsMax, retryMs * 2 ** Math.min(attempt - 1, DOUBLINGS_MAX)),
-      isParked: this.options.onFailure === 'park' && attempt >= attempts,
+      isParked: this.options.onFailure === 'park' && (attempt >= attempts || isPoisonous(delivery)),
     };
   }
+
+  /** Never rejects. */
+  private async report(error: Error, delivery: Delivery): Promise<void> {
+    try {
+      await (this.options.onError ?? this.warnOfFailure)(error, subjectOf(delivery));
+    } catch (thrown) {
+      this.warnOnce('RINGFOLD_ON_ERROR_FAILED', `onError has failed: ${reasonOf(thrown)}`);
+    }
+  }
+
+  private readonly warnOfFailure = (error: Error): void => {
+    if (performance.now() - this.warnedAtMs < WARNING_INTERVAL_MS) return;
+    this.warnedAtMs = performance.now();
+    const message = `consumer '${this.consumer.name}': an attempt has failed. See \`ringfold consumers\`, or set onError`;
+    // The error may quote what a customer wrote.
+    const detail = String(error.stack ?? error)
+      .split('\n')
+      .map((line) => printable(line))
+      .join('\n');
+    process.emitWarning(message, { code: 'RINGFOLD_HANDLER_FAILED', detail });
+  };
+
+  private readonly onDoubt = (members: readonly string[]): void =>
+    this.warnOnce(
+      'RINGFOLD_RESULT_IGNORED',
+      `a handler's result with ${shown(members.join(', '))} is ignored. Return nothing, or one object with state, append, values, later or cancel`,
+    );
+
+  private warnOnce(code: string, message: string): void {
+    if (this.warned.has(code)) return;
+    this.warned.add(code);
+    process.emitWarning(`consumer '${this.consumer.name}': ${message}`, { code });
+  }
+}
+
+function isThenable(value: unknown): value is PromiseLike<unknown> {
+  return typeof (value as PromiseLike<unknown> | undefined)?.then === 'function';
+}
+
+/** It may be what ends the processes, and then no handler would live to report the failure. */
+function isPoisonous({ losses }: Delivery): boolean {
+  return losses >= LIMITS.consumerLossesMax;
 }
 
 function subjectOf({ subject }: Delivery): RecordedEvent | TimerCall {
@@ -236,7 +309,7 @@ function settingsOf(name: string, options: ConsumeOptions, handler: EventHandler
 function startOf(from: NonNullable<ConsumeOptions['from']>): ConsumerStart {
   if (from instanceof Date) return { kind: 'time', recordedFromMs: timeMs(from, 'from') };
   checkOneOf(from, ['now', 'beginning'], 'from');
-  return from === 'now' ? { kind: 'now', beganAgoMs: 0 } : { kind: 'beginning' };
+  return from === 'now' ? { kind: 'now', beganAgoMs: 0, beganAtMs: Date.now() } : { kind: 'beginning' };
 }
 
 function namesOf(names: readonly string[], what: string, check: (name: string) => void): readonly string[] {

@@ -1,5 +1,6 @@
+import { randomUUID } from 'node:crypto';
 import { CUSTOMER_STORE_SERVICE } from '../codec/service.js';
-import type { Delivery, FinishedDelivery, TakeRequest } from '../core/consumers.js';
+import { type Delivery, type FinishedDelivery, NO_EFFECTS, type TakeRequest } from '../core/consumers.js';
 import { RingfoldError } from '../core/errors.js';
 import { LIMITS } from '../core/limits.js';
 import type { ClusterConnections } from './cluster-connections.js';
@@ -9,7 +10,7 @@ import { isTransient, retryDelayMs } from './retry.js';
 const WAIT_MS = 1_500;
 /** For a node that does not answer. */
 const CALL_MS_MAX = 5_000;
-/** What was not told by then comes again, to this process or another one. */
+/** @limit client Time a closing consumer tries to report its results. Then `onError` is told, and the events come again. */
 const TELL_MS_MAX = 10_000;
 const LEAVE_MS_MAX = 1_000;
 const FAILURES_COUNTED_MAX = 10;
@@ -19,10 +20,15 @@ export type Outcome = FinishedDelivery['outcome'];
 export interface EventSourceOptions {
   nodes: ClusterConnections;
   nodeId: string;
-  request: () => Omit<TakeRequest, 'nodeId' | 'waitMs' | 'receivedId' | 'isLeaving'>;
+  request: () => Omit<
+    TakeRequest,
+    'nodeId' | 'sessionId' | 'waitMs' | 'receivedId' | 'isLeaving' | 'doneIds'
+  >;
   onDeliveries: (deliveries: readonly Delivery[]) => void;
   /** The node takes nothing of what the delivery has led to. */
   onRefusal: (delivery: Delivery, error: RingfoldError) => void;
+  /** The node was not told what became of the delivery, and will hand it out again. */
+  onUntold: (delivery: Delivery, error: RingfoldError) => void;
 }
 
 interface Finished {
@@ -33,6 +39,9 @@ interface Finished {
 /** A consumer's events of one node: takes them, and tells what became of them. */
 export class EventSource {
   private readonly options: EventSourceOptions;
+  private readonly sessionId = randomUUID();
+  /** Until then a result is never given up: the node waits for it as long as the session lives. */
+  private givesUpAtMs = Number.POSITIVE_INFINITY;
   /** The last delivery that has come. */
   private receivedId = 0;
   private finished: Finished[] = [];
@@ -46,14 +55,26 @@ export class EventSource {
   async run(signal: AbortSignal): Promise<void> {
     const { nodes, nodeId, onDeliveries } = this.options;
     for (let failures = 0; !signal.aborted && nodes.followNodes().includes(nodeId); ) {
+      const plain = this.takePlain();
+      const doneIds = plain.map(({ delivery }) => delivery.id);
       try {
-        const deliveries = await this.take(WAIT_MS, CALL_MS_MAX, false, signal);
+        const deliveries = await this.take(
+          { waitMs: WAIT_MS, isLeaving: false, doneIds },
+          CALL_MS_MAX,
+          signal,
+        );
         failures = 0;
         this.receivedId = deliveries.at(-1)?.id ?? this.receivedId;
+        // Handlers that have nothing to wait for end in this turn. The next call tells of them before `tellAll` can.
+        const turn = new Promise((resolve) => setImmediate(resolve));
         onDeliveries(deliveries);
+        await turn;
       } catch (thrown) {
-        if (signal.aborted) return;
         const error = RingfoldError.from(thrown);
+        // The call may not have arrived.
+        if (error.code !== 'CLOSED')
+          for (const { delivery, outcome } of plain) this.finish(delivery, outcome);
+        if (signal.aborted) return;
         if (!isTransient(error) && error.code !== 'DEADLINE_EXCEEDED') throw error;
         failures = Math.min(failures + 1, FAILURES_COUNTED_MAX);
         await this.pause(failures, error, signal);
@@ -63,28 +84,40 @@ export class EventSource {
 
   finish(delivery: Delivery, outcome: Outcome): void {
     this.finished.push({ delivery, outcome });
-    this.telling ??= this.tellAll().finally(() => {
-      this.telling = undefined;
-    });
+    this.telling ??= this.tellAll();
   }
 
   /** Others get at once what this process has not finished. */
   async leave(): Promise<void> {
+    this.givesUpAtMs = performance.now() + TELL_MS_MAX;
     await this.telling;
     // Otherwise the node finds out by itself, a few seconds later.
-    await this.take(0, LEAVE_MS_MAX, true, undefined).catch(() => undefined);
+    await this.take({ waitMs: 0, isLeaving: true, doneIds: [] }, LEAVE_MS_MAX, undefined).catch(
+      () => undefined,
+    );
+  }
+
+  /** Events that have led to nothing: the node cannot refuse that, so they need no answer. */
+  private takePlain(): Finished[] {
+    const plain: Finished[] = [];
+    const others: Finished[] = [];
+    for (const one of this.finished) {
+      const isPlain = one.outcome === NO_EFFECTS && one.delivery.subject.kind === 'event';
+      (isPlain && plain.length < LIMITS.consumerCapacityMax ? plain : others).push(one);
+    }
+    this.finished = others;
+    return plain;
   }
 
   private async take(
-    waitMs: number,
+    call: Pick<TakeRequest, 'waitMs' | 'isLeaving' | 'doneIds'>,
     withinMs: number,
-    isLeaving: boolean,
     signal: AbortSignal | undefined,
   ): Promise<readonly Delivery[]> {
     const { nodes, nodeId, request } = this.options;
     const { takeEvents } = CUSTOMER_STORE_SERVICE;
-    const { receivedId } = this;
-    const encoded = takeEvents.requestSerialize({ ...request(), nodeId, waitMs, receivedId, isLeaving });
+    const { sessionId, receivedId } = this;
+    const encoded = takeEvents.requestSerialize({ ...request(), ...call, nodeId, sessionId, receivedId });
     return await nodes
       .connectionTo(nodeId)
       .unary(takeEvents, encoded, { deadlineAtMs: performance.now() + withinMs, signal });
@@ -94,27 +127,32 @@ export class EventSource {
   private async tellAll(): Promise<void> {
     // Handlers that have nothing to wait for end together.
     await new Promise((resolve) => setImmediate(resolve));
-    let endsAtMs = performance.now() + TELL_MS_MAX;
-    let countMax: number = LIMITS.consumerCapacityMax;
-    for (let failures = 0; this.finished.length > 0; ) {
-      const told = this.finished.splice(0, countMax);
+    while (this.finished.length > 0)
+      await this.tellPatiently(this.finished.splice(0, LIMITS.consumerCapacityMax));
+    this.telling = undefined;
+  }
+
+  /** Never rejects. */
+  private async tellPatiently(told: readonly Finished[]): Promise<void> {
+    for (let failures = 1; ; failures = Math.min(failures + 1, FAILURES_COUNTED_MAX)) {
       try {
-        await this.tell(told);
-        failures = 0;
-        endsAtMs = performance.now() + TELL_MS_MAX;
+        return await this.tell(told);
       } catch (thrown) {
         const error = RingfoldError.from(thrown);
-        if (error.code === 'CLOSED' || performance.now() > endsAtMs) return;
-        if (error.code === 'REQUEST_TOO_LARGE' && told.length === 1) {
-          this.options.onRefusal(told[0]!.delivery, error);
-          continue;
+        const isShutOut = ['CLOSED', 'UNAUTHENTICATED', 'PERMISSION_DENIED'].includes(error.code);
+        if (isShutOut || performance.now() > this.givesUpAtMs) {
+          for (const { delivery } of told) this.options.onUntold(delivery, error);
+          return;
         }
-        this.finished.unshift(...told);
-        if (error.code === 'REQUEST_TOO_LARGE') {
-          countMax = Math.ceil(told.length / 2);
-          continue;
+        const isRefused = error.code === 'REQUEST_TOO_LARGE' || error.code === 'INVALID_ARGUMENT';
+        if (isRefused && told.length > 1) {
+          // One outcome can spoil a whole call, and must not hold up the others.
+          const half = told.length >> 1;
+          await this.tellPatiently(told.slice(0, half));
+          return await this.tellPatiently(told.slice(half));
         }
-        failures = Math.min(failures + 1, FAILURES_COUNTED_MAX);
+        const { delivery, outcome } = told[0]!;
+        if (isRefused && outcome.kind === 'done') return this.options.onRefusal(delivery, error);
         await this.pause(failures, error, undefined);
       }
     }
@@ -123,7 +161,8 @@ export class EventSource {
   private async tell(told: readonly Finished[]): Promise<void> {
     const { nodes, nodeId, request, onRefusal } = this.options;
     const { finishEvents } = CUSTOMER_STORE_SERVICE;
-    const { consumer, sessionId } = request();
+    const { consumer } = request();
+    const { sessionId } = this;
     const deliveries = told.map(({ delivery: { id }, outcome }) => ({ id, outcome }));
     const encoded = finishEvents.requestSerialize({ nodeId, consumer: consumer.name, sessionId, deliveries });
     const results = await nodes

@@ -106,7 +106,7 @@ const NOT_SENT = 0;
  */
 export class ExchangeStream {
   private readonly client: Client;
-  private readonly metadata: Metadata;
+  private readonly headers: () => Metadata;
   private readonly errorOf: (failure: StatusObject) => RingfoldError;
   private readonly keeper: StreamKeeper | undefined;
   private stream: Stream | undefined;
@@ -129,14 +129,13 @@ export class ExchangeStream {
   private timer: { readonly cancel: NodeJS.Timeout; readonly atMs: number } | undefined;
 
   /** @param errorOf what a stream's end means to those who wait for answers on it */
-  /** @param metadata of each stream */
   constructor(
     client: Client,
     errorOf: (failure: StatusObject) => RingfoldError,
     keeper?: StreamKeeper,
-    metadata = new Metadata(),
+    headers = () => new Metadata(),
   ) {
-    this.metadata = metadata;
+    this.headers = headers;
     this.client = client;
     this.errorOf = errorOf;
     this.keeper = keeper;
@@ -285,7 +284,7 @@ export class ExchangeStream {
       path,
       requestSerialize,
       responseDeserialize,
-      this.metadata,
+      this.headers(),
     );
     this.stream = stream;
     stream.on('data', (answers: readonly ExchangeAnswer[]) => this.take(stream, answers));

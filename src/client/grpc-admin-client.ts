@@ -1,5 +1,7 @@
 import { CLUSTER_ADMIN_SERVICE } from '../codec/cluster-admin-service.js';
 import type { Method } from '../codec/method.js';
+import type { AccessChange } from '../core/access/access-admin.js';
+import type { Account } from '../core/access/account.js';
 import type {
   MemberEvent,
   MemberList,
@@ -12,6 +14,7 @@ import type {
 } from '../core/cluster-admin.js';
 import { RingfoldError } from '../core/errors.js';
 import { HASH_SPACE_SIZE } from '../core/hash.js';
+import { accessControl } from './access-control.js';
 import type {
   AdminClient,
   DescribeNodeOptions,
@@ -20,10 +23,11 @@ import type {
   SplitPartitionOptions,
   UpgradeOptions,
 } from './admin-types.js';
-import { callBounds } from './call-bounds.js';
+import { type CallBounds, callBounds } from './call-bounds.js';
+import { changeAccess } from './change-access.js';
 import { checkedArguments, checkOptionNames, checkText, invalid, shown } from './check-arguments.js';
 import type { Connection } from './connection.js';
-import { CALL_OPTIONS, prepareCall } from './prepared-call.js';
+import { CALL_OPTIONS, type PreparedCall, prepareCall } from './prepared-call.js';
 import { withRetries } from './retry.js';
 import { StreamBreaks } from './stream-breaks.js';
 import type { CallOptions } from './types.js';
@@ -39,11 +43,18 @@ const MOVE_OPTIONS: readonly string[] = [...CALL_OPTIONS, 'partition', 'fromNode
 
 /** The control plane's client over one connection. What each method does is in admin-types.ts. */
 export class GrpcAdminClient implements AdminClient {
+  readonly access = accessControl({
+    list: (options) => this.call(CLUSTER_ADMIN_SERVICE.listAccounts, options, () => NOTHING),
+    change: (...call) => this.changeAccounts(...call),
+  });
+  private readonly connect: (token?: string) => Connection;
   private readonly connection: Connection;
   private readonly deadlineMs: number;
 
-  constructor(connection: Connection, deadlineMs: number) {
-    this.connection = connection;
+  /** @param connect uses the caller's credentials, unless it is given a token */
+  constructor(connect: (token?: string) => Connection, deadlineMs: number) {
+    this.connect = connect;
+    this.connection = connect();
     this.deadlineMs = deadlineMs;
   }
 
@@ -157,13 +168,47 @@ export class GrpcAdminClient implements AdminClient {
     request: () => Request,
     known = CALL_OPTIONS,
   ): Promise<Response> {
+    const { bounds, attempt } = this.prepare(method, options, request, known);
+    return withRetries(this.connection, bounds, attempt);
+  }
+
+  private prepare<Request, Response>(
+    method: Method<Request, unknown, Response>,
+    options: CallOptions,
+    request: () => Request,
+    known: readonly string[],
+  ): PreparedCall<Response> {
     const { connection, deadlineMs } = this;
-    const { bounds, attempt } = prepareCall({
+    return prepareCall({
       ...{ options, known, deadlineMs },
       request: () => method.requestSerialize(request()),
       send: (encoded, within) => connection.unary(method, encoded, within),
     });
-    return withRetries(connection, bounds, attempt);
+  }
+
+  private changeAccounts(
+    change: () => AccessChange,
+    options: CallOptions,
+    known: readonly string[],
+    newToken?: string,
+  ): Promise<readonly Account[]> {
+    const { bounds, attempt } = this.prepare(CLUSTER_ADMIN_SERVICE.changeAccess, options, change, known);
+    return changeAccess(change(), newToken, {
+      send: () => withRetries(this.connection, bounds, attempt),
+      list: (token) => this.listAccounts(bounds, token),
+    });
+  }
+
+  private async listAccounts(bounds: CallBounds, token?: string): Promise<readonly Account[]> {
+    const method = CLUSTER_ADMIN_SERVICE.listAccounts;
+    const connection = token === undefined ? this.connection : this.connect(token);
+    try {
+      return await withRetries(this.connection, bounds, () =>
+        connection.unary(method, method.requestSerialize(NOTHING), bounds),
+      );
+    } finally {
+      if (connection !== this.connection) connection.close();
+    }
   }
 
   private watch<Item>(method: WatchMethod<Item>, options: CallOptions): AsyncIterable<Item> {

@@ -12,12 +12,14 @@ export {
   type Key,
   type Model,
 } from '../core/model/index.js';
+export type * from './access-types.js';
 export type * from './admin-types.js';
 export type { AggregateClient, TypedDecide, TypedEvent, TypedRecordedEvent } from './aggregate-client.js';
 export { connect } from './connect.js';
 export { connectAdmin } from './connect-admin.js';
 export type * from './consume-types.js';
 export { customerDigest } from './customer-digest.js';
+export { newAppendId } from './new-append-id.js';
 export type * from './query-types.js';
 export type * from './types.js';
 export type * from './value-types.js';

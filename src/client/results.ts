@@ -7,14 +7,16 @@ import type { AppendResult, Lookup, RecordedEvent } from './types.js';
 /** The domain's results as users see them: revisions as bigint, times as Date, data as values. */
 
 export function appendResult(result: domain.AppendResult): AppendResult {
-  const { sessionToken, repeated, beganStream = false } = result;
-  return answer({
+  const { sessionToken, repeated, beganStream = false, filteredEvents } = result;
+  const appended: AppendResult = {
     firstRevision: BigInt(result.firstRevision),
     lastRevision: BigInt(result.lastRevision),
     sessionToken,
     repeated,
     beganStream,
-  });
+  };
+  if (filteredEvents !== undefined) appended.filteredEvents = filteredEvents;
+  return answer(appended);
 }
 
 /** The state has the type that the caller says it has. */
@@ -46,5 +48,6 @@ export function recordedEvent(event: domain.RecordedEvent): RecordedEvent {
     isTimeGiven: event.isTimeGiven ?? false,
     recordedAt: new Date(event.recordedAtMs),
     appendId: uuidText(event.appendId),
+    ...(event.actor !== undefined && { actor: event.actor }),
   });
 }

@@ -28,6 +28,8 @@ export class RouteWatch {
   private stopping: AbortController | undefined;
   /** A call for it is under way. */
   isWatching = false;
+  /** The last node that was asked did not accept the client's credentials. */
+  refusal: RingfoldError | undefined;
 
   constructor(options: RouteWatchOptions) {
     this.options = options;
@@ -44,6 +46,7 @@ export class RouteWatch {
   stop(): void {
     this.stopping?.abort();
     this.stopping = undefined;
+    this.refusal = undefined;
     this.isWatching = false;
   }
 
@@ -65,6 +68,7 @@ export class RouteWatch {
       } catch (thrown) {
         pauses.throwIfEnded(bounds);
         const error = RingfoldError.from(thrown);
+        this.refusal = error.code === 'UNAUTHENTICATED' ? error : undefined;
         if (error instanceof SilentNode) onSilence(connection, error);
         else onFailure(connection, error);
       } finally {

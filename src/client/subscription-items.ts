@@ -115,12 +115,13 @@ export function* itemsOf(
 }
 
 function streamRemoval(removal: domain.StreamRemoval): StreamRemoval {
-  const { customerId, customerDigest, aggregateType, lastRevision, lastRecordedAtMs } = removal;
+  const { customerId, customerDigest, aggregateType, lastRevision, lastRecordedAtMs, audit } = removal;
   return answer({
     ...(customerId !== '' && { customerId }),
     customerDigest: Buffer.from(customerDigest).toString('hex'),
     aggregate: aggregateType,
     lastRevision: BigInt(lastRevision),
     lastRecordedAt: new Date(lastRecordedAtMs),
+    ...(audit && { audit: { actor: audit.actor, at: new Date(audit.atMs) } }),
   });
 }

@@ -1,4 +1,4 @@
-import type { ChannelCredentials } from '@grpc/grpc-js';
+import { type ChannelCredentials, Metadata } from '@grpc/grpc-js';
 import { type HostPort, parseHostPort } from '../lib/host-port.js';
 import { similarName } from '../lib/similar-name.js';
 import { checkDeadline } from './call-bounds.js';
@@ -16,7 +16,7 @@ import type { ConnectOptions } from './types.js';
 
 const SCHEME = 'ringfold://';
 const CLIENT_PORT = 7400;
-const OPTIONS = ['address', 'addresses', 'discover', 'deadlineMs', 'nearCache', 'tls'];
+const OPTIONS = ['address', 'addresses', 'discover', 'deadlineMs', 'nearCache', 'tls', 'token'];
 /** In a connection string, after `?`. */
 const STRING_OPTIONS = [
   ...['deadlineMs', 'discover', 'nearCacheMaxStalenessMs', 'nearCacheSizeBytesMax'],
@@ -30,6 +30,8 @@ export interface Target {
   /** Nodes that it knows from the start: at least one. */
   seeds: readonly HostPort[];
   credentials: ChannelCredentials;
+  /** Makes the headers of calls. A function, so that printing a client does not show the token. */
+  headers: () => Metadata;
   deadlineMs: number;
   discover: boolean;
   /** Undefined: nothing is kept. */
@@ -58,16 +60,37 @@ export function targetOf(
     return {
       ...{ seeds, discover, deadlineMs },
       credentials: channelCredentials(tls),
+      headers: headersWith(options.token ?? process.env.RINGFOLD_TOKEN ?? ''),
       nearCache: nearCache === undefined ? undefined : nearCacheBounds(nearCache),
     };
   });
 }
 
-/** `ringfold://host:port,host:port?deadlineMs=500`; the scheme may be left out. */
+/** The headers of calls with this token. @throws INVALID_ARGUMENT */
+export function headersWith(given: unknown): Target['headers'] {
+  const token = typeof given === 'string' ? given.trim() : undefined;
+  if (token === undefined || !/^[\w-]{0,256}$/.test(token))
+    throw invalid('the token, or RINGFOLD_TOKEN, must be the one word that `ringfold access grant` printed');
+  return () => {
+    const headers = new Metadata();
+    if (token !== '') headers.set('authorization', `Bearer ${token}`);
+    return headers;
+  };
+}
+
+/** `ringfold://TOKEN@host:port,host:port?deadlineMs=500`; scheme and token may be left out. */
 function optionsOf(text: string): ConnectOptions {
   const url = text.startsWith(SCHEME) ? text.slice(SCHEME.length) : text;
-  const [nodes = '', ...rest] = url.split('?');
-  return { addresses: nodes.replace(/\/$/, '').split(','), ...stringOptions(rest.join('?')) };
+  const [authority = '', ...rest] = url.split('?');
+  const at = authority.includes('://') ? -1 : authority.lastIndexOf('@');
+  const token = at === -1 ? undefined : authority.slice(0, at);
+  if (token?.includes(':'))
+    throw invalid('a connection string has no user and password, only a token: ringfold://TOKEN@host:port');
+  const addresses = authority
+    .slice(at + 1)
+    .replace(/\/$/, '')
+    .split(',');
+  return { token, addresses, ...stringOptions(rest.join('?')) };
 }
 
 function stringOptions(query: string): Partial<ConnectOptions> {
@@ -121,7 +144,7 @@ function addressesOf({ address, addresses }: ConnectOptions): readonly string[] 
 }
 
 function nodeAt(address: string, usualPort: number): HostPort {
-  const node = typeof address === 'string' ? parseHostPort(address) : undefined;
+  const node = typeof address === 'string' && !address.includes('@') ? parseHostPort(address) : undefined;
   if (node === undefined || node.port === 0) {
     throw invalid(`an address is host:port, not ${shown(address)}${misfit(address, usualPort)}`);
   }
@@ -136,7 +159,7 @@ function misfit(address: unknown, usualPort: number): string {
   if (typeof address !== 'string') return example;
   const meant = [`${address}:${usualPort}`, `[${address}]:${usualPort}`].find((text) => parseHostPort(text));
   if (meant !== undefined) return `. Did you mean ${meant}?`;
+  if (address.includes('@')) return '; put the token in RINGFOLD_TOKEN';
   if (address.includes('://')) return '; the scheme of a connection string is ringfold://';
-  if (address.includes('@')) return '; there are no user and password in it';
   return address.includes('/') ? '; there is no path in it' : example;
 }

@@ -50,6 +50,8 @@ export interface ConnectOptions {
   nearCache?: NearCacheOptions | undefined;
   /** Default: no encryption. `{}` is enough for a node whose certificate a well-known authority has signed. */
   tls?: TlsOptions | undefined;
+  /** Of an account (docs/access.md); empty for none. Default: the environment variable `RINGFOLD_TOKEN`. */
+  token?: string | undefined;
 }
 
 /** `{}` for the defaults. */
@@ -106,6 +108,8 @@ export interface AppendResult {
   repeated: boolean;
   /** The stream had no events before: it is new, or was removed. */
   beganStream: boolean;
+  /** Events that a `filter` of the model dropped; absent for none. If that is all, `firstRevision` > `lastRevision`. */
+  filteredEvents?: number;
 }
 
 /** One of many appends in `appendMany`. */
@@ -178,6 +182,8 @@ export interface RecordedEvent<Data = unknown> {
   isTimeGiven: boolean;
   recordedAt: Date;
   appendId: string;
+  /** The account that appended it, or `consumer:NAME`. Absent if access control was off. */
+  actor?: string;
 }
 
 export interface ReadOptions extends CallOptions {
@@ -255,6 +261,8 @@ export interface StreamRemoval {
   lastRevision: bigint;
   /** When the event of that revision was recorded. */
   lastRecordedAt: Date;
+  /** Which account removed it, and when. Absent if access control was off. */
+  audit?: { actor: string; at: Date };
 }
 
 /** What a subscription yields besides when it was asked for removals. */

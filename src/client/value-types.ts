@@ -81,7 +81,7 @@ export interface WriteOptions extends CallOptions {
 
 export interface WriteResult {
   /** In the order of `appends`. */
-  appends: { firstRevision: bigint; lastRevision: bigint; beganStream: boolean }[];
+  appends: { firstRevision: bigint; lastRevision: bigint; beganStream: boolean; filteredEvents?: number }[];
   /** Of all values that were put; undefined without values. */
   valueVersion: bigint | undefined;
   sessionToken: string;

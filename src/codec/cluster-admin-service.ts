@@ -1,5 +1,6 @@
 import { ringfold } from './generated/messages.js';
 import { coding, methodsOf } from './method.js';
+import * as access from './wire/access.js';
 import * as requests from './wire/admin-requests.js';
 import * as views from './wire/cluster-views.js';
 import { nodeViewFromWire, nodeViewToWire } from './wire/node-view.js';
@@ -57,6 +58,8 @@ const snapshotPiece = coding(
   snapshots.snapshotPieceFromWire,
 );
 const memberEvent = coding(v1.WatchMembersResponse, views.memberEventToWire, views.memberEventFromWire);
+const accessChange = coding(v1.ChangeAccessRequest, access.accessChangeToWire, access.accessChangeFromWire);
+const accountList = coding(v1.AccountList, access.accountsToWire, access.accountsFromWire);
 
 const { unary, serverStream } = methodsOf(CLUSTER_ADMIN_SERVICE_NAME);
 
@@ -74,4 +77,6 @@ export const CLUSTER_ADMIN_SERVICE = {
   splitPartition: unary('SplitPartition', splitRequest, splitView),
   movePartition: unary('MovePartition', moveRequest, empty),
   snapshot: serverStream('Snapshot', snapshotRequest, snapshotPiece),
+  listAccounts: unary('ListAccounts', empty, accountList),
+  changeAccess: unary('ChangeAccess', accessChange, accountList),
 };

@@ -1,4 +1,5 @@
 /** The cluster's record and the commands that change it ↔ bytes: proto/ringfold/internal/cluster.proto. */
+
 import type { ClusterCommand, MemberProfile } from '../core/cluster/commands.js';
 import type {
   ClusterRecord,
@@ -12,6 +13,7 @@ import { HASH_SPACE_SIZE } from '../core/hash.js';
 import type { KeyRange } from '../core/key-range.js';
 import { ringfold } from './generated/messages.js';
 import { Reader } from './protobuf-runtime.js';
+import { accessChangeFromWire, accessChangeToWire, accountsFromWire, accountsToWire } from './wire/access.js';
 
 const { ClusterCommand: CommandMessage, ClusterRecordRow, MemberStatus: StatusNumber } = ringfold.internal;
 
@@ -27,6 +29,7 @@ export function encodeClusterRecord(record: ClusterRecord): Uint8Array {
       record.foundedPartitionCount === record.partitions.length ? undefined : record.foundedPartitionCount,
     splits: record.splits as PartitionSplit[],
     moves: record.moves as ReplicaMove[],
+    ...accountsToWire(record.accounts),
     members: record.members.map((member) => ({
       profile: profileToMessage(member),
       status: NUMBER_OF_STATUS[member.status],
@@ -56,6 +59,7 @@ export function decodeClusterRecord(bytes: Uint8Array): ClusterRecord {
     })),
     moves: message.moves.map(moveFromMessage),
     members: message.members.map(memberFromMessage),
+    accounts: accountsFromWire(message),
   };
 }
 
@@ -101,6 +105,8 @@ function commandToMessage(command: ClusterCommand): ringfold.internal.IClusterCo
       return { beginSplit: { partition: command.partition, atHash: command.atHash } };
     case 'finish_split':
       return { finishSplit: command.child };
+    case 'change_access':
+      return { changeAccess: { ...command, change: accessChangeToWire(command.change) } };
     case 'move_replica': {
       const { partition, fromNodeId, toNodeId } = command;
       return { moveReplica: { partition, fromNodeId, toNodeId } };
@@ -138,6 +144,15 @@ function commandFromMessage(message: ringfold.internal.ClusterCommand): ClusterC
       return { kind: 'finish_split', child: message.finishSplit ?? 0 };
     case 'moveReplica':
       return { kind: 'move_replica', ...moveFromMessage(message.moveReplica ?? {}) };
+    case 'changeAccess': {
+      const { change, by, atMs } = message.changeAccess ?? {};
+      return {
+        kind: 'change_access',
+        change: accessChangeFromWire(change ?? {}),
+        by: by ?? '',
+        atMs: atMs ?? 0,
+      };
+    }
     default:
       return undefined;
   }

@@ -1,4 +1,5 @@
 /** Entries of a partition's log ↔ bytes: proto/ringfold/internal/log.proto. */
+import { auditOf } from '../core/access/actor.js';
 import type { ExpectedRevision, RemovedAppend } from '../core/customer-store.js';
 import { RingfoldError } from '../core/errors.js';
 import type {
@@ -196,6 +197,7 @@ function restoreFromMessage(message: ringfold.internal.IRestoreCommand): Restore
       aggregateType: removal.aggregateType ?? '',
       lastRevision: removal.lastRevision ?? 0,
       lastRecordedAtMs: removal.lastRecordedAtMs ?? 0,
+      ...auditOf(removal),
     })),
     removedAppends: (message.removedAppends ?? []).map((append) => ({
       appendId: append.appendId ?? NO_BYTES,

@@ -1,4 +1,5 @@
 /** Row values ↔ domain records: proto/ringfold/internal/storage.proto. Decoding throws on bytes that are none. */
+import { auditOf } from '../core/access/actor.js';
 import type { StoredEvent } from '../core/customer-store.js';
 import type {
   AppendRecord,
@@ -123,6 +124,7 @@ function removedStream(stream: ringfold.internal.TombstoneRow.IStream): RemovedS
     lastRevision: stream.lastRevision ?? 0,
     lastRecordedAtMs: stream.lastRecordedAtMs ?? 0,
     index: stream.index ?? 0,
+    ...auditOf(stream),
   };
 }
 

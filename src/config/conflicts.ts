@@ -1,4 +1,4 @@
-import { PORT_MAX, parseHostPort } from '../lib/host-port.js';
+import { isLoopback, PORT_MAX, parseHostPort } from '../lib/host-port.js';
 import { type Config, flagOf, type OptionName } from './options.js';
 
 /** Options that are fine each for itself, but not together. */
@@ -13,7 +13,7 @@ const HEARTBEATS_PER_ELECTION_TIMEOUT_MIN = 3;
 const DERIVED = ['controlListen', 'peerListen', 'gossipListen', 'metricsListen'] as const;
 
 export function conflictsOf(config: Config): Conflict[] {
-  return [...raftTiming(config), ...founding(config), ...ports(config)];
+  return [...raftTiming(config), ...founding(config), ...ports(config), ...unlocking(config)];
 }
 
 function raftTiming({ electionTimeoutMs, heartbeatMs }: Config): Conflict[] {
@@ -23,6 +23,13 @@ function raftTiming({ electionTimeoutMs, heartbeatMs }: Config): Conflict[] {
     `--election-timeout-ms must be at least ${HEARTBEATS_PER_ELECTION_TIMEOUT_MIN} times --heartbeat-ms ` +
     `(${heartbeatMs}ms), so ${leastMs}ms or more, but is ${electionTimeoutMs}ms`;
   return [{ option: 'electionTimeoutMs', message }];
+}
+
+function unlocking({ unlock, controlListen, listen }: Config): Conflict[] {
+  if (!unlock || isLoopback(parseHostPort(controlListen || listen)?.host ?? '')) return [];
+  const message =
+    '--unlock lets anybody use the control port. Keep that on this machine: --control-listen 127.0.0.1:7401';
+  return [{ option: 'unlock', message }];
 }
 
 function founding({ bootstrap, join }: Config): Conflict[] {

@@ -56,6 +56,42 @@ export function optionalAddress(otherwise: string, meaning: string) {
   });
 }
 
+/** Of a port that a node can do without. */
+export function addressOrOff(otherwise: string, meaning: string) {
+  return option(z.literal(['', 'off']).or(hostAndPort), {
+    placeholder: 'host:port',
+    range: `off, or ${HOST_PORT_RANGE}`,
+    default: '',
+    meaning: `${meaning} Default: ${otherwise}.`,
+  });
+}
+
+export function hostNameList(meaning: string) {
+  return option(listOf(z.string().regex(/^[\w.-]+$/)), {
+    kind: 'list',
+    placeholder: 'name',
+    range: 'a list of host names, without ports',
+    default: '',
+    meaning,
+  });
+}
+
+/** Each in the form in which browsers send it. */
+export function originList(meaning: string) {
+  const origin = z
+    .string()
+    .regex(/^https?:\/\/[^/*?#@]+\/?$/)
+    .refine((given) => URL.canParse(given))
+    .transform((given) => new URL(given).origin);
+  return option(listOf(origin), {
+    kind: 'list',
+    placeholder: 'origin',
+    range: 'a list of origins, like https://shop.example',
+    default: '',
+    meaning,
+  });
+}
+
 /** What other machines call this one. */
 export function optionalHost(meaning: string) {
   const schema = z.string().transform(advertisableHost).pipe(z.string());

@@ -2,9 +2,11 @@ import type { z } from 'zod';
 import {
   address,
   addressList,
+  addressOrOff,
   cacheSize,
   choice,
   duration,
+  hostNameList,
   integer,
   list,
   type OptionKind,
@@ -12,6 +14,7 @@ import {
   optionalAddress,
   optionalHost,
   optionalText,
+  originList,
   size,
   sizeOrNone,
   text,
@@ -41,6 +44,18 @@ export const OPTIONS = {
     'the host of --listen, its port + 4',
     'HTTP address for monitoring: /metrics, /healthz, /readyz.',
   ),
+  httpListen: addressOrOff(
+    'the host of --listen, its port + 5',
+    'Address of the HTTP API and the console, or off.',
+  ),
+  controlHttpListen: addressOrOff(
+    'the host of --control-listen, the port of --listen + 6',
+    'Address of the HTTP API and the console for operators, or off.',
+  ),
+  httpHost: hostNameList(
+    'Host names that HTTP clients use for this node. Needed only without access control and TLS.',
+  ),
+  httpCorsOrigin: originList('Origins of web pages that may call the API at --http-listen.'),
   advertise: optionalHost(
     'Host name or IP address that other machines use for this node, if it differs from the one it listens on.',
   ),
@@ -64,7 +79,10 @@ export const OPTIONS = {
     'key',
     'Cluster key: 32 bytes in base64 (openssl rand -base64 32), the same on all nodes. If there are several, the node uses the first and accepts all. Prefer the environment variable: other users can see flags.',
   ),
-  tlsCert: optionalText('path', 'Certificate of this node (PEM), for the client, control and peer ports.'),
+  tlsCert: optionalText(
+    'path',
+    'Certificate of this node (PEM), for the client, control, peer and HTTP ports.',
+  ),
   tlsKey: optionalText('path', 'Private key of --tls-cert (PEM).'),
   tlsCa: optionalText(
     'path',
@@ -73,6 +91,8 @@ export const OPTIONS = {
   insecure: toggle(
     'Allow other machines to reach the gossip and peer ports without a key. Anyone who reaches them can read and change everything.',
   ),
+  unlock: toggle('Let the control port ask for no token, to replace a lost one. It must listen on loopback.'),
+  readLog: optionalText('path', 'File that gets a line of JSON for each read: who read what, and when.'),
   heartbeatMs: duration('10ms', '10s', '150ms', 'Interval at which leaders contact their followers.'),
   electionTimeoutMs: duration(
     '50ms',
@@ -143,12 +163,12 @@ export const OPTIONS = {
     '16KiB',
     '1GiB',
     '256KiB',
-    'Latest events that a partition keeps in memory for subscribers; 16 times as much while one catches up. Older events come from disk.',
+    'Latest events that a partition keeps in memory for subscribers, consumers and indexes; 16 times as much while one catches up. Older events come from disk.',
   ),
   logTailBytesPerPartition: size(
     '16KiB',
     '1GiB',
-    '512KiB',
+    '2MiB',
     'Latest log entries that each replica keeps; up to 16 times as much while a replica is copied. A replica that missed more is copied as a whole.',
   ),
   scanConcurrency: integer(
@@ -162,7 +182,7 @@ export const OPTIONS = {
     '10ms',
     '1h',
     '1s',
-    'Time between updates of indexes and projections. Shorter: more writes. Queries are always up to date.',
+    'Longest time between updates of indexes and projections. Shorter: more writes. Queries are always up to date.',
   ),
   logLevel: choice(
     ['debug', 'info', 'warn', 'error', 'silent'],

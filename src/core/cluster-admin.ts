@@ -91,6 +91,8 @@ export interface NodeView {
   readonly model: ModelSummary;
   /** Indexes and projections that are being built, or that something is wrong with. */
   readonly derived: readonly DerivedStatus[];
+  /** Of data ports that other machines can reach: `access control`, `TLS`, or both. Absent: nothing. */
+  readonly portsLack?: readonly string[];
 }
 
 /** An index or projection, as far as the node leads. */

@@ -13,8 +13,8 @@ export interface ConsumerSettings {
 /** Where a consumer begins when it is new. */
 export type ConsumerStart =
   | { readonly kind: 'beginning' }
-  /** With what is recorded from the moment on when the first process called, so long ago. */
-  | { readonly kind: 'now'; readonly beganAgoMs: number }
+  /** With what is recorded from the moment on when the first process called, so long ago. `beganAtMs` is by its clock. */
+  | { readonly kind: 'now'; readonly beganAgoMs: number; readonly beganAtMs?: number }
   | { readonly kind: 'time'; readonly recordedFromMs: number };
 
 export interface TakeRequest {
@@ -30,6 +30,8 @@ export interface TakeRequest {
   readonly receivedId: number;
   /** The process ends: what it has not finished is for others at once. */
   readonly isLeaving: boolean;
+  /** Deliveries that are done and lead to nothing: this saves a call of `finishEvents`. */
+  readonly doneIds: readonly number[];
 }
 
 /** An event for a consumer, or a call that it has asked for earlier. */
@@ -40,6 +42,8 @@ export interface Delivery {
   readonly key: string;
   /** From 1. */
   readonly attempt: number;
+  /** Processes in a row that ended or fell silent while they had it. */
+  readonly losses: number;
   /** What the consumer keeps for the stream, as JSON; empty: nothing. */
   readonly state: Uint8Array;
   readonly subject: DeliverySubject;
@@ -80,6 +84,14 @@ export interface DeliveryDone {
   /** Names of timers. */
   readonly cancelled: readonly string[];
 }
+
+export const NO_EFFECTS: DeliveryDone = {
+  kind: 'done',
+  state: undefined,
+  writes: [],
+  later: [],
+  cancelled: [],
+};
 
 export interface TimerRequest {
   /** In place of one of the name. */

@@ -34,6 +34,8 @@ export interface RecordedEvent extends StoredEvent {
   appendId: Uint8Array;
   /** In exports, of the first event of a stream whose earlier ones were not retained: the state that they led to. */
   stateBefore?: StateBefore;
+  /** The account that appended it, or `consumer:NAME`. Absent: access control was off. */
+  actor?: string;
 }
 
 export interface StateBefore {
@@ -82,6 +84,8 @@ export interface AppendResult {
   repeated: boolean;
   /** The stream had no events before. An older node does not tell. */
   beganStream?: boolean;
+  /** Events that a stage dropped; undefined for none. If that is all, `firstRevision` is `lastRevision` + 1. */
+  filteredEvents?: number;
 }
 
 /** One atomic change of a customer: events for its streams, values, or both. */
@@ -108,7 +112,12 @@ export interface ValueChange {
 
 export interface WriteResult {
   /** One for each stream of the request, in their order. */
-  streams: readonly { firstRevision: number; lastRevision: number; beganStream: boolean }[];
+  streams: readonly {
+    firstRevision: number;
+    lastRevision: number;
+    beganStream: boolean;
+    filteredEvents?: number;
+  }[];
   /** Of every value that was put. */
   valueVersion: number;
   sessionToken: string;
@@ -223,6 +232,14 @@ export interface StreamRemoval {
   /** All revisions up to this one are gone. */
   lastRevision: number;
   lastRecordedAtMs: number;
+  /** Absent: access control was off. */
+  audit?: RemovalAudit;
+}
+
+/** Which account removed a stream, and when. */
+export interface RemovalAudit {
+  actor: string;
+  atMs: number;
 }
 
 export interface SubscribedRemoval {

@@ -1,3 +1,5 @@
+import { withoutTokens } from '../lib/token-text.js';
+
 /**
  * Everything that can go wrong, as a closed set: `code → retryable`. Retryable means that the very same
  * request may succeed later (an append with the same append id is never applied twice).
@@ -13,13 +15,17 @@ export const ERROR_CODES = {
   INVALID_CHECKPOINT: false,
   INVALID_SESSION_TOKEN: false,
   // The answer is no.
+  UNAUTHENTICATED: false,
+  PERMISSION_DENIED: false,
   REVISION_CONFLICT: false,
   APPEND_ID_REUSED: false,
   REVISION_NOT_REACHED: false,
   CUSTOMER_REMOVED: false,
   FOLD_FAILED: false,
   MODEL_OUTDATED: false,
+  STAGE_FAILED: false,
   // Not now.
+  STAGE_UNAVAILABLE: true,
   RESOURCE_EXHAUSTED: true,
   UNAVAILABLE: true,
   // Another node owns the customer; nothing was done here.
@@ -63,9 +69,9 @@ export class RingfoldError extends Error {
   readonly retryAfterMs: number;
 
   constructor(code: ErrorCode, message: string, options: RingfoldErrorOptions = {}) {
-    super(message, options.cause === undefined ? undefined : { cause: options.cause });
+    super(withoutTokens(message), options.cause === undefined ? undefined : { cause: options.cause });
     this.code = code;
-    this.details = options.details ?? {};
+    this.details = detailsWithoutTokens(options.details ?? {});
     this.retryAfterMs = options.retryAfterMs ?? 0;
   }
 
@@ -89,6 +95,15 @@ export class RingfoldError extends Error {
     const reason = thrown instanceof Error ? thrown.message : String(thrown);
     return new RingfoldError('INTERNAL', `unexpected failure: ${reason}`, { cause: thrown });
   }
+}
+
+function detailsWithoutTokens(details: ErrorDetails): ErrorDetails {
+  return Object.fromEntries(
+    Object.entries(details).map(([name, value]) => [
+      name,
+      typeof value === 'string' ? withoutTokens(value) : value,
+    ]),
+  );
 }
 
 function isOfAnotherCopy(thrown: unknown): thrown is RingfoldError {

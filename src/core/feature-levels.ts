@@ -19,6 +19,8 @@ export const FEATURE_LEVELS = {
   retention: 4,
   /** Consumers share events, and keep what they lead to. */
   consumers: 5,
+  /** The record has accounts, and tombstones say who removed a stream. */
+  accounts: 6,
 } as const;
 
 /** The highest one that this version's software knows: that of new clusters, and of their data directories. */

@@ -70,8 +70,18 @@ export const LIMITS = {
   consumerWritesBytesMax: 256 * 1024,
   /** @limit request Timers that a consumer asks for with one event. */
   consumerTimersMax: 32,
+  /** @limit request Processes in a row that may end while they have an event. Then the event has failed. */
+  consumerLossesMax: 3,
+  /** @limit request The message that is kept of a handler's failure; the rest is cut off. */
+  consumerMessageLengthMax: 1000,
   /** @limit request Deliveries that a process of a consumer has from one node. */
   consumerCapacityMax: 1000,
+  /** @limit request The `timeoutMs` of a stage. */
+  stageTimeoutMsMax: 60_000,
+  /** @limit request What an `enrich` stage adds to one event, as JSON. */
+  enrichedBytesMax: 16 * 1024,
+  /** @limit request Events of the requests that are in the stages of one node, or wait behind them. */
+  intakeEventsMax: 10_000,
   /** @limit request Customers, or keys of a projection, in one page; the client asks for further pages. */
   pageItemsMax: 1000,
 } as const;

@@ -48,3 +48,9 @@ function checkName(name: string, what: string, bytesMax: number): void {
     throw new RingfoldError('INVALID_ARGUMENT', message);
   }
 }
+
+/**
+ * In the metadata of a correction by `ringfold import`: the events that it led to, so that the next version of a line is
+ * compared with this one.
+ */
+export const CORRECTED_TO_MEMBER = 'correctedTo';

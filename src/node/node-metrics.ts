@@ -39,6 +39,14 @@ export const NODE_METRICS = {
     WRITE_SECONDS,
   ),
   appendedEvents: counter('ringfold_appended_events_total', 'Events appended.'),
+  stageEvents: counter('ringfold_stage_events_total', 'Events that reached a stage of `intake`, by result.', {
+    stage: 'name in the model',
+    result: '`passed`, `filtered`, `STAGE_FAILED` or `STAGE_UNAVAILABLE`',
+  }),
+  intakeEvents: gauge(
+    'ringfold_intake_events',
+    'Events of unanswered requests that pass stages or wait behind them. The limit is `intakeEventsMax`.',
+  ),
   lookups: counter('ringfold_lookups_total', 'Lookups answered, by result.', {
     result: `\`found\`, \`not_found\`, \`removed\`, \`not_modified\`, or ${ERROR_CODE}`,
   }),
@@ -100,6 +108,7 @@ export const NODE_METRICS = {
     'Size of the batches written to the store.',
     BATCH_BYTES,
   ),
+  commitRows: counter('ringfold_store_rows_total', 'Rows that were put or deleted.'),
   storeStopped: gauge(
     'ringfold_store_stopped',
     '1 while the node writes nothing because a write to the store failed, else 0.',

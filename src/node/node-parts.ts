@@ -46,6 +46,8 @@ export interface NodeParts {
   freeBytes?: () => number;
   /** Keeps out software that does not know this feature level. Absent where nothing outlives the process. */
   keepOlderSoftwareOut?: (featureLevel: number) => Promise<void>;
+  /** How data ports that other machines can reach are protected. Absent: there are none. */
+  publicPorts?: { hasTls: boolean; needsCertificates: boolean };
   model: Model;
   clock: Clock;
   random: Random;

@@ -2,7 +2,7 @@ import { encodeCursor } from '../codec/checkpoint.js';
 import { encodePeerRequest } from '../codec/peer-request.js';
 import type { Founding } from '../codec/rows.js';
 import { encodeSessionToken } from '../codec/session-token.js';
-import type { ClusterRecord, ReplicaMove } from '../core/cluster/record.js';
+import type { ClusterRecord } from '../core/cluster/record.js';
 import type { CustomerStore } from '../core/customer-store.js';
 import { RingfoldError } from '../core/errors.js';
 import { FEATURE_LEVELS } from '../core/feature-levels.js';
@@ -15,16 +15,18 @@ import { FoldCache } from '../partition/fold-cache.js';
 import { SharedTurns } from '../partition/keepers/shared-turns.js';
 import { SlotKeys } from '../partition/keys.js';
 import type { Partition, PartitionEnvironment } from '../partition/partition.js';
-import { checkFeatureLevel } from '../partition/restore-history.js';
 import type { Membership } from '../ports/membership.js';
 import type { Metrics } from '../ports/metrics.js';
 import type { PeerTransport } from '../ports/peer-transport.js';
 import type { Random } from '../ports/random.js';
+import { AccountGate } from './access/account-gate.js';
+import { NodeAccounts } from './access/node-accounts.js';
 import { ClusterProposals } from './cluster/cluster-proposals.js';
 import { ClusterSeat } from './cluster/cluster-seat.js';
 import { ClusterState } from './cluster/cluster-state.js';
 import { ClusterWatch } from './cluster/cluster-watch.js';
 import { FEATURE_LEVEL_MIN, foundCluster } from './cluster/identity.js';
+import { PartitionCommands } from './cluster/partition-commands.js';
 import { PlacementInForce } from './cluster/placement-in-force.js';
 import { Reconciler } from './cluster/reconciler.js';
 import { TopologySpread } from './cluster/topology-spread.js';
@@ -43,7 +45,7 @@ import { EraseSchedule } from './replica/erase-schedule.js';
 import { GroupRuntime } from './replica/group-runtime.js';
 import { OpeningReplicas } from './replica/opening-replicas.js';
 import { PartitionSubject } from './replica/partition-subject.js';
-import type { AnyReplica } from './replica/replica.js';
+import type { Replica } from './replica/replica.js';
 import { SlotRegistry } from './replica/slot-registry.js';
 import { type NodeNumbers, reportNode } from './report-node.js';
 import { CustomerCalls } from './serve/customer-calls.js';
@@ -66,9 +68,6 @@ const WATCH_INTERVAL_MS = 500;
 const CONSUMERS_INTERVAL_MS = 200;
 const ASK_MEMBERS_INTERVAL_MS = 2000;
 const SPLIT_INTERVAL_MS = 200;
-/** How long whoever asks for a split waits for its number. */
-const SPLIT_LOOK_MS = 20;
-const SPLIT_LOOKS_MAX = 250;
 
 /**
  * The parts of a node, each told where it finds the others, and what news of one means for the rest. `RingfoldNode`
@@ -77,6 +76,8 @@ const SPLIT_LOOKS_MAX = 250;
 export class NodeWiring {
   readonly store: CustomerStore;
   readonly admin: NodeAdmin;
+  readonly gate: AccountGate;
+  readonly accounts: NodeAccounts;
   readonly watches: NodeStateWatches;
   readonly foldCache: FoldCache;
   readonly groups: GroupRuntime;
@@ -131,6 +132,7 @@ export class NodeWiring {
     const model = summaryOf(parts.model);
     this.parts = parts;
     this.settings = settings;
+    this.gate = new AccountGate({ ownNodeId: identity.nodeId, clock, digest: parts.digest });
     this.foldCache = new FoldCache(settings.foldCacheBytes);
     this.customerCache = new ByteBoundedCache(settings.customerCacheBytes);
     this.storage = new StorageSupervisor(parts.storage, { ...parts, onReopened: () => this.resume() });
@@ -139,7 +141,8 @@ export class NodeWiring {
       clock,
       batchSizeBytesMax: settings.batchBytesMax,
       onFailure: (error) => this.storage.handleFailure(error),
-      onCommit: (durationMs, sizeBytes) => this.commitMeter?.(durationMs, sizeBytes),
+      onCommit: (...batch) => this.commitMeter?.(...batch),
+      flush: () => this.groups.frames.flush(),
     });
     this.writer = new BackgroundWriter({
       wake: () => this.groupCommit.wake(this.writer),
@@ -197,6 +200,7 @@ export class NodeWiring {
     this.localStore = new NodeCustomerStore({
       directory: this.local,
       clock,
+      logger,
       model: parts.model,
       scans: new Semaphore(settings.scanConcurrency),
       appendBytesMax: settings.appendBytesMax,
@@ -226,6 +230,7 @@ export class NodeWiring {
       nodeIds: () => [identity.nodeId, ...this.seat.otherMembers()],
       featureLevel: () => this.featureLevel,
       isMember: () => this.record !== undefined,
+      hasAccounts: () => this.gate.accounts.length > 0,
       partitions: () => this.led(),
       store: () => this.store,
       ask: (nodeId, method, request, { principal, deadlineMs, signal }) =>
@@ -280,6 +285,19 @@ export class NodeWiring {
       record: () => this.record,
       leaderNodeId: () => this.routes.otherLeader(CLUSTER_GROUP),
     });
+    this.accounts = new NodeAccounts({
+      ...parts,
+      gate: this.gate,
+      proposals: this.proposals,
+      featureLevel: () => this.featureLevel,
+    });
+    const commands = new PartitionCommands({
+      clock,
+      groups: this.groups,
+      proposals: this.proposals,
+      featureLevel: () => this.featureLevel,
+      map: () => this.local.map,
+    });
     this.seat = new ClusterSeat({
       parts,
       settings,
@@ -313,7 +331,7 @@ export class NodeWiring {
       splitCopyAnswer: (question) => this.splitter.answer(question),
       partitionSnapshot: (request, context) => this.admin.serveSnapshot(request, context),
       snapshotOf: (group) => this.groups.snapshots.send(group),
-      transferLeader: (group, nodeId) => this.transferLeader(group, nodeId),
+      transferLeader: (group, nodeId) => commands.transferLeader(group, nodeId),
     });
     this.spread = new TopologySpread({
       clock,
@@ -363,11 +381,12 @@ export class NodeWiring {
       placement: () => this.placement.current,
       movesInProgress: () => this.reconciler.movesInProgress,
       derived: () => this.deriveSchedule.status(clashes.latest),
+      publicPorts: parts.publicPorts,
       countClashes: () => clashes.refresh(),
       propose: (command) => this.proposals.propose(command),
-      transferLeaderHere: (group, nodeId) => this.transferLeader(group, nodeId),
-      split: (partition, atHash) => this.split(partition, atHash),
-      move: (partition, fromNodeId, toNodeId) => this.move({ partition, fromNodeId, toNodeId }),
+      transferLeaderHere: (group, nodeId) => commands.transferLeader(group, nodeId),
+      split: (partition, atHash) => commands.split(partition, atHash),
+      move: (partition, fromNodeId, toNodeId) => commands.move({ partition, fromNodeId, toNodeId }),
       snapshotHere: (request) => this.local.partition(request.partition).snapshot(request),
       followRecord: (listener) => {
         this.recordListeners.add(listener);
@@ -400,7 +419,7 @@ export class NodeWiring {
       partitions: () => this.local.all(),
       leads: (partition) => this.leads(groupOf(partition)),
       wantedOf: (partition) => this.placement.wantedOf(groupOf(partition)),
-      split: (partition) => this.split(partition, undefined),
+      split: (partition) => commands.split(partition, undefined),
     });
     this.tickers = [
       new Ticker(clock, SPLIT_INTERVAL_MS, () => this.splitter.look()),
@@ -408,10 +427,12 @@ export class NodeWiring {
       new Ticker(clock, this.groups.timing.tickMs, () => {
         this.groups.tick();
         this.reconciler.tick();
+        this.deriveSchedule.tick();
       }),
       new Ticker(clock, WATCH_INTERVAL_MS, () => {
-        this.lookAround();
+        this.checkCluster();
         this.dropOutdated();
+        this.gate.tick();
       }),
       new Ticker(clock, CONSUMERS_INTERVAL_MS, () => this.consumers.look()),
       new Ticker(clock, ASK_MEMBERS_INTERVAL_MS, () => this.seat.askMembers()),
@@ -437,8 +458,7 @@ export class NodeWiring {
 
   /** Where this node leads. */
   private dropOutdated(): void {
-    for (const partition of this.local.all()) {
-      if (!this.leads(groupOf(partition.number))) continue;
+    for (const partition of this.led()) {
       partition.expire().catch((thrown: unknown) => {
         const { code, message } = RingfoldError.from(thrown);
         const { logger } = this.parts;
@@ -483,6 +503,7 @@ export class NodeWiring {
       isStoreStopped: this.groupCommit.stoppedBy !== undefined,
       storeFreeBytes: parts.freeBytes?.(),
       mailboxes: replicas.map(({ log }) => log?.waitingCount ?? 0),
+      intake: this.localStore.intakeNumbers,
       waitingAppendBytes: this.localStore.waitingAppendBytes,
       foldCache: this.foldCache,
       replicas: replicas.filter(({ group }) => group !== CLUSTER_GROUP).map(statusOf),
@@ -557,7 +578,7 @@ export class NodeWiring {
     return new ClusterState(this.storage, new SlotKeys(slot), (record) => this.noteRecord(record));
   }
 
-  private noteReplica(group: number, replica: AnyReplica | undefined): void {
+  private noteReplica(group: number, replica: Replica | undefined): void {
     const subject = replica?.subject;
     if (group === CLUSTER_GROUP) {
       this.clusterState = subject instanceof ClusterState ? subject : undefined;
@@ -573,46 +594,7 @@ export class NodeWiring {
   }
 
   private leads(group: number): boolean {
-    const log = this.groups.replicas.get(group)?.log;
-    return log !== undefined && log.stopped === undefined && log.raft.role === 'leader';
-  }
-
-  /** Answers when it is agreed on. Without a hash: in the middle. */
-  private async split(
-    partition: number,
-    asked: number | undefined,
-  ): Promise<{ child: number; atHash: number }> {
-    checkFeatureLevel(this.featureLevel, FEATURE_LEVELS.partitionSplits, 'split partitions');
-    const { start, end } = this.local.map.ranges[partition] ?? { start: 0, end: 0 };
-    const atHash = asked ?? Math.floor((start + end) / 2);
-    await this.proposals.propose({ kind: 'begin_split', partition, atHash });
-    const isChild = ({ start }: KeyRange, number: number) => number !== partition && start === atHash;
-    // It is agreed on; this node may hear of it a moment later.
-    for (let looks = 0; looks < SPLIT_LOOKS_MAX; looks++) {
-      const child = this.local.map.ranges.findIndex(isChild);
-      if (child !== -1) return { child, atHash };
-      await new Promise<void>((resolve) => void this.parts.clock.schedule(SPLIT_LOOK_MS, resolve));
-    }
-    throw new RingfoldError(
-      'UNAVAILABLE',
-      `partition ${partition} is being split, but this node has not heard of it yet; \`ringfold partitions\` shows it`,
-    );
-  }
-
-  private async move(move: ReplicaMove): Promise<void> {
-    checkFeatureLevel(this.featureLevel, FEATURE_LEVELS.partitionSplits, 'move partitions by hand');
-    await this.proposals.propose({ kind: 'move_replica', ...move });
-  }
-
-  private async transferLeader(group: number, toNodeId: string): Promise<void> {
-    const log = this.groups.replicas.get(group)?.log;
-    if (log === undefined || !this.leads(group)) throw this.groups.notOwner(group);
-    const replica = log.raft.configuration.replicas.find(({ nodeId }) => nodeId === toNodeId);
-    if (replica?.role !== 'voter') {
-      const message = `node ${toNodeId} has no voting replica of the partition, so it cannot lead it`;
-      throw new RingfoldError('INVALID_ARGUMENT', message);
-    }
-    log.transferLeadership(replica.id);
+    return this.groups.replicas.get(group)?.isLeader === true;
   }
 
   // ---- the cluster
@@ -621,10 +603,9 @@ export class NodeWiring {
     const isFirst = this.local.map.isEmpty;
     this.local.learn(record);
     this.noteMembership();
-    if (isFirst) {
-      this.hasJoined();
-      this.opening.goOn();
-    }
+    this.gate.learn(record);
+    if (this.gate.recordIndex !== undefined) this.hasJoined();
+    if (isFirst) this.opening.goOn();
     for (const nodeId of this.seat.otherMembers()) this.spread.tellAllTo(nodeId);
     for (const listener of this.recordListeners) listener();
     this.seat.noteRecord(record);
@@ -651,7 +632,7 @@ export class NodeWiring {
     await this.opening.begin();
   }
 
-  lookAround(): void {
+  checkCluster(): void {
     this.seat.keepRecordTrue();
     this.seat.keepOlderSoftwareOut();
     this.watch.look();

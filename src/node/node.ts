@@ -1,4 +1,5 @@
 import type { Founding } from '../codec/rows.js';
+import type { AccessAdmin } from '../core/access/access-admin.js';
 import type { ClusterRecord } from '../core/cluster/record.js';
 import type { EventConsumers } from '../core/consumers.js';
 import type { CustomerQueries } from '../core/customer-queries.js';
@@ -9,6 +10,7 @@ import type { PartitionMap } from '../core/partition-map.js';
 import type { FoldCache } from '../partition/fold-cache.js';
 import type { Partition } from '../partition/partition.js';
 import type { Metrics } from '../ports/metrics.js';
+import type { AccountGate } from './access/account-gate.js';
 import { identityAtStart } from './cluster/identity.js';
 import type { PlacementInForce } from './cluster/placement-in-force.js';
 import type { NodeParts, NodeSettings, ServiceAddresses } from './node-parts.js';
@@ -29,6 +31,9 @@ export class RingfoldNode {
   readonly queries: CustomerQueries;
   readonly consumers: EventConsumers;
   readonly admin: NodeAdmin;
+  readonly accounts: AccessAdmin;
+  /** The members above check no rights: ports get them through the guards in `access`, which ask this. */
+  readonly gate: AccountGate;
   readonly watches: NodeStateWatches;
   readonly foldCache: FoldCache;
   readonly groups: GroupRuntime;
@@ -64,6 +69,8 @@ export class RingfoldNode {
     this.queries = wiring.queries;
     this.consumers = wiring.consumers;
     this.admin = wiring.admin;
+    this.accounts = wiring.accounts;
+    this.gate = wiring.gate;
     this.watches = wiring.watches;
     this.foldCache = wiring.foldCache;
     this.groups = wiring.groups;
@@ -160,7 +167,7 @@ export class RingfoldNode {
     wiring.noteMembership();
     membership.seek(this.settings.join);
     // Others find this node by what the record says of it.
-    wiring.lookAround();
+    wiring.checkCluster();
     seat.askMembers();
     for (const ticker of wiring.tickers) ticker.start();
     wiring.spread.start();

@@ -2,6 +2,7 @@ import type { NodeView, ReplicaStatus } from '../core/cluster-admin.js';
 import type { Membership } from '../ports/membership.js';
 import type { Report } from '../ports/metrics.js';
 import type { PeerTraffic } from '../ports/peer-transport.js';
+import type { IntakeNumbers } from './intake/intake.js';
 import { NODE_METRICS } from './node-metrics.js';
 
 /** The numbers that a node's parts keep anyway, at one moment. */
@@ -14,6 +15,7 @@ export interface NodeNumbers {
   /** Requests that wait, one number a mailbox. */
   mailboxes: readonly number[];
   waitingAppendBytes: number;
+  intake: IntakeNumbers;
   foldCache: { readonly hits: number; readonly misses: number; readonly sizeBytes: number };
   /** Of the partitions. */
   replicas: readonly ReplicaStatus[];
@@ -50,6 +52,7 @@ export function reportNode(report: Report, numbers: NodeNumbers): void {
   report(NODE_METRICS.foldCacheHits, foldCache.hits);
   report(NODE_METRICS.foldCacheMisses, foldCache.misses);
   report(NODE_METRICS.foldCacheBytes, foldCache.sizeBytes);
+  reportIntake(report, numbers.intake);
   reportReplicas(report, numbers);
   report(NODE_METRICS.elections, raft.elections);
   report(NODE_METRICS.leaderChanges, raft.leaderChanges);
@@ -61,6 +64,13 @@ export function reportNode(report: Report, numbers: NodeNumbers): void {
   report(NODE_METRICS.proxiedRequests, numbers.proxiedRequests);
   report(NODE_METRICS.watchedStates, watches.count);
   report(NODE_METRICS.watchedStatesEnded, watches.ended);
+}
+
+function reportIntake(report: Report, { waitingEvents, stages }: IntakeNumbers): void {
+  report(NODE_METRICS.intakeEvents, waitingEvents);
+  for (const { name: stage, counts } of stages)
+    for (const [result, count] of Object.entries(counts))
+      report(NODE_METRICS.stageEvents, count, { stage, result });
 }
 
 function reportReplicas(report: Report, { clusterReplica, replicas }: NodeNumbers): void {

@@ -160,7 +160,7 @@ function answerAgain(
   return { outcome, commits: [], erasures };
 }
 
-function reused({ firstRevision, lastRevision, hasNoEvents }: AppendRecord): RingfoldError {
+export function reused({ firstRevision, lastRevision, hasNoEvents }: AppendRecord): RingfoldError {
   const message =
     'this append id was used before for this customer with other events or values; every append needs an id of its ' +
     'own, and only a retry of the same request may repeat it';

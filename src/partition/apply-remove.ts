@@ -1,4 +1,5 @@
 import { encodeErasure } from '../codec/rows.js';
+import { isActor } from '../core/access/actor.js';
 import { expectationFailure } from '../core/stream/expected-revision.js';
 import type { RemoveEntry } from '../core/stream/log-entry.js';
 import { headOf, type RemovedStream, type StreamHead, type Tombstone } from '../core/stream/records.js';
@@ -12,7 +13,7 @@ const DELETION = { value: undefined, expectedVersion: undefined, expiresAtMs: 0 
 
 export interface RemoveDecision {
   outcome: Outcome;
-  removed: readonly StreamHead[];
+  removed: readonly (StreamHead & Pick<RemovedStream, 'audit'>)[];
 }
 
 /**
@@ -32,7 +33,8 @@ export function applyRemove(
   const { aggregateType, expectedRevision } = entry;
   const isConcerned = (stream: StreamHead | RemovedStream) =>
     aggregateType === undefined || stream.aggregateType === aggregateType;
-  const removed = (customer?.streams ?? []).filter(isConcerned);
+  const audited = isActor(entry.actor) ? { audit: { actor: entry.actor, atMs: entry.stampedAtMs } } : {};
+  const removed = (customer?.streams ?? []).filter(isConcerned).map((head) => ({ ...head, ...audited }));
   const values = aggregateType === undefined ? (customer?.values ?? []) : [];
 
   if (expectedRevision !== undefined) {
@@ -57,7 +59,7 @@ export function applyRemove(
   const digest = rows.digestOf(address);
   const ofCustomer = entry.isOfCustomer ? { customerRemovedIndex: index } : {};
   rows.putTombstone(batch, address, {
-    ...withRemoved(tombstone, [...removed, ...lone], index),
+    ...withRemoved(tombstone, [...removed, ...lone], { index, ...audited }),
     ...ofCustomer,
   });
   if (!isThere) return { outcome, removed };
@@ -69,7 +71,7 @@ export function applyRemove(
   }
   const deletions = values.map(({ name }) => ({ ...DELETION, name }));
   rows.putRecord(batch, address, {
-    streams: (customer?.streams ?? []).filter((head) => !removed.includes(head)),
+    streams: (customer?.streams ?? []).filter((head) => !isConcerned(head)),
     values: rows.putValues(batch, address, customer?.values ?? [], deletions, index),
     hasTombstone: true,
   });
@@ -79,11 +81,11 @@ export function applyRemove(
 function withRemoved(
   before: Tombstone | undefined,
   removed: readonly (StreamHead | RemovedStream)[],
-  index: number,
+  removal: Pick<RemovedStream, 'index' | 'audit'>,
 ): Tombstone {
   const streams = new Map((before?.streams ?? []).map((stream) => [stream.aggregateType, stream]));
   for (const { aggregateType, lastRevision, lastRecordedAtMs } of removed) {
-    const stream: RemovedStream = { aggregateType, lastRevision, lastRecordedAtMs, index };
+    const stream: RemovedStream = { aggregateType, lastRevision, lastRecordedAtMs, ...removal };
     streams.set(aggregateType, stream);
   }
   const isRemoved = ({ aggregateType }: RemovedStream) =>

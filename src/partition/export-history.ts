@@ -162,9 +162,9 @@ export async function* removedHistories(source: HistorySource, row: Row): AsyncG
 export function removalsOf(row: Row): StreamRemoval[] {
   const { hash, customerDigest: digest } = parseDigestKey(row.key);
   const removals = decodeTombstone(row.value).streams.map(
-    ({ aggregateType, lastRevision, lastRecordedAtMs }): StreamRemoval => ({
+    ({ index: _, ...stream }): StreamRemoval => ({
       ...{ customerId: '', customerHash: hash, customerDigest: digest },
-      ...{ aggregateType, lastRevision, lastRecordedAtMs },
+      ...stream,
     }),
   );
   // Not in the order of their removal: a copy may have learnt of them in another one.

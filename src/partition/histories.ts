@@ -14,6 +14,8 @@ import { type SnapshotOptions, snapshotHistories } from './snapshot-history.js';
 export interface RestoreContext {
   stampedAtMs: number;
   principal: string;
+  /** As in RestoreOptions. */
+  keepsAudits: boolean;
   propose: (entry: RestoreEntry | AppendEntry) => Promise<Outcome>;
   /** Resolves when all that was committed before the call can be read. */
   caughtUp: () => Promise<unknown>;

@@ -45,6 +45,20 @@ export class Lookups {
     return this.attempt(address, aggregate, asOf, 1);
   }
 
+  /**
+   * The current state, for one who goes through all customers once. It stays out of the cache, where it would displace the
+   * states that callers ask for, unless the stream is long enough to be met again.
+   */
+  findInPassing(address: CustomerAddress, aggregate: Aggregate): Found | Promise<Found> {
+    const head = this.head(address, aggregate);
+    const isShort = head !== undefined && head.lastRevision - head.firstRevision < COMMITS_PER_TURN;
+    return this.find(
+      address,
+      aggregate,
+      isShort ? { kind: 'revision', revision: head.lastRevision } : undefined,
+    );
+  }
+
   private attempt(
     address: CustomerAddress,
     aggregate: Aggregate,

@@ -7,7 +7,7 @@ const BYTES_PER_UNIT_MAX = 3;
 
 /** About what an event takes in a message: with small events the names are more than the data. */
 export function messageSizeBytes(event: RecordedEvent): number {
-  const { customerId, aggregateType, type, data, metadata, stateBefore } = event;
-  const names = (customerId.length + aggregateType.length + type.length) * BYTES_PER_UNIT_MAX;
+  const { customerId, aggregateType, type, data, metadata, stateBefore, actor = '' } = event;
+  const names = (customerId.length + aggregateType.length + type.length + actor.length) * BYTES_PER_UNIT_MAX;
   return FIXED_BYTES + names + data.length + metadata.length + (stateBefore?.state.length ?? 0);
 }

@@ -3,8 +3,6 @@ import type { RangeRow, SplitOff } from '../codec/replica-rows.js';
 import type { SnapshotPiece, SnapshotRequest } from '../core/cluster-admin.js';
 import type { ConsumerSettings, ConsumerStart } from '../core/consumers.js';
 import type {
-  AppendRequest,
-  AppendResult,
   CallContext,
   Consistency,
   CustomerHistory,
@@ -19,25 +17,21 @@ import type {
   ReadBatch,
   ReadRequest,
   RecordedEvent,
-  RemoveRequest,
-  RemoveResult,
   RestoreResult,
-  WriteRequest,
-  WriteResult,
 } from '../core/customer-store.js';
 import { RingfoldError } from '../core/errors.js';
 import { FEATURE_LEVELS } from '../core/feature-levels.js';
 import { customerHash } from '../core/hash.js';
 import { isSameRange, type KeyRange } from '../core/key-range.js';
 import type { Aggregate } from '../core/model/aggregate.js';
+import { checkEventsKnown } from '../core/model/chosen-events.js';
 import type { Model } from '../core/model/model.js';
 import { type Cursor, reachedIndex } from '../core/stream/cursor.js';
 import type { HistoryMarks, MarkedPosition } from '../core/stream/history-marks.js';
-import type { AppendEntry, LogEntry, RemoveEntry, SetEntry, SplitEntry } from '../core/stream/log-entry.js';
+import type { LogEntry, SetEntry, SplitEntry } from '../core/stream/log-entry.js';
 import { type FoldedState, headOf } from '../core/stream/records.js';
 import { assert } from '../lib/assert.js';
 import { NO_BYTES } from '../lib/bytes.js';
-import { timedUuid } from '../lib/uuid.js';
 import type { BackgroundWrites } from '../ports/background-writes.js';
 import type { Clock } from '../ports/clock.js';
 import type { Digest } from '../ports/digest.js';
@@ -45,8 +39,10 @@ import type { PartitionLog } from '../ports/partition-log.js';
 import type { Random } from '../ports/random.js';
 import type { RowBatch, Storage } from '../ports/storage.js';
 import { consumerOf, consumersOf } from './consumers/consumer-keepers.js';
-import { Consumption, type ConsumptionGroup, type ConsumptionOptions } from './consumers/consumption.js';
+import { Consumption } from './consumers/consumption.js';
+import type { ConsumptionGroup, ConsumptionOptions } from './consumers/consumption-options.js';
 import { type CustomerRecordCache, CustomerRows } from './customer-rows.js';
+import { CustomerWrites } from './customer-writes.js';
 import { refuseOutdatedCuts } from './cut-states.js';
 import { DamageGuard } from './damage-guard.js';
 import { Eraser } from './eraser.js';
@@ -69,14 +65,13 @@ import { type Found, Lookups } from './lookup.js';
 import { newestShape } from './newest-shape.js';
 import type { Outcome } from './outcome.js';
 import { Positions } from './positions.js';
-import { type PrepareOptions, prepareAppend, prepareWrite } from './prepare-append.js';
 import { checkFeatureLevel } from './restore-history.js';
 import { Retention } from './retention.js';
 import { Leftovers } from './split/leftovers.js';
 import { movedOn, Splitting } from './split/splitting.js';
 import { PartitionStateMachine } from './state-machine.js';
 import { readStream } from './stream-reader.js';
-import { hasValueRoom, readValues, tooManyValues, type ValuesSource } from './values.js';
+import { readValues, type ValuesSource } from './values.js';
 
 /** A read whose session token was looked at. */
 export type PlacedRead<Request> = Request & {
@@ -139,6 +134,8 @@ export class Partition {
   readonly keys: SlotKeys;
   /** What the partition's log drives. */
   readonly machine: PartitionStateMachine;
+  /** Appends, writes of values and removals. */
+  readonly writes: CustomerWrites;
   /** Who keeps states of this copy. */
   readonly interests = new Interests();
   private readonly environment: PartitionEnvironment;
@@ -190,6 +187,15 @@ export class Partition {
     this.foldCache = environment.foldCache.of(slot);
     const cache = this.foldCache;
     this.rows = new CustomerRows(storage, this.keys, digest, environment.customerCache);
+    this.writes = new CustomerWrites(environment, {
+      keys: this.keys,
+      rows: this.rows,
+      guard: this.guard,
+      log: () => this.attachedLog,
+      checkServing: () => this.checkServing(),
+      tokenFor: (hash, index) => this.tokenFor(hash, index),
+      onDone: () => this.operations++,
+    });
     const source = { partition: number, storage, keys: this.keys, rows: this.rows, digest };
     this.histories = new Histories(source);
     this.values = { storage, keys: this.keys, rows: this.rows };
@@ -270,96 +276,11 @@ export class Partition {
 
   // ---- requests
 
-  async append(request: AppendRequest, hash: number, context: CallContext): Promise<AppendResult> {
-    this.checkServing();
-    const entry = prepareAppend(request, this.prepareOptions(context));
-    const { streams, repeated, index } = await this.proposeAppend(entry, hash, context);
-    const { firstRevision, lastRevision, beganStream } = streams[0]!;
-    return {
-      firstRevision,
-      lastRevision,
-      repeated,
-      beganStream,
-      sessionToken: this.tokenFor(hash, index),
-    };
-  }
-
-  async write(request: WriteRequest, hash: number, context: CallContext): Promise<WriteResult> {
-    this.checkServing();
-    const entry = prepareWrite(request, this.prepareOptions(context));
-    const { customerId, streams: asked, values } = request;
-    if (values.length > 0 || asked.length !== 1) {
-      const what = 'keep values or append to several aggregates at once';
-      checkFeatureLevel(this.environment.featureLevel(), FEATURE_LEVELS.customerValues, what);
-      const address = customerAddress('', customerId, hash);
-      const latest = () => this.guard.run(() => this.rows.latest(address));
-      // A follower that is behind must not refuse what the leader has room for.
-      if (!hasValueRoom(latest(), values)) await this.attachedLog.readBarrier();
-      if (!hasValueRoom(latest(), values)) throw tooManyValues(customerId);
-    }
-    const { streams, repeated, index } = await this.proposeAppend(entry, hash, context);
-    const sessionToken = this.tokenFor(hash, index);
-    return { streams, repeated, valueVersion: values.length === 0 ? 0 : index, sessionToken };
-  }
-
   /** Of what was written. The customer may have left by the time that it is answered: then of the range before that. */
   private tokenFor(hash: number, index: number): string {
     if (this.keys.has(hash)) return this.positions.sessionToken(index);
     const position = { index, mark: this.marks.at(index) };
     return this.environment.sessionToken(this.splitting.formerRange, position);
-  }
-
-  private prepareOptions({ principal }: CallContext): PrepareOptions {
-    const { clock, random, digest, model, featureLevel } = this.environment;
-    const nowMs = clock.nowMs();
-    return {
-      aggregate: (type) => model.aggregate(type),
-      digest,
-      nowMs,
-      newAppendId: () => timedUuid(random.uuid(), nowMs),
-      principal,
-      isStamped: featureLevel() >= FEATURE_LEVELS.stampedAppends,
-    };
-  }
-
-  private async proposeAppend(
-    entry: AppendEntry,
-    hash: number,
-    context: CallContext,
-  ): Promise<Extract<Outcome, { kind: 'appended' }>> {
-    if (!this.keys.has(hash)) throw movedOn();
-    const outcome = await this.attachedLog.propose(entry, context);
-    if (outcome.kind === 'refused') throw outcome.error;
-    assert(outcome.kind === 'appended', 'an append entry becomes an append');
-    this.operations++;
-    return outcome;
-  }
-
-  async remove(request: RemoveRequest, context: CallContext): Promise<RemoveResult> {
-    this.checkServing();
-    const { customerId, aggregateType, expectedRevision } = request;
-    if (expectedRevision !== undefined && aggregateType === undefined) {
-      const message = 'an expected revision belongs to one stream: name its aggregate type';
-      throw new RingfoldError('INVALID_ARGUMENT', message);
-    }
-    const entry: RemoveEntry = {
-      kind: 'remove',
-      space: '',
-      customerId,
-      stampedAtMs: this.environment.clock.nowMs(),
-      actor: context.principal,
-      aggregateType,
-      expectedRevision,
-      isOfCustomer:
-        aggregateType === undefined && this.environment.featureLevel() >= FEATURE_LEVELS.customerValues,
-    };
-    const outcome = await this.attachedLog.propose(entry, context);
-    if (outcome.kind === 'refused') throw outcome.error;
-    assert(outcome.kind === 'removed', 'a remove entry becomes a removal');
-    const { removedStreams, removedValues, index } = outcome;
-    this.operations++;
-    const sessionToken = this.tokenFor(customerHash('', customerId), index);
-    return { removedStreams, removedValues, sessionToken };
   }
 
   getValues(request: PlacedRead<GetValuesRequest>, hash: number): GetValuesResult | Promise<GetValuesResult> {
@@ -511,6 +432,7 @@ export class Partition {
     const restoring = {
       stampedAtMs: this.environment.clock.nowMs(),
       principal: context.principal,
+      keepsAudits: this.environment.featureLevel() >= FEATURE_LEVELS.accounts,
       propose: (entry: LogEntry) => this.attachedLog.propose(entry, context),
       caughtUp: () => this.readIndex(),
     };
@@ -729,7 +651,7 @@ export class Partition {
 
   /** A consumer's way through the partition, for as long as this replica leads. */
   consume(settings: ConsumerSettings, start: ConsumerStart, group: ConsumptionGroup): Consumption {
-    const { model, clock, digest } = this.environment;
+    const { model, digest } = this.environment;
     const wanted = new Set(settings.eventTypes);
     const firstRevisionOf = (customerId: string, aggregateType: string) => {
       const address = customerAddress('', customerId, customerHash('', customerId));
@@ -737,6 +659,13 @@ export class Partition {
     };
     const options: ConsumptionOptions = {
       ...{ settings, digest, ...this.keeping(), ...group, firstRevisionOf },
+      removedAtIndex: ({ customerId, aggregateType }) => {
+        const address = customerAddress('', customerId, customerHash('', customerId));
+        const customer = this.rows.published(address);
+        if (customer !== undefined && !customer.hasTombstone) return 0;
+        const removed = this.rows.tombstone(address)?.streams;
+        return removed?.find((stream) => stream.aggregateType === aggregateType)?.index ?? 0;
+      },
       follow: (listener) => this.follow(listener),
       countAfter: (index) => this.machine.tail.countAfter(index),
       indexBefore: (recordedFromMs) => this.machine.tail.indexBefore(recordedFromMs),
@@ -750,18 +679,23 @@ export class Partition {
           for (const event of events) if (wanted.size === 0 || wanted.has(event.type)) return event;
         return undefined;
       },
-      check: (write) => {
-        prepareWrite(write, this.prepareOptions({ principal: '', deadlineMs: clock.monotonicMs() }));
-      },
+      check: (write) => this.writes.deferred(write),
     };
-    for (const aggregateType of settings.aggregateTypes) model.aggregate(aggregateType);
+    const aggregates = settings.aggregateTypes.map((aggregateType) => model.aggregate(aggregateType));
+    if (!this.consumers.some(({ name }) => name === settings.name))
+      checkEventsKnown(aggregates, settings.eventTypes);
     return new Consumption(options, start);
   }
 
-  /** Those that have begun here. */
+  /** Those that have begun here; none while their row cannot be read. */
   get consumers(): readonly ConsumerSettings[] {
     if (this.quarantine !== undefined || this.retired !== undefined) return [];
-    return consumersOf(this.keeping().keepers());
+    try {
+      return consumersOf(this.keeping().keepers());
+    } catch {
+      // Timers ask for this. The guard has noted any damage, and a failed read is repeated with the next call.
+      return [];
+    }
   }
 
   /** All that it keeps goes, and its position. */
@@ -813,7 +747,13 @@ export class Partition {
         const address = customerAddress('', customerId, customerHash('', customerId));
         const asOf = revision === undefined ? undefined : ({ kind: 'revision', revision } as const);
         const stateOf = (found: Found) => (found.status === 'found' ? found.folded.state : undefined);
-        const found = this.guard.run(() => this.lookups.find(address, model.aggregate(aggregateType), asOf));
+        const aggregate = model.aggregate(aggregateType);
+        const isPassing = asOf === undefined && this.derived.isBuilding(aggregateType);
+        const found = this.guard.run(() =>
+          isPassing
+            ? this.lookups.findInPassing(address, aggregate)
+            : this.lookups.find(address, aggregate, asOf),
+        );
         return found instanceof Promise ? found.then(stateOf) : stateOf(found);
       },
       onFailure: (definition, error) => onDerivedTrouble(definition, { kind: 'failed', error }),

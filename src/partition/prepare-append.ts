@@ -51,6 +51,21 @@ const NO_VALUES: readonly never[] = [];
 /** As `prepareAppend`. */
 export function prepareWrite(request: WriteRequest, options: PrepareOptions): AppendEntry {
   checkBounds(request);
+  return entryOf(request, requestDigest(request, options.digest), options);
+}
+
+/** As `prepareWrite`, of what stages have left of a request. That may be nothing: the entry then only records its append id. */
+export function prepareStaged(
+  passed: WriteRequest,
+  digest: Uint8Array,
+  options: PrepareOptions,
+): AppendEntry {
+  const request = { ...passed, streams: passed.streams.filter(({ events }) => events.length > 0) };
+  if (request.streams.length > 0) checkBounds(request);
+  return entryOf(request, digest, options);
+}
+
+function entryOf(request: WriteRequest, digest: Uint8Array, options: PrepareOptions): AppendEntry {
   const { nowMs } = options;
   const streams = request.streams.map(({ aggregateType, expected, events }) => {
     const aggregate = options.aggregate(aggregateType);
@@ -63,7 +78,7 @@ export function prepareWrite(request: WriteRequest, options: PrepareOptions): Ap
     stampedAtMs: nowMs,
     actor: options.principal,
     appendId: request.appendId.length === 0 ? options.newAppendId() : request.appendId,
-    requestDigest: requestDigest(request, options.digest),
+    requestDigest: digest,
     streams,
     values: request.values.length === 0 ? NO_VALUES : request.values.map((value) => valueWrite(value, nowMs)),
     isStamped: options.isStamped,
@@ -77,7 +92,7 @@ function valueWrite({ name, value, expectedVersion, ttlMs }: ValueChange, nowMs:
 const EXPECTED_KINDS: readonly string[] = ['any', 'no_stream', 'stream_exists', 'exact'];
 
 /** What an embedded caller without types may get wrong is told here too, since an entry must always apply. */
-function checkBounds({ appendId, streams, values }: WriteRequest): void {
+export function checkBounds({ appendId, streams, values }: WriteRequest): void {
   if (appendId.length !== 0 && appendId.length !== APPEND_ID_BYTES) {
     const message = `an append id has ${APPEND_ID_BYTES} bytes (a UUID), this one has ${appendId.length}`;
     throw new RingfoldError('INVALID_ARGUMENT', message);
@@ -167,7 +182,7 @@ function isRevision(value: number): boolean {
   return Number.isSafeInteger(value) && value >= 0;
 }
 
-function checkTime(event: ProposedEvent, at: number): void {
+export function checkTime(event: ProposedEvent, at: number): void {
   const { occurredAtMs } = event;
   if (occurredAtMs === undefined) return;
   if (Number.isInteger(occurredAtMs) && Math.abs(occurredAtMs) <= TIME_MS_MAX) return;
@@ -222,7 +237,8 @@ function parseWholeJson(text: string): unknown {
   return value;
 }
 
-function parseJson(
+/** @throws INVALID_EVENT, which may quote the text */
+export function parseJson(
   bytes: Uint8Array,
   what: string,
   parse: (text: string) => unknown = parseWholeJson,
@@ -247,7 +263,7 @@ function parseJson(
 }
 
 /** Of what the caller sent, not of what the model made of it: a retry must match after the model has changed. */
-function requestDigest({ streams, values }: WriteRequest, digest: Digest): Uint8Array {
+export function requestDigest({ streams, values }: WriteRequest, digest: Digest): Uint8Array {
   const parts: Uint8Array[] = [];
   for (const { aggregateType, events } of streams) {
     parts.push(utf8Bytes(parts.length === 0 ? aggregateType : `\0${aggregateType}`));

@@ -1,3 +1,4 @@
+import { isActor } from '../core/access/actor.js';
 import type { RecordedEvent } from '../core/customer-store.js';
 import type { Commit } from '../core/stream/records.js';
 
@@ -16,7 +17,7 @@ export function recordedEvent(placed: PlacedCommit, at: number): RecordedEvent {
   // Field by field: spreads of objects are among the most that a read of many events costs.
   const { type, version, data, metadata, occurredAtMs, isTimeGiven } = commit.events[at]!;
   const revision = firstRevision + at;
-  return {
+  const event: RecordedEvent = {
     customerId,
     aggregateType,
     revision,
@@ -29,4 +30,6 @@ export function recordedEvent(placed: PlacedCommit, at: number): RecordedEvent {
     appendId,
     isTimeGiven,
   };
+  if (isActor(commit.actor)) event.actor = commit.actor;
+  return event;
 }

@@ -46,8 +46,7 @@ export function tombstonesAfter(keys: SlotKeys, last: Uint8Array | undefined): B
 export function removalsOf(row: Row, last: Uint8Array | undefined): ScannedRemoval[] {
   const { hash: customerHash, customerDigest } = parseDigestKey(row.key);
   return decodeTombstone(row.value)
-    .streams.map(({ aggregateType, lastRevision, lastRecordedAtMs, index }) => {
-      const stream = { aggregateType, lastRevision, lastRecordedAtMs };
+    .streams.map(({ index, ...stream }) => {
       const removal = { customerId: '', customerHash, customerDigest, ...stream };
       return { removal, index, key: removalKey(removal) };
     })

@@ -26,6 +26,8 @@ export interface RestoreOptions {
   digest: Digest;
   stampedAtMs: number;
   principal: string;
+  /** All members know that a tombstone may say who removed a stream. */
+  keepsAudits: boolean;
   propose: (entry: RestoreEntry) => Promise<Outcome>;
   /** A commit of the customer that is stored here. */
   commitAt: (aggregateType: string, firstRevision: number) => Commit | undefined;
@@ -41,7 +43,10 @@ export async function restoreHistory(
   history: CustomerHistory,
   options: RestoreOptions,
 ): Promise<RestoredCounts> {
-  const { customerId, removals, removedAppends } = history;
+  const { customerId, removedAppends } = history;
+  const removals = options.keepsAudits
+    ? history.removals
+    : history.removals.map(({ audit: _, ...removal }) => removal);
   const digest = customerId === '' ? history.customerDigest : customerDigest(options.digest, '', customerId);
   const common = {
     ...{ kind: 'restore' as const, space: '', customerId, customerHash: history.customerHash },
@@ -55,7 +60,7 @@ export async function restoreHistory(
     entries.push({ ...common, commit: undefined, removals: streams, removedAppends: appends });
   }
   for (const commit of commitsOf(history))
-    entries.push({ ...common, commit, removals: [], removedAppends: [] });
+    entries.push({ commit, removals: [], removedAppends: [], ...common });
 
   const result = {
     ...{ events: 0, repeatedEvents: 0, movedEvents: 0, removedEvents: 0, removals: 0, index: 0 },
@@ -166,7 +171,7 @@ function* commitsOf({ events, afterAppendId = NO_BYTES }: CustomerHistory): Gene
     yield {
       aggregateType,
       firstRevision,
-      commit: { index: 0, recordedAtMs, appendId, actor: '', events: own },
+      commit: { index: 0, recordedAtMs, appendId, actor: first.actor ?? '', events: own },
       afterAppendId: start === 0 ? afterAppendId : events[start - 1]!.appendId,
     };
     start = end;

@@ -136,7 +136,6 @@ export class Retention {
       if (this.round.length === 0 && this.waiting.size > 0 && monotonicMs >= this.nextRoundAtMs) {
         this.round = [...this.waiting.values()];
         this.waiting.clear();
-        this.nextRoundAtMs = monotonicMs + CUT_INTERVAL_MS;
       }
       for (const { address, aggregateType } of this.round.splice(0, LOOKS_PER_RUN)) {
         try {
@@ -188,10 +187,12 @@ export class Retention {
 
   /** False: it has to wait, since somebody still has to count the events. */
   private async cut(address: CustomerAddress, aggregateType: string, nowMs: number): Promise<boolean> {
-    const { rows, keys } = this.options;
+    const { rows, keys, clock } = this.options;
     // The partition may have been split since it was noted.
     const head = keys.has(address.hash) ? headOf(rows.published(address), aggregateType) : undefined;
     if (head === undefined || !this.hasTooMuch(address, head, nowMs)) return true;
+    // Only now: a round that finds nothing to cut must not hold up the next one.
+    this.nextRoundAtMs = clock.monotonicMs() + CUT_INTERVAL_MS;
     const first = await this.firstToStay(address, head, nowMs);
     if (first === undefined || first.firstRevision <= head.firstRevision) return true;
     const { firstRevision } = first;

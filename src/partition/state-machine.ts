@@ -1,7 +1,9 @@
+import { decodeCursor } from '../codec/checkpoint.js';
 import { encodeCommit, encodeErasure } from '../codec/rows.js';
 import type { StreamRemoval } from '../core/customer-store.js';
 import { RingfoldError } from '../core/errors.js';
 import { customerHash } from '../core/hash.js';
+import type { KeeperRecord } from '../core/stream/keepers.js';
 import type { LogEntry, RemoveEntry, SetEntry, SplitEntry } from '../core/stream/log-entry.js';
 import type { RemovedStream, StreamHead } from '../core/stream/records.js';
 import type { StateMachine } from '../ports/partition-log.js';
@@ -109,8 +111,11 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
       if (entry.kind === 'split') return this.applySplit(entry, index, batch);
       if (entry.kind === 'set') {
         // To drop an index or projection, nothing needs to be derived.
-        if (entry.keepers.length > 0 && splitting.isOfEarlierRange(entry.derivedAtIndex))
+        if (entry.keepers.length > 0 && splitting.isOfEarlierRange(entry.derivedAtIndex)) {
+          // It may hold keys of customers who have left.
+          this.applied.push({ kind: 'leftover' });
           return { kind: 'set', isApplied: false, index };
+        }
         const { rows: customers, keepers, keys } = this.options;
         const { outcome, late } = applySet(entry, index, { customers, keepers, keys }, batch);
         for (const { address, removed } of late) this.putErasure(removed, address, index, batch);
@@ -153,7 +158,9 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
     this.sealed = [];
     // Readers look at the customer rows first, so these must be new before the caches say they are old.
     this.options.rows.publish();
-    this.options.keepers.publish();
+    const changed = this.options.keepers.publish();
+    // On every replica, since any of them may lead next.
+    if (changed !== undefined) this.newest.keepAfter(changed.keepers.map(indexInTail));
     for (const applied of sealed) {
       if (applied.kind === 'commit') this.publishCommit(applied.entry);
       else if (applied.kind === 'removal') this.publishRemoval(applied.removal);
@@ -276,19 +283,35 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
   }
 }
 
+/** After which index a keeper reads the tail, now or when its scan is over. */
+function indexInTail({ cursor }: KeeperRecord): number {
+  const { fromIndex, scan } = decodeCursor(cursor);
+  return scan?.toIndex ?? fromIndex;
+}
+
 function streamRemoval(
-  { aggregateType, lastRevision, lastRecordedAtMs }: StreamHead | RemovedStream,
+  { aggregateType, lastRevision, lastRecordedAtMs, audit }: Omit<RemovedStream, 'index'>,
   { customerId, hash: customerHash }: CustomerAddress,
   customerDigest: Uint8Array,
 ): StreamRemoval {
-  return { customerId, customerHash, customerDigest, aggregateType, lastRevision, lastRecordedAtMs };
+  return {
+    customerId,
+    customerHash,
+    customerDigest,
+    aggregateType,
+    lastRevision,
+    lastRecordedAtMs,
+    ...(audit && { audit }),
+  };
 }
 
 /** The hash is in the partition's keys; entries carry the names only. */
 function addressOf(entry: Exclude<LogEntry, SetEntry | SplitEntry>): CustomerAddress {
   if (entry.kind === 'restore') {
     const { space, customerId, customerHash: hash, customerDigest: digest } = entry;
-    return { ...customerAddress(space, customerId, hash), digest };
+    const address = customerAddress(space, customerId, hash);
+    address.digest = digest;
+    return address;
   }
   return customerAddress(entry.space, entry.customerId, customerHash(entry.space, entry.customerId));
 }

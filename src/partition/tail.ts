@@ -39,6 +39,7 @@ export class Tail {
   private readonly entries = new Queue<TailEntry>();
   private sizeBytes = 0;
   private holders = 0;
+  private keeperIndexes: readonly number[] = [];
   startIndex: number;
   /** By the wall clock. */
   private readonly sinceMs: number;
@@ -69,6 +70,15 @@ export class Tail {
       this.holders--;
       this.shrink();
     };
+  }
+
+  /**
+   * Where indexes, projections and consumers go on. What they have not passed is kept as if it were held: one who falls
+   * behind the tail has to read all events of the partition to find the few that it lacks.
+   */
+  keepAfter(indexes: readonly number[]): void {
+    this.keeperIndexes = indexes;
+    this.shrink();
   }
 
   /** Entries with an index above `index`, oldest first, at most `countMax`. Only for `index` ≥ startIndex. */
@@ -126,8 +136,16 @@ export class Tail {
   }
 
   private shrink(): void {
-    const sizeBytesMax = this.holders > 0 ? this.sizeBytesMax * HELD_SIZE_FACTOR : this.sizeBytesMax;
-    while (this.sizeBytes > sizeBytesMax) this.dropFirst();
+    while (this.sizeBytes > this.sizeBytesMax) {
+      if (this.sizeBytes <= this.sizeBytesMax * HELD_SIZE_FACTOR && this.isFirstNeeded) return;
+      this.dropFirst();
+    }
+  }
+
+  private get isFirstNeeded(): boolean {
+    if (this.holders > 0) return true;
+    const { index } = this.entries.first!;
+    return this.keeperIndexes.some((passed) => passed >= this.startIndex && passed < index);
   }
 
   private dropFirst(): void {

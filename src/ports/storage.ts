@@ -19,7 +19,7 @@ export interface Storage {
   readonly scansBegun: number;
   /** So many of the first ones have all ended. `compact` keeps what an open scan can see. */
   readonly scansEnded: number;
-  batch(): RowBatch;
+  batch(): CountedBatch;
   /**
    * Makes the batch durable. Never two at a time (asserted). After a failure the store is `stopped`: nothing is
    * committed on this handle again, since LevelDB would acknowledge what the next open drops.
@@ -38,4 +38,9 @@ export interface RowBatch {
   put(key: Uint8Array, value: Uint8Array): void;
   delete(key: Uint8Array): void;
   readonly sizeBytes: number;
+}
+
+export interface CountedBatch extends RowBatch {
+  /** Rows that it puts or deletes. */
+  readonly rowCount: number;
 }

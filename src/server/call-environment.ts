@@ -1,3 +1,4 @@
+import type { Gate } from '../core/access/gate.js';
 import type { Clock } from '../ports/clock.js';
 import type { Logger } from '../ports/logger.js';
 import type { OpenCalls } from './open-calls.js';
@@ -7,4 +8,5 @@ export interface CallEnvironment {
   clock: Clock;
   logger: Logger;
   calls: OpenCalls;
+  gate: Gate;
 }

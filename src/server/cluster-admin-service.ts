@@ -4,6 +4,7 @@ import type {
   NodeRequest,
   TransferLeaderRequest,
 } from '../codec/wire/admin-requests.js';
+import type { AccessAdmin, AccessChange } from '../core/access/access-admin.js';
 import type {
   ClusterAdmin,
   MoveRequest,
@@ -22,6 +23,7 @@ const DONE: Empty = {};
 /** The handlers of `CLUSTER_ADMIN_SERVICE`, each let in by `admission`. */
 export function clusterAdminHandlers(
   admin: ClusterAdmin,
+  accounts: AccessAdmin,
   admission: Admission,
   environment: CallEnvironment,
 ) {
@@ -57,6 +59,8 @@ export function clusterAdminHandlers(
       await admin.movePartition(request, context);
       return DONE;
     }),
+    listAccounts: admitted((_: Empty, context) => accounts.listAccounts(context)),
+    changeAccess: admitted((change: AccessChange, context) => accounts.changeAccess(change, context)),
     snapshot: watched((context, request: SnapshotRequest) => admin.snapshot(request, context)),
   };
 }

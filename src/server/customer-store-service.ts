@@ -62,7 +62,11 @@ export function customerStoreHandlers(environment: ServiceEnvironment) {
     readProjection: unary(environment, (request: ProjectionRequest, context) =>
       queries.readProjection(request, context),
     ),
-    takeEvents: unary(environment, (request: TakeRequest, context) => consumers.takeEvents(request, context)),
+    takeEvents: unary(
+      environment,
+      (request: TakeRequest, context) => consumers.takeEvents(request, context),
+      { isLongPoll: true },
+    ),
     finishEvents: unary(environment, (request: FinishRequest, context) =>
       consumers.finishEvents(request, context),
     ),

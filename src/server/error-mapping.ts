@@ -15,6 +15,8 @@ export const STATUS_BY_CODE: Readonly<Record<ErrorCode, status>> = {
   INVALID_EVENT: status.INVALID_ARGUMENT,
   INVALID_CHECKPOINT: status.INVALID_ARGUMENT,
   INVALID_SESSION_TOKEN: status.INVALID_ARGUMENT,
+  UNAUTHENTICATED: status.UNAUTHENTICATED,
+  PERMISSION_DENIED: status.PERMISSION_DENIED,
   // gRPC's guide names it for a failed test-and-set: restart the read-modify-write.
   REVISION_CONFLICT: status.ABORTED,
   APPEND_ID_REUSED: status.ALREADY_EXISTS,
@@ -22,6 +24,8 @@ export const STATUS_BY_CODE: Readonly<Record<ErrorCode, status>> = {
   CUSTOMER_REMOVED: status.FAILED_PRECONDITION,
   FOLD_FAILED: status.FAILED_PRECONDITION,
   MODEL_OUTDATED: status.FAILED_PRECONDITION,
+  STAGE_FAILED: status.FAILED_PRECONDITION,
+  STAGE_UNAVAILABLE: status.UNAVAILABLE,
   RESOURCE_EXHAUSTED: status.RESOURCE_EXHAUSTED,
   UNAVAILABLE: status.UNAVAILABLE,
   // For whoever knows no owners: this node could not serve it now, another attempt may find one that can.

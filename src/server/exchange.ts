@@ -7,7 +7,7 @@ import { LIMITS } from '../core/limits.js';
 import type { Confirmation, ConfirmRequest, StateWatch } from '../core/state-watch.js';
 import { Cancellation } from '../lib/cancellation.js';
 import { TurnSlices } from '../lib/turn-slices.js';
-import { watchCall } from './call-context.js';
+import { holdStream, watchCall } from './call-context.js';
 import { errorToStatus } from './error-mapping.js';
 import { failureOf } from './failure.js';
 import type { ServiceEnvironment } from './service-environment.js';
@@ -69,9 +69,17 @@ class Exchange {
   }
 
   run(): void {
+    try {
+      this.listen();
+    } catch (thrown) {
+      this.fail(thrown);
+    }
+  }
+
+  private listen(): void {
     const { stream } = this;
-    const { context, answered } = watchCall(stream, this.environment.clock);
-    const forget = this.environment.calls.add((reason) => this.close(reason));
+    const { context, answered } = watchCall(stream, this.environment);
+    const forget = holdStream(stream, this.environment, (reason) => this.close(reason));
     context.signal.addEventListener('abort', () => this.finish());
     stream.on('data', (frame: OrError<ExchangeFrame>) => this.take(frame, context.principal));
     stream.on('end', () => {

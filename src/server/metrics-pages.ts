@@ -1,4 +1,6 @@
 import type { IncomingMessage, RequestListener, ServerResponse } from 'node:http';
+import type { Gate } from '../core/access/gate.js';
+import { RingfoldError } from '../core/errors.js';
 import type { Logger } from '../ports/logger.js';
 
 /** What the pages show. */
@@ -6,6 +8,8 @@ export interface MetricsPages {
   metrics: { readonly contentType: string; text(): Promise<string> };
   /** Whether the node can do its work; asked for each request to /readyz. */
   readiness: () => Readiness;
+  /** Any account may read /metrics. Default: anybody may. */
+  gate?: Gate;
 }
 
 export interface Readiness {
@@ -49,6 +53,11 @@ async function pageOf(path: string, request: IncomingMessage, pages: MetricsPage
     const { isReady, reasons } = pages.readiness();
     return isReady ? json(200, { status: 'ready' }) : json(503, { status: 'not ready', reasons });
   }
+  try {
+    pages.gate?.admit({ authorization: request.headers.authorization });
+  } catch (thrown) {
+    return json(401, { error: RingfoldError.from(thrown).message });
+  }
   return { status: 200, contentType: pages.metrics.contentType, text: await pages.metrics.text() };
 }
 
@@ -59,6 +68,7 @@ function answer(request: IncomingMessage, response: ServerResponse, page: Page):
     'content-length': bytes.length,
     'cache-control': 'no-store',
   };
+  if (page.status === 401) headers['www-authenticate'] = 'Bearer';
   if (page.status === 405) headers.allow = 'GET, HEAD';
   // Nobody has a reason to send a body here: it is not read, and the connection ends with the answer.
   if (hasBody(request)) headers.connection = 'close';

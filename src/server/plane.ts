@@ -8,6 +8,7 @@ import type { PackageDefinition } from '@grpc/proto-loader';
 import { ReflectionService } from '@grpc/reflection';
 import { HealthImplementation } from 'grpc-health-check';
 import { FILE_DESCRIPTORS } from '../codec/file-descriptors.js';
+import { type Gate, OPEN_GATE } from '../core/access/gate.js';
 import { RingfoldError } from '../core/errors.js';
 import { formatHostPort } from '../lib/host-port.js';
 import type { Cancel, Clock } from '../ports/clock.js';
@@ -33,8 +34,10 @@ export interface ListenOptions {
   listen: string;
   logger: Logger;
   clock: Clock;
-  /** Default: no encryption, and nobody is asked who they are. */
+  /** Default: no encryption. */
   tls?: ServerTls;
+  /** Default: nobody is asked who they are. */
+  gate?: Gate;
 }
 
 /** What is served: data plane and control plane never share a listener. */
@@ -65,13 +68,13 @@ export interface GrpcServer {
  * @throws ADDRESS_IN_USE, INVALID_CONFIGURATION
  */
 export async function startPlane(plane: Plane, options: ListenOptions): Promise<GrpcServer> {
-  const { logger, clock } = options;
+  const { logger, clock, gate = OPEN_GATE } = options;
   const credentials = serverCredentials(options.tls);
   const wanted = addressToBind(options.listen);
   const server = new Server(GRPC_SERVER_OPTIONS);
   renewConnections(server);
   const calls = new OpenCalls();
-  server.addService(plane.service, plane.handlers({ logger, clock, calls }));
+  server.addService(plane.service, plane.handlers({ logger, clock, calls, gate }));
   const health = new HealthService(server, plane.serviceName);
   addReflection(server, plane.serviceName);
   const injector = server.createConnectionInjector(credentials);

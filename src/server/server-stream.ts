@@ -2,7 +2,7 @@ import type { ServerWritableStream } from '@grpc/grpc-js';
 import type { OrError } from '../codec/method.js';
 import type { CallContext } from '../core/customer-store.js';
 import { RingfoldError } from '../core/errors.js';
-import { watchCall } from './call-context.js';
+import { holdStream, type WatchedCall, watchCall } from './call-context.js';
 import type { CallEnvironment } from './call-environment.js';
 import { errorToStatus } from './error-mapping.js';
 import { failureOf } from './failure.js';
@@ -42,10 +42,12 @@ class StreamAnswer<Request, Response> {
 
   /** Never rejects. */
   async run(): Promise<void> {
-    const { context, answered } = watchCall(this.call, this.environment.clock);
-    this.forget = this.environment.calls.add((reason) => this.fail(reason));
-    context.signal.addEventListener('abort', () => this.finish());
+    let watched: WatchedCall | undefined;
     try {
+      watched = watchCall(this.call, this.environment);
+      const { context } = watched;
+      this.forget = holdStream(this.call, this.environment, (reason) => this.fail(reason));
+      context.signal.addEventListener('abort', () => this.finish());
       if (this.call.request instanceof RingfoldError) throw this.call.request;
       this.iterator = this.open(this.call.request, context)[Symbol.asyncIterator]();
       await this.sendAll(this.iterator);
@@ -53,7 +55,7 @@ class StreamAnswer<Request, Response> {
     } catch (thrown) {
       this.fail(thrown);
     } finally {
-      answered();
+      watched?.answered();
       this.finish();
     }
   }

@@ -203,6 +203,10 @@ describe('requests to a cluster in trouble', () => {
       MemoryNode,
       MemoryNode,
     ];
+    await waitUntil(
+      () => [one, other].every(({ node }) => node.groups.replicas.get(groupOf(0)) === undefined),
+      'those who held the partition on its way have let it go',
+    );
     for (const [member, taken] of [
       [one, other],
       [other, one],

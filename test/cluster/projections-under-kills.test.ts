@@ -31,7 +31,7 @@ interface Sale {
 }
 
 it(`${EVENTS} events of ${CUSTOMERS} customers count once each while nodes are killed and one joins`, async () => {
-  const cluster = await LocalCluster.start(3, { args: ['--model', MODEL] });
+  const cluster = await LocalCluster.start(3, { partitionCount: 8, args: ['--model', MODEL] });
   await using client = connect({ addresses: cluster.nodes.map(({ process }) => process.address) });
   const sales = new Sales(client);
   const balances: unknown[] = [];

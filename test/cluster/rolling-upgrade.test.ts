@@ -95,7 +95,7 @@ it('upgrades a cluster of the first release under load, and back until the level
   hosts.choose(first!.number, 'first');
   await first!.disconnect();
   await first!.kill('SIGTERM');
-  await expect(first!.restart()).rejects.toThrow('says format 5');
+  await expect(first!.restart()).rejects.toThrow('says format 6');
   await Promise.all(clients.map((one) => one.close()));
 });
 

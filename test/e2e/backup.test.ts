@@ -248,12 +248,13 @@ describe('one customer', () => {
     await runOn(node, ['backup', at('one')]);
     const nothing = await runOn(node, ['restore', at('one'), '--customer', 'ana']);
     expect(nothing.stdout).toBe(
-      'ana: 0 events restored, 2 were there already; 0 values restored, 1 were there already\n',
+      'ana: 0 events restored, 2 already there; 0 values restored, 1 already there\n',
     );
     await client.remove('ana');
     const back = await runOn(node, ['restore', at('one'), '--customer', 'ana']);
+    expect(back.stderr).toContain('take these events for new ones');
     expect(back.stdout).toBe(
-      'ana: 2 events restored, under new revisions, 0 were there already; 1 value restored, 0 were there already\n',
+      'ana: 2 events restored, under new revisions, 0 already there; 1 value restored, 0 already there\n',
     );
     expect(await client.get('ana')).toMatchObject({
       status: 'found',

@@ -276,7 +276,9 @@ describe('a client that knows nothing but reflection', () => {
       ...{ partition: 1, from_node_id: nodeIdOf(1), to_node_id: nodeIdOf(2) },
     });
     expect(await service.stream('Snapshot', { partition: 1 }, 1)).toEqual([]);
-    const called = new Set(admin.calls.map(({ method }) => method));
+    expect((await service.unary('ListAccounts', {})).accounts ?? []).toEqual([]);
+    await expect(service.unary('ChangeAccess', { turn_off: {} })).rejects.toThrow('keeps no accounts');
+    const called = new Set([...admin.calls.map(({ method }) => method), 'listAccounts', 'changeAccess']);
     expect(called.size).toBe(service.methods.length - 1);
     service.close();
   });

@@ -1,6 +1,8 @@
-import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { type Client, type ConsumeOptions, type Consumer, connect } from '../../src/client/index.js';
+import { RingfoldError } from '../../src/core/errors.js';
 import type { RunningNode } from '../../src/embedded.js';
+import { ConsumerGroup } from '../../src/node/consume/consumer-group.js';
 import { startRealNode } from '../support/real-node.js';
 
 let node: RunningNode;
@@ -191,6 +193,28 @@ describe('client.consume', () => {
     expect(failures[1]).toMatch(/chain of 16 consumers.*wrong, wrong/);
   });
 
+  it('finishes events without effects in the call for the next ones, or apart if that fails', async () => {
+    const { take } = ConsumerGroup.prototype;
+    let calls = 0;
+    onTestFinished(() => void vi.restoreAllMocks());
+    const finish = vi.spyOn(ConsumerGroup.prototype, 'finish');
+    vi.spyOn(ConsumerGroup.prototype, 'take').mockImplementation(function (
+      this: ConsumerGroup,
+      request,
+      context,
+    ) {
+      if (request.doneIds.length > 0 && ++calls === 1) throw new RingfoldError('UNAVAILABLE', 'lost');
+      return take.call(this, request, context);
+    });
+    const { note, all } = gatherer(4);
+    closing(
+      client.consume('plain', ({ customerId, revision }) => customerId === 'plain' && note(`${revision}`)),
+    );
+    await client.append('plain', ['a', 'b', 'c', 'd'].map(tagged));
+    expect(await all).toEqual(['0', '1', '2', '3']);
+    expect(finish).toHaveBeenCalledOnce();
+  });
+
   it('ends an attempt that takes too long', async () => {
     const { note, all } = gatherer(2);
     closing(
@@ -223,6 +247,40 @@ describe('client.consume', () => {
         eventTypes: [],
       });
     await again.close();
+  });
+
+  it('is refused with a misspelt event type, and accepted once that is corrected', async () => {
+    await expect(client.consume('typo', { eventTypes: ['taged'] }, () => undefined).closed).rejects.toThrow(
+      "Did you mean 'tagged'?",
+    );
+    const { note, all } = gatherer(1);
+    closing(
+      client.consume(
+        'typo',
+        { eventTypes: ['tagged'] },
+        ({ customerId }) => customerId === 'typo' && note('seen'),
+      ),
+    );
+    await client.append('typo', tagged('first'));
+    expect(await all).toEqual(['seen']);
+  });
+
+  it('warns of failed attempts once if there is no onError', async () => {
+    const warn = vi.spyOn(process, 'emitWarning').mockReturnValue();
+    onTestFinished(() => warn.mockRestore());
+    const { note, all } = gatherer(1);
+    closing(
+      client.consume('loud', { retryMs: 1 }, ({ customerId }, { attempt }) => {
+        if (customerId !== 'loud') return;
+        if (attempt < 3) throw new Error('no paper');
+        note('done');
+      }),
+    );
+    await client.append('loud', tagged('first'));
+    await all;
+    expect(warn.mock.calls).toMatchObject([
+      [expect.stringContaining("'loud'"), { detail: expect.stringMatching(/no paper\n +at /) }],
+    ]);
   });
 
   it('begins where it is told to, and goes on from there', async () => {

@@ -138,6 +138,7 @@ describe('ringfold values', () => {
     [['cart', '--expected', '1'], '--expected needs --set or --delete'],
     [['cart', '--set', '1', '--expected', 'any'], 'It must be absent, or the version'],
     [['--set', '1'], '--set needs a name'],
+    [['cart', '--set', '1', '--ttl', '7'], 'It must be a duration'],
     [['cart', '--ttl', '1h'], '--ttl needs --set'],
     [['cart', '--set', '1', '--ttl', 'soon'], 'It must be a duration'],
     [['cart', '--set', '{tea}'], 'the value is not JSON'],

@@ -103,7 +103,9 @@ describe('the Dockerfile', () => {
   });
 
   it('tells the ports that a node listens on by default', () => {
-    expect(argumentsOf('EXPOSE')).toEqual([['7400', '7401', '7402', '7403/udp', '7403/tcp', '7404']]);
+    expect(argumentsOf('EXPOSE')).toEqual([
+      ['7400', '7401', '7402', '7403/udp', '7403/tcp', '7404', '7405', '7406'],
+    ]);
   });
 
   it('checks the health with the script that is tested here', () => {

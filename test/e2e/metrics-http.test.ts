@@ -5,6 +5,7 @@ import { connect, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
 import { PrometheusMetrics } from '../../src/adapters/prometheus-metrics.js';
+import { customer, filter } from '../../src/core/model/index.js';
 import { Prng } from '../../src/lib/prng.js';
 import { NODE_METRIC_DEFINITIONS, NODE_METRICS } from '../../src/node/node-metrics.js';
 import type { Readiness } from '../../src/server/metrics-pages.js';
@@ -286,7 +287,8 @@ function garbage(prng: Prng): Uint8Array {
 
 describe('a node', () => {
   it('has a sample of every metric that docs/metrics.md names, from the start', async () => {
-    await using node = await startRealNode({ ephemeral: false, dataDir: await temporaryDirectory() });
+    const intake = [filter({ name: 'all', of: customer, keep: () => true })];
+    await using node = await startRealNode({ intake, ephemeral: false, dataDir: await temporaryDirectory() });
     const shown = parseExposition(await (await fetch(`http://${node.metricsAddress}/metrics`)).text());
     const page = await readFile(join(import.meta.dirname, '../../docs/metrics.md'), 'utf8');
     const table = new Map(

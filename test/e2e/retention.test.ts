@@ -40,7 +40,8 @@ const ofMeter = ['--aggregate', 'meter', '--json'];
 it('a node keeps the latest events and the state of all, which go with an export', async () => {
   const first = await start('first');
   const client = connect({ address: first.address });
-  for (let value = 1; value <= 40; value++)
+  // A stream is looked at every 16 events.
+  for (let value = 1; value <= 48; value++)
     await client.append('ana', { type: 'read', data: { value } }, { aggregate: 'meter' });
   const revisions = async () => {
     const events = [];
@@ -48,23 +49,23 @@ it('a node keeps the latest events and the state of all, which go with an export
       events.push(Number(revision));
     return events;
   };
-  await waitUntil(async () => (await revisions()).length < 40);
+  await waitUntil(async () => (await revisions()).length < 48);
   const [firstRevision] = await revisions();
-  expect(firstRevision).toBeLessThanOrEqual(20);
+  expect(firstRevision).toBeLessThanOrEqual(28);
   await client.close();
 
   const early = await runAt(first, ['get', 'ana', '--at-revision', '3', ...ofMeter]);
   expect(early.stderr).toContain(`its events begin at revision ${firstRevision}`);
   const why = await runAt(first, ['why', 'ana', 'sum', ...ofMeter]);
-  expect(JSON.parse(why.stdout)).toMatchObject({ value: 820, events: { length: 40 - firstRevision! } });
+  expect(JSON.parse(why.stdout)).toMatchObject({ value: 1176, events: { length: 48 - firstRevision! } });
   const exported = await runAt(first, ['export']);
   await first.stop();
 
   await expect(start('first', 2)).rejects.toMatchObject({ code: 'INVALID_MODEL' });
   const second = await start('second');
   const imported = await runAt(second, ['import', '-'], { stdin: exported.stdout });
-  expect(imported.stdout).toContain(`${40 - firstRevision!} events imported`);
+  expect(imported.stdout).toContain(`${48 - firstRevision!} events imported`);
   const got = await runAt(second, ['get', 'ana', ...ofMeter]);
-  expect(JSON.parse(got.stdout)).toMatchObject({ revision: 39, state: { sum: 820 } });
+  expect(JSON.parse(got.stdout)).toMatchObject({ revision: 47, state: { sum: 1176 } });
   expect((await runAt(second, ['export'])).stdout).toBe(exported.stdout);
 });

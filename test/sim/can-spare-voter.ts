@@ -17,9 +17,12 @@ interface Voters {
 export function canSpareVoter(machines: readonly SimMachine[], groupCount: number): boolean {
   if (groupCount === 0 || machines.some(({ store }) => store.isDamaged || store.isReadToFail)) return false;
   const last = new Map<number, Voters>();
+  // A split is counted late: until then its new group must not stand in for one that has no settled leader.
+  const groups = new Set<number>();
   const working = new Set<string>();
   for (const { nodeId, node } of machines) {
     for (const { group, voters } of node?.status() ?? []) {
+      groups.add(group);
       working.add(`${group} ${nodeId}`);
       if (voters !== undefined && voters.term > (last.get(group)?.term ?? -1)) last.set(group, voters);
     }
@@ -29,6 +32,7 @@ export function canSpareVoter(machines: readonly SimMachine[], groupCount: numbe
     present.get(nodeId)?.isUp === false || working.has(`${group} ${nodeId}`);
   return (
     last.size === groupCount &&
+    groups.size === groupCount &&
     [...last].every(
       ([group, { nodeIds }]) =>
         nodeIds.length >= VOTERS_MIN && nodeIds.every((nodeId) => isWell(group, nodeId)),

@@ -19,6 +19,8 @@ export interface ClientOptions {
   hasLoneReplicas: boolean;
   /** It thinks on before it does something new. */
   isToWait: () => boolean;
+  /** The faults are over. */
+  isCalm: () => boolean;
 }
 
 export const USUAL_CLIENT: Omit<
@@ -32,4 +34,5 @@ export const USUAL_CLIENT: Omit<
   repeatProbability: 0.1,
   hasLoneReplicas: false,
   isToWait: () => false,
+  isCalm: () => false,
 };

@@ -32,6 +32,8 @@ const PAUSE_MS_MIN = 5;
 /** After the first failure in a row; doubled with each, as are timeouts: a cluster that is too slow is not drowned. */
 const PAUSE_MS_MAX = 50;
 const DOUBLED_MAX = 2;
+/** Where a message carries one entry, the retries of twenty clients alone would fill the links for good. */
+const DOUBLED_WHEN_CALM_MAX = 4;
 
 /**
  * A client: one request at a time, each append retried with its id against any node until it is known what became of
@@ -262,7 +264,7 @@ export class SimClient {
   }
 
   private get patience(): number {
-    return 2 ** Math.min(DOUBLED_MAX, this.failures);
+    return 2 ** Math.min(this.options.isCalm() ? DOUBLED_WHEN_CALM_MAX : DOUBLED_MAX, this.failures);
   }
 
   private pause(): Promise<void> {

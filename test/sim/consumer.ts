@@ -1,5 +1,10 @@
 import { CUSTOMER_STORE_SERVICE } from '../../src/codec/service.js';
-import type { Delivery, DeliveryDone, FinishedDelivery } from '../../src/core/consumers.js';
+import {
+  type Delivery,
+  type DeliveryDone,
+  type FinishedDelivery,
+  NO_EFFECTS,
+} from '../../src/core/consumers.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import { NO_BYTES, utf8Bytes, utf8Text } from '../../src/lib/bytes.js';
 import type { Prng } from '../../src/lib/prng.js';
@@ -26,6 +31,13 @@ const SLEEP_PROBABILITY = 0.01;
 const SLEEP_MS = 5000;
 /** When nothing has come for so long, nothing more will: not even what a process had that has died. */
 const QUIET_MS = 5500;
+
+interface Session {
+  readonly id: string;
+  receivedId: number;
+  /** Told with the next call for events. */
+  doneIds: number[];
+}
 
 /**
  * A process of a consumer: whatever is appended, it copies to another customer, some of it later. It takes events of each
@@ -85,6 +97,7 @@ export class SimConsumer {
         await network.time.sleep(random.between(1, PAUSE_MS_MAX));
         continue;
       }
+      session.doneIds = [];
       if (deliveries.length === 0) continue;
       this.quietSinceMs = this.clock.monotonicMs();
       session.receivedId = deliveries.at(-1)!.id;
@@ -95,22 +108,24 @@ export class SimConsumer {
       const finished = deliveries.map((delivery) => this.handle(delivery));
       const isAsleep = !this.isFinishing && random.chance(SLEEP_PROBABILITY);
       await network.time.sleep(isAsleep ? SLEEP_MS : random.between(0, WORK_MS_MAX));
-      await this.tell(nodeId, session.id, finished);
+      session.doneIds = finished.filter(({ outcome }) => outcome === NO_EFFECTS).map(({ id }) => id);
+      const withEffects = finished.filter(({ outcome }) => outcome !== NO_EFFECTS);
+      await this.tell(nodeId, session.id, withEffects);
     }
   }
 
-  private newSession(nodeId: string): { id: string; receivedId: number } {
-    return { id: `${this.name}-${nodeId}-${++this.sessions}`, receivedId: 0 };
+  private newSession(nodeId: string): Session {
+    return { id: `${this.name}-${nodeId}-${++this.sessions}`, receivedId: 0, doneIds: [] };
   }
 
   private async take(
     nodeId: string,
-    { id: sessionId, receivedId }: { id: string; receivedId: number },
+    { id: sessionId, receivedId, doneIds }: Session,
   ): Promise<readonly Delivery[] | undefined> {
     const request = takeEvents.requestSerialize({
       consumer: { name: 'copies', aggregateTypes: ['customer'], eventTypes: [] },
       start: { kind: 'beginning' },
-      ...{ nodeId, sessionId, receivedId, capacity: 8, waitMs: WAIT_MS, isLeaving: false },
+      ...{ nodeId, sessionId, receivedId, doneIds, capacity: 8, waitMs: WAIT_MS, isLeaving: false },
     });
     const answer = await this.call(nodeId, 'takeEvents', request);
     return answer && takeEvents.responseDeserialize(answer);
@@ -140,16 +155,16 @@ export class SimConsumer {
     }
     if (subject.kind === 'timer') {
       const { customerId, data } = subject.timer;
-      return { id, outcome: { ...NOTHING, writes: [tagged(timerKeyOf(customerId), utf8Text(data))] } };
+      return { id, outcome: { ...NO_EFFECTS, writes: [tagged(timerKeyOf(customerId), utf8Text(data))] } };
     }
     const { customerId, revision, data } = subject.event;
     const { tag } = JSON.parse(utf8Text(data)) as { tag: string };
     network.trace.tell(this.name, 'handles', `${customerId} ${revision}`);
     // Copies of copies would have no end.
-    if (!history.keys.includes(customerId)) return { id, outcome: NOTHING };
+    if (!history.keys.includes(customerId)) return { id, outcome: NO_EFFECTS };
     const count = state.length === 0 ? 0 : Number(utf8Text(state));
     history.told(customerId, revision, count);
-    if (!isWithCopy(revision)) return { id, outcome: NOTHING };
+    if (!isWithCopy(revision)) return { id, outcome: NO_EFFECTS };
     // Whoever looks for removed data looks for the append ids as they are.
     const copy = Buffer.from(tag).toString('hex');
     const later = { name: `t${revision}`, afterMs: random.between(0, TIMER_MS_MAX), data: utf8Bytes(copy) };
@@ -186,8 +201,6 @@ export class SimConsumer {
     }
   }
 }
-
-const NOTHING: DeliveryDone = { kind: 'done', state: undefined, writes: [], later: [], cancelled: [] };
 
 function tagged(customerId: string, tag: string): DeliveryDone['writes'][number] {
   const events = [{ type: 'tagged', data: utf8Bytes(JSON.stringify({ tag })), metadata: NO_BYTES }];

@@ -108,10 +108,24 @@ const KEPT_WITHOUT_VALUES: readonly KeptSeed[] = [
   },
 ];
 
-/** Of whole nodes. */
-export const KEPT_SEEDS: readonly KeptSeed[] = KEPT_WITHOUT_VALUES.map((kept) =>
+const KEPT_WITHOUT_CONSUMERS: readonly KeptSeed[] = KEPT_WITHOUT_VALUES.map((kept) =>
   [...[withoutValues, withoutQuestions, withoutCuts, withoutPartitionSplits, withoutConsumers]].reduce(
     (seed, news) => asBefore(news, seed),
     kept,
   ),
 );
+
+/** Of whole nodes. */
+export const KEPT_SEEDS: readonly KeptSeed[] = [
+  ...KEPT_WITHOUT_CONSUMERS,
+  { seed: 700229, showed: "a read that a disk had refused counted as a failure of a consumer's handler" },
+  {
+    seed: 701373,
+    showed: 'a lone replica that stopped amid a batch refused the checkpoints that it had given out',
+  },
+  { seed: 701442, showed: 'index keys that came to the log just after a split outlived their customer' },
+  {
+    seed: 702233,
+    showed: 'nothing wrong, but a checker that left out a partition while it changed its leader',
+  },
+];

@@ -223,7 +223,14 @@ class Simulation {
       inherits: (nodeId) => this.nemesis.leaderInherits(nodeId),
     });
     const frames = new FrameObserver(checkers);
-    network.onFrameSent = (from, _to, frame) => frames.saw(from, frame);
+    network.onFrameSent = (from, _to, frame) => {
+      try {
+        frames.saw(from, frame);
+      } catch (violation) {
+        // Thrown into the sender, it could pass for a failed write.
+        this.time.fail(violation);
+      }
+    };
     const nodeIds = Array.from({ length: profile.nodeCount }, (_, at) => `n${at + 1}`);
     const founderIds = nodeIds.slice(0, profile.founderCount);
     return {
@@ -276,6 +283,7 @@ class Simulation {
         lastKeys: this.keys.filter((_key, place) => place % clientCount === at),
         hasLoneReplicas: this.hasLoneReplicas,
         isToWait: () => this.pace.areOperationsAhead,
+        isCalm: () => this.pace.isCalm,
       };
       const random = Prng.seeded(this.seed, 4, at);
       const removals = Prng.seeded(this.seed, 5, at);
@@ -411,7 +419,7 @@ class Simulation {
     // At once: leaders may write down how far they have come at any time.
     const statuses = this.statuses();
     const kept = this.keptRows().filter(({ nodeId, group }) => groupsAt(nodeId, statuses).has(group));
-    const final = await this.finalStreams(this.keys);
+    const final = await this.finalStreams(this.keys, statuses);
     checkAppendsKept(this.history, final);
     checkReadsFresh(this.history, final);
     checkSubscriptions(this.history, final, (key) => this.options.subject.subscriptions!.partitionOf(key));
@@ -421,19 +429,25 @@ class Simulation {
     checkQuestions(this.history, final, this.nemesis.counts['partition split'] > 0);
     checkKeptRows(kept, final);
     if (this.consumers.length > 0) {
-      const copies = await this.finalStreams([...this.keys.map(copyKeyOf), ...this.keys.map(timerKeyOf)]);
+      const copies = await this.finalStreams(
+        [...this.keys.map(copyKeyOf), ...this.keys.map(timerKeyOf)],
+        statuses,
+      );
       checkConsumed(this.consumerHistory, final, copies);
     }
     await this.judgeDisks(removedAppends(this.history, final));
   }
 
-  /** The same on all replicas. */
-  private async finalStreams(keys: readonly string[]): Promise<FinalStreams> {
+  /** The same on all replicas. @param statuses of when all was well: leaders may change while this reads */
+  private async finalStreams(
+    keys: readonly string[],
+    statuses: readonly GroupStatus[],
+  ): Promise<FinalStreams> {
     const final = new Map<string, readonly string[]>();
     let replicas = 0;
     for (const machine of this.machines) {
       const { nodeId } = machine;
-      const groups = groupsAt(nodeId, this.statuses());
+      const groups = groupsAt(nodeId, statuses);
       replicas += groups.size;
       if (groups.size === 0) continue;
       for (const [key, values] of await this.streamsAt(machine, keys, groups)) {

@@ -25,6 +25,7 @@ export function recordOf(
     featureLevel: FEATURE_LEVEL,
     replicationFactor: settings.replicationFactor ?? 3,
     partitions: equalKeyRanges(settings.partitionCount ?? 64),
+    accounts: [],
     foundedPartitionCount: settings.partitionCount ?? 64,
     splits: [],
     moves: [],

@@ -76,6 +76,7 @@ export const nodeView: fc.Arbitrary<domain.NodeView> = fc.record({
       ...{ type: text, stateVersion: count },
       events: fc.array(fc.record({ type: text, version: count }), { maxLength: 3 }),
       indexes: fc.array(fc.record({ name: text, version: count }), { maxLength: 3 }),
+      stages: fc.array(fc.record({ name: text, fingerprint: text }), { maxLength: 3 }),
       projections: fc.array(fc.record({ name: text, version: count }), { maxLength: 3 }),
     }),
     { maxLength: 3 },

@@ -30,6 +30,10 @@ export class FakeAdminClient implements AdminClient {
     this.#admin = admin;
   }
 
+  get access(): never {
+    throw new Error('accounts are tested with real nodes');
+  }
+
   async listMembers(options: CallOptions = {}): Promise<MemberList> {
     return this.#admin.describeCluster(this.#context(options));
   }

@@ -25,7 +25,15 @@ export const LAYER_RULES: Readonly<Record<string, LayerRule>> = {
   adapters: { layers: ['ports', 'codec', 'core', 'lib'], packages: 'any and native', builtins: true },
   server: {
     layers: ['node', 'codec', 'core', 'lib', 'ports'],
-    packages: ['@grpc/grpc-js', '@grpc/proto-loader', '@grpc/reflection', 'grpc-health-check', 'protobufjs'],
+    packages: [
+      '@grpc/grpc-js',
+      '@grpc/proto-loader',
+      '@grpc/reflection',
+      'grpc-health-check',
+      'protobufjs',
+      'fastify',
+      'zod',
+    ],
     builtins: true,
   },
   client: { layers: ['codec', 'core', 'lib'], packages: 'any', builtins: true },
@@ -39,6 +47,7 @@ export const LAYER_RULES: Readonly<Record<string, LayerRule>> = {
 export const COMPOSITION_ROOTS: readonly string[] = [
   'main.ts',
   'embedded.ts',
+  'http-ports.ts',
   'recovery.ts',
   'software-version.ts',
 ];

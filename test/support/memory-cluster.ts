@@ -7,7 +7,7 @@ import { systemRandom } from '../../src/adapters/system-random.js';
 import { votersOf } from '../../src/core/cluster/placement.js';
 import type { RingfoldError } from '../../src/core/errors.js';
 import { customerHash } from '../../src/core/hash.js';
-import { customerModel } from '../../src/core/model/index.js';
+import { customerModel, type Model } from '../../src/core/model/index.js';
 import { type NodeParts, type NodeSettings, RingfoldNode } from '../../src/node/node.js';
 import { groupOf } from '../../src/node/partition-directory.js';
 import { SNAPSHOT_KINDS } from '../../src/node/replica/snapshot-rows.js';
@@ -69,6 +69,7 @@ export class MemoryNode {
 export interface MemoryClusterOptions {
   nodes: number;
   settings?: Partial<NodeSettings>;
+  model?: Model;
   makeStore?: () => KeyValueStore;
 }
 
@@ -80,12 +81,14 @@ export class MemoryCluster implements AsyncDisposable {
   /** What ended a node that should not have ended. */
   readonly fatal: RingfoldError[] = [];
   private readonly settings: Partial<NodeSettings>;
+  private readonly model: Model;
   private readonly makeStore: () => KeyValueStore;
   /** Nobody listens there: addresses only have to look like ones. */
   private lastPort = 20_000;
 
   private constructor(options: MemoryClusterOptions) {
     this.settings = options.settings ?? {};
+    this.model = options.model ?? customerModel;
     this.makeStore = options.makeStore ?? (() => new MemoryStore());
   }
 
@@ -291,7 +294,7 @@ export class MemoryCluster implements AsyncDisposable {
       storage,
       reopen: openStorage,
       hasRoom: async () => true,
-      model: customerModel,
+      model: this.model,
       clock,
       random: systemRandom,
       digest: sha256Digest,

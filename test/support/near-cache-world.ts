@@ -7,6 +7,7 @@ import { NearCache } from '../../src/client/near-cache.js';
 import type { NearCacheBounds } from '../../src/client/near-cache-bounds.js';
 import { NearCachedClient } from '../../src/client/near-cached-client.js';
 import { type EncodedExchangeFrame, EXCHANGE, type ExchangeAnswer } from '../../src/codec/exchange.js';
+import { OPEN_GATE } from '../../src/core/access/gate.js';
 import type { CustomerStore, GetResult } from '../../src/core/customer-store.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import { utf8Bytes } from '../../src/lib/bytes.js';
@@ -176,7 +177,7 @@ class WorldConnection {
     const { store, watches } = this.node;
     const environment = { store, watches, clock, logger: silentLogger, calls: new OpenCalls() };
     const routes = async function* () {};
-    exchange({ ...environment, queries: NO_QUERIES, consumers: NO_CONSUMERS, routes })(
+    exchange({ gate: OPEN_GATE, ...environment, queries: NO_QUERIES, consumers: NO_CONSUMERS, routes })(
       server as unknown as Parameters<ReturnType<typeof exchange>>[0],
     );
     this.breakStream = () => {

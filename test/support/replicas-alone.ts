@@ -9,7 +9,7 @@ import { BackgroundWriter } from '../../src/node/commit/background-writer.js';
 import { GroupCommit } from '../../src/node/commit/group-commit.js';
 import type { Command, CommandCodec } from '../../src/node/replica/command.js';
 import { RaftTiming } from '../../src/node/replica/raft-timing.js';
-import type { AnyReplica, ReplicaSubject } from '../../src/node/replica/replica.js';
+import type { Replica, ReplicaSubject } from '../../src/node/replica/replica.js';
 import { Replicas } from '../../src/node/replica/replicas.js';
 import { SLOT_KINDS, SlotRegistry } from '../../src/node/replica/slot-registry.js';
 import { SlotKeys } from '../../src/partition/keys.js';
@@ -135,7 +135,7 @@ export class ReplicasAlone {
     });
   }
 
-  get replica(): AnyReplica | undefined {
+  get replica(): Replica | undefined {
     return this.replicas.get(GROUP);
   }
 
@@ -160,7 +160,7 @@ export class ReplicasAlone {
   }
 
   /** A learner that has nothing yet. */
-  async make(replicaId: number, group = GROUP): Promise<AnyReplica> {
+  async make(replicaId: number, group = GROUP): Promise<Replica> {
     this.hear(replicaId, { kind: 'heartbeat', commit: 0 }, group);
     await waitUntil(() => this.replicas.get(group)?.replicaId === replicaId, 'the replica is made');
     return this.replicas.get(group)!;

@@ -1,3 +1,4 @@
+import { OPEN_GATE } from '../../src/core/access/gate.js';
 import type { CustomerStore } from '../../src/core/customer-store.js';
 import { exchange } from '../../src/server/exchange.js';
 import { OpenCalls } from '../../src/server/open-calls.js';
@@ -13,6 +14,7 @@ export function serveExchange(store: Pick<CustomerStore, 'get'>, stream: unknown
     consumers: NO_CONSUMERS,
     clock: new ManualClock(),
     logger: silentLogger,
+    gate: OPEN_GATE,
     calls: new OpenCalls(),
     routes: async function* () {},
   };

@@ -75,7 +75,7 @@ describe('ringfold consumers', () => {
         'mail              2              12     1.3 s ago        1       1',
         '',
         'consumer  customer  event       attempts  next attempt              failed with',
-        'mail      ana       customer 7         4  1970-01-01T00:00:00.000Z  no such\\u000aaddress',
+        'mail      ana       customer@7         4  1970-01-01T00:00:00.000Z  no such\\u000aaddress',
         'mail      bob       timer left         5  parked                    gone',
         '',
       ].join('\n'),

@@ -90,6 +90,8 @@ partitions  count  leader    voters                      learners  lag
 
   it.each([
     [[], {}, '127.0.0.1:7401'],
+    [['--address', 'node-3:8000'], {}, 'node-3:8001'],
+    [[], { RINGFOLD_ADDRESS: 'node-3:8000' }, '127.0.0.1:7401'],
     [[], { RINGFOLD_CONTROL: 'node-1:7401' }, 'node-1:7401'],
     [['--control', 'node-2:7401'], { RINGFOLD_CONTROL: 'node-1:7401' }, 'node-2:7401'],
   ])('with %j and environment %j asks %s', async (words, environment, expected) => {
@@ -191,6 +193,16 @@ describe('a cluster that is degraded', () => {
     ]);
   });
 
+  it('has lost its majority, although leaders are still listed', async () => {
+    const members = new FakeMembers();
+    for (const number of [2, 3]) members.change(changeMember(number, { health: 'failed' }));
+    expect(await told(members)).toEqual([
+      expect.stringMatching(/^problem: no majority for \d+ partitions .* Start the nodes that are down$/),
+      'problem: node 22222222 does not answer the other nodes',
+      'problem: node 33333333 does not answer the other nodes',
+    ]);
+  });
+
   it.each<[string, Partial<MemberView>, string[]]>([
     [
       'failed',
@@ -217,7 +229,7 @@ describe('a cluster that is degraded', () => {
   it('has nodes with different models', async () => {
     const members = new FakeMembers();
     const cart = (version: number) => ({
-      ...{ type: 'cart', stateVersion: 1, indexes: [], projections: [] },
+      ...{ type: 'cart', stateVersion: 1, indexes: [], projections: [], stages: [] },
       events: [{ type: 'opened', version }],
     });
     const add = (number: number, aggregate: AggregateSummary) =>

@@ -93,6 +93,7 @@ describe('founding', () => {
       replicationFactor: 3,
       partitions: equalKeyRanges(4),
       foundedPartitionCount: 4,
+      accounts: [],
       splits: [],
       moves: [],
       members: [{ ...profile('a'), status: 'active', joinedAtIndex: 1 }],

@@ -1,4 +1,4 @@
-import { beforeEach, expect, it } from 'vitest';
+import { beforeEach, expect, it, vi } from 'vitest';
 import { RingfoldError } from '../../src/core/errors.js';
 import { DeriveSchedule } from '../../src/node/derive/derive-schedule.js';
 import type { Partition } from '../../src/partition/partition.js';
@@ -23,12 +23,14 @@ const [first, second] = [partitionOf(1), partitionOf(2)];
 
 let led: Partition[] = [];
 let logger: RecordingLogger;
+let schedule: DeriveSchedule;
 let clock: ManualClock;
 beforeEach(() => {
   [logger, clock] = [new RecordingLogger(), new ManualClock()];
-  new DeriveSchedule({
+  schedule = new DeriveSchedule({
     ...{ partitions: () => led, isAllowed: () => true, intervalMs: 1000, clock, logger },
-  }).start();
+  });
+  schedule.start();
 });
 
 it('nothing is held where another node leads now', async () => {
@@ -50,4 +52,17 @@ it('what stops a partition is logged once, until it has gone on', async () => {
   outdated = new Set([1]);
   await clock.advance(5000);
   expect(logger.lines).toHaveLength(2);
+});
+
+it('a backlog is counted before the interval is over, by one round at a time', async () => {
+  const derived = { hasBacklog: false, count: vi.fn(() => new Promise(() => undefined)) };
+  led = [{ derived } as unknown as Partition];
+  const tick = async () => {
+    schedule.tick();
+    await clock.advance(1);
+    return derived.count.mock.calls.length;
+  };
+  expect(await tick()).toBe(0);
+  derived.hasBacklog = true;
+  expect([await tick(), await tick()]).toEqual([1, 1]);
 });

@@ -1,6 +1,7 @@
 import { EventEmitter } from 'node:events';
 import { expect, it } from 'vitest';
 import type { ExchangeAnswer, ExchangeCall } from '../../src/codec/exchange.js';
+import { OPEN_GATE } from '../../src/core/access/gate.js';
 import type { CustomerStore, GetResult } from '../../src/core/customer-store.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import type { StateWatch } from '../../src/core/state-watch.js';
@@ -50,9 +51,15 @@ function aStream(get: CustomerStore['get']) {
   };
   const common = { clock: new ManualClock(), logger: silentLogger, calls: new OpenCalls() };
   const routes = async function* () {};
-  exchange({ ...common, store, queries: NO_QUERIES, consumers: NO_CONSUMERS, watches, routes })(
-    stream as unknown as Parameters<ReturnType<typeof exchange>>[0],
-  );
+  exchange({
+    gate: OPEN_GATE,
+    ...common,
+    store,
+    queries: NO_QUERIES,
+    consumers: NO_CONSUMERS,
+    watches,
+    routes,
+  })(stream as unknown as Parameters<ReturnType<typeof exchange>>[0]);
   const send = (...calls: ExchangeCall[]) => stream.emit('data', { calls, cancelled: [] });
   const end = (...numbers: number[]) => {
     ended.push(...numbers);

@@ -158,3 +158,22 @@ describe('the removals in a tail', () => {
     expect(tail.after(10, 10)).toEqual([{ index: 11, removals: [removalOf('', 'customer', 0)] }]);
   });
 });
+
+describe('the tail of a partition with keepers', () => {
+  it('has what the slowest one has not passed', () => {
+    const source = new Source();
+    source.tail.keepAfter([50, 20]);
+    source.append(100);
+    expect(source.tail.startIndex).toBe(20);
+    source.tail.keepAfter([50, 60]);
+    expect(source.tail.startIndex).toBe(50);
+  });
+
+  it('has its usual size again when one has fallen too far behind', () => {
+    const [source, without] = [new Source(), new Source()];
+    source.tail.keepAfter([20]);
+    source.append(1000);
+    without.append(1000);
+    expect(source.tail.startIndex).toBe(without.tail.startIndex);
+  });
+});

@@ -31,6 +31,7 @@ const NUMBERS: NodeNumbers = {
   storeFreeBytes: 91,
   mailboxes: [1, 5, 2],
   waitingAppendBytes: 1001,
+  intake: { waitingEvents: 7, stages: [{ name: 'mask', counts: { passed: 3 } }] },
   foldCache: { hits: 11, misses: 12, sizeBytes: 13 },
   replicas: [replica(0, 'leader'), replica(1, 'follower'), replica(2, 'follower', 4)],
   clusterReplica: replica(0, 'leader'),
@@ -97,6 +98,7 @@ describe('the numbers of a node', () => {
     ['ringfold_mailbox_requests', 8],
     ['ringfold_mailbox_requests_longest', 5],
     ['ringfold_waiting_append_bytes', 1001],
+    ['ringfold_intake_events', 7],
     ['ringfold_fold_cache_hits_total', 11],
     ['ringfold_fold_cache_misses_total', 12],
     ['ringfold_fold_cache_bytes', 13],
@@ -168,14 +170,15 @@ describe('the numbers of a node', () => {
     expect(sampleOf(text, 'ringfold_fold_cache_bytes')).toBe(cache.sizeBytes);
   });
 
-  it('measure batches in seconds and bytes', async () => {
+  it('measure batches in seconds, bytes and rows', async () => {
     const metrics = open();
     const committed = commitMeter(metrics);
-    committed(1.5, 2000);
-    committed(0.2, 100);
+    committed(1.5, 2000, 30);
+    committed(0.2, 100, 4);
     const text = await metrics.text();
     const within = (le: string) => sampleOf(text, 'ringfold_store_commit_duration_seconds_bucket', { le });
     expect([within('0.0001'), within('0.00025'), within('0.001'), within('0.002')]).toEqual([0, 1, 1, 2]);
     expect(sampleOf(text, 'ringfold_store_batch_bytes_sum')).toBe(2100);
+    expect(sampleOf(text, 'ringfold_store_rows_total')).toBe(34);
   });
 });

@@ -20,7 +20,9 @@ import { selectKeys } from '../../src/core/model/ordered-key.js';
 import { utf8Text } from '../../src/lib/bytes.js';
 import type { RingfoldNode } from '../../src/node/node.js';
 import { groupOf } from '../../src/node/partition-directory.js';
+import type { PartitionSubject } from '../../src/node/replica/partition-subject.js';
 import { Feed } from '../../src/partition/feed.js';
+import { SlotFoldCache } from '../../src/partition/fold-cache.js';
 import { anyCall, openTestNode } from '../support/open-node.js';
 import { drain } from '../support/rows.js';
 import { anAppend, anEvent, anOrder, aRemove } from '../support/store-requests.js';
@@ -97,6 +99,38 @@ describe('an index', () => {
     expect(await find('by-email')).toEqual(['bob']);
     await register('ada', 'later@example.com');
     expect((await find('by-email')).sort()).toEqual(['ada', 'bob']);
+  });
+
+  it('does not read the store when more was appended than the tail usually holds', async () => {
+    const settings = { partitions: 1, tailBytesPerPartition: 16 * 1024 };
+    node = await openTestNode({ store, model, settings });
+    await find('by-email');
+    using scan = vi.spyOn(Feed.prototype, 'needsScan', 'get');
+    await Promise.all(Array.from({ length: 200 }, (_, at) => register(`c${at}`, `c${at}@example.com`)));
+    expect(await find('by-email', { keys: { equals: 'c0@example.com' } })).toEqual(['c0']);
+    expect(new Set(scan.mock.results.map(({ value }) => value))).toEqual(new Set([false]));
+  });
+
+  it('leaves the cache to callers while it is built', async () => {
+    await open();
+    await register('ada', 'ada@example.com');
+    await node.close();
+    await open();
+    using cached = vi.spyOn(SlotFoldCache.prototype, 'set');
+    expect(await find('by-email')).toEqual(['ada']);
+    expect(cached).not.toHaveBeenCalled();
+  });
+
+  it('has a backlog when enough events wait to fill a step, until they are counted', async () => {
+    node = await openTestNode({ store, model, settings: { partitions: 1 } });
+    const { derived } = (node.groups.replicas.get(groupOf(0))!.subject as PartitionSubject).partition;
+    await find('by-email');
+    await register('ada', 'ada@example.com');
+    expect(derived.hasBacklog).toBe(false);
+    await Promise.all(Array.from({ length: 300 }, (_, at) => register(`c${at}`, `c${at}@example.com`)));
+    expect(derived.hasBacklog).toBe(true);
+    await derived.count();
+    expect(derived.hasBacklog).toBe(false);
   });
 
   it('reads no event twice after a stop', async () => {

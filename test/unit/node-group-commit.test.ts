@@ -90,6 +90,21 @@ describe('a batch of several members', () => {
     expect(told).toEqual(['0 settled', '2 settled', '2 settled']);
   });
 
+  it('sends before it is written, and again when no other batch follows', async () => {
+    loop = new GroupCommit({
+      storage: storage!,
+      clock,
+      batchSizeBytesMax: 1000,
+      onFailure: ({ code }) => failures.push(code),
+      onCommit: (_ms, _bytes, rowCount) => told.push(`${rowCount} written`),
+      flush: () => told.push('sent'),
+    });
+    new Writer(0, 2);
+    new Writer(1, 1);
+    await turn();
+    expect(told.join(', ')).toBe('sent, 2 written, 0 settled, 1 settled, sent, 1 written, 0 settled, sent');
+  });
+
   it('is load when they are many, until there are few again', async () => {
     for (let name = 0; name < 8; name++) new Writer(name, name === 0 ? 2 : 1);
     for (const writer of writers) loop.wake(writer);

@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import type { MemberHealth } from '../../src/core/cluster-admin.js';
 import type { ConfigurationChange, Replica, ReplicaProgress } from '../../src/core/raft/types.js';
 import { Reconciler } from '../../src/node/cluster/reconciler.js';
-import type { AnyReplica } from '../../src/node/replica/replica.js';
+import type { Replica as LocalReplica } from '../../src/node/replica/replica.js';
 import { ManualClock } from '../support/manual-clock.js';
 import { silentLogger } from '../support/open-node.js';
 
@@ -21,10 +21,13 @@ function ledGroup(group: number, replicas: readonly Replica[]) {
     configuration: { replicas, nextReplicaId: 9 },
   };
   const log = { raft, proposeChange: (change: ConfigurationChange) => changes.push(change) };
-  return { changes, replica: { group, log } as unknown as AnyReplica };
+  return { changes, replica: { group, log } as unknown as LocalReplica };
 }
 
-function look(groups: readonly { replica: AnyReplica }[], health: Record<string, MemberHealth>): Reconciler {
+function look(
+  groups: readonly { replica: LocalReplica }[],
+  health: Record<string, MemberHealth>,
+): Reconciler {
   const reconciler = new Reconciler({
     clock: new ManualClock(),
     logger: silentLogger,

@@ -94,6 +94,16 @@ describe('a stream that retains its latest events', () => {
     expect((await revisions('ada')).length).toBeLessThan(107);
   });
 
+  it('is cut at once after a look that found nothing, but only an hour after a cut', async () => {
+    const lengths = [];
+    for (const count of [100, 25, 25]) {
+      await measure('ada', count);
+      for (const partition of node.partitions) await partition.retain();
+      lengths.push((await revisions('ada')).length);
+    }
+    expect(lengths).toEqual([100, 100, 125]);
+  });
+
   it('has its state after a restart, and after further cuts', async () => {
     await measure('ada', 150);
     await retain();

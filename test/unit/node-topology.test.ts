@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { decodePeerFrame } from '../../src/codec/peer-frame.js';
 import type { LeaderNews, PeerFrame } from '../../src/core/raft/frame.js';
 import { TopologySpread } from '../../src/node/cluster/topology-spread.js';
-import { Outbox } from '../../src/node/commit/outbox.js';
+import { OutgoingFrames } from '../../src/node/commit/outgoing-frames.js';
 import { PartitionTable } from '../../src/node/replica/partition-table.js';
 import { RaftTiming } from '../../src/node/replica/raft-timing.js';
 import { ManualClock } from '../support/manual-clock.js';
@@ -98,11 +98,11 @@ describe('the outbox', () => {
   let frames: { nodeId: string; frame: PeerFrame<Uint8Array> }[];
   let isReachable: boolean;
   let unsent: [string, number][];
-  let outbox: Outbox;
+  let outbox: OutgoingFrames;
   beforeEach(() => {
     clock = new ManualClock();
     [frames, isReachable, unsent] = [[], true, []];
-    outbox = new Outbox({
+    outbox = new OutgoingFrames({
       clock,
       peers: {
         ...nobody,

@@ -77,7 +77,7 @@ describe('a tombstone that is lost', () => {
     const [stream] = (await tombstone()).streams;
     const [known] = before.streams;
     // The lowest index that the removal can have had: the start before it took one as well.
-    expect(stream).toEqual({ ...known, lastRecordedAtMs: 0, index: known!.index - 1 });
+    expect(stream).toEqual({ ...known, lastRecordedAtMs: 0, audit: undefined, index: known!.index - 1 });
     expect(await status()).toBe('removed');
     await erase();
     expect(await append(1)).toMatchObject({ repeated: true, firstRevision: 1 });

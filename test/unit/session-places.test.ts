@@ -9,7 +9,7 @@ import { Semaphore } from '../../src/lib/semaphore.js';
 import { NodeCustomerStore } from '../../src/node/serve/node-customer-store.js';
 import type { PlacedRead } from '../../src/partition/partition.js';
 import { ManualClock } from '../support/manual-clock.js';
-import { anyCall } from '../support/open-node.js';
+import { anyCall, silentLogger } from '../support/open-node.js';
 import { aGet } from '../support/store-requests.js';
 
 const HALF = HASH_SPACE_SIZE / 2;
@@ -31,6 +31,7 @@ async function asked(map: PartitionMap, token: Partial<SessionToken>): Promise<P
   });
   const store = new NodeCustomerStore({
     directory: { clusterId, map, partition } as never,
+    logger: silentLogger,
     ...{ clock: new ManualClock(), model: builtInModel, scans: new Semaphore(1), appendBytesMax: 1 },
   });
   const sessionToken = encodeSessionToken({ clusterId, partition: 0, generation: 0, index: 7, ...token });

@@ -49,7 +49,8 @@ export class LinkWriter {
     this.isOpen = false;
   }
 
-  private flush(): void {
+  /** As `wake`, without waiting for more. */
+  flush(): void {
     while (this.isOpen && this.inFlight < PACKETS_IN_FLIGHT_MAX && !this.queue.isEmpty) {
       this.inFlight++;
       this.write(this.nextPacket(), this.onTaken);

@@ -96,7 +96,8 @@ export class OutgoingLink {
       traffic.framesSent++;
       traffic.sentBytes += frame.length;
     });
-    this.writer.wake();
+    // A frame already holds all that a turn had for this node.
+    this.writer.flush();
     return isQueued;
   }
 

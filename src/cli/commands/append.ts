@@ -2,7 +2,7 @@ import { randomUUID } from 'node:crypto';
 import type { Command } from 'commander';
 import type { AppendResult, Expected, NewEvent } from '../../client/types.js';
 import { RingfoldError } from '../../core/errors.js';
-import { printable } from '../../lib/printable.js';
+import { counted, printable } from '../../lib/printable.js';
 import { parseCount, parseExpected, parseTime, parseUuid } from '../input/arguments.js';
 import { readEventsFile } from '../input/events-file.js';
 import { checkArgumentText, readJsonArgument } from '../input/json-argument.js';
@@ -145,6 +145,7 @@ function resultJson(customerId: string, aggregate: string, appendId: string, res
     firstRevision: Number(result.firstRevision),
     lastRevision: Number(result.lastRevision),
     repeated: result.repeated,
+    filteredEvents: result.filteredEvents,
     appendId,
     sessionToken: result.sessionToken,
   };
@@ -156,11 +157,15 @@ function resultText(
   appendId: string,
   result: AppendResult,
 ): string {
-  const { firstRevision, lastRevision, repeated } = result;
+  const { firstRevision, lastRevision, repeated, filteredEvents = 0 } = result;
+  const id = colours.dim(`append id ${appendId}`);
+  const filtered = filteredEvents > 0 ? `, ${counted(filteredEvents, 'event')} filtered out` : '';
+  if (firstRevision > lastRevision)
+    return `${colours.yellow('nothing appended')}  ${printable(customerId)}${filtered}  ${id}`;
   const revisions =
     firstRevision === lastRevision
       ? `revision ${firstRevision}`
       : `revisions ${firstRevision} to ${lastRevision}`;
   const done = repeated ? 'already appended' : 'appended';
-  return `${colours.green(done)}  ${printable(customerId)} ${revisions}  ${colours.dim(`append id ${appendId}`)}`;
+  return `${colours.green(done)}  ${printable(customerId)} ${revisions}${filtered}  ${id}`;
 }

@@ -122,7 +122,7 @@ async function look(
   session: Session,
   { connectAdmin }: ProgramParts,
   cluster: LocalCluster,
-): Promise<ClusterStatus | undefined> {
+): Promise<ClusterStatus | 'refused' | undefined> {
   const callOptions = { signal: session.stopped, deadlineMs: DEADLINE_MS };
   const connect = async (address: string) => connectAdmin(await session.connectOptions(address));
   for (const { facts } of cluster.living) {
@@ -135,7 +135,9 @@ async function look(
         await admin.close();
       }
     } catch (thrown) {
-      if (RingfoldError.from(thrown).code === 'INVALID_ARGUMENT') throw thrown;
+      const { code } = RingfoldError.from(thrown);
+      if (code === 'INVALID_ARGUMENT') throw thrown;
+      if (code === 'UNAUTHENTICATED' || code === 'PERMISSION_DENIED') return 'refused';
       // It may be joining, or stopping, or just gone: another one knows.
     }
   }

@@ -118,7 +118,7 @@ const TROUBLED_COLUMNS: readonly Column[] = [
 function troubledCells({ name, events }: ConsumerStatus): string[][] {
   return events.map(({ customerId, aggregate, revision, timer, attempts, retryAt, message }) => [
     ...[name, printable(customerId)],
-    timer === undefined ? `${aggregate} ${revision}` : `timer ${printable(timer)}`,
+    timer === undefined ? `${aggregate}@${revision}` : `timer ${printable(timer)}`,
     ...[String(attempts), retryAt?.toISOString() ?? 'parked', printable(message)],
   ]);
 }

@@ -135,6 +135,8 @@ async function restoreOne(
     return EXIT.notFound;
   }
   await out.line(settings.json ? JSON.stringify({ customerId, ...totals }) : customerText(name, totals));
+  if (totals.movedEvents > 0 && !settings.json)
+    await notes.prose('Consumers, subscribers and projections take these events for new ones.');
   return EXIT.ok;
 }
 
@@ -142,7 +144,7 @@ function customerText(name: string, totals: RestoredTotals): string {
   const { events, repeatedEvents, movedEvents, values, repeatedValues } = totals;
   const moved = movedEvents === 0 ? '' : ', under new revisions';
   return (
-    `${name}: ${counted(events, 'event')} restored${moved}, ${repeatedEvents} were there already; ` +
-    `${counted(values, 'value')} restored, ${repeatedValues} were there already`
+    `${name}: ${counted(events, 'event')} restored${moved}, ${repeatedEvents} already there; ` +
+    `${counted(values, 'value')} restored, ${repeatedValues} already there`
   );
 }

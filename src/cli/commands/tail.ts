@@ -1,4 +1,5 @@
 import { type Command, Option } from 'commander';
+import type { ConsumeOptions } from '../../client/consume-types.js';
 import type {
   RemovalItem,
   SubscribeWithRemovalsOptions,
@@ -8,12 +9,13 @@ import type {
 import { RingfoldError } from '../../core/errors.js';
 import { printable } from '../../lib/printable.js';
 import { EXIT, type ExitCode } from '../exit-codes.js';
-import { collect, parseCount, parseRetries } from '../input/arguments.js';
+import { collect, parseCount, parseDeadline, parseRetries } from '../input/arguments.js';
 import { CheckpointFile } from '../output/checkpoint-file.js';
 import type { ProgramParts } from '../program-parts.js';
 import { type Session, setAction } from '../session.js';
 import { AcknowledgedOutput } from '../tail/acknowledged-output.js';
 import { CheckpointKeeper } from '../tail/checkpoint-keeper.js';
+import { consumeByCommand } from '../tail/command-consumer.js';
 import { CommandRuns } from '../tail/command-runs.js';
 import type { Delivery } from '../tail/delivery.js';
 import { PrintedOutput } from '../tail/printed-output.js';
@@ -32,6 +34,9 @@ interface TailCommandOptions {
   batch?: number;
   retries?: number;
   ack?: boolean;
+  consumer?: string;
+  concurrency?: number;
+  timeout?: number;
 }
 
 export function addTailCommand(program: Command, parts: ProgramParts): void {
@@ -59,6 +64,14 @@ export function addTailCommand(program: Command, parts: ProgramParts): void {
       parseRetries,
     )
     .addOption(new Option('--ack', 'read acknowledgements from stdin').conflicts('exec'))
+    .addOption(
+      new Option(
+        '--consumer <name>',
+        'with --exec: share the events with other processes of this name',
+      ).conflicts(['checkpoint', 'checkpointFile', 'removals', 'untilCaughtUp', 'limit', 'batch']),
+    )
+    .option('--concurrency <count>', 'with --consumer: commands at a time (default: 1)', parseCount)
+    .option('--timeout <duration>', 'with --consumer: time for one run (default: 60s)', parseDeadline)
     .addHelpText('after', EXAMPLES);
   setAction<TailCommandOptions>(command, parts, tail);
 }
@@ -69,15 +82,21 @@ Examples:
   $ ringfold tail --from-beginning --until-caught-up --json > events.jsonl
   $ ringfold tail --type order-placed --json | ./orders-to-warehouse
   $ ringfold tail --checkpoint-file mail.checkpoint --exec ./send-mail
+  $ ringfold tail --consumer mail --type registered --exec ./send-mail
 
 The checkpoint moves past an event when the command of --exec has ended with
 exit code 0, when --ack has received the acknowledgement, or, without these
 options, when the output was read. After a crash some events are repeated; none
-is missed.`;
+is missed.
+
+With --consumer the cluster keeps the position. $EVENT_ID is the same at every
+attempt, and an event is parked after --retries: see \`ringfold consumers\`.`;
 
 async function tail(session: Session, options: TailCommandOptions): Promise<ExitCode> {
   checkCombination(options);
   if (!session.settings.json) await remarkOnTypos(session, options);
+  if (options.consumer !== undefined)
+    return await consumeByCommand(session, options.consumer, options.exec!, consumeOptionsOf(options));
   const file = options.checkpointFile === undefined ? undefined : new CheckpointFile(options.checkpointFile);
   const saved = options.checkpoint ?? (await file?.read());
   const subscribeOptions: SubscribeWithRemovalsOptions = {
@@ -94,6 +113,18 @@ async function tail(session: Session, options: TailCommandOptions): Promise<Exit
       throw saved === undefined ? thrown : namingFile(thrown, file);
     }
   });
+}
+
+function consumeOptionsOf(options: TailCommandOptions): ConsumeOptions {
+  const { fromBeginning, aggregate, type, concurrency = 1, timeout, retries } = options;
+  return {
+    from: fromBeginning ? 'beginning' : 'now',
+    aggregates: aggregate,
+    eventTypes: type,
+    concurrency,
+    timeoutMs: timeout,
+    ...(retries !== undefined && { onFailure: 'park', attempts: retries + 1 }),
+  };
 }
 
 async function remarkOnTypos({ notes }: Session, { aggregate, type }: TailCommandOptions): Promise<void> {
@@ -169,7 +200,12 @@ function deliveryOf(session: Session, options: TailCommandOptions, end: () => vo
   return options.ack ? new AcknowledgedOutput(session, lineOf, end) : new PrintedOutput(session, lineOf);
 }
 
-function checkCombination({ exec, batch, retries, ack, checkpointFile }: TailCommandOptions): void {
+function checkCombination(options: TailCommandOptions): void {
+  const { exec, batch, retries, ack, checkpointFile, consumer, concurrency, timeout } = options;
+  if (consumer !== undefined && exec === undefined)
+    throw new RingfoldError('INVALID_ARGUMENT', '--consumer needs --exec');
+  if (consumer === undefined && (concurrency !== undefined || timeout !== undefined))
+    throw new RingfoldError('INVALID_ARGUMENT', '--concurrency and --timeout need --consumer');
   if (exec === undefined && (batch !== undefined || retries !== undefined))
     throw new RingfoldError('INVALID_ARGUMENT', '--batch and --retries need --exec');
   if (ack && checkpointFile === undefined)

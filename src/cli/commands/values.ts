@@ -53,7 +53,8 @@ Examples:
 Exit code 3: there is no such value.`;
 
 function parseTtl(text: string): number {
-  const ttlMs = parseDurationMs(text);
+  // A bare number would be milliseconds, and the value gone at once.
+  const ttlMs = /\d$/.test(text) ? undefined : parseDurationMs(text);
   if (ttlMs !== undefined && ttlMs >= 1 && ttlMs <= LIMITS.valueTtlMsMax) return ttlMs;
   throw new InvalidArgumentError('It must be a duration like 30s, 1h or 7d, at most ten years.');
 }

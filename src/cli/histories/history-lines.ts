@@ -54,7 +54,8 @@ function isJson(text: string): boolean {
 /** Data and metadata are copied as they are stored: no number is rounded on the way. */
 function eventLine(event: RecordedEvent): string {
   const { customerId, aggregateType, revision, type, version, data, metadata } = event;
-  const { occurredAtMs, recordedAtMs, appendId, isTimeGiven, stateBefore } = event;
+  const { occurredAtMs, recordedAtMs, appendId, isTimeGiven, stateBefore, actor } = event;
+  const by = actor === undefined ? '' : `,"actor":${JSON.stringify(actor)}`;
   // Of any other event the two times say it.
   const isStamped = !isTimeGiven && occurredAtMs !== recordedAtMs;
   return [
@@ -62,7 +63,7 @@ function eventLine(event: RecordedEvent): string {
     `"revision":${revision},"type":${JSON.stringify(type)},"version":${version}`,
     `"data":${compact(utf8Text(data))},"metadata":${metadata.length === 0 ? '{}' : compact(utf8Text(metadata))}`,
     `"occurredAt":"${textOf(occurredAtMs)}","recordedAt":"${textOf(recordedAtMs)}"`,
-    `"appendId":"${uuidText(appendId)}"${isStamped ? ',"isTimeGiven":false' : ''}${stateText(stateBefore)}}`,
+    `"appendId":"${uuidText(appendId)}"${by}${isStamped ? ',"isTimeGiven":false' : ''}${stateText(stateBefore)}}`,
   ].join(',');
 }
 
@@ -81,8 +82,9 @@ function removalLine(
   const removed = {
     ...(customerId !== '' && { customerId }),
     ...{ hash, digest: hexText(customerDigest) },
-    streams: removals.map(({ aggregateType, lastRevision, lastRecordedAtMs }) => ({
+    streams: removals.map(({ aggregateType, lastRevision, lastRecordedAtMs, audit }) => ({
       ...{ aggregate: aggregateType, lastRevision, lastRecordedAt: textOf(lastRecordedAtMs) },
+      audit: audit && { actor: audit.actor, at: textOf(audit.atMs) },
     })),
     appends: removedAppends.map(({ appendId, firstRevision, lastRevision, requestDigest }) => [
       ...[uuidText(appendId), firstRevision, lastRevision, hexText(requestDigest)],
@@ -121,13 +123,22 @@ const uuid = z.string().transform((text, context) => {
 const EVENT = z.strictObject({
   ...{ customerId: z.string().min(1), aggregate: z.string(), revision, type: z.string() },
   ...{ version: z.int().min(1), occurredAt: time, recordedAt: time, appendId: uuid },
+  actor: z.string().optional(),
   isTimeGiven: z.literal(false).optional(),
 });
 const STATE_BEFORE = z.strictObject({ stateVersion: z.int().min(1), recordedAt: time });
+const AUDIT = z.strictObject({ actor: z.string(), at: time });
 const REMOVED = z.strictObject({
   removed: z.strictObject({
     ...{ customerId: z.string().default(''), hash: z.int().min(0), digest: hex },
-    streams: z.array(z.strictObject({ aggregate: z.string(), lastRevision: revision, lastRecordedAt: time })),
+    streams: z.array(
+      z.strictObject({
+        aggregate: z.string(),
+        lastRevision: revision,
+        lastRecordedAt: time,
+        audit: AUDIT.optional(),
+      }),
+    ),
     appends: z.array(z.tuple([uuid, revision, revision, hex])),
     valuesUpTo: revision.optional(),
   }),
@@ -222,9 +233,10 @@ function parseRemoval(text: string): ParsedHistory | undefined {
   const named = { customerId, customerHash: hash, customerDigest: asBuffer(digest) };
   return {
     ...named,
-    removals: streams.map(({ aggregate, lastRevision, lastRecordedAt }) => ({
+    removals: streams.map(({ aggregate, lastRevision, lastRecordedAt, audit }) => ({
       ...named,
       ...{ aggregateType: aggregate, lastRevision, lastRecordedAtMs: lastRecordedAt },
+      ...(audit && { audit: { actor: audit.actor, atMs: audit.at } }),
     })),
     removedAppends: appends.map(([appendId, firstRevision, lastRevision, requestDigest]) => ({
       ...{ appendId, firstRevision, lastRevision, requestDigest },

@@ -1,4 +1,4 @@
-import type { AppendItem, CallOptions, Client } from '../../client/types.js';
+import type { AppendItem, AppendOutcome, CallOptions, Client } from '../../client/types.js';
 import type { RingfoldError } from '../../core/errors.js';
 import { alreadyRecorded } from './already-recorded.js';
 import { followingId } from './append-ids.js';
@@ -59,7 +59,8 @@ export class AppendWriter {
     const reused = new Map<NumberedAppend, RingfoldError>();
     for (const [at, append] of others.entries()) {
       const outcome = outcomes[at]!;
-      if (outcome.ok && !outcome.repeated) {
+      if (noteFiltered(append, outcome)) fates.set(append, 'filtered');
+      else if (outcome.ok && !outcome.repeated) {
         // Only a stream that was removed begins anew after its first revision.
         const isRevived = outcome.beganStream && outcome.firstRevision > 0n;
         fates.set(append, isRevived && this.#policy.onRemoved !== 'restore' ? 'revived' : 'written');
@@ -119,7 +120,8 @@ export class AppendWriter {
       const known = new Map<NumberedAppend, bigint>();
       for (const [at, append] of left.entries()) {
         const outcome = outcomes[at]!;
-        if (outcome.ok && outcome.repeated) known.set(append, outcome.firstRevision);
+        if (noteFiltered(append, outcome)) fates.set(append, 'filtered');
+        else if (outcome.ok && outcome.repeated) known.set(append, outcome.firstRevision);
         else if (outcome.ok) fates.set(append, 'written');
         else fates.set(append, isToRestore ? outcome.error : 'removed');
         if (outcome.ok && !outcome.repeated) this.#removedStreams.forget(append);
@@ -130,6 +132,13 @@ export class AppendWriter {
       left = [...removedAgain];
     }
   }
+}
+
+/** Notes how many events the model's filters dropped, and returns whether that is all of them. */
+function noteFiltered(append: NumberedAppend, outcome: AppendOutcome): boolean {
+  if (!outcome.ok || outcome.filteredEvents === undefined) return false;
+  append.filteredEvents = outcome.filteredEvents;
+  return outcome.filteredEvents === append.events.length;
 }
 
 function requestOf({ customerId, aggregate, appendId, expected, events }: NumberedAppend): AppendItem {

@@ -9,6 +9,7 @@ export type Fate =
   | 'written'
   | 'revived'
   | 'repeated'
+  | 'filtered'
   | 'removed'
   | 'changed'
   | 'corrected'

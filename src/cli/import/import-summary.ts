@@ -18,6 +18,7 @@ export function summaryText(tally: ImportTally, unit: string, colours: Colors): 
     counted(lines, unit),
     colours.green(`${counted(events, 'event')} imported`),
     repeatedEvents > 0 && `${counted(repeatedEvents, 'event')} already stored`,
+    tally.filteredEvents > 0 && `${counted(tally.filteredEvents, 'event')} filtered out`,
     correctedEvents > 0 && `${counted(correctedEvents, 'event')} corrected`,
     changedEvents > 0 && `${counted(changedEvents, 'event')} changed, but kept as stored`,
     removedEvents > 0 && colours.red(`${counted(removedEvents, 'event')} of removed customers skipped`),
@@ -29,12 +30,13 @@ export function summaryText(tally: ImportTally, unit: string, colours: Colors): 
 
 export function summaryJson(fileName: string, tally: ImportTally, warnings: readonly string[] = []): object {
   const { lines, events, repeatedEvents, failed, seconds, eventsPerSecond, stoppedAt } = tally;
-  const { correctedEvents, changedEvents, removedEvents } = tally;
+  const { correctedEvents, changedEvents, removedEvents, filteredEvents } = tally;
   return {
     file: fileName,
     lines,
     events,
     repeatedEvents,
+    ...(filteredEvents > 0 && { filteredEvents }),
     ...(correctedEvents > 0 && { correctedEvents }),
     ...(changedEvents > 0 && { changedEvents }),
     ...(removedEvents > 0 && { removedEvents }),

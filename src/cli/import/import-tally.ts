@@ -43,6 +43,8 @@ export class ImportTally {
   events = 0;
   /** In the store already, under the same append id. */
   repeatedEvents = 0;
+  /** Dropped by a filter of the model. */
+  filteredEvents = 0;
   /** Written to bring recorded events in line with lines that have changed. */
   correctedEvents = 0;
   /** Recorded in another version, which was kept. */
@@ -72,8 +74,9 @@ export class ImportTally {
   }
 
   add(fate: Exclude<Fate, RingfoldError>, append: NumberedAppend): void {
-    const { customerId, events, mending } = append;
-    const count = events.length;
+    const { customerId, events, mending, filteredEvents = 0 } = append;
+    const count = events.length - filteredEvents;
+    if (fate !== 'waiting') this.filteredEvents += filteredEvents;
     if (mending !== undefined) {
       this.mended ??= append;
       this.mendedEvents++;

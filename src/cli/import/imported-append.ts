@@ -29,6 +29,8 @@ export interface NumberedAppend extends ImportedAppend {
   text: string;
   /** What was changed to put its values into the form that the model has; undefined when nothing was. */
   mending?: string;
+  /** How many of its events the model's filters dropped. */
+  filteredEvents?: number;
 }
 
 /** @throws BadLine */

@@ -52,6 +52,7 @@ const EVENT_LINE = z.strictObject({
   ...EVENT_INPUT_SHAPE,
   revision: revision.optional(),
   recordedAt: z.string().optional(),
+  actor: z.string().optional(),
 });
 
 /** JSON lines: an append with its events, a single event, or a line of an export. docs/import.md describes them. */
@@ -108,7 +109,17 @@ function fromAppendLine(value: object, dates: DateRules): Unidentified {
 
 function fromEventLine(value: object, dates: DateRules): Unidentified {
   const line = checked(EVENT_LINE, value, dates);
-  const { customerId, aggregate, appendId, key, expected, revision, recordedAt: _, ...event } = line;
+  const {
+    customerId,
+    aggregate,
+    appendId,
+    key,
+    expected,
+    revision,
+    recordedAt: _,
+    actor: __,
+    ...event
+  } = line;
   // Without an append id it is no line of an export, whatever it says about revisions.
   const exportedRevision = appendId === undefined ? undefined : revision;
   return { customerId, aggregate, appendId, key, expected, events: [newEventOf(event)], exportedRevision };

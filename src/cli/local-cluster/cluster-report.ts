@@ -10,6 +10,8 @@ export interface ClusterReport {
   readonly back: ReadonlySet<string>;
   /** Undefined while no node can tell. */
   readonly status: ClusterStatus | undefined;
+  /** The cluster has accounts, and the command has no token of an operator. */
+  readonly isRefused?: boolean;
   readonly findings: readonly Finding[];
   /** Every node that was asked for is there and a member, and nothing is wrong. */
   readonly isReady: boolean;
@@ -18,8 +20,9 @@ export interface ClusterReport {
 export function reportOf(
   nodes: readonly LocalNode[],
   nodeCount: number,
-  status: ClusterStatus | undefined,
+  status: ClusterStatus | 'refused' | undefined,
 ): ClusterReport {
+  if (status === 'refused') return { ...reportOf(nodes, nodeCount, undefined), isRefused: true };
   if (status === undefined) return { nodes, back: new Set(), status, findings: [], isReady: false };
   const findings = findingsOf(status, shortIds(status.members.map(({ member }) => member.nodeId)));
   const there = new Set(

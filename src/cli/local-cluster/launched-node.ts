@@ -4,6 +4,7 @@ export interface NodeFacts {
   readonly controlAddress: string;
   readonly gossipAddress: string;
   readonly metricsAddress: string;
+  readonly controlHttpUrl?: string;
   readonly nodeId: string;
 }
 

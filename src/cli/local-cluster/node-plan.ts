@@ -69,6 +69,8 @@ const OWN_VARIABLES = [
   'RINGFOLD_PEER_LISTEN',
   'RINGFOLD_GOSSIP_LISTEN',
   'RINGFOLD_METRICS_LISTEN',
+  'RINGFOLD_HTTP_LISTEN',
+  'RINGFOLD_CONTROL_HTTP_LISTEN',
   'RINGFOLD_JOIN',
   'RINGFOLD_BOOTSTRAP',
   'RINGFOLD_ZONE',
@@ -77,6 +79,8 @@ const OWN_VARIABLES = [
 export function environmentOfNodes<Value>(
   environment: Readonly<Record<string, Value>>,
 ): Record<string, Value> {
-  const kept = Object.entries(environment).filter(([name]) => !OWN_VARIABLES.includes(name));
+  const isShared = ([name, value]: [string, Value]) =>
+    !OWN_VARIABLES.includes(name) || (name.endsWith('HTTP_LISTEN') && value === 'off');
+  const kept = Object.entries(environment).filter(isShared);
   return Object.fromEntries(kept);
 }

@@ -18,6 +18,8 @@ const COLUMNS: readonly Column[] = [
   { head: 'process' },
 ];
 
+const REFUSED = "the nodes run; to see their status here, start with an operator's RINGFOLD_TOKEN";
+
 /** For a terminal: everything, to be drawn anew at each look. */
 export function reportText(
   report: ClusterReport,
@@ -28,7 +30,9 @@ export function reportText(
   const sections = [processTable(report, colours)];
   const { status, findings } = report;
   sections.push(
-    status === undefined ? colours.dim('no node answers yet') : statusText(status, findings, session),
+    status === undefined
+      ? colours.dim(report.isRefused ? REFUSED : 'no node answers yet')
+      : statusText(status, findings, session),
   );
   const ended = report.nodes.filter((node) => node.end !== undefined && !isBack(report, node));
   if (ended.length > 0) sections.push(ended.map((node) => restartHint(node, ringfold)).join('\n'));
@@ -92,11 +96,13 @@ export function suggestions(nodes: readonly LocalNode[], ringfold: string): stri
   ];
   const victim = nodes.at(-1);
   if (nodes.length > 1 && victim !== undefined) lines.push(`  kill -9 ${victim.pid}`);
+  if (first.controlHttpUrl !== undefined) lines.push(`The console is at ${first.controlHttpUrl}`);
   return lines.join('\n');
 }
 
 /** For a log: a line for what is new, without the tables. */
-export function statusLine({ status, findings, isReady }: ClusterReport): string {
+export function statusLine({ status, findings, isReady, isRefused }: ClusterReport): string {
+  if (isRefused) return `status: ${REFUSED}`;
   if (status === undefined) return 'status: no node answers';
   const verdict = isDegraded(findings)
     ? 'DEGRADED'

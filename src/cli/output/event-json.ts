@@ -16,5 +16,6 @@ export function eventJson(event: RecordedEvent): Record<string, unknown> {
     occurredAt: event.occurredAt.toISOString(),
     recordedAt: event.recordedAt.toISOString(),
     appendId: event.appendId,
+    ...(event.actor !== undefined && { actor: event.actor }),
   };
 }

@@ -8,9 +8,9 @@ import { DEFAULT_ADDRESS } from '../settings.js';
 import { ringfoldWords } from './ringfold-words.js';
 import { shellCommand, shellWord } from './shell-command.js';
 
-/** Between the ports of two nodes on one machine: each needs five in a row. */
+/** Between the ports of two nodes on one machine: each uses seven in a row. */
 export const PORTS_APART = 10;
-/** Clients, operators, nodes, gossip, monitoring. */
+/** Clients, operators, nodes, gossip, monitoring. A node also starts without its two HTTP ports. */
 export const PORTS_OF_A_NODE = 5;
 /** How far a place for another node is looked for. */
 const PLACES_LOOKED_AT_MAX = 9;
@@ -21,6 +21,7 @@ export function nodeJson(node: RunningNode): string {
   const { nodeId, clusterId, dataDirectory, partitionCount, quarantined } = node;
   return JSON.stringify({
     ...{ address, controlAddress, peerAddress, gossipAddress, metricsAddress },
+    ...{ httpUrl: node.httpUrl, controlHttpUrl: node.controlHttpUrl },
     ...{ nodeId, clusterId: clusterId || null, dataDirectory: dataDirectory ?? null },
     // Those of the cluster, which a node that is still joining cannot know.
     partitionCount: clusterId === '' ? null : partitionCount,
@@ -46,9 +47,12 @@ export function nodeText(
 function facts({ colours }: Session, node: RunningNode, join: readonly string[]): string {
   const { cyan } = colours;
   const isMember = node.clusterId !== '';
+  const consoleUrl = node.controlHttpUrl ?? node.httpUrl;
   const lines = [
     ['clients', cyan(node.address)],
     ['operators', cyan(node.controlAddress)],
+    ...(node.httpUrl === undefined ? [] : [['HTTP API', cyan(node.httpUrl)]]),
+    ...(consoleUrl === undefined ? [] : [['console', cyan(consoleUrl)]]),
     ['monitoring', cyan(`http://${node.metricsAddress}/metrics`)],
     ['gossip', `${cyan(node.gossipAddress)} (UDP)`],
     ['data', node.dataDirectory ?? 'in memory, lost when the node stops'],

@@ -61,7 +61,6 @@ export async function askClusterStatus({
     admin.listMembers(callOptions),
     admin.listPartitions(callOptions),
   ]);
-  const permits = new Semaphore(ASKED_AT_ONCE_MAX);
   /** By itself, or, where its address is out of reach from here, by way of the first node. */
   const describe = async (member: MemberView) => {
     const { deadlineMs } = callOptions;
@@ -77,23 +76,25 @@ export async function askClusterStatus({
       throw thrown;
     }
   };
-  const members = await Promise.all(
-    list.members.map((member) =>
-      permits.run(async () => {
-        // Where it says it is may be out of reach from here; but here it has just answered.
-        if (member.nodeId === list.nodeId) return askMember(member, () => admin.describeNode(callOptions));
-        if (member.health !== 'failed') return askMember(member, () => describe(member));
-        const within = { ...callOptions, deadlineMs: missedDeadlineMs };
-        return askMember(member, () => describeAt(connect, member, within));
-      }),
-    ),
-  );
+  const members = await askMembers(list.members, (member) => {
+    // Where it says it is may be out of reach from here; but here it has just answered.
+    if (member.nodeId === list.nodeId) return admin.describeNode(callOptions);
+    if (member.health !== 'failed') return describe(member);
+    return describeAt(connect, member, { ...callOptions, deadlineMs: missedDeadlineMs });
+  });
   const { clusterId, nodeId, replicationFactor, featureLevel } = list;
   const { partitions } = table;
-  return {
-    ...{ clusterId, nodeId, replicationFactor, featureLevel, partitions },
-    members: withModelGaps(members),
-  };
+  return { clusterId, nodeId, replicationFactor, featureLevel, partitions, members };
+}
+
+/** Asks every member about itself, a few at a time. @throws CANCELLED */
+export async function askMembers(
+  members: readonly MemberView[],
+  describe: (member: MemberView) => Promise<NodeView>,
+): Promise<MemberStatusView[]> {
+  const permits = new Semaphore(ASKED_AT_ONCE_MAX);
+  const asked = members.map((member) => permits.run(() => askMember(member, () => describe(member))));
+  return withModelGaps(await Promise.all(asked));
 }
 
 async function askMember(member: MemberView, ask: () => Promise<NodeView>): Promise<AskedMember> {

@@ -18,6 +18,7 @@ export type FindingKind =
   | 'no_tolerance'
   | 'too_few_nodes'
   | 'no_leader'
+  | 'no_majority'
   | 'too_few_voters'
   | 'even_voters'
   | 'member_failed'
@@ -31,6 +32,7 @@ export type FindingKind =
   | 'derived_changed'
   | 'derived_slow'
   | 'derived_clashing'
+  | 'ports_unprotected'
   | 'upgrade_waits';
 
 /** With fewer members the loss of any one is the loss of a majority. */
@@ -38,14 +40,17 @@ const TOLERANT_MEMBERS_MIN = 3;
 
 /** What is wrong with a cluster, or may become so; the worst first. */
 export function findingsOf(status: ClusterStatus, idOf: (nodeId: string) => string): Finding[] {
+  const outages = withoutMajority(status);
   const found = [
+    ...outages,
     ...leaderless(status),
     ...members(status, idOf),
     ...damaged(status, idOf),
     ...models(status, idOf),
     ...derived(status),
     ...voters(status),
-    ...tolerance(status),
+    ...(outages.length === 0 ? tolerance(status) : []),
+    ...ports(status, idOf),
     ...upgrades(status),
   ];
   return found.toSorted((a, b) => Number(b.severity === 'problem') - Number(a.severity === 'problem'));
@@ -53,6 +58,21 @@ export function findingsOf(status: ClusterStatus, idOf: (nodeId: string) => stri
 
 export function isDegraded(findings: readonly Finding[]): boolean {
   return findings.some(({ severity }) => severity === 'problem');
+}
+
+/** Their last leader may still be listed: nobody is left to elect another one. */
+function withoutMajority({ members, partitions }: ClusterStatus): Finding[] {
+  const down = new Set(members.filter(isDown).map(({ member }) => member.nodeId));
+  const numbers = partitions.flatMap(({ partition, replicas }) => {
+    const all = replicas.filter(isVoter);
+    const lost = all.filter(({ nodeId }) => down.has(nodeId));
+    return lost.length > 0 && 2 * lost.length >= all.length ? [partition] : [];
+  });
+  if (numbers.length === 0) return [];
+  const message =
+    `no majority for ${counted(numbers.length, 'partition')} (${numberRanges(numbers)}): ` +
+    'appends and reads there fail. Start the nodes that are down';
+  return [{ severity: 'problem', kind: 'no_majority', message }];
 }
 
 function leaderless({ partitions }: ClusterStatus): Finding[] {
@@ -130,8 +150,12 @@ function votersPossible(members: ClusterStatus['members'], replicationFactor: nu
   return most % 2 === 1 ? most : Math.max(0, most - 1);
 }
 
-function isThere({ member }: MemberStatusView): boolean {
-  return member.status === 'active' && member.health !== 'failed' && member.health !== 'left';
+function isDown({ member }: MemberStatusView): boolean {
+  return member.health === 'failed' || member.health === 'left';
+}
+
+function isThere(view: MemberStatusView): boolean {
+  return view.member.status === 'active' && !isDown(view);
 }
 
 function isVoter({ role }: { role: string }): boolean {
@@ -208,6 +232,18 @@ function derived({ members }: ClusterStatus): Finding[] {
         `is unique, but customers share ${counted(clashes, 'key')}, such as ${printable(clashingKey)}`,
       );
     return findings;
+  });
+}
+
+function ports({ members }: ClusterStatus, idOf: (nodeId: string) => string): Finding[] {
+  const remedies = { 'access control': 'See `ringfold help access`', TLS: 'Use --tls-cert and --tls-key' };
+  return Object.entries(remedies).flatMap(([lack, remedy]): Finding[] => {
+    const ids = members
+      .filter(({ node }) => node?.portsLack?.includes(lack))
+      .map(({ member }) => idOf(member.nodeId));
+    const nodes = `${ids.length === 1 ? 'node' : 'nodes'} ${ids.join(', ')}`;
+    const message = `other machines can reach the data on ${nodes} without ${lack}. ${remedy}`;
+    return ids.length === 0 ? [] : [{ severity: 'warning', kind: 'ports_unprotected', message }];
   });
 }
 

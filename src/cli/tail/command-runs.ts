@@ -1,9 +1,9 @@
-import { type ChildProcess, spawn } from 'node:child_process';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { counted, printable } from '../../lib/printable.js';
 import { WakeUp } from '../../lib/wake-up.js';
 import type { Session } from '../session.js';
 import type { Delivery, Told } from './delivery.js';
+import { runCommand } from './run-command.js';
 
 const FIRST_PAUSE_MS = 1000;
 /** @limit command Longest pause before `tail --exec` runs a failed command again. */
@@ -81,10 +81,10 @@ export class CommandRuns implements Delivery {
 
   /** False when it was given up, or has to stop. */
   async #finish(batch: readonly Told[]): Promise<boolean> {
-    const { retriesMax, onFailure } = this.#options;
+    const { command, lineOf, retriesMax, onFailure } = this.#options;
     const { stopped, notes } = this.#session;
     for (let retries = 0; ; retries++) {
-      const problem = await this.#run(batch);
+      const problem = await runCommand(command, batch.map(lineOf));
       if (problem === undefined) return true;
       if (stopped.aborted) return false;
       const what = `the command ${problem} at ${this.#nameOf(batch)}`;
@@ -104,32 +104,5 @@ export class CommandRuns implements Delivery {
   #nameOf(batch: readonly Told[]): string {
     const first = printable(this.#options.nameOf(batch[0]!));
     return batch.length === 1 ? first : `${counted(batch.length, 'event')} from ${first} on`;
-  }
-
-  /** @returns what went wrong, if anything */
-  #run(batch: readonly Told[]): Promise<string | undefined> {
-    const { command, lineOf } = this.#options;
-    // In a process group of its own: Ctrl-C at the terminal lets it finish what it has begun.
-    const child = spawn(command, { shell: true, detached: true, stdio: ['pipe', 'inherit', 'inherit'] });
-    const end = () => endGroup(child);
-    process.once('exit', end);
-    // It need not read all, or anything.
-    child.stdin.on('error', () => undefined);
-    child.stdin.end(batch.map((item) => `${lineOf(item)}\n`).join(''));
-    return new Promise<string | undefined>((resolve) => {
-      child.on('error', (error) => resolve(`could not be started (${error.message})`));
-      child.on('exit', (exitCode, signal) => {
-        if (exitCode === 0) resolve(undefined);
-        else resolve(signal === null ? `ended with exit code ${exitCode}` : `was ended by ${signal}`);
-      });
-    }).finally(() => process.off('exit', end));
-  }
-}
-
-function endGroup({ pid }: ChildProcess): void {
-  try {
-    if (pid !== undefined) process.kill(-pid, 'SIGTERM');
-  } catch {
-    // It has just ended.
   }
 }

@@ -25,16 +25,20 @@ export function nameOf(item: Told): string {
     const { customerId = item.removal.customerDigest, aggregate } = item.removal;
     return `the removal of ${customerId}/${aggregate}`;
   }
-  const { customerId, aggregate, revision, type } = item.event;
+  return eventName(item.event);
+}
+
+export function eventName({ customerId, aggregate, revision, type }: RecordedEvent): string {
   return `${customerId}/${aggregate}@${revision} (${type})`;
 }
 
 /** A removed stream on one line, to stand between those of events. */
 function removalLine(removal: StreamRemoval, colours: Colors): string {
-  const { customerId, customerDigest, aggregate, lastRevision } = removal;
+  const { customerId, customerDigest, aggregate, lastRevision, audit } = removal;
+  const by = audit === undefined ? '' : `, by ${printable(audit.actor)} at ${audit.at.toISOString()}`;
   const customer = customerId === undefined ? `digest:${customerDigest}` : printable(customerId);
   const stream = aggregate === 'customer' ? customer : `${customer}/${printable(aggregate)}`;
-  return `${colours.bold(stream)}  ${colours.red('removed')}  up to revision ${lastRevision}`;
+  return `${colours.bold(stream)}  ${colours.red('removed')}  up to revision ${lastRevision}${by}`;
 }
 
 /** An event of any customer on one line. @param columnsMax of the window; undefined when nothing is to be cut */

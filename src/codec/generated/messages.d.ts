@@ -153,6 +153,9 @@ export namespace ringfold {
 
             /** ClusterRecordRow foundedPartitionCount */
             foundedPartitionCount?: (number|undefined);
+
+            /** ClusterRecordRow accounts */
+            accounts?: (ringfold.v1.IAccount[]|undefined);
         }
 
         /** Represents a ClusterRecordRow. */
@@ -193,6 +196,9 @@ export namespace ringfold {
 
             /** ClusterRecordRow foundedPartitionCount. */
             public foundedPartitionCount: number;
+
+            /** ClusterRecordRow accounts. */
+            public accounts: ringfold.v1.Account[];
 
             /**
              * Encodes the specified ClusterRecordRow message. Does not implicitly {@link ringfold.internal.ClusterRecordRow.verify|verify} messages.
@@ -407,6 +413,9 @@ export namespace ringfold {
 
             /** ClusterCommand moveReplica */
             moveReplica?: (ringfold.internal.IReplicaMove|null|undefined);
+
+            /** ClusterCommand changeAccess */
+            changeAccess?: (ringfold.internal.ClusterCommand.IChangeAccess|null|undefined);
         }
 
         /** Represents a ClusterCommand. */
@@ -457,8 +466,11 @@ export namespace ringfold {
             /** ClusterCommand moveReplica. */
             public moveReplica: (ringfold.internal.ReplicaMove|null);
 
+            /** ClusterCommand changeAccess. */
+            public changeAccess: (ringfold.internal.ClusterCommand.ChangeAccess|null);
+
             /** ClusterCommand kind. */
-            public kind?: ("found"|"join"|"updateMember"|"drain"|"undrain"|"markDead"|"markAlive"|"remove"|"setReplicationFactor"|"raiseFeatureLevel"|"beginSplit"|"finishSplit"|"moveReplica");
+            public kind?: ("found"|"join"|"updateMember"|"drain"|"undrain"|"markDead"|"markAlive"|"remove"|"setReplicationFactor"|"raiseFeatureLevel"|"beginSplit"|"finishSplit"|"moveReplica"|"changeAccess");
 
             /**
              * Encodes the specified ClusterCommand message. Does not implicitly {@link ringfold.internal.ClusterCommand.verify|verify} messages.
@@ -541,6 +553,56 @@ export namespace ringfold {
                  * @throws {$protobuf.util.ProtocolError} If required fields are missing
                  */
                 public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.internal.ClusterCommand.Found;
+            }
+
+            /** Properties of a ChangeAccess. */
+            interface IChangeAccess {
+
+                /** ChangeAccess change */
+                change?: (ringfold.v1.IChangeAccessRequest|undefined);
+
+                /** ChangeAccess by */
+                by?: (string|undefined);
+
+                /** ChangeAccess atMs */
+                atMs?: (number|undefined);
+            }
+
+            /** Represents a ChangeAccess. */
+            class ChangeAccess implements IChangeAccess {
+
+                /**
+                 * Constructs a new ChangeAccess.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: ringfold.internal.ClusterCommand.IChangeAccess);
+
+                /** ChangeAccess change. */
+                public change: ringfold.v1.ChangeAccessRequest;
+
+                /** ChangeAccess by. */
+                public by: string;
+
+                /** ChangeAccess atMs. */
+                public atMs: number;
+
+                /**
+                 * Encodes the specified ChangeAccess message. Does not implicitly {@link ringfold.internal.ClusterCommand.ChangeAccess.verify|verify} messages.
+                 * @param message ChangeAccess message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: ringfold.internal.ClusterCommand.IChangeAccess, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a ChangeAccess message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns ChangeAccess
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.internal.ClusterCommand.ChangeAccess;
             }
         }
 
@@ -1546,6 +1608,9 @@ export namespace ringfold {
 
                 /** Removal lastRecordedAtMs */
                 lastRecordedAtMs?: (number|undefined);
+
+                /** Removal audit */
+                audit?: (ringfold.v1.IRemovalAudit|undefined);
             }
 
             /** Represents a Removal. */
@@ -1565,6 +1630,9 @@ export namespace ringfold {
 
                 /** Removal lastRecordedAtMs. */
                 public lastRecordedAtMs: number;
+
+                /** Removal audit. */
+                public audit: ringfold.v1.RemovalAudit;
 
                 /**
                  * Encodes the specified Removal message. Does not implicitly {@link ringfold.internal.RestoreCommand.Removal.verify|verify} messages.
@@ -4071,6 +4139,9 @@ export namespace ringfold {
 
             /** ConsumedStream parked */
             parked?: (ringfold.internal.ConsumedStream.IParked[]|undefined);
+
+            /** ConsumedStream writesOf */
+            writesOf?: (ringfold.internal.ConsumedStream.IParked|undefined);
         }
 
         /** Represents a ConsumedStream. */
@@ -4099,6 +4170,9 @@ export namespace ringfold {
 
             /** ConsumedStream parked. */
             public parked: ringfold.internal.ConsumedStream.Parked[];
+
+            /** ConsumedStream writesOf. */
+            public writesOf: ringfold.internal.ConsumedStream.Parked;
 
             /**
              * Encodes the specified ConsumedStream message. Does not implicitly {@link ringfold.internal.ConsumedStream.verify|verify} messages.
@@ -4262,6 +4336,9 @@ export namespace ringfold {
 
                 /** Parked isDue */
                 isDue?: (boolean|undefined);
+
+                /** Parked writes */
+                writes?: (Uint8Array[]|undefined);
             }
 
             /** Represents a Parked. */
@@ -4287,6 +4364,9 @@ export namespace ringfold {
 
                 /** Parked isDue. */
                 public isDue: boolean;
+
+                /** Parked writes. */
+                public writes: Uint8Array[];
 
                 /**
                  * Encodes the specified Parked message. Does not implicitly {@link ringfold.internal.ConsumedStream.Parked.verify|verify} messages.
@@ -4412,6 +4492,9 @@ export namespace ringfold {
 
                 /** Stream index */
                 index?: (number|undefined);
+
+                /** Stream audit */
+                audit?: (ringfold.v1.IRemovalAudit|undefined);
             }
 
             /** Represents a Stream. */
@@ -4434,6 +4517,9 @@ export namespace ringfold {
 
                 /** Stream index. */
                 public index: number;
+
+                /** Stream audit. */
+                public audit: ringfold.v1.RemovalAudit;
 
                 /**
                  * Encodes the specified Stream message. Does not implicitly {@link ringfold.internal.TombstoneRow.Stream.verify|verify} messages.
@@ -6221,6 +6307,9 @@ export namespace ringfold {
 
             /** AggregateModel projections */
             projections?: (ringfold.v1.IDerivedModel[]|undefined);
+
+            /** AggregateModel stages */
+            stages?: (ringfold.v1.IStageModel[]|undefined);
         }
 
         /** Represents an AggregateModel. */
@@ -6247,6 +6336,9 @@ export namespace ringfold {
             /** AggregateModel projections. */
             public projections: ringfold.v1.DerivedModel[];
 
+            /** AggregateModel stages. */
+            public stages: ringfold.v1.StageModel[];
+
             /**
              * Encodes the specified AggregateModel message. Does not implicitly {@link ringfold.v1.AggregateModel.verify|verify} messages.
              * @param message AggregateModel message or plain object to encode
@@ -6264,6 +6356,50 @@ export namespace ringfold {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.v1.AggregateModel;
+        }
+
+        /** Properties of a StageModel. */
+        interface IStageModel {
+
+            /** StageModel name */
+            name?: (string|undefined);
+
+            /** StageModel fingerprint */
+            fingerprint?: (string|undefined);
+        }
+
+        /** Represents a StageModel. */
+        class StageModel implements IStageModel {
+
+            /**
+             * Constructs a new StageModel.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: ringfold.v1.IStageModel);
+
+            /** StageModel name. */
+            public name: string;
+
+            /** StageModel fingerprint. */
+            public fingerprint: string;
+
+            /**
+             * Encodes the specified StageModel message. Does not implicitly {@link ringfold.v1.StageModel.verify|verify} messages.
+             * @param message StageModel message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: ringfold.v1.IStageModel, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a StageModel message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns StageModel
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.v1.StageModel;
         }
 
         /** Properties of a DerivedModel. */
@@ -6377,6 +6513,9 @@ export namespace ringfold {
 
             /** DescribeNodeResponse derived */
             derived?: (ringfold.v1.IDerivedStatus[]|undefined);
+
+            /** DescribeNodeResponse portsLack */
+            portsLack?: (string[]|undefined);
         }
 
         /** Represents a DescribeNodeResponse. */
@@ -6408,6 +6547,9 @@ export namespace ringfold {
 
             /** DescribeNodeResponse derived. */
             public derived: ringfold.v1.DerivedStatus[];
+
+            /** DescribeNodeResponse portsLack. */
+            public portsLack: string[];
 
             /**
              * Encodes the specified DescribeNodeResponse message. Does not implicitly {@link ringfold.v1.DescribeNodeResponse.verify|verify} messages.
@@ -7418,6 +7560,559 @@ export namespace ringfold {
             }
         }
 
+        /** Properties of a Rights. */
+        interface IRights {
+
+            /** Rights read */
+            read?: (string[]|undefined);
+
+            /** Rights append */
+            append?: (string[]|undefined);
+
+            /** Rights remove */
+            remove?: (string[]|undefined);
+
+            /** Rights operate */
+            operate?: (boolean|undefined);
+
+            /** Rights masked */
+            masked?: (boolean|undefined);
+
+            /** Rights indexes */
+            indexes?: (string[]|undefined);
+
+            /** Rights projections */
+            projections?: (string[]|undefined);
+
+            /** Rights values */
+            values?: (string[]|undefined);
+
+            /** Rights consumers */
+            consumers?: (string[]|undefined);
+        }
+
+        /** Represents a Rights. */
+        class Rights implements IRights {
+
+            /**
+             * Constructs a new Rights.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: ringfold.v1.IRights);
+
+            /** Rights read. */
+            public read: string[];
+
+            /** Rights append. */
+            public append: string[];
+
+            /** Rights remove. */
+            public remove: string[];
+
+            /** Rights operate. */
+            public operate: boolean;
+
+            /** Rights masked. */
+            public masked: boolean;
+
+            /** Rights indexes. */
+            public indexes: string[];
+
+            /** Rights projections. */
+            public projections: string[];
+
+            /** Rights values. */
+            public values: string[];
+
+            /** Rights consumers. */
+            public consumers: string[];
+
+            /**
+             * Encodes the specified Rights message. Does not implicitly {@link ringfold.v1.Rights.verify|verify} messages.
+             * @param message Rights message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: ringfold.v1.IRights, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a Rights message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns Rights
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.v1.Rights;
+        }
+
+        /** Properties of an Account. */
+        interface IAccount {
+
+            /** Account name */
+            name?: (string|undefined);
+
+            /** Account rights */
+            rights?: (ringfold.v1.IRights|undefined);
+
+            /** Account tokens */
+            tokens?: (ringfold.v1.Account.IToken[]|undefined);
+
+            /** Account commonName */
+            commonName?: (string|undefined);
+        }
+
+        /** Represents an Account. */
+        class Account implements IAccount {
+
+            /**
+             * Constructs a new Account.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: ringfold.v1.IAccount);
+
+            /** Account name. */
+            public name: string;
+
+            /** Account rights. */
+            public rights: ringfold.v1.Rights;
+
+            /** Account tokens. */
+            public tokens: ringfold.v1.Account.Token[];
+
+            /** Account commonName. */
+            public commonName: string;
+
+            /**
+             * Encodes the specified Account message. Does not implicitly {@link ringfold.v1.Account.verify|verify} messages.
+             * @param message Account message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: ringfold.v1.IAccount, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an Account message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns Account
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.v1.Account;
+        }
+
+        namespace Account {
+
+            /** Properties of a Token. */
+            interface IToken {
+
+                /** Token hash */
+                hash?: (string|undefined);
+
+                /** Token expiresAtMs */
+                expiresAtMs?: (number|undefined);
+            }
+
+            /** Represents a Token. */
+            class Token implements IToken {
+
+                /**
+                 * Constructs a new Token.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: ringfold.v1.Account.IToken);
+
+                /** Token hash. */
+                public hash: string;
+
+                /** Token expiresAtMs. */
+                public expiresAtMs: number;
+
+                /**
+                 * Encodes the specified Token message. Does not implicitly {@link ringfold.v1.Account.Token.verify|verify} messages.
+                 * @param message Token message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: ringfold.v1.Account.IToken, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a Token message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns Token
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.v1.Account.Token;
+            }
+        }
+
+        /** Properties of a ListAccountsRequest. */
+        interface IListAccountsRequest {
+        }
+
+        /** Represents a ListAccountsRequest. */
+        class ListAccountsRequest implements IListAccountsRequest {
+
+            /**
+             * Constructs a new ListAccountsRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: ringfold.v1.IListAccountsRequest);
+
+            /**
+             * Encodes the specified ListAccountsRequest message. Does not implicitly {@link ringfold.v1.ListAccountsRequest.verify|verify} messages.
+             * @param message ListAccountsRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: ringfold.v1.IListAccountsRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ListAccountsRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns ListAccountsRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.v1.ListAccountsRequest;
+        }
+
+        /** Properties of an AccountList. */
+        interface IAccountList {
+
+            /** AccountList accounts */
+            accounts?: (ringfold.v1.IAccount[]|undefined);
+        }
+
+        /** Represents an AccountList. */
+        class AccountList implements IAccountList {
+
+            /**
+             * Constructs a new AccountList.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: ringfold.v1.IAccountList);
+
+            /** AccountList accounts. */
+            public accounts: ringfold.v1.Account[];
+
+            /**
+             * Encodes the specified AccountList message. Does not implicitly {@link ringfold.v1.AccountList.verify|verify} messages.
+             * @param message AccountList message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: ringfold.v1.IAccountList, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an AccountList message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns AccountList
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.v1.AccountList;
+        }
+
+        /** Properties of a NewToken. */
+        interface INewToken {
+
+            /** NewToken hash */
+            hash?: (string|undefined);
+
+            /** NewToken validMs */
+            validMs?: (number|undefined);
+        }
+
+        /** Represents a NewToken. */
+        class NewToken implements INewToken {
+
+            /**
+             * Constructs a new NewToken.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: ringfold.v1.INewToken);
+
+            /** NewToken hash. */
+            public hash: string;
+
+            /** NewToken validMs. */
+            public validMs: number;
+
+            /**
+             * Encodes the specified NewToken message. Does not implicitly {@link ringfold.v1.NewToken.verify|verify} messages.
+             * @param message NewToken message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: ringfold.v1.INewToken, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a NewToken message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns NewToken
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.v1.NewToken;
+        }
+
+        /** Properties of a ChangeAccessRequest. */
+        interface IChangeAccessRequest {
+
+            /** ChangeAccessRequest grant */
+            grant?: (ringfold.v1.ChangeAccessRequest.IGrant|null|undefined);
+
+            /** ChangeAccessRequest revoke */
+            revoke?: (ringfold.v1.ChangeAccessRequest.IRevoke|null|undefined);
+
+            /** ChangeAccessRequest rotate */
+            rotate?: (ringfold.v1.ChangeAccessRequest.IRotate|null|undefined);
+
+            /** ChangeAccessRequest turnOff */
+            turnOff?: (ringfold.v1.ChangeAccessRequest.ITurnOff|null|undefined);
+        }
+
+        /** Represents a ChangeAccessRequest. */
+        class ChangeAccessRequest implements IChangeAccessRequest {
+
+            /**
+             * Constructs a new ChangeAccessRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: ringfold.v1.IChangeAccessRequest);
+
+            /** ChangeAccessRequest grant. */
+            public grant: (ringfold.v1.ChangeAccessRequest.Grant|null);
+
+            /** ChangeAccessRequest revoke. */
+            public revoke: (ringfold.v1.ChangeAccessRequest.Revoke|null);
+
+            /** ChangeAccessRequest rotate. */
+            public rotate: (ringfold.v1.ChangeAccessRequest.Rotate|null);
+
+            /** ChangeAccessRequest turnOff. */
+            public turnOff: (ringfold.v1.ChangeAccessRequest.TurnOff|null);
+
+            /** ChangeAccessRequest kind. */
+            public kind?: ("grant"|"revoke"|"rotate"|"turnOff");
+
+            /**
+             * Encodes the specified ChangeAccessRequest message. Does not implicitly {@link ringfold.v1.ChangeAccessRequest.verify|verify} messages.
+             * @param message ChangeAccessRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: ringfold.v1.IChangeAccessRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ChangeAccessRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns ChangeAccessRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.v1.ChangeAccessRequest;
+        }
+
+        namespace ChangeAccessRequest {
+
+            /** Properties of a Grant. */
+            interface IGrant {
+
+                /** Grant name */
+                name?: (string|undefined);
+
+                /** Grant rights */
+                rights?: (ringfold.v1.IRights|undefined);
+
+                /** Grant unmasks */
+                unmasks?: (boolean|undefined);
+
+                /** Grant token */
+                token?: (ringfold.v1.INewToken|undefined);
+
+                /** Grant commonName */
+                commonName?: (string|undefined);
+            }
+
+            /** Represents a Grant. */
+            class Grant implements IGrant {
+
+                /**
+                 * Constructs a new Grant.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: ringfold.v1.ChangeAccessRequest.IGrant);
+
+                /** Grant name. */
+                public name: string;
+
+                /** Grant rights. */
+                public rights: ringfold.v1.Rights;
+
+                /** Grant unmasks. */
+                public unmasks: boolean;
+
+                /** Grant token. */
+                public token: ringfold.v1.NewToken;
+
+                /** Grant commonName. */
+                public commonName: string;
+
+                /**
+                 * Encodes the specified Grant message. Does not implicitly {@link ringfold.v1.ChangeAccessRequest.Grant.verify|verify} messages.
+                 * @param message Grant message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: ringfold.v1.ChangeAccessRequest.IGrant, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a Grant message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns Grant
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.v1.ChangeAccessRequest.Grant;
+            }
+
+            /** Properties of a Revoke. */
+            interface IRevoke {
+
+                /** Revoke name */
+                name?: (string|undefined);
+
+                /** Revoke rights */
+                rights?: (ringfold.v1.IRights|undefined);
+            }
+
+            /** Represents a Revoke. */
+            class Revoke implements IRevoke {
+
+                /**
+                 * Constructs a new Revoke.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: ringfold.v1.ChangeAccessRequest.IRevoke);
+
+                /** Revoke name. */
+                public name: string;
+
+                /** Revoke rights. */
+                public rights: ringfold.v1.Rights;
+
+                /**
+                 * Encodes the specified Revoke message. Does not implicitly {@link ringfold.v1.ChangeAccessRequest.Revoke.verify|verify} messages.
+                 * @param message Revoke message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: ringfold.v1.ChangeAccessRequest.IRevoke, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a Revoke message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns Revoke
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.v1.ChangeAccessRequest.Revoke;
+            }
+
+            /** Properties of a Rotate. */
+            interface IRotate {
+
+                /** Rotate name */
+                name?: (string|undefined);
+
+                /** Rotate token */
+                token?: (ringfold.v1.INewToken|undefined);
+
+                /** Rotate graceMs */
+                graceMs?: (number|undefined);
+            }
+
+            /** Represents a Rotate. */
+            class Rotate implements IRotate {
+
+                /**
+                 * Constructs a new Rotate.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: ringfold.v1.ChangeAccessRequest.IRotate);
+
+                /** Rotate name. */
+                public name: string;
+
+                /** Rotate token. */
+                public token: ringfold.v1.NewToken;
+
+                /** Rotate graceMs. */
+                public graceMs: number;
+
+                /**
+                 * Encodes the specified Rotate message. Does not implicitly {@link ringfold.v1.ChangeAccessRequest.Rotate.verify|verify} messages.
+                 * @param message Rotate message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: ringfold.v1.ChangeAccessRequest.IRotate, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a Rotate message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns Rotate
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.v1.ChangeAccessRequest.Rotate;
+            }
+
+            /** Properties of a TurnOff. */
+            interface ITurnOff {
+            }
+
+            /** Represents a TurnOff. */
+            class TurnOff implements ITurnOff {
+
+                /**
+                 * Constructs a new TurnOff.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: ringfold.v1.ChangeAccessRequest.ITurnOff);
+
+                /**
+                 * Encodes the specified TurnOff message. Does not implicitly {@link ringfold.v1.ChangeAccessRequest.TurnOff.verify|verify} messages.
+                 * @param message TurnOff message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: ringfold.v1.ChangeAccessRequest.ITurnOff, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a TurnOff message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns TurnOff
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.v1.ChangeAccessRequest.TurnOff;
+            }
+        }
+
         /** Properties of a WatchRoutesRequest. */
         interface IWatchRoutesRequest {
         }
@@ -8146,6 +8841,9 @@ export namespace ringfold {
 
             /** RecordedEvent stateBefore */
             stateBefore?: (ringfold.v1.IStateBefore|undefined);
+
+            /** RecordedEvent actor */
+            actor?: (string|undefined);
         }
 
         /** Represents a RecordedEvent. */
@@ -8192,6 +8890,9 @@ export namespace ringfold {
 
             /** RecordedEvent stateBefore. */
             public stateBefore: ringfold.v1.StateBefore;
+
+            /** RecordedEvent actor. */
+            public actor: string;
 
             /**
              * Encodes the specified RecordedEvent message. Does not implicitly {@link ringfold.v1.RecordedEvent.verify|verify} messages.
@@ -8282,6 +8983,9 @@ export namespace ringfold {
 
             /** StreamRemoval lastRecordedAtMs */
             lastRecordedAtMs?: (number|undefined);
+
+            /** StreamRemoval audit */
+            audit?: (ringfold.v1.IRemovalAudit|undefined);
         }
 
         /** Represents a StreamRemoval. */
@@ -8311,6 +9015,9 @@ export namespace ringfold {
             /** StreamRemoval lastRecordedAtMs. */
             public lastRecordedAtMs: number;
 
+            /** StreamRemoval audit. */
+            public audit: ringfold.v1.RemovalAudit;
+
             /**
              * Encodes the specified StreamRemoval message. Does not implicitly {@link ringfold.v1.StreamRemoval.verify|verify} messages.
              * @param message StreamRemoval message or plain object to encode
@@ -8328,6 +9035,50 @@ export namespace ringfold {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.v1.StreamRemoval;
+        }
+
+        /** Properties of a RemovalAudit. */
+        interface IRemovalAudit {
+
+            /** RemovalAudit actor */
+            actor?: (string|undefined);
+
+            /** RemovalAudit atMs */
+            atMs?: (number|undefined);
+        }
+
+        /** Represents a RemovalAudit. */
+        class RemovalAudit implements IRemovalAudit {
+
+            /**
+             * Constructs a new RemovalAudit.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: ringfold.v1.IRemovalAudit);
+
+            /** RemovalAudit actor. */
+            public actor: string;
+
+            /** RemovalAudit atMs. */
+            public atMs: number;
+
+            /**
+             * Encodes the specified RemovalAudit message. Does not implicitly {@link ringfold.v1.RemovalAudit.verify|verify} messages.
+             * @param message RemovalAudit message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: ringfold.v1.IRemovalAudit, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RemovalAudit message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns RemovalAudit
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.v1.RemovalAudit;
         }
 
         /** Properties of an ExpectedRevision. */
@@ -8506,6 +9257,9 @@ export namespace ringfold {
 
             /** AppendResponse beganStream */
             beganStream?: (boolean|undefined);
+
+            /** AppendResponse filteredEvents */
+            filteredEvents?: (number|undefined);
         }
 
         /** Represents an AppendResponse. */
@@ -8531,6 +9285,9 @@ export namespace ringfold {
 
             /** AppendResponse beganStream. */
             public beganStream: boolean;
+
+            /** AppendResponse filteredEvents. */
+            public filteredEvents: number;
 
             /**
              * Encodes the specified AppendResponse message. Does not implicitly {@link ringfold.v1.AppendResponse.verify|verify} messages.
@@ -10463,6 +11220,9 @@ export namespace ringfold {
 
                 /** Stream beganStream */
                 beganStream?: (boolean|undefined);
+
+                /** Stream filteredEvents */
+                filteredEvents?: (number|undefined);
             }
 
             /** Represents a Stream. */
@@ -10482,6 +11242,9 @@ export namespace ringfold {
 
                 /** Stream beganStream. */
                 public beganStream: boolean;
+
+                /** Stream filteredEvents. */
+                public filteredEvents: number;
 
                 /**
                  * Encodes the specified Stream message. Does not implicitly {@link ringfold.v1.WriteResponse.Stream.verify|verify} messages.
@@ -11068,6 +11831,9 @@ export namespace ringfold {
 
             /** Consumer beganAgoMs */
             beganAgoMs?: (number|undefined);
+
+            /** Consumer beganAtMs */
+            beganAtMs?: (number|undefined);
         }
 
         /** Represents a Consumer. */
@@ -11096,6 +11862,9 @@ export namespace ringfold {
 
             /** Consumer beganAgoMs. */
             public beganAgoMs: number;
+
+            /** Consumer beganAtMs. */
+            public beganAtMs: number;
 
             /** Consumer start. */
             public start?: ("beginning"|"recordedFromMs");
@@ -11142,6 +11911,9 @@ export namespace ringfold {
 
             /** TakeEventsRequest isLeaving */
             isLeaving?: (boolean|undefined);
+
+            /** TakeEventsRequest doneIds */
+            doneIds?: (number[]|undefined);
         }
 
         /** Represents a TakeEventsRequest. */
@@ -11173,6 +11945,9 @@ export namespace ringfold {
 
             /** TakeEventsRequest isLeaving. */
             public isLeaving: boolean;
+
+            /** TakeEventsRequest doneIds. */
+            public doneIds: number[];
 
             /**
              * Encodes the specified TakeEventsRequest message. Does not implicitly {@link ringfold.v1.TakeEventsRequest.verify|verify} messages.
@@ -11251,6 +12026,9 @@ export namespace ringfold {
 
             /** Delivery timer */
             timer?: (ringfold.v1.ITimer|null|undefined);
+
+            /** Delivery losses */
+            losses?: (number|undefined);
         }
 
         /** Represents a Delivery. */
@@ -11279,6 +12057,9 @@ export namespace ringfold {
 
             /** Delivery timer. */
             public timer: (ringfold.v1.Timer|null);
+
+            /** Delivery losses. */
+            public losses: number;
 
             /** Delivery kind. */
             public kind?: ("event"|"timer");

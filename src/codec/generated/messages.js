@@ -350,6 +350,7 @@ export const ringfold = $root.ringfold = (() => {
              * @property {Array.<ringfold.internal.IPartitionSplit>|undefined} [splits] ClusterRecordRow splits
              * @property {Array.<ringfold.internal.IReplicaMove>|undefined} [moves] ClusterRecordRow moves
              * @property {number|undefined} [foundedPartitionCount] ClusterRecordRow foundedPartitionCount
+             * @property {Array.<ringfold.v1.IAccount>|undefined} [accounts] ClusterRecordRow accounts
              */
 
             /**
@@ -366,6 +367,7 @@ export const ringfold = $root.ringfold = (() => {
                 this.partitionEnds = [];
                 this.splits = [];
                 this.moves = [];
+                this.accounts = [];
                 if (properties)
                     for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -453,6 +455,14 @@ export const ringfold = $root.ringfold = (() => {
             ClusterRecordRow.prototype.foundedPartitionCount = 0;
 
             /**
+             * ClusterRecordRow accounts.
+             * @member {Array.<ringfold.v1.Account>} accounts
+             * @memberof ringfold.internal.ClusterRecordRow
+             * @instance
+             */
+            ClusterRecordRow.prototype.accounts = $util.emptyArray;
+
+            /**
              * Encodes the specified ClusterRecordRow message. Does not implicitly {@link ringfold.internal.ClusterRecordRow.verify|verify} messages.
              * @function encode
              * @memberof ringfold.internal.ClusterRecordRow
@@ -499,6 +509,9 @@ export const ringfold = $root.ringfold = (() => {
                         $root.ringfold.internal.ReplicaMove.encode(message.moves[i], writer.uint32(/* id 9, wireType 2 =*/74).fork(), q + 1).ldelim();
                 if (message.foundedPartitionCount != null && Object.hasOwnProperty.call(message, "foundedPartitionCount"))
                     writer.uint32(/* id 10, wireType 0 =*/80).uint32(message.foundedPartitionCount);
+                if (message.accounts != null && message.accounts.length)
+                    for (let i = 0; i < message.accounts.length; ++i)
+                        $root.ringfold.v1.Account.encode(message.accounts[i], writer.uint32(/* id 11, wireType 2 =*/90).fork(), q + 1).ldelim();
                 return writer;
             };
 
@@ -606,6 +619,12 @@ export const ringfold = $root.ringfold = (() => {
                         }
                     case 10: {
                             message.foundedPartitionCount = reader.uint32();
+                            break;
+                        }
+                    case 11: {
+                            if (!(message.accounts && message.accounts.length))
+                                message.accounts = [];
+                            message.accounts.push($root.ringfold.v1.Account.decode(reader, reader.uint32(), undefined, long + 1));
                             break;
                         }
                     default:
@@ -1054,6 +1073,7 @@ export const ringfold = $root.ringfold = (() => {
              * @property {ringfold.internal.IPartitionSplit|null|undefined} [beginSplit] ClusterCommand beginSplit
              * @property {number|null|undefined} [finishSplit] ClusterCommand finishSplit
              * @property {ringfold.internal.IReplicaMove|null|undefined} [moveReplica] ClusterCommand moveReplica
+             * @property {ringfold.internal.ClusterCommand.IChangeAccess|null|undefined} [changeAccess] ClusterCommand changeAccess
              */
 
             /**
@@ -1175,17 +1195,25 @@ export const ringfold = $root.ringfold = (() => {
              */
             ClusterCommand.prototype.moveReplica = null;
 
+            /**
+             * ClusterCommand changeAccess.
+             * @member {ringfold.internal.ClusterCommand.ChangeAccess|null} changeAccess
+             * @memberof ringfold.internal.ClusterCommand
+             * @instance
+             */
+            ClusterCommand.prototype.changeAccess = null;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
             /**
              * ClusterCommand kind.
-             * @member {"found"|"join"|"updateMember"|"drain"|"undrain"|"markDead"|"markAlive"|"remove"|"setReplicationFactor"|"raiseFeatureLevel"|"beginSplit"|"finishSplit"|"moveReplica"|undefined} kind
+             * @member {"found"|"join"|"updateMember"|"drain"|"undrain"|"markDead"|"markAlive"|"remove"|"setReplicationFactor"|"raiseFeatureLevel"|"beginSplit"|"finishSplit"|"moveReplica"|"changeAccess"|undefined} kind
              * @memberof ringfold.internal.ClusterCommand
              * @instance
              */
             Object.defineProperty(ClusterCommand.prototype, "kind", {
-                get: $util.oneOfGetter($oneOfFields = ["found", "join", "updateMember", "drain", "undrain", "markDead", "markAlive", "remove", "setReplicationFactor", "raiseFeatureLevel", "beginSplit", "finishSplit", "moveReplica"]),
+                get: $util.oneOfGetter($oneOfFields = ["found", "join", "updateMember", "drain", "undrain", "markDead", "markAlive", "remove", "setReplicationFactor", "raiseFeatureLevel", "beginSplit", "finishSplit", "moveReplica", "changeAccess"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -1231,6 +1259,8 @@ export const ringfold = $root.ringfold = (() => {
                     writer.uint32(/* id 12, wireType 0 =*/96).uint32(message.finishSplit);
                 if (message.moveReplica != null && Object.hasOwnProperty.call(message, "moveReplica"))
                     $root.ringfold.internal.ReplicaMove.encode(message.moveReplica, writer.uint32(/* id 13, wireType 2 =*/106).fork(), q + 1).ldelim();
+                if (message.changeAccess != null && Object.hasOwnProperty.call(message, "changeAccess"))
+                    $root.ringfold.internal.ClusterCommand.ChangeAccess.encode(message.changeAccess, writer.uint32(/* id 14, wireType 2 =*/114).fork(), q + 1).ldelim();
                 return writer;
             };
 
@@ -1318,6 +1348,10 @@ export const ringfold = $root.ringfold = (() => {
                         }
                     case 13: {
                             message.moveReplica = $root.ringfold.internal.ReplicaMove.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    case 14: {
+                            message.changeAccess = $root.ringfold.internal.ClusterCommand.ChangeAccess.decode(reader, reader.uint32(), undefined, long + 1);
                             break;
                         }
                     default:
@@ -1498,6 +1532,143 @@ export const ringfold = $root.ringfold = (() => {
                 };
 
                 return Found;
+            })();
+
+            ClusterCommand.ChangeAccess = (function() {
+
+                /**
+                 * Properties of a ChangeAccess.
+                 * @memberof ringfold.internal.ClusterCommand
+                 * @interface IChangeAccess
+                 * @property {ringfold.v1.IChangeAccessRequest|undefined} [change] ChangeAccess change
+                 * @property {string|undefined} [by] ChangeAccess by
+                 * @property {number|undefined} [atMs] ChangeAccess atMs
+                 */
+
+                /**
+                 * Constructs a new ChangeAccess.
+                 * @memberof ringfold.internal.ClusterCommand
+                 * @classdesc Represents a ChangeAccess.
+                 * @implements IChangeAccess
+                 * @constructor
+                 * @param {ringfold.internal.ClusterCommand.IChangeAccess=} [properties] Properties to set
+                 */
+                function ChangeAccess(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * ChangeAccess change.
+                 * @member {ringfold.v1.ChangeAccessRequest} change
+                 * @memberof ringfold.internal.ClusterCommand.ChangeAccess
+                 * @instance
+                 */
+                ChangeAccess.prototype.change = null;
+
+                /**
+                 * ChangeAccess by.
+                 * @member {string} by
+                 * @memberof ringfold.internal.ClusterCommand.ChangeAccess
+                 * @instance
+                 */
+                ChangeAccess.prototype.by = "";
+
+                /**
+                 * ChangeAccess atMs.
+                 * @member {number} atMs
+                 * @memberof ringfold.internal.ClusterCommand.ChangeAccess
+                 * @instance
+                 */
+                ChangeAccess.prototype.atMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+
+                /**
+                 * Encodes the specified ChangeAccess message. Does not implicitly {@link ringfold.internal.ClusterCommand.ChangeAccess.verify|verify} messages.
+                 * @function encode
+                 * @memberof ringfold.internal.ClusterCommand.ChangeAccess
+                 * @static
+                 * @param {ringfold.internal.ClusterCommand.IChangeAccess} message ChangeAccess message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                ChangeAccess.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.change != null && Object.hasOwnProperty.call(message, "change"))
+                        $root.ringfold.v1.ChangeAccessRequest.encode(message.change, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+                    if (message.by != null && Object.hasOwnProperty.call(message, "by"))
+                        writer.uint32(/* id 2, wireType 2 =*/18).string(message.by);
+                    if (message.atMs != null && Object.hasOwnProperty.call(message, "atMs"))
+                        writer.uint32(/* id 3, wireType 0 =*/24).int64(message.atMs);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a ChangeAccess message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof ringfold.internal.ClusterCommand.ChangeAccess
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {ringfold.internal.ClusterCommand.ChangeAccess} ChangeAccess
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                ChangeAccess.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.ringfold.internal.ClusterCommand.ChangeAccess();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.change = $root.ringfold.v1.ChangeAccessRequest.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
+                        case 2: {
+                                message.by = reader.string();
+                                break;
+                            }
+                        case 3: {
+                                message.atMs = reader.int64();
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return ChangeAccess;
             })();
 
             return ClusterCommand;
@@ -4316,6 +4487,7 @@ export const ringfold = $root.ringfold = (() => {
                  * @property {string|undefined} [aggregateType] Removal aggregateType
                  * @property {number|undefined} [lastRevision] Removal lastRevision
                  * @property {number|undefined} [lastRecordedAtMs] Removal lastRecordedAtMs
+                 * @property {ringfold.v1.IRemovalAudit|undefined} [audit] Removal audit
                  */
 
                 /**
@@ -4358,6 +4530,14 @@ export const ringfold = $root.ringfold = (() => {
                 Removal.prototype.lastRecordedAtMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
 
                 /**
+                 * Removal audit.
+                 * @member {ringfold.v1.RemovalAudit} audit
+                 * @memberof ringfold.internal.RestoreCommand.Removal
+                 * @instance
+                 */
+                Removal.prototype.audit = null;
+
+                /**
                  * Encodes the specified Removal message. Does not implicitly {@link ringfold.internal.RestoreCommand.Removal.verify|verify} messages.
                  * @function encode
                  * @memberof ringfold.internal.RestoreCommand.Removal
@@ -4379,6 +4559,8 @@ export const ringfold = $root.ringfold = (() => {
                         writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.lastRevision);
                     if (message.lastRecordedAtMs != null && Object.hasOwnProperty.call(message, "lastRecordedAtMs"))
                         writer.uint32(/* id 3, wireType 0 =*/24).int64(message.lastRecordedAtMs);
+                    if (message.audit != null && Object.hasOwnProperty.call(message, "audit"))
+                        $root.ringfold.v1.RemovalAudit.encode(message.audit, writer.uint32(/* id 4, wireType 2 =*/34).fork(), q + 1).ldelim();
                     return writer;
                 };
 
@@ -4426,6 +4608,10 @@ export const ringfold = $root.ringfold = (() => {
                             }
                         case 3: {
                                 message.lastRecordedAtMs = reader.int64();
+                                break;
+                            }
+                        case 4: {
+                                message.audit = $root.ringfold.v1.RemovalAudit.decode(reader, reader.uint32(), undefined, long + 1);
                                 break;
                             }
                         default:
@@ -11363,6 +11549,7 @@ export const ringfold = $root.ringfold = (() => {
              * @property {Array.<ringfold.internal.ConsumedStream.ITimer>|undefined} [timers] ConsumedStream timers
              * @property {Array.<Uint8Array>|undefined} [writes] ConsumedStream writes
              * @property {Array.<ringfold.internal.ConsumedStream.IParked>|undefined} [parked] ConsumedStream parked
+             * @property {ringfold.internal.ConsumedStream.IParked|undefined} [writesOf] ConsumedStream writesOf
              */
 
             /**
@@ -11432,6 +11619,14 @@ export const ringfold = $root.ringfold = (() => {
             ConsumedStream.prototype.parked = $util.emptyArray;
 
             /**
+             * ConsumedStream writesOf.
+             * @member {ringfold.internal.ConsumedStream.Parked} writesOf
+             * @memberof ringfold.internal.ConsumedStream
+             * @instance
+             */
+            ConsumedStream.prototype.writesOf = null;
+
+            /**
              * Encodes the specified ConsumedStream message. Does not implicitly {@link ringfold.internal.ConsumedStream.verify|verify} messages.
              * @function encode
              * @memberof ringfold.internal.ConsumedStream
@@ -11462,6 +11657,8 @@ export const ringfold = $root.ringfold = (() => {
                 if (message.parked != null && message.parked.length)
                     for (let i = 0; i < message.parked.length; ++i)
                         $root.ringfold.internal.ConsumedStream.Parked.encode(message.parked[i], writer.uint32(/* id 6, wireType 2 =*/50).fork(), q + 1).ldelim();
+                if (message.writesOf != null && Object.hasOwnProperty.call(message, "writesOf"))
+                    $root.ringfold.internal.ConsumedStream.Parked.encode(message.writesOf, writer.uint32(/* id 7, wireType 2 =*/58).fork(), q + 1).ldelim();
                 return writer;
             };
 
@@ -11527,6 +11724,10 @@ export const ringfold = $root.ringfold = (() => {
                             if (!(message.parked && message.parked.length))
                                 message.parked = [];
                             message.parked.push($root.ringfold.internal.ConsumedStream.Parked.decode(reader, reader.uint32(), undefined, long + 1));
+                            break;
+                        }
+                    case 7: {
+                            message.writesOf = $root.ringfold.internal.ConsumedStream.Parked.decode(reader, reader.uint32(), undefined, long + 1);
                             break;
                         }
                     default:
@@ -11891,6 +12092,7 @@ export const ringfold = $root.ringfold = (() => {
                  * @property {number|undefined} [attempts] Parked attempts
                  * @property {string|undefined} [message] Parked message
                  * @property {boolean|undefined} [isDue] Parked isDue
+                 * @property {Array.<Uint8Array>|undefined} [writes] Parked writes
                  */
 
                 /**
@@ -11902,6 +12104,7 @@ export const ringfold = $root.ringfold = (() => {
                  * @param {ringfold.internal.ConsumedStream.IParked=} [properties] Properties to set
                  */
                 function Parked(properties) {
+                    this.writes = [];
                     if (properties)
                         for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
                             if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -11949,6 +12152,14 @@ export const ringfold = $root.ringfold = (() => {
                 Parked.prototype.isDue = false;
 
                 /**
+                 * Parked writes.
+                 * @member {Array.<Uint8Array>} writes
+                 * @memberof ringfold.internal.ConsumedStream.Parked
+                 * @instance
+                 */
+                Parked.prototype.writes = $util.emptyArray;
+
+                /**
                  * Encodes the specified Parked message. Does not implicitly {@link ringfold.internal.ConsumedStream.Parked.verify|verify} messages.
                  * @function encode
                  * @memberof ringfold.internal.ConsumedStream.Parked
@@ -11974,6 +12185,9 @@ export const ringfold = $root.ringfold = (() => {
                         writer.uint32(/* id 4, wireType 2 =*/34).string(message.message);
                     if (message.isDue != null && Object.hasOwnProperty.call(message, "isDue"))
                         writer.uint32(/* id 5, wireType 0 =*/40).bool(message.isDue);
+                    if (message.writes != null && message.writes.length)
+                        for (let i = 0; i < message.writes.length; ++i)
+                            writer.uint32(/* id 6, wireType 2 =*/50).bytes(message.writes[i]);
                     return writer;
                 };
 
@@ -12029,6 +12243,12 @@ export const ringfold = $root.ringfold = (() => {
                             }
                         case 5: {
                                 message.isDue = reader.bool();
+                                break;
+                            }
+                        case 6: {
+                                if (!(message.writes && message.writes.length))
+                                    message.writes = [];
+                                message.writes.push(reader.bytes());
                                 break;
                             }
                         default:
@@ -12313,6 +12533,7 @@ export const ringfold = $root.ringfold = (() => {
                  * @property {number|undefined} [lastRevision] Stream lastRevision
                  * @property {number|undefined} [lastRecordedAtMs] Stream lastRecordedAtMs
                  * @property {number|undefined} [index] Stream index
+                 * @property {ringfold.v1.IRemovalAudit|undefined} [audit] Stream audit
                  */
 
                 /**
@@ -12363,6 +12584,14 @@ export const ringfold = $root.ringfold = (() => {
                 Stream.prototype.index = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
                 /**
+                 * Stream audit.
+                 * @member {ringfold.v1.RemovalAudit} audit
+                 * @memberof ringfold.internal.TombstoneRow.Stream
+                 * @instance
+                 */
+                Stream.prototype.audit = null;
+
+                /**
                  * Encodes the specified Stream message. Does not implicitly {@link ringfold.internal.TombstoneRow.Stream.verify|verify} messages.
                  * @function encode
                  * @memberof ringfold.internal.TombstoneRow.Stream
@@ -12386,6 +12615,8 @@ export const ringfold = $root.ringfold = (() => {
                         writer.uint32(/* id 3, wireType 0 =*/24).int64(message.lastRecordedAtMs);
                     if (message.index != null && Object.hasOwnProperty.call(message, "index"))
                         writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.index);
+                    if (message.audit != null && Object.hasOwnProperty.call(message, "audit"))
+                        $root.ringfold.v1.RemovalAudit.encode(message.audit, writer.uint32(/* id 5, wireType 2 =*/42).fork(), q + 1).ldelim();
                     return writer;
                 };
 
@@ -12437,6 +12668,10 @@ export const ringfold = $root.ringfold = (() => {
                             }
                         case 4: {
                                 message.index = reader.uint64();
+                                break;
+                            }
+                        case 5: {
+                                message.audit = $root.ringfold.v1.RemovalAudit.decode(reader, reader.uint32(), undefined, long + 1);
                                 break;
                             }
                         default:
@@ -17220,6 +17455,7 @@ export const ringfold = $root.ringfold = (() => {
              * @property {Array.<ringfold.v1.IEventModel>|undefined} [events] AggregateModel events
              * @property {Array.<ringfold.v1.IDerivedModel>|undefined} [indexes] AggregateModel indexes
              * @property {Array.<ringfold.v1.IDerivedModel>|undefined} [projections] AggregateModel projections
+             * @property {Array.<ringfold.v1.IStageModel>|undefined} [stages] AggregateModel stages
              */
 
             /**
@@ -17234,6 +17470,7 @@ export const ringfold = $root.ringfold = (() => {
                 this.events = [];
                 this.indexes = [];
                 this.projections = [];
+                this.stages = [];
                 if (properties)
                     for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -17281,6 +17518,14 @@ export const ringfold = $root.ringfold = (() => {
             AggregateModel.prototype.projections = $util.emptyArray;
 
             /**
+             * AggregateModel stages.
+             * @member {Array.<ringfold.v1.StageModel>} stages
+             * @memberof ringfold.v1.AggregateModel
+             * @instance
+             */
+            AggregateModel.prototype.stages = $util.emptyArray;
+
+            /**
              * Encodes the specified AggregateModel message. Does not implicitly {@link ringfold.v1.AggregateModel.verify|verify} messages.
              * @function encode
              * @memberof ringfold.v1.AggregateModel
@@ -17309,6 +17554,9 @@ export const ringfold = $root.ringfold = (() => {
                 if (message.projections != null && message.projections.length)
                     for (let i = 0; i < message.projections.length; ++i)
                         $root.ringfold.v1.DerivedModel.encode(message.projections[i], writer.uint32(/* id 5, wireType 2 =*/42).fork(), q + 1).ldelim();
+                if (message.stages != null && message.stages.length)
+                    for (let i = 0; i < message.stages.length; ++i)
+                        $root.ringfold.v1.StageModel.encode(message.stages[i], writer.uint32(/* id 6, wireType 2 =*/50).fork(), q + 1).ldelim();
                 return writer;
             };
 
@@ -17372,6 +17620,12 @@ export const ringfold = $root.ringfold = (() => {
                             message.projections.push($root.ringfold.v1.DerivedModel.decode(reader, reader.uint32(), undefined, long + 1));
                             break;
                         }
+                    case 6: {
+                            if (!(message.stages && message.stages.length))
+                                message.stages = [];
+                            message.stages.push($root.ringfold.v1.StageModel.decode(reader, reader.uint32(), undefined, long + 1));
+                            break;
+                        }
                     default:
                         reader.skipType(tag & 7, long);
                         break;
@@ -17386,6 +17640,128 @@ export const ringfold = $root.ringfold = (() => {
             };
 
             return AggregateModel;
+        })();
+
+        v1.StageModel = (function() {
+
+            /**
+             * Properties of a StageModel.
+             * @memberof ringfold.v1
+             * @interface IStageModel
+             * @property {string|undefined} [name] StageModel name
+             * @property {string|undefined} [fingerprint] StageModel fingerprint
+             */
+
+            /**
+             * Constructs a new StageModel.
+             * @memberof ringfold.v1
+             * @classdesc Represents a StageModel.
+             * @implements IStageModel
+             * @constructor
+             * @param {ringfold.v1.IStageModel=} [properties] Properties to set
+             */
+            function StageModel(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * StageModel name.
+             * @member {string} name
+             * @memberof ringfold.v1.StageModel
+             * @instance
+             */
+            StageModel.prototype.name = "";
+
+            /**
+             * StageModel fingerprint.
+             * @member {string} fingerprint
+             * @memberof ringfold.v1.StageModel
+             * @instance
+             */
+            StageModel.prototype.fingerprint = "";
+
+            /**
+             * Encodes the specified StageModel message. Does not implicitly {@link ringfold.v1.StageModel.verify|verify} messages.
+             * @function encode
+             * @memberof ringfold.v1.StageModel
+             * @static
+             * @param {ringfold.v1.IStageModel} message StageModel message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            StageModel.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.name != null && Object.hasOwnProperty.call(message, "name"))
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.name);
+                if (message.fingerprint != null && Object.hasOwnProperty.call(message, "fingerprint"))
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.fingerprint);
+                return writer;
+            };
+
+            /**
+             * Decodes a StageModel message from the specified reader or buffer.
+             * @function decode
+             * @memberof ringfold.v1.StageModel
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {ringfold.v1.StageModel} StageModel
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            StageModel.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.ringfold.v1.StageModel();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.name = reader.string();
+                            break;
+                        }
+                    case 2: {
+                            message.fingerprint = reader.string();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return StageModel;
         })();
 
         v1.DerivedModel = (function() {
@@ -17645,6 +18021,7 @@ export const ringfold = $root.ringfold = (() => {
              * @property {number|undefined} [movesInProgress] DescribeNodeResponse movesInProgress
              * @property {Array.<ringfold.v1.IAggregateModel>|undefined} [model] DescribeNodeResponse model
              * @property {Array.<ringfold.v1.IDerivedStatus>|undefined} [derived] DescribeNodeResponse derived
+             * @property {Array.<string>|undefined} [portsLack] DescribeNodeResponse portsLack
              */
 
             /**
@@ -17659,6 +18036,7 @@ export const ringfold = $root.ringfold = (() => {
                 this.replicas = [];
                 this.model = [];
                 this.derived = [];
+                this.portsLack = [];
                 if (properties)
                     for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -17722,6 +18100,14 @@ export const ringfold = $root.ringfold = (() => {
             DescribeNodeResponse.prototype.derived = $util.emptyArray;
 
             /**
+             * DescribeNodeResponse portsLack.
+             * @member {Array.<string>} portsLack
+             * @memberof ringfold.v1.DescribeNodeResponse
+             * @instance
+             */
+            DescribeNodeResponse.prototype.portsLack = $util.emptyArray;
+
+            /**
              * Encodes the specified DescribeNodeResponse message. Does not implicitly {@link ringfold.v1.DescribeNodeResponse.verify|verify} messages.
              * @function encode
              * @memberof ringfold.v1.DescribeNodeResponse
@@ -17754,6 +18140,9 @@ export const ringfold = $root.ringfold = (() => {
                 if (message.derived != null && message.derived.length)
                     for (let i = 0; i < message.derived.length; ++i)
                         $root.ringfold.v1.DerivedStatus.encode(message.derived[i], writer.uint32(/* id 7, wireType 2 =*/58).fork(), q + 1).ldelim();
+                if (message.portsLack != null && message.portsLack.length)
+                    for (let i = 0; i < message.portsLack.length; ++i)
+                        writer.uint32(/* id 8, wireType 2 =*/66).string(message.portsLack[i]);
                 return writer;
             };
 
@@ -17823,6 +18212,12 @@ export const ringfold = $root.ringfold = (() => {
                             if (!(message.derived && message.derived.length))
                                 message.derived = [];
                             message.derived.push($root.ringfold.v1.DerivedStatus.decode(reader, reader.uint32(), undefined, long + 1));
+                            break;
+                        }
+                    case 8: {
+                            if (!(message.portsLack && message.portsLack.length))
+                                message.portsLack = [];
+                            message.portsLack.push(reader.string());
                             break;
                         }
                     default:
@@ -20564,6 +20959,1548 @@ export const ringfold = $root.ringfold = (() => {
             return SnapshotResponse;
         })();
 
+        v1.Rights = (function() {
+
+            /**
+             * Properties of a Rights.
+             * @memberof ringfold.v1
+             * @interface IRights
+             * @property {Array.<string>|undefined} [read] Rights read
+             * @property {Array.<string>|undefined} [append] Rights append
+             * @property {Array.<string>|undefined} [remove] Rights remove
+             * @property {boolean|undefined} [operate] Rights operate
+             * @property {boolean|undefined} [masked] Rights masked
+             * @property {Array.<string>|undefined} [indexes] Rights indexes
+             * @property {Array.<string>|undefined} [projections] Rights projections
+             * @property {Array.<string>|undefined} [values] Rights values
+             * @property {Array.<string>|undefined} [consumers] Rights consumers
+             */
+
+            /**
+             * Constructs a new Rights.
+             * @memberof ringfold.v1
+             * @classdesc Represents a Rights.
+             * @implements IRights
+             * @constructor
+             * @param {ringfold.v1.IRights=} [properties] Properties to set
+             */
+            function Rights(properties) {
+                this.read = [];
+                this.append = [];
+                this.remove = [];
+                this.indexes = [];
+                this.projections = [];
+                this.values = [];
+                this.consumers = [];
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * Rights read.
+             * @member {Array.<string>} read
+             * @memberof ringfold.v1.Rights
+             * @instance
+             */
+            Rights.prototype.read = $util.emptyArray;
+
+            /**
+             * Rights append.
+             * @member {Array.<string>} append
+             * @memberof ringfold.v1.Rights
+             * @instance
+             */
+            Rights.prototype.append = $util.emptyArray;
+
+            /**
+             * Rights remove.
+             * @member {Array.<string>} remove
+             * @memberof ringfold.v1.Rights
+             * @instance
+             */
+            Rights.prototype.remove = $util.emptyArray;
+
+            /**
+             * Rights operate.
+             * @member {boolean} operate
+             * @memberof ringfold.v1.Rights
+             * @instance
+             */
+            Rights.prototype.operate = false;
+
+            /**
+             * Rights masked.
+             * @member {boolean} masked
+             * @memberof ringfold.v1.Rights
+             * @instance
+             */
+            Rights.prototype.masked = false;
+
+            /**
+             * Rights indexes.
+             * @member {Array.<string>} indexes
+             * @memberof ringfold.v1.Rights
+             * @instance
+             */
+            Rights.prototype.indexes = $util.emptyArray;
+
+            /**
+             * Rights projections.
+             * @member {Array.<string>} projections
+             * @memberof ringfold.v1.Rights
+             * @instance
+             */
+            Rights.prototype.projections = $util.emptyArray;
+
+            /**
+             * Rights values.
+             * @member {Array.<string>} values
+             * @memberof ringfold.v1.Rights
+             * @instance
+             */
+            Rights.prototype.values = $util.emptyArray;
+
+            /**
+             * Rights consumers.
+             * @member {Array.<string>} consumers
+             * @memberof ringfold.v1.Rights
+             * @instance
+             */
+            Rights.prototype.consumers = $util.emptyArray;
+
+            /**
+             * Encodes the specified Rights message. Does not implicitly {@link ringfold.v1.Rights.verify|verify} messages.
+             * @function encode
+             * @memberof ringfold.v1.Rights
+             * @static
+             * @param {ringfold.v1.IRights} message Rights message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            Rights.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.read != null && message.read.length)
+                    for (let i = 0; i < message.read.length; ++i)
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.read[i]);
+                if (message.append != null && message.append.length)
+                    for (let i = 0; i < message.append.length; ++i)
+                        writer.uint32(/* id 2, wireType 2 =*/18).string(message.append[i]);
+                if (message.remove != null && message.remove.length)
+                    for (let i = 0; i < message.remove.length; ++i)
+                        writer.uint32(/* id 3, wireType 2 =*/26).string(message.remove[i]);
+                if (message.operate != null && Object.hasOwnProperty.call(message, "operate"))
+                    writer.uint32(/* id 4, wireType 0 =*/32).bool(message.operate);
+                if (message.masked != null && Object.hasOwnProperty.call(message, "masked"))
+                    writer.uint32(/* id 5, wireType 0 =*/40).bool(message.masked);
+                if (message.indexes != null && message.indexes.length)
+                    for (let i = 0; i < message.indexes.length; ++i)
+                        writer.uint32(/* id 6, wireType 2 =*/50).string(message.indexes[i]);
+                if (message.projections != null && message.projections.length)
+                    for (let i = 0; i < message.projections.length; ++i)
+                        writer.uint32(/* id 7, wireType 2 =*/58).string(message.projections[i]);
+                if (message.values != null && message.values.length)
+                    for (let i = 0; i < message.values.length; ++i)
+                        writer.uint32(/* id 8, wireType 2 =*/66).string(message.values[i]);
+                if (message.consumers != null && message.consumers.length)
+                    for (let i = 0; i < message.consumers.length; ++i)
+                        writer.uint32(/* id 9, wireType 2 =*/74).string(message.consumers[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes a Rights message from the specified reader or buffer.
+             * @function decode
+             * @memberof ringfold.v1.Rights
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {ringfold.v1.Rights} Rights
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            Rights.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.ringfold.v1.Rights();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            if (!(message.read && message.read.length))
+                                message.read = [];
+                            message.read.push(reader.string());
+                            break;
+                        }
+                    case 2: {
+                            if (!(message.append && message.append.length))
+                                message.append = [];
+                            message.append.push(reader.string());
+                            break;
+                        }
+                    case 3: {
+                            if (!(message.remove && message.remove.length))
+                                message.remove = [];
+                            message.remove.push(reader.string());
+                            break;
+                        }
+                    case 4: {
+                            message.operate = reader.bool();
+                            break;
+                        }
+                    case 5: {
+                            message.masked = reader.bool();
+                            break;
+                        }
+                    case 6: {
+                            if (!(message.indexes && message.indexes.length))
+                                message.indexes = [];
+                            message.indexes.push(reader.string());
+                            break;
+                        }
+                    case 7: {
+                            if (!(message.projections && message.projections.length))
+                                message.projections = [];
+                            message.projections.push(reader.string());
+                            break;
+                        }
+                    case 8: {
+                            if (!(message.values && message.values.length))
+                                message.values = [];
+                            message.values.push(reader.string());
+                            break;
+                        }
+                    case 9: {
+                            if (!(message.consumers && message.consumers.length))
+                                message.consumers = [];
+                            message.consumers.push(reader.string());
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return Rights;
+        })();
+
+        v1.Account = (function() {
+
+            /**
+             * Properties of an Account.
+             * @memberof ringfold.v1
+             * @interface IAccount
+             * @property {string|undefined} [name] Account name
+             * @property {ringfold.v1.IRights|undefined} [rights] Account rights
+             * @property {Array.<ringfold.v1.Account.IToken>|undefined} [tokens] Account tokens
+             * @property {string|undefined} [commonName] Account commonName
+             */
+
+            /**
+             * Constructs a new Account.
+             * @memberof ringfold.v1
+             * @classdesc Represents an Account.
+             * @implements IAccount
+             * @constructor
+             * @param {ringfold.v1.IAccount=} [properties] Properties to set
+             */
+            function Account(properties) {
+                this.tokens = [];
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * Account name.
+             * @member {string} name
+             * @memberof ringfold.v1.Account
+             * @instance
+             */
+            Account.prototype.name = "";
+
+            /**
+             * Account rights.
+             * @member {ringfold.v1.Rights} rights
+             * @memberof ringfold.v1.Account
+             * @instance
+             */
+            Account.prototype.rights = null;
+
+            /**
+             * Account tokens.
+             * @member {Array.<ringfold.v1.Account.Token>} tokens
+             * @memberof ringfold.v1.Account
+             * @instance
+             */
+            Account.prototype.tokens = $util.emptyArray;
+
+            /**
+             * Account commonName.
+             * @member {string} commonName
+             * @memberof ringfold.v1.Account
+             * @instance
+             */
+            Account.prototype.commonName = "";
+
+            /**
+             * Encodes the specified Account message. Does not implicitly {@link ringfold.v1.Account.verify|verify} messages.
+             * @function encode
+             * @memberof ringfold.v1.Account
+             * @static
+             * @param {ringfold.v1.IAccount} message Account message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            Account.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.name != null && Object.hasOwnProperty.call(message, "name"))
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.name);
+                if (message.rights != null && Object.hasOwnProperty.call(message, "rights"))
+                    $root.ringfold.v1.Rights.encode(message.rights, writer.uint32(/* id 2, wireType 2 =*/18).fork(), q + 1).ldelim();
+                if (message.tokens != null && message.tokens.length)
+                    for (let i = 0; i < message.tokens.length; ++i)
+                        $root.ringfold.v1.Account.Token.encode(message.tokens[i], writer.uint32(/* id 3, wireType 2 =*/26).fork(), q + 1).ldelim();
+                if (message.commonName != null && Object.hasOwnProperty.call(message, "commonName"))
+                    writer.uint32(/* id 4, wireType 2 =*/34).string(message.commonName);
+                return writer;
+            };
+
+            /**
+             * Decodes an Account message from the specified reader or buffer.
+             * @function decode
+             * @memberof ringfold.v1.Account
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {ringfold.v1.Account} Account
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            Account.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.ringfold.v1.Account();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.name = reader.string();
+                            break;
+                        }
+                    case 2: {
+                            message.rights = $root.ringfold.v1.Rights.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    case 3: {
+                            if (!(message.tokens && message.tokens.length))
+                                message.tokens = [];
+                            message.tokens.push($root.ringfold.v1.Account.Token.decode(reader, reader.uint32(), undefined, long + 1));
+                            break;
+                        }
+                    case 4: {
+                            message.commonName = reader.string();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            Account.Token = (function() {
+
+                /**
+                 * Properties of a Token.
+                 * @memberof ringfold.v1.Account
+                 * @interface IToken
+                 * @property {string|undefined} [hash] Token hash
+                 * @property {number|undefined} [expiresAtMs] Token expiresAtMs
+                 */
+
+                /**
+                 * Constructs a new Token.
+                 * @memberof ringfold.v1.Account
+                 * @classdesc Represents a Token.
+                 * @implements IToken
+                 * @constructor
+                 * @param {ringfold.v1.Account.IToken=} [properties] Properties to set
+                 */
+                function Token(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * Token hash.
+                 * @member {string} hash
+                 * @memberof ringfold.v1.Account.Token
+                 * @instance
+                 */
+                Token.prototype.hash = "";
+
+                /**
+                 * Token expiresAtMs.
+                 * @member {number} expiresAtMs
+                 * @memberof ringfold.v1.Account.Token
+                 * @instance
+                 */
+                Token.prototype.expiresAtMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                /**
+                 * Encodes the specified Token message. Does not implicitly {@link ringfold.v1.Account.Token.verify|verify} messages.
+                 * @function encode
+                 * @memberof ringfold.v1.Account.Token
+                 * @static
+                 * @param {ringfold.v1.Account.IToken} message Token message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                Token.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.hash != null && Object.hasOwnProperty.call(message, "hash"))
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.hash);
+                    if (message.expiresAtMs != null && Object.hasOwnProperty.call(message, "expiresAtMs"))
+                        writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.expiresAtMs);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a Token message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof ringfold.v1.Account.Token
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {ringfold.v1.Account.Token} Token
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                Token.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.ringfold.v1.Account.Token();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.hash = reader.string();
+                                break;
+                            }
+                        case 2: {
+                                message.expiresAtMs = reader.uint64();
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return Token;
+            })();
+
+            return Account;
+        })();
+
+        v1.ListAccountsRequest = (function() {
+
+            /**
+             * Properties of a ListAccountsRequest.
+             * @memberof ringfold.v1
+             * @interface IListAccountsRequest
+             */
+
+            /**
+             * Constructs a new ListAccountsRequest.
+             * @memberof ringfold.v1
+             * @classdesc Represents a ListAccountsRequest.
+             * @implements IListAccountsRequest
+             * @constructor
+             * @param {ringfold.v1.IListAccountsRequest=} [properties] Properties to set
+             */
+            function ListAccountsRequest(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * Encodes the specified ListAccountsRequest message. Does not implicitly {@link ringfold.v1.ListAccountsRequest.verify|verify} messages.
+             * @function encode
+             * @memberof ringfold.v1.ListAccountsRequest
+             * @static
+             * @param {ringfold.v1.IListAccountsRequest} message ListAccountsRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ListAccountsRequest.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                return writer;
+            };
+
+            /**
+             * Decodes a ListAccountsRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof ringfold.v1.ListAccountsRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {ringfold.v1.ListAccountsRequest} ListAccountsRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ListAccountsRequest.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.ringfold.v1.ListAccountsRequest();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return ListAccountsRequest;
+        })();
+
+        v1.AccountList = (function() {
+
+            /**
+             * Properties of an AccountList.
+             * @memberof ringfold.v1
+             * @interface IAccountList
+             * @property {Array.<ringfold.v1.IAccount>|undefined} [accounts] AccountList accounts
+             */
+
+            /**
+             * Constructs a new AccountList.
+             * @memberof ringfold.v1
+             * @classdesc Represents an AccountList.
+             * @implements IAccountList
+             * @constructor
+             * @param {ringfold.v1.IAccountList=} [properties] Properties to set
+             */
+            function AccountList(properties) {
+                this.accounts = [];
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * AccountList accounts.
+             * @member {Array.<ringfold.v1.Account>} accounts
+             * @memberof ringfold.v1.AccountList
+             * @instance
+             */
+            AccountList.prototype.accounts = $util.emptyArray;
+
+            /**
+             * Encodes the specified AccountList message. Does not implicitly {@link ringfold.v1.AccountList.verify|verify} messages.
+             * @function encode
+             * @memberof ringfold.v1.AccountList
+             * @static
+             * @param {ringfold.v1.IAccountList} message AccountList message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            AccountList.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.accounts != null && message.accounts.length)
+                    for (let i = 0; i < message.accounts.length; ++i)
+                        $root.ringfold.v1.Account.encode(message.accounts[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+                return writer;
+            };
+
+            /**
+             * Decodes an AccountList message from the specified reader or buffer.
+             * @function decode
+             * @memberof ringfold.v1.AccountList
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {ringfold.v1.AccountList} AccountList
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            AccountList.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.ringfold.v1.AccountList();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            if (!(message.accounts && message.accounts.length))
+                                message.accounts = [];
+                            message.accounts.push($root.ringfold.v1.Account.decode(reader, reader.uint32(), undefined, long + 1));
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return AccountList;
+        })();
+
+        v1.NewToken = (function() {
+
+            /**
+             * Properties of a NewToken.
+             * @memberof ringfold.v1
+             * @interface INewToken
+             * @property {string|undefined} [hash] NewToken hash
+             * @property {number|undefined} [validMs] NewToken validMs
+             */
+
+            /**
+             * Constructs a new NewToken.
+             * @memberof ringfold.v1
+             * @classdesc Represents a NewToken.
+             * @implements INewToken
+             * @constructor
+             * @param {ringfold.v1.INewToken=} [properties] Properties to set
+             */
+            function NewToken(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * NewToken hash.
+             * @member {string} hash
+             * @memberof ringfold.v1.NewToken
+             * @instance
+             */
+            NewToken.prototype.hash = "";
+
+            /**
+             * NewToken validMs.
+             * @member {number} validMs
+             * @memberof ringfold.v1.NewToken
+             * @instance
+             */
+            NewToken.prototype.validMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * Encodes the specified NewToken message. Does not implicitly {@link ringfold.v1.NewToken.verify|verify} messages.
+             * @function encode
+             * @memberof ringfold.v1.NewToken
+             * @static
+             * @param {ringfold.v1.INewToken} message NewToken message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            NewToken.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.hash != null && Object.hasOwnProperty.call(message, "hash"))
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.hash);
+                if (message.validMs != null && Object.hasOwnProperty.call(message, "validMs"))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.validMs);
+                return writer;
+            };
+
+            /**
+             * Decodes a NewToken message from the specified reader or buffer.
+             * @function decode
+             * @memberof ringfold.v1.NewToken
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {ringfold.v1.NewToken} NewToken
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            NewToken.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.ringfold.v1.NewToken();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.hash = reader.string();
+                            break;
+                        }
+                    case 2: {
+                            message.validMs = reader.uint64();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return NewToken;
+        })();
+
+        v1.ChangeAccessRequest = (function() {
+
+            /**
+             * Properties of a ChangeAccessRequest.
+             * @memberof ringfold.v1
+             * @interface IChangeAccessRequest
+             * @property {ringfold.v1.ChangeAccessRequest.IGrant|null|undefined} [grant] ChangeAccessRequest grant
+             * @property {ringfold.v1.ChangeAccessRequest.IRevoke|null|undefined} [revoke] ChangeAccessRequest revoke
+             * @property {ringfold.v1.ChangeAccessRequest.IRotate|null|undefined} [rotate] ChangeAccessRequest rotate
+             * @property {ringfold.v1.ChangeAccessRequest.ITurnOff|null|undefined} [turnOff] ChangeAccessRequest turnOff
+             */
+
+            /**
+             * Constructs a new ChangeAccessRequest.
+             * @memberof ringfold.v1
+             * @classdesc Represents a ChangeAccessRequest.
+             * @implements IChangeAccessRequest
+             * @constructor
+             * @param {ringfold.v1.IChangeAccessRequest=} [properties] Properties to set
+             */
+            function ChangeAccessRequest(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * ChangeAccessRequest grant.
+             * @member {ringfold.v1.ChangeAccessRequest.Grant|null} grant
+             * @memberof ringfold.v1.ChangeAccessRequest
+             * @instance
+             */
+            ChangeAccessRequest.prototype.grant = null;
+
+            /**
+             * ChangeAccessRequest revoke.
+             * @member {ringfold.v1.ChangeAccessRequest.Revoke|null} revoke
+             * @memberof ringfold.v1.ChangeAccessRequest
+             * @instance
+             */
+            ChangeAccessRequest.prototype.revoke = null;
+
+            /**
+             * ChangeAccessRequest rotate.
+             * @member {ringfold.v1.ChangeAccessRequest.Rotate|null} rotate
+             * @memberof ringfold.v1.ChangeAccessRequest
+             * @instance
+             */
+            ChangeAccessRequest.prototype.rotate = null;
+
+            /**
+             * ChangeAccessRequest turnOff.
+             * @member {ringfold.v1.ChangeAccessRequest.TurnOff|null} turnOff
+             * @memberof ringfold.v1.ChangeAccessRequest
+             * @instance
+             */
+            ChangeAccessRequest.prototype.turnOff = null;
+
+            // OneOf field names bound to virtual getters and setters
+            let $oneOfFields;
+
+            /**
+             * ChangeAccessRequest kind.
+             * @member {"grant"|"revoke"|"rotate"|"turnOff"|undefined} kind
+             * @memberof ringfold.v1.ChangeAccessRequest
+             * @instance
+             */
+            Object.defineProperty(ChangeAccessRequest.prototype, "kind", {
+                get: $util.oneOfGetter($oneOfFields = ["grant", "revoke", "rotate", "turnOff"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            /**
+             * Encodes the specified ChangeAccessRequest message. Does not implicitly {@link ringfold.v1.ChangeAccessRequest.verify|verify} messages.
+             * @function encode
+             * @memberof ringfold.v1.ChangeAccessRequest
+             * @static
+             * @param {ringfold.v1.IChangeAccessRequest} message ChangeAccessRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ChangeAccessRequest.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.grant != null && Object.hasOwnProperty.call(message, "grant"))
+                    $root.ringfold.v1.ChangeAccessRequest.Grant.encode(message.grant, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+                if (message.revoke != null && Object.hasOwnProperty.call(message, "revoke"))
+                    $root.ringfold.v1.ChangeAccessRequest.Revoke.encode(message.revoke, writer.uint32(/* id 2, wireType 2 =*/18).fork(), q + 1).ldelim();
+                if (message.rotate != null && Object.hasOwnProperty.call(message, "rotate"))
+                    $root.ringfold.v1.ChangeAccessRequest.Rotate.encode(message.rotate, writer.uint32(/* id 3, wireType 2 =*/26).fork(), q + 1).ldelim();
+                if (message.turnOff != null && Object.hasOwnProperty.call(message, "turnOff"))
+                    $root.ringfold.v1.ChangeAccessRequest.TurnOff.encode(message.turnOff, writer.uint32(/* id 4, wireType 2 =*/34).fork(), q + 1).ldelim();
+                return writer;
+            };
+
+            /**
+             * Decodes a ChangeAccessRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof ringfold.v1.ChangeAccessRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {ringfold.v1.ChangeAccessRequest} ChangeAccessRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ChangeAccessRequest.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.ringfold.v1.ChangeAccessRequest();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.grant = $root.ringfold.v1.ChangeAccessRequest.Grant.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    case 2: {
+                            message.revoke = $root.ringfold.v1.ChangeAccessRequest.Revoke.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    case 3: {
+                            message.rotate = $root.ringfold.v1.ChangeAccessRequest.Rotate.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    case 4: {
+                            message.turnOff = $root.ringfold.v1.ChangeAccessRequest.TurnOff.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            ChangeAccessRequest.Grant = (function() {
+
+                /**
+                 * Properties of a Grant.
+                 * @memberof ringfold.v1.ChangeAccessRequest
+                 * @interface IGrant
+                 * @property {string|undefined} [name] Grant name
+                 * @property {ringfold.v1.IRights|undefined} [rights] Grant rights
+                 * @property {boolean|undefined} [unmasks] Grant unmasks
+                 * @property {ringfold.v1.INewToken|undefined} [token] Grant token
+                 * @property {string|undefined} [commonName] Grant commonName
+                 */
+
+                /**
+                 * Constructs a new Grant.
+                 * @memberof ringfold.v1.ChangeAccessRequest
+                 * @classdesc Represents a Grant.
+                 * @implements IGrant
+                 * @constructor
+                 * @param {ringfold.v1.ChangeAccessRequest.IGrant=} [properties] Properties to set
+                 */
+                function Grant(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * Grant name.
+                 * @member {string} name
+                 * @memberof ringfold.v1.ChangeAccessRequest.Grant
+                 * @instance
+                 */
+                Grant.prototype.name = "";
+
+                /**
+                 * Grant rights.
+                 * @member {ringfold.v1.Rights} rights
+                 * @memberof ringfold.v1.ChangeAccessRequest.Grant
+                 * @instance
+                 */
+                Grant.prototype.rights = null;
+
+                /**
+                 * Grant unmasks.
+                 * @member {boolean} unmasks
+                 * @memberof ringfold.v1.ChangeAccessRequest.Grant
+                 * @instance
+                 */
+                Grant.prototype.unmasks = false;
+
+                /**
+                 * Grant token.
+                 * @member {ringfold.v1.NewToken} token
+                 * @memberof ringfold.v1.ChangeAccessRequest.Grant
+                 * @instance
+                 */
+                Grant.prototype.token = null;
+
+                /**
+                 * Grant commonName.
+                 * @member {string} commonName
+                 * @memberof ringfold.v1.ChangeAccessRequest.Grant
+                 * @instance
+                 */
+                Grant.prototype.commonName = "";
+
+                /**
+                 * Encodes the specified Grant message. Does not implicitly {@link ringfold.v1.ChangeAccessRequest.Grant.verify|verify} messages.
+                 * @function encode
+                 * @memberof ringfold.v1.ChangeAccessRequest.Grant
+                 * @static
+                 * @param {ringfold.v1.ChangeAccessRequest.IGrant} message Grant message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                Grant.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.name != null && Object.hasOwnProperty.call(message, "name"))
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.name);
+                    if (message.rights != null && Object.hasOwnProperty.call(message, "rights"))
+                        $root.ringfold.v1.Rights.encode(message.rights, writer.uint32(/* id 2, wireType 2 =*/18).fork(), q + 1).ldelim();
+                    if (message.unmasks != null && Object.hasOwnProperty.call(message, "unmasks"))
+                        writer.uint32(/* id 3, wireType 0 =*/24).bool(message.unmasks);
+                    if (message.token != null && Object.hasOwnProperty.call(message, "token"))
+                        $root.ringfold.v1.NewToken.encode(message.token, writer.uint32(/* id 4, wireType 2 =*/34).fork(), q + 1).ldelim();
+                    if (message.commonName != null && Object.hasOwnProperty.call(message, "commonName"))
+                        writer.uint32(/* id 5, wireType 2 =*/42).string(message.commonName);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a Grant message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof ringfold.v1.ChangeAccessRequest.Grant
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {ringfold.v1.ChangeAccessRequest.Grant} Grant
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                Grant.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.ringfold.v1.ChangeAccessRequest.Grant();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.name = reader.string();
+                                break;
+                            }
+                        case 2: {
+                                message.rights = $root.ringfold.v1.Rights.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
+                        case 3: {
+                                message.unmasks = reader.bool();
+                                break;
+                            }
+                        case 4: {
+                                message.token = $root.ringfold.v1.NewToken.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
+                        case 5: {
+                                message.commonName = reader.string();
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return Grant;
+            })();
+
+            ChangeAccessRequest.Revoke = (function() {
+
+                /**
+                 * Properties of a Revoke.
+                 * @memberof ringfold.v1.ChangeAccessRequest
+                 * @interface IRevoke
+                 * @property {string|undefined} [name] Revoke name
+                 * @property {ringfold.v1.IRights|undefined} [rights] Revoke rights
+                 */
+
+                /**
+                 * Constructs a new Revoke.
+                 * @memberof ringfold.v1.ChangeAccessRequest
+                 * @classdesc Represents a Revoke.
+                 * @implements IRevoke
+                 * @constructor
+                 * @param {ringfold.v1.ChangeAccessRequest.IRevoke=} [properties] Properties to set
+                 */
+                function Revoke(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * Revoke name.
+                 * @member {string} name
+                 * @memberof ringfold.v1.ChangeAccessRequest.Revoke
+                 * @instance
+                 */
+                Revoke.prototype.name = "";
+
+                /**
+                 * Revoke rights.
+                 * @member {ringfold.v1.Rights} rights
+                 * @memberof ringfold.v1.ChangeAccessRequest.Revoke
+                 * @instance
+                 */
+                Revoke.prototype.rights = null;
+
+                /**
+                 * Encodes the specified Revoke message. Does not implicitly {@link ringfold.v1.ChangeAccessRequest.Revoke.verify|verify} messages.
+                 * @function encode
+                 * @memberof ringfold.v1.ChangeAccessRequest.Revoke
+                 * @static
+                 * @param {ringfold.v1.ChangeAccessRequest.IRevoke} message Revoke message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                Revoke.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.name != null && Object.hasOwnProperty.call(message, "name"))
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.name);
+                    if (message.rights != null && Object.hasOwnProperty.call(message, "rights"))
+                        $root.ringfold.v1.Rights.encode(message.rights, writer.uint32(/* id 2, wireType 2 =*/18).fork(), q + 1).ldelim();
+                    return writer;
+                };
+
+                /**
+                 * Decodes a Revoke message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof ringfold.v1.ChangeAccessRequest.Revoke
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {ringfold.v1.ChangeAccessRequest.Revoke} Revoke
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                Revoke.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.ringfold.v1.ChangeAccessRequest.Revoke();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.name = reader.string();
+                                break;
+                            }
+                        case 2: {
+                                message.rights = $root.ringfold.v1.Rights.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return Revoke;
+            })();
+
+            ChangeAccessRequest.Rotate = (function() {
+
+                /**
+                 * Properties of a Rotate.
+                 * @memberof ringfold.v1.ChangeAccessRequest
+                 * @interface IRotate
+                 * @property {string|undefined} [name] Rotate name
+                 * @property {ringfold.v1.INewToken|undefined} [token] Rotate token
+                 * @property {number|undefined} [graceMs] Rotate graceMs
+                 */
+
+                /**
+                 * Constructs a new Rotate.
+                 * @memberof ringfold.v1.ChangeAccessRequest
+                 * @classdesc Represents a Rotate.
+                 * @implements IRotate
+                 * @constructor
+                 * @param {ringfold.v1.ChangeAccessRequest.IRotate=} [properties] Properties to set
+                 */
+                function Rotate(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * Rotate name.
+                 * @member {string} name
+                 * @memberof ringfold.v1.ChangeAccessRequest.Rotate
+                 * @instance
+                 */
+                Rotate.prototype.name = "";
+
+                /**
+                 * Rotate token.
+                 * @member {ringfold.v1.NewToken} token
+                 * @memberof ringfold.v1.ChangeAccessRequest.Rotate
+                 * @instance
+                 */
+                Rotate.prototype.token = null;
+
+                /**
+                 * Rotate graceMs.
+                 * @member {number} graceMs
+                 * @memberof ringfold.v1.ChangeAccessRequest.Rotate
+                 * @instance
+                 */
+                Rotate.prototype.graceMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                /**
+                 * Encodes the specified Rotate message. Does not implicitly {@link ringfold.v1.ChangeAccessRequest.Rotate.verify|verify} messages.
+                 * @function encode
+                 * @memberof ringfold.v1.ChangeAccessRequest.Rotate
+                 * @static
+                 * @param {ringfold.v1.ChangeAccessRequest.IRotate} message Rotate message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                Rotate.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.name != null && Object.hasOwnProperty.call(message, "name"))
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.name);
+                    if (message.token != null && Object.hasOwnProperty.call(message, "token"))
+                        $root.ringfold.v1.NewToken.encode(message.token, writer.uint32(/* id 2, wireType 2 =*/18).fork(), q + 1).ldelim();
+                    if (message.graceMs != null && Object.hasOwnProperty.call(message, "graceMs"))
+                        writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.graceMs);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a Rotate message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof ringfold.v1.ChangeAccessRequest.Rotate
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {ringfold.v1.ChangeAccessRequest.Rotate} Rotate
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                Rotate.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.ringfold.v1.ChangeAccessRequest.Rotate();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.name = reader.string();
+                                break;
+                            }
+                        case 2: {
+                                message.token = $root.ringfold.v1.NewToken.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
+                        case 3: {
+                                message.graceMs = reader.uint64();
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return Rotate;
+            })();
+
+            ChangeAccessRequest.TurnOff = (function() {
+
+                /**
+                 * Properties of a TurnOff.
+                 * @memberof ringfold.v1.ChangeAccessRequest
+                 * @interface ITurnOff
+                 */
+
+                /**
+                 * Constructs a new TurnOff.
+                 * @memberof ringfold.v1.ChangeAccessRequest
+                 * @classdesc Represents a TurnOff.
+                 * @implements ITurnOff
+                 * @constructor
+                 * @param {ringfold.v1.ChangeAccessRequest.ITurnOff=} [properties] Properties to set
+                 */
+                function TurnOff(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * Encodes the specified TurnOff message. Does not implicitly {@link ringfold.v1.ChangeAccessRequest.TurnOff.verify|verify} messages.
+                 * @function encode
+                 * @memberof ringfold.v1.ChangeAccessRequest.TurnOff
+                 * @static
+                 * @param {ringfold.v1.ChangeAccessRequest.ITurnOff} message TurnOff message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                TurnOff.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    return writer;
+                };
+
+                /**
+                 * Decodes a TurnOff message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof ringfold.v1.ChangeAccessRequest.TurnOff
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {ringfold.v1.ChangeAccessRequest.TurnOff} TurnOff
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                TurnOff.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.ringfold.v1.ChangeAccessRequest.TurnOff();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return TurnOff;
+            })();
+
+            return ChangeAccessRequest;
+        })();
+
         v1.WatchRoutesRequest = (function() {
 
             /**
@@ -22583,6 +24520,7 @@ export const ringfold = $root.ringfold = (() => {
              * @property {Uint8Array|undefined} [appendId] RecordedEvent appendId
              * @property {boolean|undefined} [isTimeGiven] RecordedEvent isTimeGiven
              * @property {ringfold.v1.IStateBefore|undefined} [stateBefore] RecordedEvent stateBefore
+             * @property {string|undefined} [actor] RecordedEvent actor
              */
 
             /**
@@ -22697,6 +24635,14 @@ export const ringfold = $root.ringfold = (() => {
             RecordedEvent.prototype.stateBefore = null;
 
             /**
+             * RecordedEvent actor.
+             * @member {string} actor
+             * @memberof ringfold.v1.RecordedEvent
+             * @instance
+             */
+            RecordedEvent.prototype.actor = "";
+
+            /**
              * Encodes the specified RecordedEvent message. Does not implicitly {@link ringfold.v1.RecordedEvent.verify|verify} messages.
              * @function encode
              * @memberof ringfold.v1.RecordedEvent
@@ -22736,6 +24682,8 @@ export const ringfold = $root.ringfold = (() => {
                     writer.uint32(/* id 11, wireType 0 =*/88).bool(message.isTimeGiven);
                 if (message.stateBefore != null && Object.hasOwnProperty.call(message, "stateBefore"))
                     $root.ringfold.v1.StateBefore.encode(message.stateBefore, writer.uint32(/* id 12, wireType 2 =*/98).fork(), q + 1).ldelim();
+                if (message.actor != null && Object.hasOwnProperty.call(message, "actor"))
+                    writer.uint32(/* id 13, wireType 2 =*/106).string(message.actor);
                 return writer;
             };
 
@@ -22819,6 +24767,10 @@ export const ringfold = $root.ringfold = (() => {
                         }
                     case 12: {
                             message.stateBefore = $root.ringfold.v1.StateBefore.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    case 13: {
+                            message.actor = reader.string();
                             break;
                         }
                     default:
@@ -22986,6 +24938,7 @@ export const ringfold = $root.ringfold = (() => {
              * @property {string|undefined} [aggregateType] StreamRemoval aggregateType
              * @property {number|undefined} [lastRevision] StreamRemoval lastRevision
              * @property {number|undefined} [lastRecordedAtMs] StreamRemoval lastRecordedAtMs
+             * @property {ringfold.v1.IRemovalAudit|undefined} [audit] StreamRemoval audit
              */
 
             /**
@@ -23052,6 +25005,14 @@ export const ringfold = $root.ringfold = (() => {
             StreamRemoval.prototype.lastRecordedAtMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
 
             /**
+             * StreamRemoval audit.
+             * @member {ringfold.v1.RemovalAudit} audit
+             * @memberof ringfold.v1.StreamRemoval
+             * @instance
+             */
+            StreamRemoval.prototype.audit = null;
+
+            /**
              * Encodes the specified StreamRemoval message. Does not implicitly {@link ringfold.v1.StreamRemoval.verify|verify} messages.
              * @function encode
              * @memberof ringfold.v1.StreamRemoval
@@ -23079,6 +25040,8 @@ export const ringfold = $root.ringfold = (() => {
                     writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.lastRevision);
                 if (message.lastRecordedAtMs != null && Object.hasOwnProperty.call(message, "lastRecordedAtMs"))
                     writer.uint32(/* id 6, wireType 0 =*/48).int64(message.lastRecordedAtMs);
+                if (message.audit != null && Object.hasOwnProperty.call(message, "audit"))
+                    $root.ringfold.v1.RemovalAudit.encode(message.audit, writer.uint32(/* id 7, wireType 2 =*/58).fork(), q + 1).ldelim();
                 return writer;
             };
 
@@ -23140,6 +25103,10 @@ export const ringfold = $root.ringfold = (() => {
                             message.lastRecordedAtMs = reader.int64();
                             break;
                         }
+                    case 7: {
+                            message.audit = $root.ringfold.v1.RemovalAudit.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
                     default:
                         reader.skipType(tag & 7, long);
                         break;
@@ -23154,6 +25121,128 @@ export const ringfold = $root.ringfold = (() => {
             };
 
             return StreamRemoval;
+        })();
+
+        v1.RemovalAudit = (function() {
+
+            /**
+             * Properties of a RemovalAudit.
+             * @memberof ringfold.v1
+             * @interface IRemovalAudit
+             * @property {string|undefined} [actor] RemovalAudit actor
+             * @property {number|undefined} [atMs] RemovalAudit atMs
+             */
+
+            /**
+             * Constructs a new RemovalAudit.
+             * @memberof ringfold.v1
+             * @classdesc Represents a RemovalAudit.
+             * @implements IRemovalAudit
+             * @constructor
+             * @param {ringfold.v1.IRemovalAudit=} [properties] Properties to set
+             */
+            function RemovalAudit(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * RemovalAudit actor.
+             * @member {string} actor
+             * @memberof ringfold.v1.RemovalAudit
+             * @instance
+             */
+            RemovalAudit.prototype.actor = "";
+
+            /**
+             * RemovalAudit atMs.
+             * @member {number} atMs
+             * @memberof ringfold.v1.RemovalAudit
+             * @instance
+             */
+            RemovalAudit.prototype.atMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+
+            /**
+             * Encodes the specified RemovalAudit message. Does not implicitly {@link ringfold.v1.RemovalAudit.verify|verify} messages.
+             * @function encode
+             * @memberof ringfold.v1.RemovalAudit
+             * @static
+             * @param {ringfold.v1.IRemovalAudit} message RemovalAudit message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            RemovalAudit.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.actor != null && Object.hasOwnProperty.call(message, "actor"))
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.actor);
+                if (message.atMs != null && Object.hasOwnProperty.call(message, "atMs"))
+                    writer.uint32(/* id 2, wireType 0 =*/16).int64(message.atMs);
+                return writer;
+            };
+
+            /**
+             * Decodes a RemovalAudit message from the specified reader or buffer.
+             * @function decode
+             * @memberof ringfold.v1.RemovalAudit
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {ringfold.v1.RemovalAudit} RemovalAudit
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            RemovalAudit.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.ringfold.v1.RemovalAudit();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.actor = reader.string();
+                            break;
+                        }
+                    case 2: {
+                            message.atMs = reader.int64();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return RemovalAudit;
         })();
 
         v1.ExpectedRevision = (function() {
@@ -23611,6 +25700,7 @@ export const ringfold = $root.ringfold = (() => {
              * @property {string|undefined} [sessionToken] AppendResponse sessionToken
              * @property {boolean|undefined} [repeated] AppendResponse repeated
              * @property {boolean|undefined} [beganStream] AppendResponse beganStream
+             * @property {number|undefined} [filteredEvents] AppendResponse filteredEvents
              */
 
             /**
@@ -23669,6 +25759,14 @@ export const ringfold = $root.ringfold = (() => {
             AppendResponse.prototype.beganStream = false;
 
             /**
+             * AppendResponse filteredEvents.
+             * @member {number} filteredEvents
+             * @memberof ringfold.v1.AppendResponse
+             * @instance
+             */
+            AppendResponse.prototype.filteredEvents = 0;
+
+            /**
              * Encodes the specified AppendResponse message. Does not implicitly {@link ringfold.v1.AppendResponse.verify|verify} messages.
              * @function encode
              * @memberof ringfold.v1.AppendResponse
@@ -23694,6 +25792,8 @@ export const ringfold = $root.ringfold = (() => {
                     writer.uint32(/* id 4, wireType 0 =*/32).bool(message.repeated);
                 if (message.beganStream != null && Object.hasOwnProperty.call(message, "beganStream"))
                     writer.uint32(/* id 5, wireType 0 =*/40).bool(message.beganStream);
+                if (message.filteredEvents != null && Object.hasOwnProperty.call(message, "filteredEvents"))
+                    writer.uint32(/* id 6, wireType 0 =*/48).uint32(message.filteredEvents);
                 return writer;
             };
 
@@ -23749,6 +25849,10 @@ export const ringfold = $root.ringfold = (() => {
                         }
                     case 5: {
                             message.beganStream = reader.bool();
+                            break;
+                        }
+                    case 6: {
+                            message.filteredEvents = reader.uint32();
                             break;
                         }
                     default:
@@ -29079,6 +31183,7 @@ export const ringfold = $root.ringfold = (() => {
                  * @property {number|undefined} [firstRevision] Stream firstRevision
                  * @property {number|undefined} [lastRevision] Stream lastRevision
                  * @property {boolean|undefined} [beganStream] Stream beganStream
+                 * @property {number|undefined} [filteredEvents] Stream filteredEvents
                  */
 
                 /**
@@ -29121,6 +31226,14 @@ export const ringfold = $root.ringfold = (() => {
                 Stream.prototype.beganStream = false;
 
                 /**
+                 * Stream filteredEvents.
+                 * @member {number} filteredEvents
+                 * @memberof ringfold.v1.WriteResponse.Stream
+                 * @instance
+                 */
+                Stream.prototype.filteredEvents = 0;
+
+                /**
                  * Encodes the specified Stream message. Does not implicitly {@link ringfold.v1.WriteResponse.Stream.verify|verify} messages.
                  * @function encode
                  * @memberof ringfold.v1.WriteResponse.Stream
@@ -29142,6 +31255,8 @@ export const ringfold = $root.ringfold = (() => {
                         writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.lastRevision);
                     if (message.beganStream != null && Object.hasOwnProperty.call(message, "beganStream"))
                         writer.uint32(/* id 3, wireType 0 =*/24).bool(message.beganStream);
+                    if (message.filteredEvents != null && Object.hasOwnProperty.call(message, "filteredEvents"))
+                        writer.uint32(/* id 4, wireType 0 =*/32).uint32(message.filteredEvents);
                     return writer;
                 };
 
@@ -29189,6 +31304,10 @@ export const ringfold = $root.ringfold = (() => {
                             }
                         case 3: {
                                 message.beganStream = reader.bool();
+                                break;
+                            }
+                        case 4: {
+                                message.filteredEvents = reader.uint32();
                                 break;
                             }
                         default:
@@ -30698,6 +32817,7 @@ export const ringfold = $root.ringfold = (() => {
              * @property {ringfold.v1.IEmpty|null|undefined} [beginning] Consumer beginning
              * @property {number|null|undefined} [recordedFromMs] Consumer recordedFromMs
              * @property {number|undefined} [beganAgoMs] Consumer beganAgoMs
+             * @property {number|undefined} [beganAtMs] Consumer beganAtMs
              */
 
             /**
@@ -30765,6 +32885,14 @@ export const ringfold = $root.ringfold = (() => {
              */
             Consumer.prototype.beganAgoMs = 0;
 
+            /**
+             * Consumer beganAtMs.
+             * @member {number} beganAtMs
+             * @memberof ringfold.v1.Consumer
+             * @instance
+             */
+            Consumer.prototype.beganAtMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
@@ -30809,6 +32937,8 @@ export const ringfold = $root.ringfold = (() => {
                     writer.uint32(/* id 5, wireType 0 =*/40).int64(message.recordedFromMs);
                 if (message.beganAgoMs != null && Object.hasOwnProperty.call(message, "beganAgoMs"))
                     writer.uint32(/* id 6, wireType 0 =*/48).uint32(message.beganAgoMs);
+                if (message.beganAtMs != null && Object.hasOwnProperty.call(message, "beganAtMs"))
+                    writer.uint32(/* id 7, wireType 0 =*/56).int64(message.beganAtMs);
                 return writer;
             };
 
@@ -30874,6 +33004,10 @@ export const ringfold = $root.ringfold = (() => {
                             message.beganAgoMs = reader.uint32();
                             break;
                         }
+                    case 7: {
+                            message.beganAtMs = reader.int64();
+                            break;
+                        }
                     default:
                         reader.skipType(tag & 7, long);
                         break;
@@ -30903,6 +33037,7 @@ export const ringfold = $root.ringfold = (() => {
              * @property {number|undefined} [waitMs] TakeEventsRequest waitMs
              * @property {number|undefined} [receivedId] TakeEventsRequest receivedId
              * @property {boolean|undefined} [isLeaving] TakeEventsRequest isLeaving
+             * @property {Array.<number>|undefined} [doneIds] TakeEventsRequest doneIds
              */
 
             /**
@@ -30914,6 +33049,7 @@ export const ringfold = $root.ringfold = (() => {
              * @param {ringfold.v1.ITakeEventsRequest=} [properties] Properties to set
              */
             function TakeEventsRequest(properties) {
+                this.doneIds = [];
                 if (properties)
                     for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -30977,6 +33113,14 @@ export const ringfold = $root.ringfold = (() => {
             TakeEventsRequest.prototype.isLeaving = false;
 
             /**
+             * TakeEventsRequest doneIds.
+             * @member {Array.<number>} doneIds
+             * @memberof ringfold.v1.TakeEventsRequest
+             * @instance
+             */
+            TakeEventsRequest.prototype.doneIds = $util.emptyArray;
+
+            /**
              * Encodes the specified TakeEventsRequest message. Does not implicitly {@link ringfold.v1.TakeEventsRequest.verify|verify} messages.
              * @function encode
              * @memberof ringfold.v1.TakeEventsRequest
@@ -31006,6 +33150,12 @@ export const ringfold = $root.ringfold = (() => {
                     writer.uint32(/* id 6, wireType 0 =*/48).uint32(message.receivedId);
                 if (message.isLeaving != null && Object.hasOwnProperty.call(message, "isLeaving"))
                     writer.uint32(/* id 7, wireType 0 =*/56).bool(message.isLeaving);
+                if (message.doneIds != null && message.doneIds.length) {
+                    writer.uint32(/* id 8, wireType 2 =*/66).fork();
+                    for (let i = 0; i < message.doneIds.length; ++i)
+                        writer.uint32(message.doneIds[i]);
+                    writer.ldelim();
+                }
                 return writer;
             };
 
@@ -31069,6 +33219,23 @@ export const ringfold = $root.ringfold = (() => {
                         }
                     case 7: {
                             message.isLeaving = reader.bool();
+                            break;
+                        }
+                    case 8: {
+                            if (!(message.doneIds && message.doneIds.length))
+                                message.doneIds = [];
+                            if ((tag & 7) === 2) {
+                                let end2 = reader.uint32() + reader.pos;
+                                if (end2 > reader.len)
+                                    throw RangeError("index out of range");
+                                reader.len = end2;
+                                while (reader.pos < end2)
+                                    message.doneIds.push(reader.uint32());
+                                if (reader.pos !== end2)
+                                    throw RangeError("index out of range");
+                                reader.len = end;
+                            } else
+                                message.doneIds.push(reader.uint32());
                             break;
                         }
                     default:
@@ -31210,6 +33377,7 @@ export const ringfold = $root.ringfold = (() => {
              * @property {Uint8Array|undefined} [state] Delivery state
              * @property {ringfold.v1.IRecordedEvent|null|undefined} [event] Delivery event
              * @property {ringfold.v1.ITimer|null|undefined} [timer] Delivery timer
+             * @property {number|undefined} [losses] Delivery losses
              */
 
             /**
@@ -31275,6 +33443,14 @@ export const ringfold = $root.ringfold = (() => {
              */
             Delivery.prototype.timer = null;
 
+            /**
+             * Delivery losses.
+             * @member {number} losses
+             * @memberof ringfold.v1.Delivery
+             * @instance
+             */
+            Delivery.prototype.losses = 0;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
@@ -31317,6 +33493,8 @@ export const ringfold = $root.ringfold = (() => {
                     $root.ringfold.v1.RecordedEvent.encode(message.event, writer.uint32(/* id 5, wireType 2 =*/42).fork(), q + 1).ldelim();
                 if (message.timer != null && Object.hasOwnProperty.call(message, "timer"))
                     $root.ringfold.v1.Timer.encode(message.timer, writer.uint32(/* id 6, wireType 2 =*/50).fork(), q + 1).ldelim();
+                if (message.losses != null && Object.hasOwnProperty.call(message, "losses"))
+                    writer.uint32(/* id 7, wireType 0 =*/56).uint32(message.losses);
                 return writer;
             };
 
@@ -31376,6 +33554,10 @@ export const ringfold = $root.ringfold = (() => {
                         }
                     case 6: {
                             message.timer = $root.ringfold.v1.Timer.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    case 7: {
+                            message.losses = reader.uint32();
                             break;
                         }
                     default:

@@ -38,8 +38,9 @@ export function appendResultToWire(result: AppendResult): ringfold.v1.IAppendRes
 }
 
 export function appendResultFromWire(message: ringfold.v1.AppendResponse): AppendResult {
-  const { firstRevision, lastRevision, sessionToken, repeated, beganStream } = message;
-  return { firstRevision, lastRevision, sessionToken, repeated, beganStream };
+  const { firstRevision, lastRevision, sessionToken, repeated, beganStream, filteredEvents } = message;
+  const result = { firstRevision, lastRevision, sessionToken, repeated, beganStream };
+  return filteredEvents > 0 ? { ...result, filteredEvents } : result;
 }
 
 function checkAppendId({ length }: Uint8Array): void {

@@ -26,11 +26,12 @@ type Message<Name extends keyof Messages> = Messages[Name] extends { prototype: 
 
 /** @throws INVALID_ARGUMENT */
 export function takeRequestFromWire(message: Message<'TakeEventsRequest'>): TakeRequest {
-  const { nodeId, sessionId, capacity, waitMs, receivedId, isLeaving } = message;
+  const { nodeId, sessionId, capacity, waitMs, receivedId, isLeaving, doneIds } = message;
+  checkItemCount(doneIds.length, 'deliveries');
   const consumer = (message.consumer ?? new ringfold.v1.Consumer()) as Message<'Consumer'>;
   if (sessionId === '') throw new RingfoldError('INVALID_ARGUMENT', 'session_id is empty');
   return {
-    ...{ nodeId, sessionId, capacity, waitMs, receivedId, isLeaving },
+    ...{ nodeId, sessionId, capacity, waitMs, receivedId, isLeaving, doneIds },
     consumer: settingsFromWire(consumer),
     start: startFromWire(consumer),
   };
@@ -43,11 +44,13 @@ export function takeRequestToWire({
 }: TakeRequest): ringfold.v1.ITakeEventsRequest {
   return {
     ...request,
+    doneIds: request.doneIds as number[],
     consumer: {
       ...settingsToWire(consumer),
       beginning: start.kind === 'beginning' ? {} : undefined,
       recordedFromMs: start.kind === 'time' ? start.recordedFromMs : undefined,
       beganAgoMs: start.kind === 'now' ? Math.max(0, Math.round(start.beganAgoMs)) : undefined,
+      beganAtMs: start.kind === 'now' ? start.beganAtMs : undefined,
     },
   };
 }
@@ -70,15 +73,23 @@ function settingsToWire({ name, aggregateTypes, eventTypes }: ConsumerSettings) 
   return { name, aggregateTypes: [...aggregateTypes], eventTypes: [...eventTypes] };
 }
 
-function startFromWire({ beginning, recordedFromMs, beganAgoMs }: Message<'Consumer'>): ConsumerStart {
+function startFromWire({
+  beginning,
+  recordedFromMs,
+  beganAgoMs,
+  beganAtMs,
+}: Message<'Consumer'>): ConsumerStart {
   if (beginning != null) return { kind: 'beginning' };
-  return recordedFromMs == null ? { kind: 'now', beganAgoMs } : { kind: 'time', recordedFromMs };
+  return recordedFromMs == null ? { kind: 'now', beganAgoMs, beganAtMs } : { kind: 'time', recordedFromMs };
 }
 
 export function deliveriesToWire(deliveries: readonly Delivery[]): ringfold.v1.ITakeEventsResponse {
   return {
-    deliveries: deliveries.map(({ subject, state, ...delivery }) => ({
-      ...delivery,
+    deliveries: deliveries.map(({ id, key, attempt, losses, state, subject }) => ({
+      id,
+      key,
+      attempt,
+      losses: losses || undefined,
       state: state.length === 0 ? undefined : state,
       event: subject.kind === 'event' ? recordedEventToWire(subject.event) : undefined,
       timer: subject.kind === 'timer' ? subject.timer : undefined,
@@ -87,14 +98,14 @@ export function deliveriesToWire(deliveries: readonly Delivery[]): ringfold.v1.I
 }
 
 export function deliveriesFromWire({ deliveries }: Message<'TakeEventsResponse'>): Delivery[] {
-  return (deliveries as Message<'Delivery'>[]).map(({ id, key, attempt, state, event, timer }) => {
+  return (deliveries as Message<'Delivery'>[]).map(({ id, key, attempt, losses, state, event, timer }) => {
     if (event != null) {
       const recorded = recordedEventFromWire(event as Message<'RecordedEvent'>);
-      return { id, key, attempt, state, subject: { kind: 'event', event: recorded } };
+      return { id, key, attempt, losses, state, subject: { kind: 'event', event: recorded } };
     }
     const { customerId, aggregateType, name, data, dueAtMs } = timer as Message<'Timer'>;
     const call = { customerId, aggregateType, name, data, dueAtMs };
-    return { id, key, attempt, state, subject: { kind: 'timer', timer: call } };
+    return { id, key, attempt, losses, state, subject: { kind: 'timer', timer: call } };
   });
 }
 

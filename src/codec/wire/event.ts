@@ -38,6 +38,7 @@ export function recordedEventFromWire(message: ringfold.v1.RecordedEvent): Recor
     recordedAtMs,
     appendId,
     isTimeGiven,
+    ...(message.actor !== '' && { actor: message.actor }),
     ...(stateBefore != null && { stateBefore: stateBeforeFromWire(stateBefore) }),
   };
 }

@@ -1,4 +1,5 @@
 /** What Export gives and Restore takes. */
+import { auditOf } from '../../core/access/actor.js';
 import type {
   CustomerHistory,
   CustomerValue,
@@ -104,7 +105,15 @@ export function removalToWire(removal: StreamRemoval): ringfold.v1.IStreamRemova
 
 export function removalFromWire(message: ringfold.v1.StreamRemoval): StreamRemoval {
   const { customerId, customerHash, customerDigest, aggregateType, lastRevision, lastRecordedAtMs } = message;
-  return { customerId, customerHash, customerDigest, aggregateType, lastRevision, lastRecordedAtMs };
+  return {
+    customerId,
+    customerHash,
+    customerDigest,
+    aggregateType,
+    lastRevision,
+    lastRecordedAtMs,
+    ...auditOf(message),
+  };
 }
 
 /** The domain's result has the message's fields, by the same names. */

@@ -2,20 +2,22 @@ import type { AggregateSummary, ModelSummary } from '../../core/model/model-summ
 import type { ringfold } from '../generated/messages.js';
 
 export function modelSummaryToWire(model: ModelSummary): ringfold.v1.IAggregateModel[] {
-  return model.map(({ events, indexes, projections, ...others }) => ({
+  return model.map(({ events, indexes, projections, stages, ...others }) => ({
     ...others,
     events: [...events],
     indexes: [...indexes],
     projections: [...projections],
+    stages: [...stages],
   }));
 }
 
 export function modelSummaryFromWire(aggregates: readonly ringfold.v1.AggregateModel[]): ModelSummary {
-  return aggregates.map(({ type, stateVersion, events, indexes, projections }) => ({
+  return aggregates.map(({ type, stateVersion, events, indexes, projections, stages }) => ({
     ...{ type, stateVersion },
     events: events.map(({ type, version }) => ({ type, version })),
     indexes: indexes.map(derivedFromWire),
     projections: projections.map(derivedFromWire),
+    stages: stages.map(({ name, fingerprint }) => ({ name, fingerprint })),
   }));
 }
 

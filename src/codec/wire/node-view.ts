@@ -20,6 +20,7 @@ export function nodeViewToWire(view: NodeView): ringfold.v1.IDescribeNodeRespons
     replicas: view.replicas.map((replica) => ({ ...replica, role: roles.toWire(replica.role) })),
     model: modelSummaryToWire(view.model),
     derived: view.derived as DerivedStatus[],
+    portsLack: view.portsLack?.slice(),
   };
 }
 
@@ -31,6 +32,7 @@ export function nodeViewFromWire(message: ringfold.v1.DescribeNodeResponse): Nod
     replicas: message.replicas.map(replicaStatusFromWire),
     model: modelSummaryFromWire(message.model),
     derived: message.derived.map(derivedStatusFromWire),
+    ...(message.portsLack.length > 0 && { portsLack: message.portsLack }),
   };
 }
 

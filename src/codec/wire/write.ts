@@ -59,7 +59,12 @@ export function writeResultToWire(result: WriteResult): ringfold.v1.IWriteRespon
 export function writeResultFromWire(message: ringfold.v1.WriteResponse): WriteResult {
   const { valueVersion, sessionToken, repeated } = message;
   const streams = (message.streams as ringfold.v1.WriteResponse.Stream[]).map(
-    ({ firstRevision, lastRevision, beganStream }) => ({ firstRevision, lastRevision, beganStream }),
+    ({ firstRevision, lastRevision, beganStream, filteredEvents }) => ({
+      firstRevision,
+      lastRevision,
+      beganStream,
+      ...(filteredEvents > 0 && { filteredEvents }),
+    }),
   );
   return { streams, valueVersion, sessionToken, repeated };
 }

@@ -1,3 +1,5 @@
+import type { AccessCommand } from '../access/access-admin.js';
+import { changedAccounts } from '../access/change-accounts.js';
 import { RingfoldError } from '../errors.js';
 import { equalKeyRanges } from '../key-range.js';
 import { withReplicaMoved, withSplitBegun, withSplitFinished } from './change-partitions.js';
@@ -56,6 +58,8 @@ function changeOf(record: ClusterRecord | undefined, command: ClusterCommand, in
       return withSplitFinished(record, command, index);
     case 'move_replica':
       return withReplicaMoved(record, command, index);
+    case 'change_access':
+      return withAccess(record, command, index);
     default:
       return withStatus(record, command, index);
   }
@@ -73,6 +77,7 @@ function founded(command: Extract<ClusterCommand, { kind: 'found' }>, index: num
     foundedPartitionCount: partitionCount,
     splits: [],
     moves: [],
+    accounts: [],
     members: [newMember(member, index)],
   };
 }
@@ -112,6 +117,15 @@ function withFeatureLevel(record: ClusterRecord, featureLevel: number, index: nu
       (status === 'active' || status === 'draining') && featureLevelMax < featureLevel,
   );
   return tooOldMember === undefined ? { ...record, index, featureLevel } : tooOld(tooOldMember, featureLevel);
+}
+
+function withAccess(record: ClusterRecord, command: AccessCommand, index: number): Change {
+  try {
+    return { ...record, index, accounts: changedAccounts(record.accounts, command) };
+  } catch (thrown) {
+    if (thrown instanceof RingfoldError) return thrown;
+    throw thrown;
+  }
 }
 
 type StatusCommand = Extract<ClusterCommand, { readonly nodeId: string }>;

@@ -47,6 +47,8 @@ function wrongIn(command: ClusterCommand): string | undefined {
       return (
         wrongPartition(command.partition) ?? wrongNodeId(command.fromNodeId) ?? wrongNodeId(command.toNodeId)
       );
+    case 'change_access':
+      return undefined;
     default:
       return wrongNodeId(command.nodeId);
   }

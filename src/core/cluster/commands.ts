@@ -1,3 +1,4 @@
+import type { AccessCommand } from '../access/access-admin.js';
 import type { MemberAddresses, ReplicaMove } from './record.js';
 
 /** Bounds of what a cluster agrees on; past them a command is refused. */
@@ -58,4 +59,5 @@ export type ClusterCommand =
   | { readonly kind: 'begin_split'; readonly partition: number; readonly atHash: number }
   /** The new partition has a leader, and takes what its range says. */
   | { readonly kind: 'finish_split'; readonly child: number }
-  | ({ readonly kind: 'move_replica' } & ReplicaMove);
+  | ({ readonly kind: 'move_replica' } & ReplicaMove)
+  | ({ readonly kind: 'change_access' } & AccessCommand);

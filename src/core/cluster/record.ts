@@ -1,3 +1,4 @@
+import type { Account } from '../access/account.js';
 import type { KeyRange } from '../key-range.js';
 
 /**
@@ -59,4 +60,6 @@ export interface ClusterRecord {
   readonly moves: readonly ReplicaMove[];
   /** In order of their ids. */
   readonly members: readonly Member[];
+  /** In order of their names. None: access control is off. */
+  readonly accounts: readonly Account[];
 }

@@ -1,3 +1,5 @@
+import type { Masks } from './mask.js';
+
 /** An aggregate as the node uses it: what `defineAggregate` makes, with the user's types erased. */
 export interface Aggregate {
   readonly type: string;
@@ -5,6 +7,8 @@ export interface Aggregate {
   readonly stateVersion: number;
   /** Store a folded state at least every so many events. */
   readonly snapshotEvery: number;
+  /** Undefined: masked accounts see all of it. */
+  readonly masks?: Masks | undefined;
   /** Undefined: all events stay. */
   readonly retain?: Retain | undefined;
   /**

@@ -19,6 +19,7 @@ import {
   type KnownEvents,
   UNLISTED,
 } from './known-events.js';
+import { checkedMasks, type Masks } from './mask.js';
 
 const SNAPSHOT_EVERY_DEFAULT = 8;
 const SNAPSHOT_EVERY_MAX = 10_000;
@@ -35,6 +36,7 @@ export interface CheckedDefinition {
   readonly upgradeState: ((state: unknown, fromVersion: number) => unknown) | undefined;
   readonly initial: unknown;
   readonly events: Omit<KnownEvents, 'guard'>;
+  readonly masks: Masks | undefined;
 }
 
 /**
@@ -47,7 +49,7 @@ export function checkDefinition(definition: unknown): CheckedDefinition {
   const type = name(what, 'type', fields.type);
   const where = `aggregate '${type}'`;
   onlyFields(where, fields, [
-    ...['type', 'stateVersion', 'initial', 'events', 'snapshotEvery', 'retain', 'upgradeState'],
+    ...['type', 'stateVersion', 'initial', 'events', 'snapshotEvery', 'retain', 'upgradeState', 'mask'],
   ]);
   return {
     type,
@@ -62,6 +64,7 @@ export function checkDefinition(definition: unknown): CheckedDefinition {
     upgradeState: stateUpgrade(where, fields.upgradeState),
     initial: frozenJson(where, 'initial', fields.initial),
     events: { aggregateType: type, ...knownEvents(where, fields.events) },
+    masks: checkedMasks(where, fields.mask, Object(fields.events)),
   };
 }
 
@@ -120,7 +123,7 @@ function knownEvent(aggregate: string, type: string, event: unknown): KnownEvent
   }
   const where = `${aggregate}, event '${type}'`;
   const fields = object(where, event);
-  onlyFields(where, fields, ['version', 'schema', 'upcast', 'fold']);
+  onlyFields(where, fields, ['version', 'schema', 'upcast', 'fold', 'mask']);
   const version = integer(where, 'version', fields.version ?? 1, EVENT_VERSION_MAX);
   return {
     type,

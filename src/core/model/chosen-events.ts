@@ -19,13 +19,27 @@ export function chosenEvents(
   return new Set(events);
 }
 
-/** Whatever the data, an aggregate says first whether it knows the event. */
 function checkEventType(where: string, field: string, aggregate: Aggregate, type: unknown): void {
   if (typeof type !== 'string') throw invalidModel(where, `${field} has ${show(type)}, which is no name`);
+  const refusal = refusalOfType(aggregate, type);
+  if (refusal !== undefined) throw invalidModel(where, `${field}: ${refusal.message}`);
+}
+
+/** @throws UNKNOWN_EVENT for a type that none of the aggregates has */
+export function checkEventsKnown(aggregates: readonly Aggregate[], types: readonly string[]): void {
+  for (const type of types) {
+    const refusals = aggregates.map((aggregate) => refusalOfType(aggregate, type));
+    if (!refusals.includes(undefined)) throw refusals[0];
+  }
+}
+
+/** Whatever the data, an aggregate says first whether it knows the event. */
+function refusalOfType(aggregate: Aggregate, type: string): RingfoldError | undefined {
   try {
     aggregate.check(type, undefined, undefined);
+    return undefined;
   } catch (thrown) {
-    const { code, message } = RingfoldError.from(thrown);
-    if (code === 'UNKNOWN_EVENT') throw invalidModel(where, `${field}: ${message}`);
+    const error = RingfoldError.from(thrown);
+    return error.code === 'UNKNOWN_EVENT' ? error : undefined;
   }
 }

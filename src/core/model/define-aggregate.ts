@@ -60,6 +60,7 @@ function define<const Type extends string, State, Schemas extends Record<string,
     type: definition.type,
     stateVersion,
     snapshotEvery,
+    masks: checkedDefinition.masks,
     ...(retain && { retain }),
     ...(upgradeState && {
       upgradeState: (state: unknown, fromVersion: number) =>

@@ -17,6 +17,11 @@ export interface AggregateDefinition<Type extends string, State, Schemas extends
   /** Store a folded state every so many events, 1 to 10,000; default 8. Lower: faster cold lookups, more writes. */
   snapshotEvery?: number;
   /**
+   * Paths in the state that masked accounts do not see, like `profile.email`. They then see the data only of events that
+   * have a `mask` of their own.
+   */
+  mask?: readonly string[];
+  /**
    * For streams that grow without end: keep the state and the latest events, either the last `maxCount` of them or those of the
    * last `maxAgeMs`. Older ones leave the disk, some time later.
    */
@@ -46,6 +51,8 @@ export interface EventDefinition<State, Name extends string, Schema extends ZodT
   version?: number;
   /** Checks data before it is appended; what it returns is stored, as JSON. Make it a strict object. */
   schema: Schema;
+  /** Paths in the data that masked accounts do not see; `[]` shows all of it. */
+  mask?: readonly string[];
   /** By version: makes stored data of that version data of the next one. Pure; never changes its argument. */
   upcast?: Readonly<Record<number, Upcaster>>;
   /**

@@ -11,6 +11,14 @@ export type { ChangeTimes, Consent, CustomerState, Note, Orders, Profile, Spend 
 export { defineAggregate } from './define-aggregate.js';
 export { type DefinedIndex, defineIndex, type IndexDefinition } from './define-index.js';
 export { type DefinedProjection, defineProjection, type ProjectionDefinition } from './define-projection.js';
+export {
+  type EnrichDefinition,
+  enrich,
+  type FilterDefinition,
+  filter,
+  type SanitizeDefinition,
+  sanitize,
+} from './define-stage.js';
 export type {
   AggregateDefinition,
   DefinedAggregate,
@@ -25,3 +33,4 @@ export type {
 export type { Key } from './derived.js';
 export { isOutdated } from './is-outdated.js';
 export { createModel, type Model } from './model.js';
+export type { IncomingEvent, Stage } from './stage.js';

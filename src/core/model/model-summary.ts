@@ -12,6 +12,8 @@ export interface AggregateSummary {
   readonly events: readonly { readonly type: string; readonly version: number }[];
   readonly indexes: readonly DerivedSummary[];
   readonly projections: readonly DerivedSummary[];
+  /** In their order. */
+  readonly stages: readonly { readonly name: string; readonly fingerprint: string }[];
 }
 
 interface DerivedSummary {
@@ -21,7 +23,7 @@ interface DerivedSummary {
 
 /**
  * Something that another model has: an aggregate, a newer version of its state, an event, an index or a projection, or a
- * newer version of one of these.
+ * newer version of one of these; or a stage.
  */
 export interface ModelGap {
   readonly aggregate: string;
@@ -32,9 +34,12 @@ export interface ModelGap {
   readonly projection?: string;
   /** Of the index or projection. */
   readonly version?: number;
+  readonly stage?: string;
+  /** Both have the stage, with another definition or in another order. Which one is newer is not known. */
+  readonly differs?: boolean;
 }
 
-export function summaryOf({ aggregates, indexes, projections }: Model): ModelSummary {
+export function summaryOf({ aggregates, indexes, projections, intake }: Model): ModelSummary {
   return aggregates.map(({ type, stateVersion, eventVersions }) => {
     const derived = (all: readonly (Index | Projection)[]) =>
       all
@@ -42,6 +47,9 @@ export function summaryOf({ aggregates, indexes, projections }: Model): ModelSum
         .map(({ name, version }) => ({ name, version }));
     return {
       ...{ type, stateVersion, indexes: derived(indexes), projections: derived(projections) },
+      stages: intake
+        .filter(({ aggregateType }) => aggregateType === type)
+        .map(({ name, fingerprint }) => ({ name, fingerprint })),
       events: [...eventVersions].map(([event, version]) => ({ type: event, version })),
     };
   });
@@ -51,7 +59,7 @@ export function summaryOf({ aggregates, indexes, projections }: Model): ModelSum
 export function modelGaps(own: ModelSummary, other: ModelSummary): ModelGap[] {
   return other.flatMap((theirs) => {
     const ours = own.find(({ type }) => type === theirs.type);
-    const derived = derivedGaps(ours, theirs);
+    const derived = [...derivedGaps(ours, theirs), ...stageGaps(ours?.stages ?? [], theirs)];
     if (isBuiltIn(theirs)) return derived;
     if (ours === undefined || isBuiltIn(ours)) return [{ aggregate: theirs.type }, ...derived];
     return [...aggregateGaps(ours, theirs), ...derived];
@@ -79,6 +87,21 @@ function derivedGaps(ours: AggregateSummary | undefined, theirs: AggregateSummar
   ];
 }
 
+function stageGaps(
+  ours: AggregateSummary['stages'],
+  { type: aggregate, stages }: AggregateSummary,
+): ModelGap[] {
+  const shared = ours.filter(({ name }) => stages.some((one) => one.name === name));
+  let sharedAt = 0;
+  return stages.flatMap(({ name: stage, fingerprint }): ModelGap[] => {
+    if (!shared.some(({ name }) => name === stage)) return [{ aggregate, stage }];
+    const own = shared[sharedAt++];
+    return own?.name === stage && own.fingerprint === fingerprint
+      ? []
+      : [{ aggregate, stage, differs: true }];
+  });
+}
+
 function aggregateGaps(ours: AggregateSummary, theirs: AggregateSummary): ModelGap[] {
   const aggregate = theirs.type;
   const versions = new Map(ours.events.map(({ type, version }) => [type, version]));
@@ -103,7 +126,16 @@ export function gapsText(gaps: readonly ModelGap[]): string {
   return gaps.length > NAMED_MAX ? `${named} and ${gaps.length - NAMED_MAX} more` : named;
 }
 
-function gapText({ aggregate, stateVersion, event, eventVersion, ...derived }: ModelGap): string {
+function gapText({
+  aggregate,
+  stateVersion,
+  event,
+  eventVersion,
+  stage,
+  differs,
+  ...derived
+}: ModelGap): string {
+  if (stage !== undefined) return `${differs ? 'another definition or position of ' : ''}stage '${stage}'`;
   if (derived.index !== undefined) return `version ${derived.version} of index '${derived.index}'`;
   if (derived.projection !== undefined)
     return `version ${derived.version} of projection '${derived.projection}'`;

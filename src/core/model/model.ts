@@ -2,6 +2,7 @@ import { similarName } from '../../lib/similar-name.js';
 import { RingfoldError } from '../errors.js';
 import type { Aggregate } from './aggregate.js';
 import type { Index, Projection } from './derived.js';
+import type { Stage } from './stage.js';
 
 /** All that a node knows. Immutable. Knows the types of its aggregates at compile time as far as they were known. */
 export interface Model<Defined extends Aggregate = Aggregate> {
@@ -10,31 +11,37 @@ export interface Model<Defined extends Aggregate = Aggregate> {
   readonly indexes: readonly Index[];
   /** As `indexes`. */
   readonly projections: readonly Projection[];
+  /** The stages that events pass before they are stored, in order. */
+  readonly intake: readonly Stage[];
   /** @throws UNKNOWN_AGGREGATE naming the known ones */
   aggregate(type: string): Aggregate;
   /**
    * A model in which these aggregates replace those of the same type, or are added. Indexes and projections of a replaced
-   * aggregate go with it; given ones replace those of the same name, or are added.
+   * aggregate go with it; given ones replace those of the same name, or are added. Stages stay, and given ones follow them.
    * @throws INVALID_MODEL as `createModel`
    */
   withAggregates<Other extends Aggregate>(
     aggregates: readonly Other[],
     derived?: readonly (Index | Projection)[],
+    intake?: readonly Stage[],
   ): Model<Exclude<Defined, { readonly type: Other['type'] }> | Other>;
 }
 
 /**
  * @param derived indexes and projections of these aggregates
  * @throws INVALID_MODEL when two aggregates have the same type, or types that differ only in capitals; when two indexes or
- *   projections have the same name and version, or an aggregate of theirs is missing
+ *   projections have the same name and version, or an aggregate of theirs is missing; likewise for stages
  */
 export function createModel<Defined extends Aggregate>(
   aggregates: readonly Defined[],
   derived: readonly (Index | Projection)[] = [],
+  intake: readonly Stage[] = [],
 ): Model<Defined> {
   const byType = indexByType(aggregates);
   checkDerived(derived, byType);
+  checkIntake(intake, byType);
   return {
+    intake,
     aggregates: [...byType.values()],
     indexes: derived.filter((one) => one.kind === 'index'),
     projections: derived.filter((one) => one.kind === 'projection'),
@@ -42,6 +49,7 @@ export function createModel<Defined extends Aggregate>(
     withAggregates: <Other extends Aggregate>(
       others: readonly Other[],
       otherDerived: readonly (Index | Projection)[] = [],
+      otherIntake: readonly Stage[] = [],
     ) => {
       type Kept = Exclude<Defined, { readonly type: Other['type'] }>;
       const othersByType = indexByType(others);
@@ -50,7 +58,11 @@ export function createModel<Defined extends Aggregate>(
         !otherDerived.some((other) => other.name === name);
       const kept = derived.filter(isKept);
       const all = new Map<string, Defined | Other>([...byType, ...othersByType]);
-      return createModel([...all.values()] as readonly (Kept | Other)[], [...kept, ...otherDerived]);
+      return createModel(
+        [...all.values()] as readonly (Kept | Other)[],
+        [...kept, ...otherDerived],
+        [...intake, ...otherIntake],
+      );
     },
   };
 }
@@ -61,18 +73,18 @@ function checkDerived(
 ): void {
   for (const [at, { kind, name, version, aggregateType }] of derived.entries()) {
     if (!byType.has(aggregateType)) {
-      throw invalidDerived(
+      throw invalidDefinition(
         name,
         `${kind} '${name}' is of the aggregate '${aggregateType}', which the model does not have: add it, or leave out the ${kind}`,
       );
     }
     const other = derived.slice(0, at).find((one) => one.name === name);
     if (other !== undefined && other.kind !== kind) {
-      throw invalidDerived(name, `an index and a projection have the name '${name}': rename one of them`);
+      throw invalidDefinition(name, `an index and a projection have the name '${name}': rename one of them`);
     }
     if (derived.slice(0, at).some((one) => one.name === name && one.version === version)) {
       const what = kind === 'index' ? 'indexes' : 'projections';
-      throw invalidDerived(
+      throw invalidDefinition(
         name,
         `two ${what} have the name '${name}' and the version ${version}: raise the version of the newer one, or rename it`,
       );
@@ -80,7 +92,18 @@ function checkDerived(
   }
 }
 
-function invalidDerived(name: string, message: string): RingfoldError {
+function checkIntake(intake: readonly Stage[], byType: ReadonlyMap<string, Aggregate>): void {
+  for (const [at, { name, aggregateType }] of intake.entries()) {
+    if (!byType.has(aggregateType)) {
+      const message = `stage '${name}' is of the aggregate '${aggregateType}', which the model does not have: export it`;
+      throw invalidDefinition(name, message);
+    }
+    if (intake.findIndex((one) => one.name === name) !== at)
+      throw invalidDefinition(name, `two stages have the name '${name}': rename one of them`);
+  }
+}
+
+function invalidDefinition(name: string, message: string): RingfoldError {
   return new RingfoldError('INVALID_MODEL', message, { details: { name } });
 }
 

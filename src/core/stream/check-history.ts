@@ -6,6 +6,7 @@ import { checkAggregateType, checkCustomerId, checkEventType, checkValueName } f
 
 /** The first half of a SHA-256. */
 const DIGEST_BYTES = 16;
+const ACTOR_LENGTH_MAX = 1024;
 const VERSION_MAX = 2 ** 32 - 1;
 
 /**
@@ -20,10 +21,12 @@ export function checkHistory(history: CustomerHistory): void {
   else if (events.length + values.length > 0)
     throw invalid('events and values need the id of their customer');
   checkPlace(history);
-  for (const { aggregateType, lastRevision, lastRecordedAtMs } of removals) {
+  for (const { aggregateType, lastRevision, lastRecordedAtMs, audit } of removals) {
     checkAggregateType(aggregateType);
     checkRevision(lastRevision);
     checkRecordedAt(lastRecordedAtMs);
+    checkActor(audit?.actor);
+    checkRecordedAt(audit?.atMs ?? 0);
   }
   for (const append of removedAppends) checkRemovedAppend(append);
   for (const event of events) checkEvent(event);
@@ -66,6 +69,7 @@ function checkEvent(event: RecordedEvent): void {
   checkRevision(revision);
   checkRecordedAt(recordedAtMs);
   checkAppendId(appendId);
+  checkActor(event.actor);
   if (stateBefore === undefined) return;
   if (!isWhole(stateBefore.stateVersion, VERSION_MAX) || stateBefore.stateVersion === 0)
     throw invalid(`${stateBefore.stateVersion} is no version of a state`);
@@ -86,6 +90,10 @@ function checkRecordedAt(timeMs: number): void {
     throw invalid(
       `nothing was recorded at ${timeMs}: that is no time between 1970 and 9999, in milliseconds`,
     );
+}
+
+function checkActor(actor = ''): void {
+  if (actor.length > ACTOR_LENGTH_MAX) throw invalid(`an actor has at most ${ACTOR_LENGTH_MAX} characters`);
 }
 
 function checkAppendId({ length }: Uint8Array): void {

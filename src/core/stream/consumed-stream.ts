@@ -11,6 +11,8 @@ export interface ConsumedStream {
   readonly timers: readonly ConsumerTimer[];
   /** To be done in their order, before the next event. */
   readonly writes: readonly WriteRequest[];
+  /** What has led to them. Older rows do not say. */
+  readonly writesOf: Origin | undefined;
   readonly parked: readonly ParkedEvent[];
 }
 
@@ -35,12 +37,18 @@ export interface ConsumerTimer {
   readonly message: string;
 }
 
-export interface ParkedEvent {
+/** The event or timer that a handler was called for. */
+export interface Origin {
   readonly revision: number;
   /** In place of an event. */
   readonly timer: ConsumerTimer | undefined;
   readonly attempts: number;
+}
+
+export interface ParkedEvent extends Origin {
   readonly message: string;
+  /** The handler has succeeded, and these writes were refused later. Empty: the handler has failed. */
+  readonly writes: readonly WriteRequest[];
   /** An operator wants another attempt. */
   readonly isDue: boolean;
 }
@@ -51,6 +59,7 @@ export const UNKNOWN_STREAM: ConsumedStream = {
   state: new Uint8Array(0),
   timers: [],
   writes: [],
+  writesOf: undefined,
   parked: [],
 };
 

@@ -1,4 +1,4 @@
-import type { ExpectedRevision, RemovedAppend } from '../customer-store.js';
+import type { ExpectedRevision, RemovalAudit, RemovedAppend } from '../customer-store.js';
 import type { Commit, FoldedState } from './records.js';
 
 /**
@@ -115,6 +115,7 @@ export interface RestoredRemoval {
   aggregateType: string;
   lastRevision: number;
   lastRecordedAtMs: number;
+  audit?: RemovalAudit;
 }
 
 /** What the leader derived for indexes and projections that stand at the same place: of no customer (`customerId` is empty). */

@@ -1,4 +1,4 @@
-import type { StoredEvent } from '../customer-store.js';
+import type { RemovalAudit, StoredEvent } from '../customer-store.js';
 
 /** What an append became, as it is stored: see `Commit` in proto/ringfold/internal/storage.proto. */
 export interface Commit {
@@ -53,6 +53,7 @@ export interface RemovedStream {
   lastRecordedAtMs: number;
   /** Of the removal in the partition's log. */
   index: number;
+  audit?: RemovalAudit;
 }
 
 export interface Tombstone {

@@ -48,14 +48,19 @@ export class ClusterProposals {
    * @throws what the record refuses it with; UNAVAILABLE when the cluster group cannot be reached
    */
   async propose(command: ClusterCommand): Promise<void> {
+    await this.agreeOn(command);
+  }
+
+  /** As `propose`. Returns the index of a record that has the change. */
+  async agreeOn(command: ClusterCommand): Promise<number> {
     try {
-      await this.proposeHere(command);
+      return await this.proposeHere(command);
     } catch (thrown) {
       const error = RingfoldError.from(thrown);
       if (!NOT_DECIDED_HERE.has(error.code)) throw error;
       const nodeId = this.options.leaderNodeId();
       if (nodeId === undefined) throw error.code === 'NOT_OWNER' ? noLeader() : error;
-      await this.proposeAt({ nodeId }, command);
+      return (await this.proposeAt({ nodeId }, command)).index;
     }
   }
 
@@ -85,12 +90,15 @@ export class ClusterProposals {
     return { clusterId: record.clusterId, index: record.index };
   }
 
-  private async proposeHere(command: ClusterCommand): Promise<void> {
+  private async proposeHere(command: ClusterCommand): Promise<number> {
     const log = this.options.log();
     if (log === undefined) throw noLeader();
     const deadlineMs = this.options.clock.monotonicMs() + TIMEOUT_MS;
     const outcome = await log.propose(command, { deadlineMs });
     if (outcome.kind === 'refused') throw outcome.error;
+    // A leader answers before it has written the record. Whoever changes accounts goes on to read them.
+    if (command.kind === 'change_access') await log.readBarrier();
+    return this.options.record()?.index ?? 0;
   }
 }
 

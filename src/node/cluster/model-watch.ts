@@ -17,12 +17,16 @@ export class ModelWatch {
 
   /** @param model empty: the node's version does not say */
   note(nodeId: string, model: ModelSummary): void {
-    const lacking = gapsText(modelGaps(this.own, model));
+    const gaps = modelGaps(this.own, model);
+    const lacking = gapsText(gaps);
     if (lacking === '' || this.told.has(lacking) || this.told.size >= TOLD_MAX) return;
     this.told.add(lacking);
+    const effect = gaps.some(({ stage }) => stage !== undefined)
+      ? 'Events are stored here without passing that stage'
+      : 'Appends and lookups that need it fail here';
     this.logger.error(
       { otherNodeId: nodeId },
-      `the model of this node lacks ${lacking}, which node ${nodeId} has. Appends and lookups that need it fail here: ` +
+      `the model of this node lacks ${lacking}, which node ${nodeId} has. ${effect}: ` +
         'start this node again with the same --model files as the others',
     );
   }

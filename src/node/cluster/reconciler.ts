@@ -6,7 +6,7 @@ import type { ReplicaId } from '../../core/raft/types.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Logger } from '../../ports/logger.js';
 import { CLUSTER_GROUP } from '../partition-directory.js';
-import type { AnyReplica } from '../replica/replica.js';
+import type { Replica } from '../replica/replica.js';
 import type { Replicas } from '../replica/replicas.js';
 
 export interface ReconcilerOptions {
@@ -88,14 +88,14 @@ export class Reconciler {
     return count;
   }
 
-  private stepFor(replica: AnyReplica, health: GroupView['health'], movesAllowed: boolean): Step | undefined {
+  private stepFor(replica: Replica, health: GroupView['health'], movesAllowed: boolean): Step | undefined {
     const view = this.viewOf(replica, health);
     if (view === undefined) return undefined;
     const preferredSinceMs = this.preferredSince(replica.group, view, view.nowMs);
     return nextStep({ ...view, movesAllowed, preferredSinceMs });
   }
 
-  private viewOf({ group, log }: AnyReplica, health: GroupView['health']): GroupView | undefined {
+  private viewOf({ group, log }: Replica, health: GroupView['health']): GroupView | undefined {
     const { clock, wantedOf, isQuarantined } = this.options;
     const { raft } = log!;
     const wanted = wantedOf(group);
@@ -132,7 +132,7 @@ export class Reconciler {
     return nowMs;
   }
 
-  private take({ group, log }: AnyReplica, step: Step): void {
+  private take({ group, log }: Replica, step: Step): void {
     const { logger } = this.options;
     if (step.kind === 'transfer_leadership') {
       logger.debug({ group, to: step.to }, 'leadership is handed over');
@@ -145,12 +145,12 @@ export class Reconciler {
   }
 }
 
-function isLed({ log }: AnyReplica): boolean {
+function isLed({ log }: Replica): boolean {
   return log !== undefined && log.stopped === undefined && log.raft.role === 'leader';
 }
 
 /** A replica of it is catching up. One whose node is gone is not: it must not keep others from moving. */
-function isMoving({ log }: AnyReplica, health: GroupView['health']): boolean {
+function isMoving({ log }: Replica, health: GroupView['health']): boolean {
   const { raft } = log!;
   return raft.progress().some(({ replica, state, matchIndex }) => {
     const isBehind = replica.role === 'learner' && (state !== 'replicating' || matchIndex === 0);

@@ -21,7 +21,9 @@ export interface GroupCommitOptions {
   /** The store refused a batch: it accepts no more before it was opened anew. */
   onFailure: (error: RingfoldError) => void;
   /** Time from handing a batch to the store until it is durable, and its size. */
-  onCommit?: (durationMs: number, sizeBytes: number) => void;
+  onCommit?: (durationMs: number, sizeBytes: number, rowCount: number) => void;
+  /** Sends what the members have to say to other nodes, without waiting for the next turn of the event loop. */
+  flush?: () => void;
 }
 
 /** Rows for which nobody waits have a batch of their own when nothing else was written for so long. */
@@ -29,7 +31,7 @@ const PATIENCE_MS = 5;
 /** Under load they let so many batches pass: until then their partition has mostly more to write. */
 const BATCHES_PASSED_MAX = 4;
 /** A batch of fewer members takes all along who could wait. */
-const SMALL_BATCH_MEMBERS = 8;
+const SMALL_BATCH_MEMBERS = 3;
 
 /**
  * One loop a node, one fsync a turn: collects the work of all who have some into one batch, makes it
@@ -144,23 +146,26 @@ export class GroupCommit {
   }
 
   private async commitOne(): Promise<void> {
-    const { storage, clock, batchSizeBytesMax, onCommit } = this.options;
+    const { storage, clock, batchSizeBytesMax, onCommit, flush } = this.options;
     const contributors: BatchMember[] = [];
     try {
       const batch = storage.batch();
       this.collect(batch, batchSizeBytesMax, contributors);
       this.lastMembers = contributors.length;
+      flush?.();
       const startedAtMs = clock.monotonicMs();
       // Decisions that changed nothing rest on rows that are durable already, or in this batch.
       if (batch.sizeBytes > 0) {
         await storage.commit(batch);
-        onCommit?.(clock.monotonicMs() - startedAtMs, batch.sizeBytes);
+        onCommit?.(clock.monotonicMs() - startedAtMs, batch.sizeBytes, batch.rowCount);
       }
     } catch (error) {
       this.stop(RingfoldError.from(error), contributors);
       return;
     }
     for (const member of contributors) member.settle();
+    // Otherwise acknowledgements share a frame with the entries of the next batch.
+    if (this.due.size === 0) flush?.();
   }
 
   private collect(batch: RowBatch, sizeBytesMax: number, contributors: BatchMember[]): void {

@@ -3,6 +3,7 @@ import type { Clock } from '../../ports/clock.js';
 import type { Logger } from '../../ports/logger.js';
 import type {
   ByteRange,
+  CountedBatch,
   RowBatch,
   RowScan,
   ScanOptions,
@@ -90,7 +91,7 @@ export class StorageSupervisor implements Storage {
     return this.current.scansEnded;
   }
 
-  batch(): RowBatch {
+  batch(): CountedBatch {
     return this.current.batch();
   }
 

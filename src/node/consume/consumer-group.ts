@@ -1,5 +1,4 @@
 import type {
-  ChangeConsumerRequest,
   ConsumerSettings,
   ConsumerStart,
   ConsumerView,
@@ -8,11 +7,14 @@ import type {
   FinishRequest,
   TakeRequest,
 } from '../../core/consumers.js';
+import { NO_EFFECTS } from '../../core/consumers.js';
 import type { CallContext, WriteRequest } from '../../core/customer-store.js';
-import { type ErrorCode, RingfoldError } from '../../core/errors.js';
+import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
-import { checkAlike } from '../../partition/consumers/consumer-keepers.js';
-import type { Consumption, Task } from '../../partition/consumers/consumption.js';
+import type { Consumption } from '../../partition/consumers/consumption.js';
+import type { Task } from '../../partition/consumers/dispatcher.js';
+import { isSuspect } from '../../partition/consumers/lanes.js';
+import { messageSizeBytes } from '../../partition/message-size.js';
 import type { Partition } from '../../partition/partition.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Logger } from '../../ports/logger.js';
@@ -33,8 +35,10 @@ const GATHER_MS = 2;
 const ANSWER_BYTES_MAX = 1024 * 1024;
 /** Callers are told why a partition is not served, for so long. */
 const FAILURE_TOLD_MS = 2_000;
-
-const MISTAKES: ReadonlySet<ErrorCode> = new Set(['INVALID_ARGUMENT', 'UNKNOWN_AGGREGATE']);
+const WARNING_INTERVAL_MS = 60_000;
+/** @limit node Processes of one consumer. Further ones wait until others have ended. */
+const SESSIONS_MAX = 1000;
+const ENDED_SESSIONS_MAX = 1000;
 
 interface HeldTask {
   readonly task: Task;
@@ -45,6 +49,8 @@ interface HeldTask {
 interface Session {
   readonly held: Map<number, HeldTask>;
   lastId: number;
+  /** The last delivery that was suspected of ending processes. */
+  suspectId: number | undefined;
   capacity: number;
   /** When it is taken for dead unless it says something. */
   endsAtMs: number;
@@ -57,10 +63,15 @@ export class ConsumerGroup {
   readonly settings: ConsumerSettings;
   private readonly options: ConsumerGroupOptions;
   private readonly sessions = new Map<string, Session>();
+  /** Their last ids, oldest first. A late call may bring one back, and its old results must not fit new deliveries. */
+  private readonly endedSessions = new Map<string, number>();
   private readonly consumptions = new Map<Partition, Consumption>();
   private start: ConsumerStart = { kind: 'now', beganAgoMs: 0 };
   private startToldAtMs = 0;
   private failure: { error: RingfoldError; atMs: number } | undefined;
+  private warnedAtMs = Number.NEGATIVE_INFINITY;
+  /** Counts through the partitions, so that each gets its share of the processes. */
+  private turn = 0;
   private isWakingUp = false;
   private isGathering = false;
 
@@ -82,27 +93,23 @@ export class ConsumerGroup {
     this.endSilent();
     for (const [partition, consumption] of this.consumptions)
       if (!partitions.has(partition)) consumption.close();
-    for (const partition of partitions) {
-      const isWanted =
-        this.sessions.size > 0 || partition.consumers.some(({ name }) => name === this.settings.name);
-      if (isWanted && !this.consumptions.has(partition)) this.open(partition);
-    }
+    for (const partition of partitions)
+      if (!this.consumptions.has(partition) && (this.sessions.size > 0 || this.isKnownTo(partition)))
+        this.open(partition);
   }
 
   async take(request: TakeRequest, context: CallContext): Promise<readonly Delivery[]> {
-    if (request.isLeaving) return this.leave(request.sessionId);
-    checkAlike(request.consumer, this.settings);
     const { clock } = this.options;
     if (this.sessions.size === 0) {
       this.start = request.start;
       this.startToldAtMs = clock.monotonicMs();
     }
     const session = this.sessionOf(request);
-    const { wake: endEarlierCall } = session;
-    session.wake = undefined;
-    endEarlierCall?.();
+    endCall(session);
+    session.endsAtMs = clock.monotonicMs() + SILENCE_MS_MAX;
     const untilMs = Math.min(context.deadlineMs, clock.monotonicMs() + Math.min(request.waitMs, WAIT_MS_MAX));
     session.capacity = Math.min(request.capacity, LIMITS.consumerCapacityMax);
+    for (const id of request.doneIds) finishUnanswered(session, id);
     // An answer may have been lost on its way.
     const missed = [...session.held].filter(([id]) => id > request.receivedId);
     if (missed.length > 0) return missed.map(([id, { task }]) => ({ id, ...task.delivery }));
@@ -112,11 +119,17 @@ export class ConsumerGroup {
         session.endsAtMs = clock.monotonicMs() + SILENCE_AFTER_CUT_MS_MAX;
         return [];
       }
-      session.endsAtMs = clock.monotonicMs() + SILENCE_MS_MAX;
       const deliveries = this.handOut(session);
+      if (deliveries.length > 0) {
+        // Sessions are woken in the order of the map: without this, the oldest would get all of a light load.
+        this.sessions.delete(request.sessionId);
+        this.sessions.set(request.sessionId, session);
+        return deliveries;
+      }
       const leftMs = untilMs - clock.monotonicMs();
-      if (deliveries.length > 0 || leftMs <= 0) return deliveries;
-      if (!(await this.news(session, leftMs, context.signal))) return [];
+      if (leftMs <= 0) return [];
+      const isLatest = await this.news(session, leftMs, context.signal);
+      if (!isLatest || this.sessions.get(request.sessionId) !== session) return [];
     }
   }
 
@@ -132,14 +145,14 @@ export class ConsumerGroup {
 
   view(limit: number): ConsumerView {
     const all = [...this.consumptions.values()];
-    const troubles = all.map((one) => one.troubles);
     const sum = (counts: readonly number[]) => counts.reduce((total, count) => total + count, 0);
     const events: ConsumerView['events'][number][] = [];
     for (const consumption of all)
-      for (const event of consumption.troubledEvents()) {
+      for (const event of consumption.troubles.events()) {
         if (events.length >= limit) break;
         events.push(event);
       }
+    const troubles = all.map((one) => one.troubles.counts);
     return {
       ...this.settings,
       sessions: this.sessions.size,
@@ -152,35 +165,28 @@ export class ConsumerGroup {
   }
 
   /** How many events it concerned. */
-  async change({ action, customerId }: ChangeConsumerRequest): Promise<number> {
-    if (action === 'forget') return await this.forget();
+  async resolve(action: 'retry' | 'skip', customerId: string | undefined): Promise<number> {
     const counts = await Promise.all(
-      [...this.consumptions.values()].map((one) => one.resolve(action, customerId)),
+      [...this.consumptions.values()].map((one) => one.troubles.resolve(action, customerId)),
     );
     return counts.reduce((sum, count) => sum + count, 0);
   }
 
-  close(): void {
-    for (const consumption of this.consumptions.values()) consumption.close();
-    for (const session of this.sessions.values()) session.wake?.();
+  /** Resolves when none of its entries is under way any more. Never rejects. */
+  async close(): Promise<void> {
+    const consumptions = [...this.consumptions.values()];
+    for (const consumption of consumptions) consumption.close();
+    for (const sessionId of this.sessions.keys()) this.leave(sessionId);
+    await Promise.all(consumptions.map(({ stopped }) => stopped));
   }
 
-  private leave(sessionId: string): [] {
+  leave(sessionId: string): void {
     const session = this.sessions.get(sessionId);
     if (session !== undefined) this.end(sessionId, session, false);
-    return [];
   }
 
-  private async forget(): Promise<number> {
-    const { name } = this.settings;
-    if (this.sessions.size > 0) {
-      const message = `the consumer '${name}' is in use by ${this.sessions.size} processes: stop them first`;
-      throw new RingfoldError('INVALID_ARGUMENT', message, { details: { consumer: name } });
-    }
-    const partitions = [...this.consumptions.keys()];
-    this.close();
-    await Promise.all(partitions.map((partition) => partition.forgetConsumer(name)));
-    return 0;
+  private isKnownTo(partition: Partition): boolean {
+    return partition.consumers.some(({ name }) => name === this.settings.name);
   }
 
   private open(partition: Partition): void {
@@ -197,25 +203,31 @@ export class ConsumerGroup {
       this.consumptions.set(partition, consumption);
       void consumption.ended.then((reason) => {
         if (this.consumptions.get(partition) === consumption) this.consumptions.delete(partition);
-        this.noteFailure(reason);
+        if (reason.code === 'INVALID_ARGUMENT') this.refuse(reason);
+        else this.warn(reason);
       });
     } catch (thrown) {
-      this.noteFailure(RingfoldError.from(thrown));
+      const error = RingfoldError.from(thrown);
+      // If the consumer has begun, other nodes know its aggregates, and this one's model is out of date.
+      const isUnknown = error.code === 'UNKNOWN_AGGREGATE' || error.code === 'UNKNOWN_EVENT';
+      if (isUnknown && !this.isKnownTo(partition)) this.refuse(error);
+      else this.warn(error);
     }
   }
 
-  /** Processes are told what is wrong with the consumer; the rest is the trouble of a node, and another one may lead soon. */
-  private noteFailure(error: RingfoldError): void {
-    if (error.retryable) return;
-    if (!MISTAKES.has(error.code)) {
-      const { name } = this.settings;
-      const { code, message } = error;
-      this.options.logger.warn(
-        { consumer: name, code },
-        `a partition's events are not handed out: ${message}`,
-      );
-      return;
-    }
+  /** For the trouble of a node: processes go on, since another one may lead soon. */
+  private warn({ code, message, retryable }: RingfoldError): void {
+    const { clock, logger } = this.options;
+    if (retryable || clock.monotonicMs() - this.warnedAtMs < WARNING_INTERVAL_MS) return;
+    this.warnedAtMs = clock.monotonicMs();
+    logger.warn(
+      { consumer: this.settings.name, code },
+      `a partition's events are not handed out: ${message}`,
+    );
+  }
+
+  /** Tells processes what is wrong with the consumer. */
+  private refuse(error: RingfoldError): void {
     this.failure = { error, atMs: this.options.clock.monotonicMs() };
     for (const session of this.sessions.values()) session.wake?.();
   }
@@ -230,14 +242,20 @@ export class ConsumerGroup {
   private sessionOf({ sessionId: id, receivedId }: TakeRequest): Session {
     const known = this.sessions.get(id);
     if (known !== undefined) return known;
+    if (this.sessions.size >= SESSIONS_MAX) {
+      const message = `the consumer '${this.settings.name}' has ${SESSIONS_MAX} processes already; raise their concurrency instead`;
+      throw new RingfoldError('RESOURCE_EXHAUSTED', message);
+    }
     const session: Session = {
       held: new Map(),
-      lastId: receivedId,
+      lastId: Math.max(receivedId, this.endedSessions.get(id) ?? 0),
+      suspectId: undefined,
       capacity: 0,
       endsAtMs: 0,
       wake: undefined,
     };
     this.sessions.set(id, session);
+    this.endedSessions.delete(id);
     for (const consumption of this.consumptions.values()) consumption.look();
     return session;
   }
@@ -245,15 +263,22 @@ export class ConsumerGroup {
   private handOut(session: Session): Delivery[] {
     const deliveries: Delivery[] = [];
     let sizeBytes = 0;
-    for (const consumption of this.consumptions.values()) {
-      while (session.held.size < session.capacity && sizeBytes < ANSWER_BYTES_MAX) {
-        const task = consumption.next();
-        if (task === undefined) break;
-        const id = ++session.lastId;
-        session.held.set(id, { task, consumption });
-        deliveries.push({ id, ...task.delivery });
-        sizeBytes += sizeOf(task.delivery);
+    const { held } = session;
+    const all = [...this.consumptions.values()];
+    const drained = new Set<Consumption>();
+    while (drained.size < all.length && held.size < session.capacity && sizeBytes < ANSWER_BYTES_MAX) {
+      this.turn = (this.turn + 1) % all.length;
+      const consumption = all[this.turn]!;
+      const task = consumption.next(session.suspectId === undefined || !held.has(session.suspectId));
+      if (task === undefined) {
+        drained.add(consumption);
+        continue;
       }
+      const id = ++session.lastId;
+      if (isSuspect(task.delivery.losses)) session.suspectId = id;
+      held.set(id, { task, consumption });
+      deliveries.push({ id, ...task.delivery });
+      sizeBytes += sizeOf(task.delivery);
     }
     return deliveries;
   }
@@ -306,14 +331,16 @@ export class ConsumerGroup {
     if (session === undefined || held === undefined) return takenBack();
     session.held.delete(id);
     try {
-      await held.consumption.finish(held.task, outcome);
+      await held.consumption.dispatcher.finish(held.task, outcome);
       return undefined;
     } catch (thrown) {
       const error = RingfoldError.from(thrown);
+      // A failed read is the node's trouble, and must not count as a failed attempt.
+      if (error.code === 'STORAGE_FAILED' || error.code === 'STORAGE_DAMAGED') held.consumption.close(error);
       if (held.consumption.isEnded) return takenBack(error);
       // It was refused: the process still has the event, and may say something else of it.
       if (this.sessions.get(sessionId) === session) session.held.set(id, held);
-      else held.consumption.giveBack(held.task, true);
+      else held.consumption.dispatcher.giveBack(held.task, true);
       return error;
     }
   }
@@ -324,12 +351,31 @@ export class ConsumerGroup {
       if (session.endsAtMs <= nowMs && session.wake === undefined) this.end(id, session, true);
   }
 
-  private end(id: string, session: Session, isAttempt: boolean): void {
+  private end(id: string, session: Session, isLost: boolean): void {
+    const { endedSessions } = this;
     this.sessions.delete(id);
-    session.wake?.();
-    for (const { task, consumption } of session.held.values()) consumption.giveBack(task, isAttempt);
+    endedSessions.set(id, session.lastId);
+    if (endedSessions.size > ENDED_SESSIONS_MAX) endedSessions.delete(endedSessions.keys().next().value!);
+    endCall(session);
+    for (const { task, consumption } of session.held.values()) consumption.dispatcher.giveBack(task, isLost);
     session.held.clear();
   }
+}
+
+/** For an event without effects. Its process does not hear of a failure, so the event is then handed out again. */
+function finishUnanswered(session: Session, id: number): void {
+  const held = session.held.get(id);
+  if (held === undefined) return;
+  session.held.delete(id);
+  const { dispatcher } = held.consumption;
+  dispatcher.finish(held.task, NO_EFFECTS).catch(() => dispatcher.giveBack(held.task, false));
+}
+
+/** The call that is waiting answers with nothing. */
+function endCall(session: Session): void {
+  const { wake } = session;
+  session.wake = undefined;
+  wake?.();
 }
 
 function takenBack(cause?: RingfoldError): RingfoldError {
@@ -339,6 +385,7 @@ function takenBack(cause?: RingfoldError): RingfoldError {
 }
 
 function sizeOf({ subject, state }: Task['delivery']): number {
-  const { data } = subject.kind === 'event' ? subject.event : subject.timer;
-  return data.length + state.length;
+  return (
+    state.length + (subject.kind === 'event' ? messageSizeBytes(subject.event) : subject.timer.data.length)
+  );
 }

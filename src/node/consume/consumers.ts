@@ -12,6 +12,7 @@ import type {
 import type { CallContext, CustomerStore } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
+import { areAlike, checkAlike } from '../../partition/consumers/consumer-keepers.js';
 import type { Partition } from '../../partition/partition.js';
 import { checkFeatureLevel } from '../../partition/restore-history.js';
 import type { Clock } from '../../ports/clock.js';
@@ -27,6 +28,7 @@ export interface ConsumersOptions {
   featureLevel: () => number;
   /** The node knows its cluster: before that, not what that has agreed to use. */
   isMember: () => boolean;
+  hasAccounts: () => boolean;
   /** Those that this node leads. */
   partitions: () => Iterable<Partition>;
   /** Of the whole cluster. */
@@ -46,6 +48,9 @@ const WRITE_DEADLINE_MS = 10_000;
 export class Consumers implements EventConsumers {
   private readonly options: ConsumersOptions;
   private readonly groups = new Map<string, ConsumerGroup>();
+  /** Their records are being dropped, and must not be served meanwhile. */
+  private readonly forgetting = new Map<string, Promise<void>>();
+  private isClosed = false;
 
   constructor(options: ConsumersOptions) {
     this.options = options;
@@ -56,8 +61,13 @@ export class Consumers implements EventConsumers {
     if (!this.options.isMember())
       throw new RingfoldError('UNAVAILABLE', 'the node does not belong to a cluster yet; it is joining');
     checkFeatureLevel(this.options.featureLevel(), FEATURE_LEVELS.consumers, 'keep consumers');
-    const isNew = !this.groups.has(request.consumer.name);
-    const group = this.groupOf(request.consumer);
+    const known = this.groups.get(request.consumer.name);
+    if (request.isLeaving) {
+      known?.leave(request.sessionId);
+      return [];
+    }
+    const isNew = known === undefined || !areAlike(known.settings, request.consumer);
+    const group = isNew ? this.admit(request.consumer) : known;
     const taken = group.take(request, context);
     // What it leads is served from the first call on.
     if (isNew) group.serve(new Set(this.options.partitions()));
@@ -70,7 +80,9 @@ export class Consumers implements EventConsumers {
   ): Promise<readonly (RingfoldError | undefined)[]> {
     if (this.isElsewhere(request)) return await this.pass(request.nodeId, 'finishEvents', request, context);
     const group = this.groups.get(request.consumer);
-    return await (group ?? new ConsumerGroup(nobody(request.consumer), this.groupOptions())).finish(request);
+    return await (
+      group ?? new ConsumerGroup(nobody(request.consumer), this.groupOptions(request.consumer))
+    ).finish(request);
   }
 
   async listConsumers(request: ListConsumersRequest, context: CallContext): Promise<readonly ConsumerView[]> {
@@ -87,20 +99,25 @@ export class Consumers implements EventConsumers {
   }
 
   async changeConsumer(request: ChangeConsumerRequest, context: CallContext): Promise<number> {
-    const { nodeId, consumer } = request;
+    const { nodeId, consumer, action, customerId } = request;
     if (nodeId === undefined) {
       const known = await this.listConsumers({ nodeId, consumer, limit: 1 }, context);
       if (known.length === 0)
         throw new RingfoldError('INVALID_ARGUMENT', `there is no consumer '${consumer}'`, {
           details: { consumer },
         });
+      if (action === 'forget') checkUnused(consumer, known[0]!.sessions);
       const counts = await this.askAll('changeConsumer', request, context);
       return counts.reduce((sum, count) => sum + count, 0);
     }
     if (this.isElsewhere({ nodeId })) return await this.pass(nodeId, 'changeConsumer', request, context);
-    const changed = (await this.groups.get(consumer)?.change(request)) ?? 0;
-    if (request.action === 'forget') this.groups.delete(consumer);
-    return changed;
+    if (action !== 'forget') return (await this.groups.get(consumer)?.resolve(action, customerId)) ?? 0;
+    checkUnused(consumer, this.groups.get(consumer)?.sessionCount ?? 0);
+    const forgotten =
+      this.forgetting.get(consumer) ?? this.forget(consumer).finally(() => this.forgetting.delete(consumer));
+    this.forgetting.set(consumer, forgotten);
+    await forgotten;
+    return 0;
   }
 
   /** Another node's call, for this one. */
@@ -118,33 +135,69 @@ export class Consumers implements EventConsumers {
 
   /** Often, and when other nodes lead: what this one leads is served, and nothing else. */
   look(): void {
+    if (this.isClosed) return;
     const partitions = new Set(this.options.partitions());
-    for (const { consumers } of partitions) for (const settings of consumers) this.groupOf(settings);
+    const recorded = this.recorded();
+    for (const [name, settings] of recorded) if (!this.forgetting.has(name)) this.groupOf(settings);
     for (const [name, group] of this.groups) {
       group.serve(partitions);
-      if (group.isIdle) this.groups.delete(name);
+      if (group.isIdle && !recorded.has(name)) this.groups.delete(name);
     }
   }
 
   close(): void {
-    for (const group of this.groups.values()) group.close();
+    this.isClosed = true;
+    for (const group of this.groups.values()) void group.close();
+    this.groups.clear();
   }
 
+  private async forget(name: string): Promise<void> {
+    const group = this.groups.get(name);
+    const partitions = [...this.options.partitions()];
+    this.groups.delete(name);
+    await group?.close();
+    await Promise.all(partitions.map((partition) => partition.forgetConsumer(name)));
+  }
+
+  /** The settings that consumers were begun with, as far as the partitions that this node leads know them. */
+  private recorded(): Map<string, ConsumerSettings> {
+    const all = [...this.options.partitions()].flatMap(({ consumers }) => consumers);
+    return new Map(all.map((settings) => [settings.name, settings]));
+  }
+
+  /** Only what is recorded says which process is wrong: the first one to call a node need not be right. */
+  private admit(settings: ConsumerSettings): ConsumerGroup {
+    const { name } = settings;
+    if (this.isClosed) throw new RingfoldError('UNAVAILABLE', 'the node is stopping');
+    if (this.forgetting.has(name))
+      throw new RingfoldError('UNAVAILABLE', `the consumer '${name}' is being forgotten`);
+    const recorded = this.recorded().get(name);
+    if (recorded !== undefined) checkAlike(settings, recorded);
+    else if (this.groups.has(name))
+      throw new RingfoldError(
+        'UNAVAILABLE',
+        `processes of the consumer '${name}' disagree about its options`,
+      );
+    return this.groupOf(settings);
+  }
+
+  /** Replaces a group with other settings. */
   private groupOf(settings: ConsumerSettings): ConsumerGroup {
     const known = this.groups.get(settings.name);
-    if (known !== undefined) return known;
-    const group = new ConsumerGroup(settings, this.groupOptions());
+    if (known !== undefined && areAlike(known.settings, settings)) return known;
+    void known?.close();
+    const group = new ConsumerGroup(settings, this.groupOptions(settings.name));
     this.groups.set(settings.name, group);
     return group;
   }
 
-  private groupOptions() {
-    const { clock, logger, store } = this.options;
+  private groupOptions(name: string) {
+    const { clock, logger, store, hasAccounts } = this.options;
     return {
       ...{ clock, logger },
       write: async (write: Parameters<CustomerStore['write']>[0]) => {
         const deadlineMs = clock.monotonicMs() + WRITE_DEADLINE_MS;
-        await store().write(write, { principal: '', deadlineMs });
+        await store().write(write, { principal: hasAccounts() ? `consumer:${name}` : '', deadlineMs });
       },
     };
   }
@@ -185,6 +238,12 @@ export class Consumers implements EventConsumers {
 
 export function isConsumerMethod(name: string): boolean {
   return Object.hasOwn(METHODS, name);
+}
+
+function checkUnused(consumer: string, processes: number): void {
+  if (processes === 0) return;
+  const message = `the consumer '${consumer}' is in use by ${processes} ${processes === 1 ? 'process: stop it' : 'processes: stop them'} first`;
+  throw new RingfoldError('INVALID_ARGUMENT', message, { details: { consumer } });
 }
 
 /** Whoever finishes something of a consumer that this node does not know is told so for each delivery. */

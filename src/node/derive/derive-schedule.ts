@@ -24,6 +24,7 @@ const NO_TROUBLE: Troubles = { failures: 0, lastFailure: '', isChanged: false, s
 /** Keeps indexes and projections up with the events, in all partitions at once, so that they share their batches. */
 export class DeriveSchedule {
   private readonly options: DeriveScheduleOptions;
+  /** Of the next round; undefined during one. */
   private cancel: Cancel | undefined;
   private isStopped = false;
   private round: Promise<void> = Promise.resolve();
@@ -38,8 +39,20 @@ export class DeriveSchedule {
   start(delayMs = this.options.intervalMs): void {
     if (this.isStopped) return;
     this.cancel = this.options.clock.schedule(delayMs, () => {
+      this.cancel = undefined;
       this.round = this.countAll().then((isDone) => this.start(isDone ? undefined : 0));
     });
+  }
+
+  /** To be called often: under load a round begins before its time, while the new events are still in memory. */
+  tick(): void {
+    if (
+      this.cancel === undefined ||
+      ![...this.options.partitions()].some(({ derived }) => derived.hasBacklog)
+    )
+      return;
+    this.cancel();
+    this.start(0);
   }
 
   /** What is still led here is counted first, for as long as a stop may take. */

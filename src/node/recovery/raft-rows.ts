@@ -240,6 +240,11 @@ export async function mendRaftRows(
       continue;
     }
     if (record !== undefined && !isNewCluster && isDividedSo(record, divided)) continue;
+    if (record === undefined)
+      recovery.log.warning(
+        'the cluster group',
+        'access control is off; if there were accounts, grant them again',
+      );
     const cluster = {
       ...founding,
       partitionCount: layout.foundedCount,
@@ -252,7 +257,7 @@ export async function mendRaftRows(
     const partitions = divided.length === 0 ? anew.partitions : divided;
     recovery.put(
       new SlotKeys(replica.slot).record(),
-      encodeClusterRecord({ ...anew, partitions, splits: [] }),
+      encodeClusterRecord({ ...anew, partitions, splits: [], accounts: record?.accounts ?? [] }),
     );
   }
   // The node clears them when it runs.

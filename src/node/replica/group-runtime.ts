@@ -6,11 +6,11 @@ import type { Logger } from '../../ports/logger.js';
 import type { PeerTransport } from '../../ports/peer-transport.js';
 import type { Storage } from '../../ports/storage.js';
 import type { GroupCommit } from '../commit/group-commit.js';
-import { Outbox } from '../commit/outbox.js';
+import { OutgoingFrames } from '../commit/outgoing-frames.js';
 import { ReadRounds } from '../commit/read-rounds.js';
 import { PartitionTable } from './partition-table.js';
 import { RaftTiming } from './raft-timing.js';
-import type { AnyReplica, AnySubject } from './replica.js';
+import type { AnySubject, Replica } from './replica.js';
 import type { ReplicaObserver } from './replica-observer.js';
 import { Replicas } from './replicas.js';
 import type { SlotRegistry } from './slot-registry.js';
@@ -36,7 +36,7 @@ export interface GroupRuntimeOptions {
   snapshotBytesPerSecond: number;
   subjectOf: (group: number, slot: number) => AnySubject | undefined;
   /** A group's replica here is another one, or none any more. */
-  onReplica: (group: number, replica: AnyReplica | undefined) => void;
+  onReplica: (group: number, replica: Replica | undefined) => void;
   /** A group's role, leader or configuration here is another one, or is committed by now. */
   onChange: () => void;
   /** A replica here began to lead, or what its leader has to tell is new. */
@@ -64,11 +64,11 @@ export class GroupRuntime {
   readonly table = new PartitionTable();
   readonly replicas: Replicas;
   readonly snapshots: Snapshots;
+  readonly frames: OutgoingFrames;
   readonly timing: RaftTiming;
   private readonly options: GroupRuntimeOptions;
-  private readonly outbox: Outbox;
   private readonly rounds: ReadRounds;
-  private readonly shown = new Map<number, AnyReplica>();
+  private readonly shown = new Map<number, Replica>();
   private readonly heardMs = new Map<string, number>();
   private readonly quarantined = new Map<string, number>();
   private readonly ticksPerQuestion: number;
@@ -82,7 +82,7 @@ export class GroupRuntime {
     const tickMs = Math.max(1, Math.round(heartbeatMs / TICKS_PER_HEARTBEAT));
     this.ticksPerQuestion = Math.ceil(ASK_AGAIN_MS / tickMs);
     this.timing = new RaftTiming({ tickMs, heartbeatMs, electionTimeoutMs, seed });
-    this.outbox = new Outbox({
+    this.frames = new OutgoingFrames({
       clock,
       peers,
       frameSizeBytesMax: FRAME_SIZE_BYTES_MAX,
@@ -91,7 +91,7 @@ export class GroupRuntime {
     this.rounds = new ReadRounds({
       clock,
       groupOf: (group) => this.readGroup(group),
-      sendProbe: (nodeId, probe) => this.outbox.readProbe(nodeId, probe),
+      sendProbe: (nodeId, probe) => this.frames.readProbe(nodeId, probe),
       roundTimeoutMs: READ_ROUND_TIMEOUT_MS,
       waitMaxMs: READ_WAIT_MAX_MS,
       firstRound: seed,
@@ -99,8 +99,8 @@ export class GroupRuntime {
     this.replicas = new Replicas({
       ...options,
       timing: this.timing,
-      send: (nodeId, message) => this.outbox.message(nodeId, message),
-      sendTrouble: (nodeId, trouble) => this.outbox.trouble(nodeId, trouble),
+      send: (nodeId, message) => this.frames.message(nodeId, message),
+      sendTrouble: (nodeId, trouble) => this.frames.trouble(nodeId, trouble),
       tellLeader: (nodeId, group) => this.tell(nodeId, this.newsOfAll([group])),
       confirmLeadership: (group, term) => this.rounds.confirm(group, term),
       onChange: (group) => this.noteChange(group),
@@ -118,7 +118,7 @@ export class GroupRuntime {
   tick(): void {
     this.timing.ticks++;
     this.replicas.tick();
-    if (this.timing.isBeat) this.outbox.beat();
+    if (this.timing.isBeat) this.frames.beat();
     if (this.timing.ticks % this.ticksPerQuestion === 0)
       this.replicas.askAgain((group) => this.table.get(group));
   }
@@ -144,12 +144,12 @@ export class GroupRuntime {
     }
     this.replicas.messages.receive(fromNodeId, frame);
     if (frame.readProbe !== undefined)
-      this.outbox.readConfirmation(fromNodeId, this.rounds.answer(frame.readProbe));
+      this.frames.readConfirmation(fromNodeId, this.rounds.answer(frame.readProbe));
     if (frame.readConfirmation !== undefined) this.rounds.onConfirmation(frame.readConfirmation);
   }
 
   tell(nodeId: string, news: readonly LeaderNews[]): void {
-    this.outbox.leaders(nodeId, news);
+    this.frames.leaders(nodeId, news);
   }
 
   /** What the replicas that lead here have to tell. */
@@ -203,7 +203,7 @@ export class GroupRuntime {
       if (known !== undefined) this.replicas.askWhetherRemoved(known);
     }
     this.options.onChange();
-    const news = this.newsOf(group) ?? this.hearsay(replica);
+    const news = this.newsOf(group) ?? this.newsFromFollower(replica);
     if (news !== undefined && this.table.update(news)) {
       if (news.leaderNodeId === this.options.nodeId) this.options.onNews(news);
       this.leaderChanges++;
@@ -212,14 +212,14 @@ export class GroupRuntime {
   }
 
   private newsOf(group: number): LeaderNews | undefined {
-    const log = this.replicas.get(group)?.log;
-    if (log === undefined || log.stopped !== undefined || log.raft.role !== 'leader') return undefined;
+    const log = this.replicas.get(group)?.activeLog;
+    if (log?.raft.role !== 'leader') return undefined;
     const { term, configurationIndex, configuration } = log.raft;
     return { group, term, configurationIndex, leaderNodeId: this.options.nodeId, configuration };
   }
 
   /** What a follower's log says of its leader. */
-  private hearsay(replica: AnyReplica | undefined): LeaderNews | undefined {
+  private newsFromFollower(replica: Replica | undefined): LeaderNews | undefined {
     const raft = replica?.log?.raft;
     if (raft === undefined) return undefined;
     const { term, leader, configurationIndex, configuration } = raft;
@@ -237,9 +237,8 @@ export class GroupRuntime {
   }
 
   private readGroup(group: number) {
-    const replica = this.replicas.get(group);
-    const raft = replica?.log?.raft;
-    if (raft === undefined || replica?.log?.stopped !== undefined) return undefined;
+    const raft = this.replicas.get(group)?.activeLog?.raft;
+    if (raft === undefined) return undefined;
     const { nodeId } = this.options;
     return {
       group,

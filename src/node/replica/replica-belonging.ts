@@ -1,10 +1,10 @@
 import type { GroupMessage, LeaderNews } from '../../core/raft/frame.js';
 import type { Configuration, Message, ReplicaId } from '../../core/raft/types.js';
 import type { Command } from './command.js';
-import type { AnyReplica } from './replica.js';
+import type { Replica } from './replica.js';
 
 /** A replica that is here on disk. Without a log it is quarantined, or cannot be opened at the moment. */
-export type ReplicaHere = Pick<AnyReplica, 'group' | 'replicaId' | 'log'>;
+export type ReplicaHere = Pick<Replica, 'group' | 'replicaId' | 'log'>;
 
 /**
  * Whether the replicas here are in their groups still. Whoever was removed while it was not to be reached does not know
@@ -45,7 +45,7 @@ export class ReplicaBelonging {
    * log, and a leader has all that was committed before its term (§3.6): so the change that has added this replica was
    * not, and cannot be in that term. Whoever has heard of no term as late as that has told nobody anything that counted.
    */
-  wasNeverAdded(replica: AnyReplica, { term, leaderNodeId, configuration }: LeaderNews): boolean {
+  wasNeverAdded(replica: Replica, { term, leaderNodeId, configuration }: LeaderNews): boolean {
     const { replicaId, log } = replica;
     if (log === undefined || leaderNodeId === '') return false;
     if (this.isNamed(replica, configuration) || replicaId < configuration.nextReplicaId) return false;
@@ -71,7 +71,7 @@ export class ReplicaBelonging {
  * next leader has given its id to another node.
  */
 export function isFromRemoved(
-  { log }: AnyReplica,
+  { log }: Replica,
   fromNodeId: string,
   { from, kind }: Message<Command<unknown>>,
 ): boolean {
@@ -82,7 +82,7 @@ export function isFromRemoved(
 }
 
 /** The sender asks a leader that has never given its id away: the leader's news are the answer (`wasNeverAdded`). */
-export function isFromUndone({ log }: AnyReplica, message: Message<Command<unknown>>): boolean {
+export function isFromUndone({ log }: Replica, message: Message<Command<unknown>>): boolean {
   if (message.kind !== 'vote_request' || !message.isPreVote || log?.raft.role !== 'leader') return false;
   return message.from >= log.raft.configuration.nextReplicaId;
 }

@@ -4,13 +4,14 @@ import type { GroupMessage, PeerFrame, ReplicaTrouble } from '../../core/raft/fr
 import type { Message } from '../../core/raft/types.js';
 import { Command, type CommandCodec } from './command.js';
 import type { FailedReads } from './failed-reads.js';
-import type { AnyLog, AnyReplica } from './replica.js';
+import type { Replica } from './replica.js';
 import { isFromRemoved, isFromUndone } from './replica-belonging.js';
 import type { ReplicaPlaces } from './replica-places.js';
+import type { AnyLog } from './replicated-log.js';
 
 export interface ReplicaMessagesOptions {
   nodeId: string;
-  replicaOf: (group: number) => AnyReplica | undefined;
+  replicaOf: (group: number) => Replica | undefined;
   places: ReplicaPlaces;
   failedReads: FailedReads;
   /** Replicas are made here only when it is written down whose node this is. */
@@ -24,7 +25,7 @@ export interface ReplicaMessagesOptions {
   /** The group was split off from one that has, or had, a replica here, and none of the new group was made. */
   hasMissedSplit: (group: number) => boolean;
   /** A leader offers a snapshot. */
-  onSnapshotOffer: (replica: AnyReplica, fromNodeId: string) => void;
+  onSnapshotOffer: (replica: Replica, fromNodeId: string) => void;
   onQuarantined: (group: number, nodeId: string, replicaId: number) => void;
   /** A leader writes to a learner that is to be made here. */
   onUnknown: (group: number, replicaId: number) => void;
@@ -55,8 +56,8 @@ export class ReplicaMessages {
     }
   }
 
-  send(group: number, log: AnyLog, message: Message<Command<unknown>>): void {
-    const known = log.raft.configuration.replicas.find(({ id }) => id === message.to);
+  send({ group, raft }: AnyLog, message: Message<Command<unknown>>): void {
+    const known = raft.configuration.replicas.find(({ id }) => id === message.to);
     const nodeId = known?.nodeId ?? this.senders.get(group)?.get(message.to);
     if (nodeId === undefined || nodeId === this.options.nodeId) return;
     this.options.send(nodeId, { group, message, isToLearner: known?.role === 'learner' });
@@ -73,20 +74,14 @@ export class ReplicaMessages {
     const replica = this.options.replicaOf(group);
     if (replica === undefined || replica.replicaId !== message.to)
       this.receiveForAnother(fromNodeId, received);
-    else if (replica.log === undefined || replica.log.stopped !== undefined)
-      this.receiveForStopped(fromNodeId, replica);
+    else if (replica.activeLog === undefined) this.receiveForStopped(fromNodeId, replica);
     else if (isFromRemoved(replica, fromNodeId, message))
       this.options.sendTrouble(fromNodeId, { group, replica: message.from, isQuarantined: false });
     else if (isFromUndone(replica, message)) this.options.tellLeader(fromNodeId, group);
-    else this.step(fromNodeId, replica, replica.log, message);
+    else this.step(fromNodeId, replica, replica.activeLog, message);
   }
 
-  private step(
-    fromNodeId: string,
-    replica: AnyReplica,
-    log: AnyLog,
-    message: Message<Command<unknown>>,
-  ): void {
+  private step(fromNodeId: string, replica: Replica, log: AnyLog, message: Message<Command<unknown>>): void {
     // Whoever does not campaign has asked whether it was removed, and was answered by one that does not know. Its term
     // stays what it was: in a later one it would seem to have been spoken to by the leader of that.
     if (message.kind === 'vote_response' && log.raft.role === 'follower') return;
@@ -102,7 +97,7 @@ export class ReplicaMessages {
       this.options.onSnapshotOffer(replica, fromNodeId);
   }
 
-  private receiveForStopped(fromNodeId: string, { group, replicaId, subject }: AnyReplica): void {
+  private receiveForStopped(fromNodeId: string, { group, replicaId, subject }: Replica): void {
     const { isStoreStopped, failedReads, sendTrouble } = this.options;
     // A full disk passes: the store will be opened anew, and nothing is wrong with what is on it. So may a failed read.
     if (isStoreStopped()) return;

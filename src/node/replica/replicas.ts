@@ -1,68 +1,52 @@
 import type { ReplicaPlace } from '../../codec/replica-rows.js';
-import { decodeSplitCopy, encodeReplicaState } from '../../codec/replica-rows.js';
+import { decodeSplitCopy } from '../../codec/replica-rows.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { GroupMessage, LeaderNews, ReplicaTrouble } from '../../core/raft/frame.js';
 import type { SnapshotMetadata } from '../../core/raft/types.js';
 import { assert } from '../../lib/assert.js';
 import { SlotKeys } from '../../partition/keys.js';
 import type { BackgroundWrites } from '../../ports/background-writes.js';
-import type { Clock } from '../../ports/clock.js';
 import type { Logger } from '../../ports/logger.js';
-import type { RowBatch, Storage } from '../../ports/storage.js';
-import type { GroupCommit } from '../commit/group-commit.js';
+import type { RowBatch } from '../../ports/storage.js';
 import { CLUSTER_GROUP, groupOf } from '../partition-directory.js';
 import type { Command } from './command.js';
 import { FailedReads } from './failed-reads.js';
-import type { RaftTiming } from './raft-timing.js';
-import type { AnyLog, AnyReplica, AnySubject } from './replica.js';
+import { type AnySubject, Replica, type ReplicaHost } from './replica.js';
 import { ReplicaBelonging, type ReplicaHere } from './replica-belonging.js';
 import { ReplicaMessages } from './replica-messages.js';
-import type { ReplicaObserver } from './replica-observer.js';
-import { ReplicaOpener } from './replica-opener.js';
 import { ReplicaPlaces } from './replica-places.js';
 import { ReplicaRows } from './replica-rows.js';
 import type { SlotRegistry } from './slot-registry.js';
 import { putMissedSplit } from './split-off.js';
 
-export interface ReplicasOptions {
+export interface ReplicasOptions extends Omit<ReplicaHost, 'send' | 'onStopped'> {
   /** Replicas are made here only when it is written down whose node this is. */
   isMember: () => boolean;
-  nodeId: string;
-  storage: Storage;
   writes: BackgroundWrites;
-  groupCommit: GroupCommit;
   slots: SlotRegistry;
-  clock: Clock;
   logger: Logger;
-  timing: RaftTiming;
-  logTailBytesPerGroup: number;
   /** Undefined: this node does not know yet what the group is about. */
   subjectOf: (group: number, slot: number) => AnySubject | undefined;
   send: (nodeId: string, message: GroupMessage<Command<unknown>>) => void;
   sendTrouble: (nodeId: string, trouble: ReplicaTrouble) => void;
   /** Tells another node what the replica here, which leads, has to tell of its group. */
   tellLeader: (nodeId: string, group: number) => void;
-  confirmLeadership: (group: number, term: number) => Promise<void>;
   /** A replica's role, leader or configuration has changed; or it is new, or gone. */
   onChange: (group: number) => void;
   /** A leader offers a snapshot. */
-  onSnapshotOffer: (replica: AnyReplica, fromNodeId: string) => void;
+  onSnapshotOffer: (replica: Replica, fromNodeId: string) => void;
   onQuarantined: (group: number, nodeId: string, replicaId: number) => void;
   /** As in ReplicaMessagesOptions. */
   hasMissedSplit: (group: number) => boolean;
-  notOwner: (group: number) => RingfoldError;
-  /** Of a term that a replica here is to lead; undefined while other members may not know of marks. */
-  newMark: () => number | undefined;
-  observer?: ReplicaObserver;
 }
 
 /** The replicas of this node: opened, made, replaced by snapshots, and removed. */
 export class Replicas {
   readonly messages: ReplicaMessages;
   private readonly options: ReplicasOptions;
-  private readonly replicas = new Map<number, AnyReplica>();
+  private readonly replicas = new Map<number, Replica>();
   private readonly places: ReplicaPlaces;
-  private readonly opener: ReplicaOpener;
+  private readonly host: ReplicaHost;
   private readonly belonging: ReplicaBelonging;
   /** Groups whose replica is being made, switched or removed, until that has ended. */
   private readonly inTransition = new Map<number, Promise<void>>();
@@ -91,21 +75,21 @@ export class Replicas {
         this.remove(group, replicaId).catch((error: unknown) => this.warn(group, error));
       },
     });
-    this.opener = new ReplicaOpener({
+    this.host = {
       ...options,
-      send: (group, log, message) => this.messages.send(group, log, message),
-      onStopped: (group, replicaId, error) => {
-        logger.error({ group, replica: replicaId }, `a replica has stopped: ${error.message}`);
+      send: (log, message) => this.messages.send(log, message),
+      onStopped: ({ group, raft }, error) => {
+        logger.error({ group, replica: raft.replicaId }, `a replica has stopped: ${error.message}`);
         if (error.code === 'STORAGE_FAILED') this.failedReads.note(group);
       },
-    });
+    };
   }
 
-  get(group: number): AnyReplica | undefined {
+  get(group: number): Replica | undefined {
     return this.replicas.get(group);
   }
 
-  all(): IterableIterator<AnyReplica> {
+  all(): IterableIterator<Replica> {
     return this.replicas.values();
   }
 
@@ -128,13 +112,7 @@ export class Replicas {
   /** The store was opened anew after a failure: everything is read again from there. */
   async reopen(): Promise<void> {
     const closed = [...this.replicas.keys()];
-    for (const { log, subject, group } of [...this.replicas.values()]) {
-      const error = new RingfoldError('UNAVAILABLE', 'the store was opened anew; try again');
-      log?.close(error);
-      subject.retire(error);
-      if (log !== undefined) this.options.groupCommit.remove(log);
-      this.replicas.delete(group);
-    }
+    for (const replica of [...this.replicas.values()]) this.end(replica, 'the store was opened anew');
     // What is being made, switched or removed finds its replica gone, and leaves what there is to be opened.
     await Promise.all(this.inTransition.values());
     await this.openReadable((group) => group === CLUSTER_GROUP);
@@ -213,62 +191,45 @@ export class Replicas {
   }
 
   /** The snapshot in `slot` takes the place of what the replica has. The slot's rows are durable. */
-  async switchTo(replica: AnyReplica, slot: number, metadata: SnapshotMetadata): Promise<void> {
-    const { group, log } = replica;
+  async switchTo(replica: Replica, slot: number, metadata: SnapshotMetadata): Promise<void> {
+    const { group, replicaId } = replica;
     const subject = this.options.subjectOf(group, slot);
-    if (log === undefined || subject === undefined || !this.isAtPeace(replica)) throw replacedMeanwhile();
+    if (subject === undefined || replica.phase !== 'running' || this.inTransition.has(group))
+      throw replacedMeanwhile();
     // It would begin from nothing, and not from the snapshot.
     if (subject.quarantine !== undefined) throw subject.quarantine;
-    await this.inTransitionOf(group, () => this.switchAtPeace(replica, log, subject, slot, metadata));
+    const successor = new Replica(this.host, group, { slot, replicaId }, subject);
+    await this.inTransitionOf(group, () => this.replace(replica, successor, metadata));
     this.options.onChange(group);
   }
 
-  private async switchAtPeace(
-    replica: AnyReplica,
-    log: AnyLog,
-    subject: AnySubject,
-    slot: number,
-    metadata: SnapshotMetadata,
-  ): Promise<void> {
-    const { slots } = this.options;
-    const { group, replicaId } = replica;
-    const { keys } = subject;
-    const place = { ...this.places.of(group), slot, replicaId };
+  private async replace(replica: Replica, successor: Replica, snapshot: SnapshotMetadata): Promise<void> {
+    const { slots, storage } = this.options;
+    const { group, replicaId, slot, subject } = successor;
     let child: number | undefined;
     try {
-      await this.places.put(group, place, (batch) => {
-        if (!log.raft.wantsSnapshot(metadata)) throw new RingfoldError('UNAVAILABLE', 'the log was faster');
-        const hardState = log.pause();
-        batch.put(keys.replicaState(), encodeReplicaState({ hardState, logStart: metadata }));
+      await this.places.put(group, { ...this.places.of(group), slot, replicaId }, (batch) => {
+        replica.beginSwitch(batch, successor, snapshot);
         slots.switchOn(batch, slot);
         slots.discard(batch, replica.slot);
-        child = putMissedSplit(batch, this.options.storage, replica, keys);
+        child = putMissedSplit(batch, storage, replica, subject.keys);
         const copySlot = replica.subject.endSplitCopy();
         if (child === undefined) this.discardSplitCopies(batch, replica.slot, copySlot);
       });
     } catch (error) {
-      log.resume();
+      replica.cancelSwitch();
       throw error;
     }
-    const rows = new ReplicaRows(this.options.storage, keys);
+    const rows = new ReplicaRows(storage, subject.keys);
     try {
       await rows.read(subject.codec);
     } catch (thrown) {
-      log.stop(RingfoldError.from(thrown));
+      replica.log?.stop(RingfoldError.from(thrown));
       throw thrown;
     }
-    if (this.replicas.get(group) !== replica || log.stopped !== undefined) throw replacedMeanwhile();
-    replica.subject.retire(
-      new RingfoldError('UNAVAILABLE', 'this copy was replaced by a newer one; try again'),
-    );
-    log.switchTo(rows, subject.machine, metadata);
-    subject.attach(log);
-    this.replicas.set(group, { group, replicaId, slot, keys, subject, log });
+    if (!replica.finishSwitch(successor, rows, snapshot)) throw replacedMeanwhile();
+    this.replicas.set(group, successor);
     if (child !== undefined) await this.openSplitOff(groupOf(child), false);
-  }
-
-  private isAtPeace(replica: AnyReplica): boolean {
-    return this.replicas.get(replica.group) === replica && !this.inTransition.has(replica.group);
   }
 
   /**
@@ -335,7 +296,7 @@ export class Replicas {
   private async discard(group: number, removedReplicaId: number): Promise<void> {
     const { slots } = this.options;
     const replica = this.replicas.get(group);
-    if (replica !== undefined) this.letGo(replica);
+    if (replica !== undefined) this.end(replica, 'the partition has moved to other nodes');
     // Another slot than where it was read from, when it stopped while it was being switched to a snapshot.
     const before = this.places.of(group);
     assert(removedReplicaId >= before.removedReplicaId, 'what was removed stays so');
@@ -363,24 +324,19 @@ export class Replicas {
     }
   }
 
-  private letGo({ group, log, subject }: AnyReplica): void {
-    const moved = new RingfoldError('UNAVAILABLE', 'the partition has moved to other nodes; try again');
-    log?.close(moved);
-    subject.retire(moved);
-    if (log !== undefined) this.options.groupCommit.remove(log);
-    this.replicas.delete(group);
+  private end(replica: Replica, reason: string): void {
+    replica.end(reason);
+    this.replicas.delete(replica.group);
   }
 
   private async openReplica(group: number, place: ReplicaPlace): Promise<void> {
-    const replica = await this.opener.open(group, place);
-    if (replica === undefined) return;
-    const { log, subject } = replica;
-    if (log !== undefined) {
-      subject.attach(log);
-      this.options.groupCommit.add(log);
-    }
+    const subject = this.options.subjectOf(group, place.slot);
+    if (subject === undefined) return;
+    const replica = new Replica(this.host, group, place, subject);
+    await replica.read();
+    replica.run();
     this.replicas.set(group, replica);
-    log?.pump();
+    replica.log?.pump();
     this.options.onChange(group);
   }
 
@@ -395,14 +351,14 @@ export class Replicas {
     const stopped = this.replicas.get(group);
     if (stopped === undefined) return await this.open((one) => one === group);
     if (stopped.log?.stopped === undefined || stopped.subject.quarantine !== undefined) return;
-    const { log, subject } = stopped;
+    const { log } = stopped;
     await this.inTransitionOf(group, async () => {
       groupCommit.remove(log);
       // What it had in a batch is on disk after this one.
       await writes.write(() => undefined);
       if (this.replicas.get(group) !== stopped) return;
       await this.openReplica(group, this.places.of(group));
-      subject.retire(new RingfoldError('UNAVAILABLE', 'this copy is being opened anew; try again'));
+      stopped.end('this copy is being opened anew');
     });
   }
 

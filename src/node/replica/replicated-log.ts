@@ -15,11 +15,12 @@ import { assert } from '../../lib/assert.js';
 import type { Clock } from '../../ports/clock.js';
 import type { PartitionLog, ProposeOptions, StateMachine } from '../../ports/partition-log.js';
 import type { RowBatch } from '../../ports/storage.js';
-import type { BatchMember } from '../commit/group-commit.js';
+import type { BatchMember, GroupCommit } from '../commit/group-commit.js';
 import { AppliedWaiters, type Waited } from './applied-waiters.js';
 import { Command, type CommandCodec } from './command.js';
 import { LogTail } from './log-tail.js';
 import { type Proposal, Proposals } from './proposals.js';
+import type { ReplicaObserver } from './replica-observer.js';
 import { electionUnderWay, fateUnknown, notReached, stoppedBy } from './replica-refusals.js';
 import type { ReplicaRows } from './replica-rows.js';
 import { isStill, type Seen, seenOf } from './seen-raft.js';
@@ -40,26 +41,26 @@ export interface ReplicatedLogOptions<Value, Outcome> {
   waitingMax: number;
   /** What of the log stays for replicas that are behind, unless all have it. */
   tailSizeBytesMax: number;
-  /** There is something to write that somebody waits for. */
-  wake: () => void;
-  /** There is something to write, in its own time. */
-  wakeSoon: () => void;
-  /** Followers then hear what is committed with later entries, and not at once. */
-  isUnderLoad: () => boolean;
-  /** Why nothing can be written now, if so. */
-  stoppedBy: () => RingfoldError | undefined;
-  send: (message: Message<Command<Value>>) => void;
-  /** Resolves when a quorum has confirmed, after the call, that this replica leads the group in this term. */
-  confirmLeadership: (term: number) => Promise<void>;
-  /** Role, term, leader or configuration are new, or committed by now. */
-  onChange: () => void;
-  /** What to tell callers who came to the wrong replica. */
-  notOwner: () => RingfoldError;
-  /** Told of each entry that is durably applied, in order, with what it became: for simulations. */
-  onApplied?: (entry: Entry<Command<Value>>, outcome: Outcome | undefined) => void;
-  /** This replica cannot go on: its rows are damaged, or an entry is of a kind that is not known here. */
-  onStopped: (error: RingfoldError) => void;
+  loop: Pick<GroupCommit, 'wake' | 'wakeSoon' | 'isUnderLoad' | 'stoppedBy'>;
+  host: LogHost;
 }
+
+/** The node, as all its logs see it. */
+export interface LogHost {
+  send(log: AnyLog, message: Message<Command<unknown>>): void;
+  /** Resolves when a quorum has confirmed, after the call, that the replica here leads the group in this term. */
+  confirmLeadership(group: number, term: number): Promise<void>;
+  /** What to tell callers who came to the wrong replica. */
+  notOwner(group: number): RingfoldError;
+  /** Role, term, leader or configuration are new, or committed by now. */
+  onChange(group: number): void;
+  /** The log cannot go on: its rows are damaged, or an entry is of a kind that is not known here. */
+  onStopped(log: AnyLog, error: RingfoldError): void;
+  readonly observer?: ReplicaObserver;
+}
+
+// biome-ignore lint/suspicious/noExplicitAny: groups of different kinds live in one registry; each knows its own types
+export type AnyLog = ReplicatedLog<any, any>;
 
 /** @limit cluster Time a session read waits for the position of its token before it fails with `UNAVAILABLE`. */
 const APPLY_WAIT_MAX_MS = 500;
@@ -108,7 +109,7 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
   private readonly waitingRows = new WaitingRows();
   /** To be told when that is durable, since nobody else has these entries. */
   private answers: Answer<Value, Outcome>[] = [];
-  /** To be told of then: `onApplied`. */
+  /** The observer is told of these then. */
   private appliedNow: Applied<Value, Outcome>[] = [];
   /** As of what is applied, and the entry that is being applied. */
   private configuration: Configuration;
@@ -140,7 +141,7 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
     const refusal = this.whyNotToPropose();
     if (refusal !== undefined) return Promise.reject(refusal);
     const outcome = this.proposals.add(Command.of(value, this.options.codec), proposeOptions);
-    this.options.wake();
+    this.options.loop.wake(this);
     return outcome;
   }
 
@@ -169,7 +170,7 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
     // what came before may have been, by the others' disks.
     if (hasAppliedAlone) return undefined;
     if (isOnlyVoter) return this.caughtUp(configurationIndex);
-    return this.options.confirmLeadership(read.term).then(() => this.caughtUp(read.index));
+    return this.options.host.confirmLeadership(this.group, read.term).then(() => this.caughtUp(read.index));
   }
 
   whenApplied(index: number): Promise<void> | undefined {
@@ -187,7 +188,7 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
   /** What is applied and not written yet is so for nobody's sake: from now on somebody waits. */
   private await(index: number): Waited | undefined {
     const waited = this.applied.when(index);
-    if (waited !== undefined && this.isBatchDue) this.options.wake();
+    if (waited !== undefined && this.isBatchDue) this.options.loop.wake(this);
     return waited;
   }
 
@@ -208,10 +209,11 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
   /** Applies what is committed, passes on what the core has to say, and asks for a batch when there is something to write. */
   pump(): void {
     if (!this.isAtRest) this.stopFor(this.apply(this.raft.takeCommitted()));
-    for (const message of this.raft.takeMessages(!this.options.isUnderLoad())) this.options.send(message);
+    for (const message of this.raft.takeMessages(!this.options.loop.isUnderLoad))
+      this.options.host.send(this, message);
     this.noteChanges();
-    if (this.isBatchDue) this.options.wake();
-    else if (this.hasWork) this.options.wakeSoon();
+    if (this.isBatchDue) this.options.loop.wake(this);
+    else if (this.hasWork) this.options.loop.wakeSoon(this);
   }
 
   proposeChange(change: ConfigurationChange): ReturnType<Raft<Command<Value>>['proposeChange']> {
@@ -271,7 +273,7 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
   /** Removed data must not stay in the log: what is applied is dropped from it with the next batch. */
   dropApplied(): void {
     this.tail.dropTo(this.raft.applied);
-    this.options.wake();
+    this.options.loop.wake(this);
   }
 
   /** What `dropApplied` was to drop is in a batch, or on disk. Never so for one that has stopped. */
@@ -325,7 +327,7 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
     const ready = this.raft.ready();
     const error = this.apply(ready.committed);
     // A leader's entries may travel while its own disk is still at work: it counts itself only after.
-    for (const message of this.raft.takeMessages()) this.options.send(message);
+    for (const message of this.raft.takeMessages()) this.options.host.send(this, message);
     const appliedTo = this.writeRows(batch);
     const isElided = this.isOnlyReplica && appliedTo === this.raft.lastIndex;
     if (isElided) this.writeNoLog(batch, ready);
@@ -342,6 +344,8 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
     // Readers first: whoever gets an answer and looks must see it.
     this.machine.publish();
     if (this.failure === undefined) this.persisted(underWay);
+    // An only voter still serves reads, and they see the rows of this batch.
+    else this.applied.advance(underWay.appliedTo);
     for (const { proposal, outcome } of underWay.answers) proposal.resolve(outcome);
     if (this.failure === undefined) this.pump();
   }
@@ -424,7 +428,7 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
       }
       if (machine.stoppedBy !== undefined) break;
       this.lastApplied = entry;
-      if (this.options.onApplied !== undefined) this.appliedNow.push({ entry, outcome });
+      if (this.options.host.observer !== undefined) this.appliedNow.push({ entry, outcome });
     }
     return machine.stoppedBy;
   }
@@ -439,9 +443,10 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
     this.raft.persisted();
     // Of the batch, not of now: a learner may have been added while it was under way.
     if (isElided) this.raft.compact(this.raft.applied);
-    for (const message of ready.messages) this.options.send(message);
+    for (const message of ready.messages) this.options.host.send(this, message);
     this.applied.advance(this.raft.applied);
-    for (const { entry, outcome } of applied) this.options.onApplied?.(entry, outcome);
+    for (const { entry, outcome } of applied)
+      this.options.host.observer?.applied(this.group, this.raft.replicaId, entry, outcome);
   }
 
   private stopFor(error: RingfoldError | undefined): void {
@@ -454,7 +459,7 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
     // The other replicas may well apply what this one cannot.
     if (!this.isOnlyReplica) this.proposals.rejectAll(fateUnknown());
     this.close(stoppedBy(error, this.isOnlyReplica));
-    this.options.onStopped(error);
+    this.options.host.onStopped(this, error);
   }
 
   private get isOnlyReplica(): boolean {
@@ -472,7 +477,7 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
   }
 
   private whyNotToPropose(): RingfoldError | undefined {
-    const stopped = this.failure ?? this.options.stoppedBy();
+    const stopped = this.failure ?? this.options.loop.stoppedBy;
     if (stopped !== undefined) return stopped;
     return this.raft.role === 'leader' ? undefined : this.whyNotLeader();
   }
@@ -482,7 +487,7 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
   }
 
   private whyNotLeader(): RingfoldError {
-    return this.raft.leader === 0 ? electionUnderWay() : this.options.notOwner();
+    return this.raft.leader === 0 ? electionUnderWay() : this.options.host.notOwner(this.group);
   }
 
   private noteChanges(): void {
@@ -493,7 +498,7 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
     this.seen = seenOf(raft);
     if (hasLost) this.proposals.rejectAll(fateUnknown());
     else if (role !== 'leader') this.proposals.rejectWaiting(this.whyNotLeader());
-    this.options.onChange();
+    this.options.host.onChange(this.group);
   }
 }
 

@@ -6,7 +6,7 @@ import type { Logger } from '../../ports/logger.js';
 import type { PeerTransport } from '../../ports/peer-transport.js';
 import type { Storage } from '../../ports/storage.js';
 import { Bandwidth } from './bandwidth.js';
-import type { AnyReplica } from './replica.js';
+import type { Replica } from './replica.js';
 import type { Replicas } from './replicas.js';
 import type { SlotRegistry } from './slot-registry.js';
 import { SnapshotInstaller } from './snapshot-installer.js';
@@ -60,7 +60,7 @@ export class Snapshots {
   }
 
   /** A leader offers one. Whatever goes wrong: it offers again. */
-  fetch(replica: AnyReplica, fromNodeId: string): void {
+  fetch(replica: Replica, fromNodeId: string): void {
     const { group } = replica;
     if (this.fetching.has(group) || this.fetching.size >= FETCHED_AT_ONCE_MAX) return;
     if (this.stopping.signal.aborted) return;
@@ -87,7 +87,7 @@ export class Snapshots {
   async *send(group: number): AsyncGenerator<Uint8Array> {
     const { storage, writes, replicas } = this.options;
     const replica = replicas.get(group);
-    if (replica?.log === undefined || replica.log.stopped !== undefined) {
+    if (replica?.activeLog === undefined) {
       throw new RingfoldError('UNAVAILABLE', `this node has no healthy replica of group ${group}`);
     }
     if (this.sending >= SENT_AT_ONCE_MAX) {
@@ -95,18 +95,24 @@ export class Snapshots {
       throw new RingfoldError('RESOURCE_EXHAUSTED', message, { retryAfterMs: 100 });
     }
     this.sending++;
-    const letGo = replica.log.holdTail();
+    const letGo = replica.activeLog.holdTail();
     const sending: Sending = { group };
     this.beingSent.add(sending);
     const onBytes = (count: number) => {
       this.bytesSent += count;
     };
     try {
-      yield* sendSnapshot({ storage, writes, keys: replica.keys, bandwidth: this.bandwidth, onBytes });
+      yield* sendSnapshot({
+        storage,
+        writes,
+        keys: replica.keys,
+        bandwidth: this.bandwidth,
+        onBytes,
+      });
     } catch (thrown) {
       const error = RingfoldError.from(thrown);
       // A row that nobody else has read: as long as this replica leads no other can be made.
-      if (error.code === 'STORAGE_DAMAGED') quarantine(replica, error);
+      if (error.code === 'STORAGE_DAMAGED') replica.quarantine(error);
       throw error;
     } finally {
       // The receiver has still to switch it on, and needs what comes after it then.
@@ -132,7 +138,7 @@ export class Snapshots {
     this.holds.add(cancel);
   }
 
-  private async fetchOne(replica: AnyReplica, nodeId: string): Promise<void> {
+  private async fetchOne(replica: Replica, nodeId: string): Promise<void> {
     const { slots, writes, peers, clock, replicas, logger } = this.options;
     const { group, log } = replica;
     const slot = await slots.allocate();
@@ -156,9 +162,4 @@ export class Snapshots {
       slots.abandon(slot);
     }
   }
-}
-
-function quarantine({ subject, log }: AnyReplica, error: RingfoldError): void {
-  subject.noteDamage(error);
-  log?.stop(error);
 }

@@ -17,7 +17,8 @@ import type { SplitEntry } from '../../core/stream/log-entry.js';
 import { replicaKey, SlotKeys } from '../../partition/keys.js';
 import type { RowBatch, Storage } from '../../ports/storage.js';
 import { groupOf } from '../partition-directory.js';
-import type { AnyLog, AnyReplica } from './replica.js';
+import type { Replica } from './replica.js';
+import type { AnyLog } from './replicated-log.js';
 
 /**
  * How the new partition's group begins, if the entry that is being applied splits it off: undefined unless all who vote there
@@ -61,7 +62,7 @@ export interface SplitOffReplica {
 export function putMissedSplit(
   batch: RowBatch,
   storage: Storage,
-  { slot, replicaId, log }: AnyReplica,
+  { slot, replicaId, log }: Replica,
   keys: SlotKeys,
 ): number | undefined {
   const before = new SlotKeys(slot);

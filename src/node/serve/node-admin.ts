@@ -32,7 +32,7 @@ import { softwareLevels } from '../cluster/software-levels.js';
 import { CLUSTER_GROUP, groupOf, partitionOf } from '../partition-directory.js';
 import type { GroupRuntime } from '../replica/group-runtime.js';
 import { PartitionSubject } from '../replica/partition-subject.js';
-import type { AnyReplica } from '../replica/replica.js';
+import type { Replica } from '../replica/replica.js';
 
 export interface NodeAdminOptions {
   nodeId: string;
@@ -45,6 +45,8 @@ export interface NodeAdminOptions {
   record: () => ClusterRecord | undefined;
   placement: () => Placement;
   movesInProgress: () => number;
+  /** Undefined: the data ports listen on loopback. */
+  publicPorts: { hasTls: boolean; needsCertificates: boolean } | undefined;
   /** Indexes and projections worth telling of. */
   derived: () => NodeView['derived'];
   /** Resolves when `derived` tells of clashes as they are now, or that takes long. */
@@ -138,7 +140,15 @@ export class NodeAdmin implements ClusterAdmin {
       movesInProgress: movesInProgress(),
       model,
       derived: this.options.derived(),
+      ...this.exposure(),
     };
+  }
+
+  private exposure(): Pick<NodeView, 'portsLack'> {
+    const { publicPorts, record } = this.options;
+    if (publicPorts === undefined) return {};
+    const isOpen = !publicPorts.needsCertificates && record()?.accounts.length === 0;
+    return { portsLack: [...(isOpen ? ['access control'] : []), ...(publicPorts.hasTls ? [] : ['TLS'])] };
   }
 
   async *watchTopology(context: CallContext): AsyncIterable<TopologyUpdate> {
@@ -423,7 +433,7 @@ function eventFor(
 }
 
 /** How a replica is doing, for status and metrics. */
-export function statusOf({ group, replicaId, log, subject }: AnyReplica): ReplicaStatus {
+export function statusOf({ group, replicaId, log, subject }: Replica): ReplicaStatus {
   const partition = partitionOf(group);
   const stopped = subject.quarantine ?? log?.stopped;
   const { sizeBytes, operations } =
@@ -449,7 +459,7 @@ export function statusOf({ group, replicaId, log, subject }: AnyReplica): Replic
   };
 }
 
-function roleOf({ raft }: NonNullable<AnyReplica['log']>): ReplicaStatus['role'] {
+function roleOf({ raft }: NonNullable<Replica['log']>): ReplicaStatus['role'] {
   if (raft.role === 'leader') return 'leader';
   if (raft.role !== 'follower') return 'candidate';
   const own = raft.configuration.replicas.find(({ id }) => id === raft.replicaId);

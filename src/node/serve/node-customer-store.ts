@@ -36,6 +36,8 @@ import type { Partition, PlacedRead } from '../../partition/partition.js';
 import { eventsSizeBytes, writeSizeBytes } from '../../partition/prepare-append.js';
 import { hasMovedOn } from '../../partition/split/splitting.js';
 import type { Clock } from '../../ports/clock.js';
+import type { Logger } from '../../ports/logger.js';
+import { type AtPartition, Intake, type IntakeNumbers } from '../intake/intake.js';
 import type { PartitionDirectory } from '../partition-directory.js';
 import { RETRY_WHEN_FULL_MS } from '../replica/proposals.js';
 import { subscribe } from '../subscribe/subscription.js';
@@ -46,6 +48,7 @@ const REMOVED_APPEND_BYTES = 50;
 export interface NodeCustomerStoreOptions {
   directory: PartitionDirectory;
   clock: Clock;
+  logger: Logger;
   model: Model;
   scans: Semaphore;
   /** Data of all appends that wait for their answers. */
@@ -56,10 +59,19 @@ export interface NodeCustomerStoreOptions {
 export class NodeCustomerStore implements CustomerStore {
   private readonly options: NodeCustomerStoreOptions;
   private readonly closing = new AbortController();
+  /** Undefined if the model has no stages. */
+  private readonly intake: Intake | undefined;
   private appendBytes = 0;
 
   constructor(options: NodeCustomerStoreOptions) {
     this.options = options;
+    const { model, clock, logger } = options;
+    if (model.intake.length > 0)
+      this.intake = new Intake({ model, clock, logger, at: (...call) => this.at(...call) });
+  }
+
+  get intakeNumbers(): IntakeNumbers {
+    return this.intake?.numbers ?? { waitingEvents: 0, stages: [] };
   }
 
   /** Of the appends that wait for their answers. */
@@ -73,7 +85,8 @@ export class NodeCustomerStore implements CustomerStore {
     this.checkRoom(sizeBytes);
     this.appendBytes += sizeBytes;
     try {
-      return await partition
+      if (this.intake !== undefined) return await this.intake.append(request, context);
+      return await partition.writes
         .append(request, hash, context)
         .catch((error) => this.whereItIsNow(error, partition, request, () => this.append(request, context)));
     } finally {
@@ -87,7 +100,8 @@ export class NodeCustomerStore implements CustomerStore {
     this.checkRoom(sizeBytes);
     this.appendBytes += sizeBytes;
     try {
-      return await partition
+      if (this.intake !== undefined) return await this.intake.write(request, context);
+      return await partition.writes
         .write(request, hash, context)
         .catch((error) => this.whereItIsNow(error, partition, request, () => this.write(request, context)));
     } finally {
@@ -125,7 +139,8 @@ export class NodeCustomerStore implements CustomerStore {
   async remove(request: RemoveRequest, context: CallContext): Promise<RemoveResult> {
     if (request.aggregateType !== undefined) checkAggregateType(request.aggregateType);
     const { partition } = this.route(request.customerId);
-    return await partition
+    if (this.intake !== undefined) return await this.intake.remove(request, context);
+    return await partition.writes
       .remove(request, context)
       .catch((error) => this.whereItIsNow(error, partition, request, () => this.remove(request, context)));
   }
@@ -161,6 +176,13 @@ export class NodeCustomerStore implements CustomerStore {
     }
   }
 
+  private async at<Result>(customerId: string, call: AtPartition<Result>): Promise<Result> {
+    const { partition, hash } = this.route(customerId);
+    return await call(partition.writes, hash).catch((error) =>
+      this.whereItIsNow(error, partition, { customerId }, () => this.at(customerId, call)),
+    );
+  }
+
   /** Nothing was done if the customer has moved to another partition since the request came: then that one is asked. */
   private async whereItIsNow<Result>(
     error: unknown,
@@ -177,6 +199,7 @@ export class NodeCustomerStore implements CustomerStore {
   /** Takes no more requests; those under way are answered, subscriptions end with UNAVAILABLE. */
   close(): void {
     this.closing.abort();
+    this.intake?.close();
   }
 
   private route(customerId: string): { partition: Partition; hash: number } {

@@ -4,14 +4,14 @@ import type { LeaderNews } from '../../core/raft/frame.js';
 import type { GossipMember } from '../../ports/membership.js';
 import { groupOf } from '../partition-directory.js';
 import type { PartitionTable } from '../replica/partition-table.js';
-import type { AnyReplica } from '../replica/replica.js';
+import type { Replica } from '../replica/replica.js';
 
 export interface RoutesOptions {
   ownNodeId: string;
   map: () => PartitionMap;
   table: PartitionTable;
   /** This node's. */
-  replicaOf: (group: number) => AnyReplica | undefined;
+  replicaOf: (group: number) => Replica | undefined;
   members: () => readonly GossipMember[];
   /** How many of the group there should be; 0 while that is not known. */
   replicasWanted: (group: number) => number;
@@ -81,7 +81,7 @@ function newestFirst(news: LeaderNews | undefined): string[] {
   return [...new Set(nodeIds)].filter((nodeId) => nodeId !== '');
 }
 
-function isVoting({ log, replicaId }: AnyReplica): boolean {
+function isVoting({ log, replicaId }: Replica): boolean {
   if (log === undefined || log.stopped !== undefined) return false;
   return log.raft.configuration.replicas.some(({ id, role }) => id === replicaId && role === 'voter');
 }

@@ -14,8 +14,9 @@ import type { PeerTransport } from '../../ports/peer-transport.js';
 import type { RowBatch, Storage } from '../../ports/storage.js';
 import { groupOf, partitionOf } from '../partition-directory.js';
 import { Bandwidth } from '../replica/bandwidth.js';
-import type { AnyLog, AnyReplica } from '../replica/replica.js';
+import type { Replica } from '../replica/replica.js';
 import type { Replicas } from '../replica/replicas.js';
+import type { AnyLog } from '../replica/replicated-log.js';
 import type { SlotRegistry } from '../replica/slot-registry.js';
 import { isOutdated, putSplitOff, splitOffAt } from '../replica/split-off.js';
 
@@ -150,13 +151,13 @@ export class PartitionSplitter implements PartitionSplits {
 
   // ---- parts
 
-  private replicaOf(partition: number): AnyReplica {
+  private replicaOf(partition: number): Replica {
     return this.options.replicas.get(groupOf(partition))!;
   }
 
   private goOn(partition: Partition, split: PartitionSplit): void {
     const replica = this.replicaOf(partition.number);
-    const raft = replica?.log?.stopped === undefined ? replica?.log?.raft : undefined;
+    const raft = replica?.activeLog?.raft;
     if (raft === undefined || this.isStopped) return;
     const { copy } = partition.splitting;
     if (copy === undefined) {

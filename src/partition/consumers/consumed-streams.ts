@@ -35,6 +35,8 @@ export interface ConsumedStreamsOptions {
   appliedIndex: () => number;
   /** The first revision of a stream; undefined: there is none. */
   firstRevisionOf: (customerId: string, aggregateType: string) => number | undefined;
+  /** Of the stream's latest removal; 0: there was none. */
+  removedAtIndex: (stream: StreamName) => number;
 }
 
 const CHANGE_OVERHEAD_BYTES = 64;
@@ -54,10 +56,20 @@ export class ConsumedStreams {
     return this.changed.size > 0;
   }
 
+  /** What `get` returns is not durable yet. */
+  isChanging(name: StreamName): boolean {
+    return this.changed.has(idOf(name)) || this.underWay.has(idOf(name));
+  }
+
   get({ customerId, aggregateType }: StreamName): ConsumedStream {
     const id = idOf({ customerId, aggregateType });
     const change = this.changed.get(id) ?? this.underWay.get(id);
-    if (change !== undefined) return change.stream ?? UNKNOWN_STREAM;
+    if (change !== undefined) {
+      const { stream, derivedAtIndex } = change;
+      // The log drops a change that is older than a removal, but would take a newer one that is built on it.
+      const isGone = stream === undefined || this.options.removedAtIndex(change) > derivedAtIndex;
+      return isGone ? UNKNOWN_STREAM : stream;
+    }
     const row = this.rowOf({ customerId, aggregateType });
     return row === undefined ? UNKNOWN_STREAM : decodeConsumedStream(row);
   }

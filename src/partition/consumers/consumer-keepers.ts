@@ -19,17 +19,23 @@ export function recordsOf({ keepers }: Keepers, consumer: string): KeeperRecord[
   return keepers.filter((record) => consumerOf(record) === consumer);
 }
 
+/** Where a consumer has begun in a partition. */
+export interface Beginning {
+  /** What was recorded before is none of its business. */
+  readonly recordedFromMs: number;
+  /** If it began `now`: entries after this one are new, also by a clock that is behind. */
+  readonly beganAtIndex?: number;
+}
+
 /** What a keeper's record says of its consumer. */
 export function fingerprintOf(
   { aggregateTypes, eventTypes }: ConsumerSettings,
-  recordedFromMs: number,
+  { recordedFromMs, beganAtIndex }: Beginning,
 ): string {
-  return JSON.stringify({ aggregates: aggregateTypes, eventTypes, recordedFromMs });
+  return JSON.stringify({ aggregates: aggregateTypes, eventTypes, recordedFromMs, beganAtIndex });
 }
 
-export function settingsOf({
-  fingerprint,
-}: KeeperRecord): Omit<ConsumerSettings, 'name'> & { recordedFromMs: number } {
+export function settingsOf({ fingerprint }: KeeperRecord): Omit<ConsumerSettings, 'name'> & Beginning {
   const { aggregates: aggregateTypes, ...others } = JSON.parse(fingerprint);
   return { aggregateTypes, ...others };
 }
@@ -44,6 +50,10 @@ export function consumersOf({ keepers }: Keepers): ConsumerSettings[] {
     all.set(name, { name, aggregateTypes, eventTypes });
   }
   return [...all.values()];
+}
+
+export function areAlike(one: ConsumerSettings, other: ConsumerSettings): boolean {
+  return textOf(one) === textOf(other);
 }
 
 /** @throws INVALID_ARGUMENT unless all processes of a consumer want the same */

@@ -23,7 +23,11 @@ const CHAIN_MEMBER = 'consumerChain';
 /** The consumers that have led to the event, one after the other. */
 export function chainOf({ metadata }: Pick<RecordedEvent, 'metadata'>): readonly string[] {
   const chain = metadata.length === 0 ? undefined : Object(JSON.parse(utf8Text(metadata)))[CHAIN_MEMBER];
-  return Array.isArray(chain) ? chain.map(String) : [];
+  if (!Array.isArray(chain)) return [];
+  // Anybody can write metadata, and each timer keeps a copy of the chain.
+  return chain
+    .slice(0, LIMITS.consumerChainMax)
+    .map((name) => String(name).slice(0, LIMITS.consumerNameBytesMax));
 }
 
 /**
@@ -35,6 +39,11 @@ export function effectsOf(
   { consumer, key, chain, digest, nowMs }: EffectsContext,
 ): { writes: WriteRequest[]; timers: ConsumerTimer[] } {
   checkSizes({ state, writes, later });
+  if (writes.some(isConditional)) {
+    const message =
+      'what a handler returns cannot have `expected`: it is written after the event is done. Use `client.write` in the handler';
+    throw new RingfoldError('INVALID_ARGUMENT', message, { details: { consumer } });
+  }
   if (chain.length >= LIMITS.consumerChainMax && writes.some(({ streams }) => streams.length > 0)) {
     const message =
       `the event comes from a chain of ${chain.length} consumers, the longest there may be (${chain.join(', ')}): does one ` +
@@ -56,13 +65,22 @@ export function effectsOf(
       appendId: asUuid(digest(utf8Bytes(`${key}/${at}`))),
       streams: write.streams.map((stream) => ({ ...stream, events: stream.events.map(withChain) })),
     })),
-    timers: later.map(({ name, afterMs, data }) => ({
-      // A timer may ask for the next one, for ever.
-      ...{ name, data, dueAtMs: nowMs + afterMs },
-      key: `${consumer}/${hexText(digest(utf8Bytes(`${key}/${name}`)))}`,
-      ...{ chain, attempts: 0, message: '' },
-    })),
+    timers: [...new Map(later.map((timer) => [timer.name, timer])).values()].map(
+      ({ name, afterMs, data }) => ({
+        // A timer may ask for the next one, for ever.
+        ...{ name, data, dueAtMs: nowMs + afterMs },
+        key: `${consumer}/${hexText(digest(utf8Bytes(`${key}/${name}`)))}`,
+        ...{ chain, attempts: 0, message: '' },
+      }),
+    ),
   };
+}
+
+function isConditional({ streams, values }: WriteRequest): boolean {
+  return (
+    streams.some(({ expected }) => expected.kind !== 'any') ||
+    values.some(({ expectedVersion }) => expectedVersion !== undefined)
+  );
 }
 
 /** Of version 8: it must not pass for one that begins with its time, by which others are known to be new. */
@@ -82,7 +100,7 @@ function checkSizes({ state, writes, later }: Pick<DeliveryDone, 'state' | 'writ
     throw new RingfoldError('REQUEST_TOO_LARGE', message);
   }
   if (later.length > LIMITS.consumerTimersMax) {
-    const message = `a stream has at most ${LIMITS.consumerTimersMax} timers of a consumer, ${later.length} are asked for`;
+    const message = `an event leads to at most ${LIMITS.consumerTimersMax} timers, this one to ${later.length}`;
     throw new RingfoldError('REQUEST_TOO_LARGE', message);
   }
   for (const { name, afterMs, data } of later) {

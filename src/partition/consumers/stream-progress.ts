@@ -1,12 +1,25 @@
-import type { Delivery, DeliveryDone, DeliveryFailed } from '../../core/consumers.js';
+import type { DeliveryDone, DeliveryFailed, DeliverySubject } from '../../core/consumers.js';
 import type { RecordedEvent } from '../../core/customer-store.js';
-import type { ConsumedStream, ConsumerTimer } from '../../core/stream/consumed-stream.js';
-import { hexText } from '../../lib/bytes.js';
-import type { StreamName } from './consumed-streams.js';
+import { RingfoldError } from '../../core/errors.js';
+import { LIMITS } from '../../core/limits.js';
+import type {
+  ConsumedStream,
+  ConsumerTimer,
+  Origin,
+  ParkedEvent,
+} from '../../core/stream/consumed-stream.js';
+import { hexText, NO_BYTES, utf8Bytes } from '../../lib/bytes.js';
+import { writeSizeBytes } from '../prepare-append.js';
 import type { Place } from './window.js';
 
 /** @limit node Events of a stream that are parked; the next one that fails waits for an operator. */
 const PARKED_PER_STREAM_MAX = 100;
+/** @limit node Timers that a consumer has for one stream. */
+const TIMERS_PER_STREAM_MAX = 256;
+/** @limit node Data of the timers and parked writes that a consumer keeps for one stream. */
+const KEPT_PER_STREAM_BYTES_MAX = 512 * 1024;
+/** For its ids and names. */
+const PARKED_WRITE_OVERHEAD_BYTES = 512;
 
 /** What a consumer is called for. */
 export type Piece =
@@ -20,27 +33,33 @@ export type Piece =
       attempts: number;
     };
 
-export function streamOf(customerId: string, piece: Piece): StreamName {
-  const { aggregateType } = piece.kind === 'timer' ? piece : piece.event;
-  return { customerId, aggregateType };
+/** The same at every attempt, and of nothing else: callers choose append ids, and may use one for many streams. */
+export function keyOf(consumer: string, piece: Piece, digest: (bytes: Uint8Array) => Uint8Array): string {
+  if (piece.kind === 'timer') return piece.timer.key;
+  const { appendId, revision, aggregateType, customerId } = piece.event;
+  const event = `${hexText(appendId)}/${revision}/${aggregateType}\0${customerId}`;
+  return `${consumer}/${hexText(digest(utf8Bytes(event)))}`;
 }
 
-export function deliveryOf(
-  consumer: string,
-  customerId: string,
-  piece: Piece,
-  state: Uint8Array,
-): Omit<Delivery, 'id'> {
-  const attempt = piece.attempts + 1;
-  if (piece.kind === 'timer') {
-    const { aggregateType, timer } = piece;
-    const { key, name, data, dueAtMs } = timer;
-    const call = { customerId, aggregateType, name, data, dueAtMs };
-    return { key, attempt, state, subject: { kind: 'timer', timer: call } };
-  }
-  const { event } = piece;
-  const key = `${consumer}/${hexText(event.appendId)}/${event.revision}`;
-  return { key, attempt, state, subject: { kind: 'event', event } };
+export function subjectOf(customerId: string, piece: Piece): DeliverySubject {
+  if (piece.kind !== 'timer') return { kind: 'event', event: piece.event };
+  const { name, data, dueAtMs } = piece.timer;
+  return { kind: 'timer', timer: { customerId, aggregateType: piece.aggregateType, name, data, dueAtMs } };
+}
+
+/** Names the attempt that is under way. */
+export function originOf(piece: Piece, { nextRevision }: ConsumedStream): Origin {
+  const attempts = piece.attempts + 1;
+  if (piece.kind !== 'timer') return { revision: piece.event.revision, timer: undefined, attempts };
+  return { revision: nextRevision - 1, timer: { ...piece.timer, data: NO_BYTES }, attempts };
+}
+
+export function originOfWrites({ writesOf, nextRevision }: ConsumedStream): Origin {
+  return writesOf ?? { revision: nextRevision - 1, timer: undefined, attempts: 1 };
+}
+
+export function storedMessage(message: string): string {
+  return message.slice(0, LIMITS.consumerMessageLengthMax);
 }
 
 /** Nothing is to be kept of it. */
@@ -56,12 +75,12 @@ export function isSettled(piece: Piece, { nextRevision, waiting, timers, parked 
   if (piece.kind === 'timer')
     return !timers.some(({ key, attempts }) => key === piece.timer.key && attempts === piece.timer.attempts);
   const { revision } = piece.event;
-  if (piece.isParked) return !parked.some((one) => one.revision === revision && one.isDue);
+  if (piece.isParked) return !parked.some((one) => one.revision === revision && one.isDue && !one.timer);
   return revision < nextRevision;
 }
 
 /** The stream once the event is dealt with. */
-export function passed(before: ConsumedStream, piece: Piece): ConsumedStream {
+function passed(before: ConsumedStream, piece: Piece): ConsumedStream {
   if (piece.kind === 'timer') return before;
   const { revision } = piece.event;
   if (piece.kind === 'event') return { ...before, nextRevision: revision + 1 };
@@ -70,10 +89,72 @@ export function passed(before: ConsumedStream, piece: Piece): ConsumedStream {
   return { ...before, nextRevision: revision + 1, waiting: { attempts: 0, message: '', retryAtMs: 0 } };
 }
 
+/** The stream once an attempt has succeeded. @throws REQUEST_TOO_LARGE when it would keep too much */
+export function succeeded(
+  before: ConsumedStream,
+  piece: Piece,
+  { state, writes, timers, cancelled }: Omit<DeliveryDone, 'kind' | 'later'> & Pick<ConsumedStream, 'timers'>,
+): ConsumedStream {
+  const replaced = new Set([...cancelled, ...timers.map(({ name }) => name)]);
+  const isLeft = ({ name, key }: ConsumerTimer) =>
+    !replaced.has(name) && !(piece.kind === 'timer' && key === piece.timer.key);
+  const after = {
+    ...passed(before, piece),
+    state: state ?? before.state,
+    timers: [...before.timers.filter(isLeft), ...timers],
+    writes,
+    writesOf: writes.length === 0 ? undefined : originOf(piece, before),
+  };
+  if (timers.length === 0) return after;
+  // A stream that is over a limit already may still replace its timers.
+  if (after.timers.length > Math.max(TIMERS_PER_STREAM_MAX, before.timers.length))
+    throw tooMuch(`${TIMERS_PER_STREAM_MAX} timers`, after.timers.length);
+  if (keptBytes(after) > Math.max(KEPT_PER_STREAM_BYTES_MAX, keptBytes(before)))
+    throw tooMuch(`${KEPT_PER_STREAM_BYTES_MAX} bytes in timers and parked writes`, keptBytes(after));
+  return after;
+}
+
+function tooMuch(limit: string, wanted: number): RingfoldError {
+  const message = `a consumer keeps at most ${limit} for a stream, this would be ${wanted}: cancel some timers`;
+  return new RingfoldError('REQUEST_TOO_LARGE', message);
+}
+
+function keptBytes({ timers, parked }: ConsumedStream): number {
+  let sizeBytes = 0;
+  for (const { data } of timers) sizeBytes += data.length;
+  for (const { timer, writes } of parked) {
+    sizeBytes += timer?.data.length ?? 0;
+    for (const write of writes) sizeBytes += PARKED_WRITE_OVERHEAD_BYTES + writeSizeBytes(write);
+  }
+  return sizeBytes;
+}
+
+export function withoutFirstWrite(before: ConsumedStream): ConsumedStream {
+  const writes = before.writes.slice(1);
+  return { ...before, writes, writesOf: writes.length === 0 ? undefined : before.writesOf };
+}
+
+/** The first write is parked, with the other refused ones of its event. Undefined: there is no room. */
+export function withParkedWrite(before: ConsumedStream, message: string): ConsumedStream | undefined {
+  const origin = originOfWrites(before);
+  const known = before.parked.find(
+    ({ revision, timer, writes }) =>
+      writes.length > 0 && revision === origin.revision && timer?.key === origin.timer?.key,
+  );
+  const writes = [...(known?.writes ?? []), before.writes[0]!];
+  const refused = { ...origin, message: storedMessage(message), isDue: false, writes };
+  const parked = [...before.parked.filter((one) => one !== known), refused];
+  const after = { ...withoutFirstWrite(before), parked };
+  return parked.length <= PARKED_PER_STREAM_MAX && keptBytes(after) <= KEPT_PER_STREAM_BYTES_MAX
+    ? after
+    : undefined;
+}
+
 /** As an operator wants it: at once. */
 export function retried(before: ConsumedStream): ConsumedStream {
   const { waiting, timers, parked } = before;
-  const parkedTimers = parked.flatMap(({ timer }) => (timer === undefined ? [] : [{ ...timer, dueAtMs: 0 }]));
+  const isFailedTimer = ({ timer, writes }: ParkedEvent) => timer !== undefined && writes.length === 0;
+  const parkedTimers = parked.filter(isFailedTimer).map(({ timer }) => ({ ...timer!, dueAtMs: 0 }));
   return {
     ...before,
     waiting: waiting && { ...waiting, retryAtMs: 0 },
@@ -81,7 +162,7 @@ export function retried(before: ConsumedStream): ConsumedStream {
       ...timers.map((timer) => (timer.attempts > 0 ? { ...timer, dueAtMs: 0 } : timer)),
       ...parkedTimers,
     ],
-    parked: parked.filter(({ timer }) => timer === undefined).map((one) => ({ ...one, isDue: true })),
+    parked: parked.filter((one) => !isFailedTimer(one)).map((one) => ({ ...one, isDue: true })),
   };
 }
 
@@ -101,20 +182,22 @@ export function skipped(before: ConsumedStream): ConsumedStream {
 export function failed(
   before: ConsumedStream,
   piece: Piece,
-  { attempts, nowMs, ...outcome }: DeliveryFailed & { attempts: number; nowMs: number },
+  outcome: DeliveryFailed,
+  nowMs: number,
 ): ConsumedStream {
-  const { message } = outcome;
+  const attempts = piece.attempts + 1;
+  const message = storedMessage(outcome.message);
   const isParked = outcome.isParked && before.parked.length < PARKED_PER_STREAM_MAX;
   const retryAtMs = nowMs + outcome.retryAfterMs;
   if (piece.kind === 'timer') {
     const timer = { ...piece.timer, attempts, message, dueAtMs: retryAtMs };
     const others = before.timers.filter(({ key }) => key !== timer.key);
     if (!isParked) return { ...before, timers: [...others, timer] };
-    const parked = { revision: before.nextRevision - 1, timer, attempts, message, isDue: false };
+    const parked = { revision: before.nextRevision - 1, timer, attempts, message, isDue: false, writes: [] };
     return { ...before, timers: others, parked: [...before.parked, parked] };
   }
   const { revision } = piece.event;
-  const parked = { revision, timer: undefined, attempts, message, isDue: false };
+  const parked = { revision, timer: undefined, attempts, message, isDue: false, writes: [] };
   if (isParked || (piece.kind === 'again' && piece.isParked)) {
     const after = passed(before, piece);
     return { ...after, parked: [...after.parked, parked] };

@@ -54,6 +54,11 @@ export class DerivedData {
     return false;
   }
 
+  /** So many events wait that they should be counted now. */
+  get hasBacklog(): boolean {
+    return this.deriver.hasBacklog;
+  }
+
   /** Counts what there is and writes down where definitions stand, before the node stops. */
   async settle(): Promise<void> {
     if (!this.deriver.hasBegun) return;

@@ -58,9 +58,11 @@ interface Track {
 }
 
 /** Where definitions stand is written down after so many steps that changed nothing else. */
-const UNSAVED_STEPS_MAX = 64;
+const UNSAVED_STEPS_MAX = 8;
 /** And when nothing has happened for so long: then a start need not read the events again. */
 const IDLE_MS = 1000;
+/** So many entries fill a step, so nothing is gained by waiting for more. */
+const BACKLOG_ENTRIES = 256;
 const SWEEP_INTERVAL_MS_MIN = 60_000;
 const SWEEPS_IN_A_LIFE = 10;
 const BEGINNING: Cursor = { fromIndex: 0, sentEvents: 0 };
@@ -130,6 +132,12 @@ export class Deriver {
   /** There is something that this replica counts for. */
   get hasBegun(): boolean {
     return this.tracks !== undefined && this.tracks.length > 0;
+  }
+
+  /** Some definition should go on before the interval is over. */
+  get hasBacklog(): boolean {
+    const index = this.options.appliedIndex() - BACKLOG_ENTRIES;
+    return this.tracks?.some(({ countedIndex }) => countedIndex <= index) ?? false;
   }
 
   /** How much of the partition's events each definition has counted, from 0 to 1; none while that is not known. */

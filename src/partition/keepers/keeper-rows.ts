@@ -76,8 +76,8 @@ export class KeeperRows {
     this.staged = empty;
   }
 
-  /** The sealed rows are durable. */
-  publish(): void {
+  /** The sealed rows are durable. Returns the keepers if they have changed. */
+  publish(): Keepers | undefined {
     const { keepers: next } = this.sealed;
     if (next !== undefined) {
       const isKept = ({ number }: KeeperRecord) => next.keepers.some((one) => one.number === number);
@@ -85,6 +85,7 @@ export class KeeperRows {
       this.durable = next;
     }
     this.sealed.clear();
+    return next;
   }
 
   /** Nothing that was put since the last `publish` is certain to be there. */

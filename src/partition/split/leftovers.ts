@@ -50,13 +50,12 @@ export class Leftovers {
    * @param dropLog the entries up to now leave the log, which has what was theirs as well; false when they could not
    */
   async clear(isStopped: () => boolean, dropLog: () => Promise<boolean>): Promise<void> {
-    this.hasMore = false;
     const { notes } = this;
     const files = this.files ?? (await this.deleted(isStopped, dropLog));
     const isDone = files !== undefined && (await files.goOn(isStopped));
-    if (isDone || notes !== this.notes) this.files = undefined;
-    else this.files = files;
-    this.hasMore ||= !isDone;
+    if (notes !== this.notes) return;
+    this.files = isDone ? undefined : files;
+    this.hasMore = !isDone;
   }
 
   /** Undefined: it was stopped, or the log has to wait. */

@@ -54,6 +54,7 @@ describe('whoever reaches published ports, and knows none of the names that node
       network.spawn(undefined, [process.execPath, MAIN, 'status', '--control', '127.0.0.1:7411', '--json']),
     );
     expect(status).toMatchObject({ exitCode: 0, stderr: '' });
-    expect(JSON.parse(status.stdout)).toMatchObject({ healthy: true, findings: [] });
+    const findings = [{ kind: 'ports_unprotected' }, { kind: 'ports_unprotected' }];
+    expect(JSON.parse(status.stdout)).toMatchObject({ healthy: true, findings });
   });
 });

@@ -3,6 +3,8 @@ import { UNKNOWN_STREAM } from '../../../src/core/stream/consumed-stream.js';
 import { Consumers } from '../../../src/node/consume/consumers.js';
 import { ConsumedStreams, idOf } from '../../../src/partition/consumers/consumed-streams.js';
 import { Consumption } from '../../../src/partition/consumers/consumption.js';
+import { Dispatcher } from '../../../src/partition/consumers/dispatcher.js';
+import { Lanes } from '../../../src/partition/consumers/lanes.js';
 import { Window } from '../../../src/partition/consumers/window.js';
 import { patchMethod } from '../patch-method.js';
 import type { PlantedBug } from './planted-bug.js';
@@ -45,7 +47,7 @@ export const CONSUMER_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'a new leader leaves undone what events have led to',
-    plant: () => patchMethod(Consumption.prototype, 'noteAll', () => async () => undefined),
+    plant: () => patchMethod(Consumption.prototype, 'resumeAll', () => async () => undefined),
     caughtBy: ['consumed'],
     seedsMax: 20,
     adjust: manyConsumers,
@@ -53,10 +55,10 @@ export const CONSUMER_BUGS: readonly PlantedBug[] = [
   {
     name: 'several processes are busy with a customer at a time',
     plant: () =>
-      patchMethod(Consumption.prototype, 'makeReady', (makeReady) => {
-        return function (lane) {
-          lane.isBusy = false;
-          makeReady.call(this, lane);
+      patchMethod(Lanes.prototype, 'add', (add) => {
+        return function (customerId, piece) {
+          this.lanes.delete(customerId);
+          add.call(this, customerId, piece);
         };
       }),
     caughtBy: ['consumed', 'crash', 'assertion'],
@@ -66,7 +68,7 @@ export const CONSUMER_BUGS: readonly PlantedBug[] = [
   {
     name: 'an event that a consumer has failed for counts as dealt with',
     plant: () =>
-      patchMethod(Consumption.prototype, 'keep', (keep) => {
+      patchMethod(Dispatcher.prototype, 'keep', (keep) => {
         return function (task, { waiting, nextRevision, ...stream }) {
           const isFailed = waiting !== undefined && waiting.attempts > 0;
           const next = isFailed ? nextRevision + 1 : nextRevision;

@@ -115,7 +115,7 @@ export const RAFT_BUGS: readonly PlantedBug[] = [
 ];
 
 interface LogInternals {
-  options: { send: (message: Message<unknown>) => void };
+  options: { host: { send: (log: LogInternals, message: Message<unknown>) => void } };
   underWay: { ready: Ready<unknown> } | undefined;
 }
 
@@ -124,7 +124,8 @@ function votesLeaveAtOnce(): () => void {
     return function (this: LogInternals, ...given) {
       collect.apply(this, given);
       for (const message of this.underWay?.ready.messages ?? []) {
-        if (message.kind === 'vote_request' || message.kind === 'vote_response') this.options.send(message);
+        if (message.kind === 'vote_request' || message.kind === 'vote_response')
+          this.options.host.send(this, message);
       }
     };
   });

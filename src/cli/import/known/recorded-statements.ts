@@ -1,5 +1,6 @@
 import type { AppendItem, CallOptions, Client, NewEvent } from '../../../client/types.js';
 import { RingfoldError } from '../../../core/errors.js';
+import { CORRECTED_TO_MEMBER } from '../../../core/names.js';
 import { followingId } from '../append-ids.js';
 import type { ImportedAppend } from '../imported-append.js';
 import type { Statement } from './event-difference.js';
@@ -12,8 +13,6 @@ export interface Recorded {
   readonly corrections: number;
 }
 
-/** A correction keeps what it led to, so that the next version of a line is compared with this one. */
-const VERSION_MEMBER = 'correctedTo';
 /** @limit command Corrections of one event by `import --on-change correct`. */
 const CORRECTIONS_MAX = 1000;
 
@@ -38,7 +37,7 @@ export class RecordedStatements {
       corrections++;
     }
     const events = await this.#eventsFrom(append, last ?? firstRevision);
-    const corrected = last === undefined ? undefined : events[0]?.metadata[VERSION_MEMBER];
+    const corrected = last === undefined ? undefined : events[0]?.metadata[CORRECTED_TO_MEMBER];
     return { statements: (corrected as Statement[] | undefined) ?? events, corrections };
   }
 
@@ -60,7 +59,7 @@ export class RecordedStatements {
     const { customerId, aggregate } = append;
     const item: AppendItem = {
       ...{ customerId, aggregate, appendId: correctionId(append, corrections + 1) },
-      events: events.map((event) => ({ ...event, metadata: { [VERSION_MEMBER]: correctedTo } })),
+      events: events.map((event) => ({ ...event, metadata: { [CORRECTED_TO_MEMBER]: correctedTo } })),
     };
     const [outcome] = await this.#client.appendMany([item], this.#callOptions);
     if (outcome?.ok === false) throw outcome.error;

@@ -10,7 +10,7 @@ import type {
 import type { Clock } from '../../ports/clock.js';
 import type { PeerTransport } from '../../ports/peer-transport.js';
 
-export interface OutboxOptions {
+export interface OutgoingFramesOptions {
   clock: Clock;
   peers: PeerTransport;
   /** Frames are cut into several when their entries are larger than this; one message may be more. */
@@ -31,12 +31,12 @@ interface Draft {
 }
 
 /** What goes to other nodes, gathered in a turn of the event loop: one frame a node, whatever groups it is of. */
-export class Outbox {
-  private readonly options: OutboxOptions;
+export class OutgoingFrames {
+  private readonly options: OutgoingFramesOptions;
   private readonly drafts = new Map<string, Draft>();
   private isScheduled = false;
 
-  constructor(options: OutboxOptions) {
+  constructor(options: OutgoingFramesOptions) {
     this.options = options;
   }
 
@@ -79,6 +79,11 @@ export class Outbox {
     if (this.drafts.size > 0) this.schedule();
   }
 
+  /** Sends now what would leave in the next turn. */
+  flush(): void {
+    for (const [nodeId, { isPatient }] of [...this.drafts]) if (!isPatient) this.sendDraft(nodeId);
+  }
+
   private draft(nodeId: string): Draft {
     const draft = this.patientDraft(nodeId);
     if (draft.isPatient) {
@@ -102,7 +107,7 @@ export class Outbox {
     this.isScheduled = true;
     this.options.clock.defer(() => {
       this.isScheduled = false;
-      for (const [nodeId, { isPatient }] of [...this.drafts]) if (!isPatient) this.sendDraft(nodeId);
+      this.flush();
     });
   }
 

@@ -1,0 +1,73 @@
+import type { Problem } from '../src/server/http/schemas.js';
+
+export type * from '../src/server/http/schemas.js';
+
+const TOKEN_ITEM = 'ringfold-token';
+/** Longer than the node's own deadline, whose problem says more. */
+const ANSWER_MS_MAX = 15_000;
+/** An event of the window: the token has changed, or the node has refused it. */
+export const CALLER_CHANGED = 'caller-changed';
+
+export class ApiError extends Error {
+  /** 0: there was no answer. */
+  readonly status: number;
+  readonly retryable: boolean;
+
+  constructor({ detail, status, retryable }: Pick<Problem, 'detail' | 'status' | 'retryable'>) {
+    super(detail);
+    this.status = status;
+    this.retryable = retryable;
+  }
+}
+
+export function hasToken(): boolean {
+  return sessionStorage.getItem(TOKEN_ITEM) !== null;
+}
+
+export async function signIn(token: string): Promise<void> {
+  if (!/^[!-~]+$/.test(token)) throw new Error('a token is one word, as `ringfold access grant` prints it');
+  await ask('me', { headers: { authorization: `Bearer ${token}` } });
+  sessionStorage.setItem(TOKEN_ITEM, token);
+  dispatchEvent(new Event(CALLER_CHANGED));
+}
+
+/** Reloads the page, so that no data stays in it. */
+export function signOut(): void {
+  sessionStorage.removeItem(TOKEN_ITEM);
+  location.reload();
+}
+
+export function customerPath(id: string): string {
+  return `customers/${encodeURIComponent(id)}`;
+}
+
+/** Relative to the page, so that the console also works below a path of a proxy. */
+export function apiUrl(path: string): string {
+  return new URL(`v1/${path}`, location.href).href;
+}
+
+/** @throws ApiError unless the answer is a success */
+export async function request(path: string, options: RequestInit): Promise<Response> {
+  // The browser would resolve such a segment, and ask for another resource.
+  if (/^[^?]*\/\.\.?($|[/?])/.test(path))
+    throw new ApiError({
+      detail: 'a browser cannot request the names "." and ".."; use the command line',
+      status: 400,
+      retryable: false,
+    });
+  const token = sessionStorage.getItem(TOKEN_ITEM);
+  const headers = { ...(token !== null && { authorization: `Bearer ${token}` }), ...options.headers };
+  const response = await fetch(apiUrl(path), { ...options, headers }).catch(() => {
+    throw new ApiError({ detail: 'the node does not answer', status: 0, retryable: true });
+  });
+  if (response.ok) return response;
+  const { status } = response;
+  if (status === 401 && path !== 'me') dispatchEvent(new Event(CALLER_CHANGED));
+  const ofProxy = { detail: `the request failed with status ${status}`, status, retryable: status >= 500 };
+  throw new ApiError({ ...ofProxy, ...(await response.json().catch(() => undefined)) });
+}
+
+export async function ask<Answer = void>(path: string, options?: RequestInit): Promise<Answer> {
+  const response = await request(path, { signal: AbortSignal.timeout(ANSWER_MS_MAX), ...options });
+  return response.status === 204 ? (undefined as Answer) : await response.json();
+}

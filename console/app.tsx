@@ -1,0 +1,129 @@
+import { useEffect, useLayoutEffect, useRef } from 'preact/hooks';
+import { ApiError, ask, CALLER_CHANGED, type Caller, hasToken, type ModelNames, signOut } from './api.js';
+import { Empty, Progress } from './parts/page.js';
+import { SearchBox } from './parts/search-box.js';
+import { useResource } from './resource.js';
+import { linkTo, type Route, useRoute } from './route.js';
+import { type Session, SessionContext, useSession } from './session.js';
+import { toggleTheme } from './theme.js';
+import { ClusterView } from './views/cluster.js';
+import { ConsumersView } from './views/consumers.js';
+import { CustomerView } from './views/customer.js';
+import { CustomersView } from './views/customers.js';
+import { LiveView } from './views/live.js';
+import { ProjectionsView } from './views/projections.js';
+import { SignIn } from './views/sign-in.js';
+
+/** Rights can change while the page is open. */
+const SESSION_REFRESH_MS = 30_000;
+const SECTIONS = {
+  customers: 'Customers',
+  live: 'Live',
+  projections: 'Projections',
+  consumers: 'Consumers',
+  cluster: 'Cluster',
+};
+
+export function App() {
+  const session = useResource('session', { load: loadSession, refreshMs: SESSION_REFRESH_MS });
+  useEffect(() => {
+    addEventListener(CALLER_CHANGED, session.reload);
+    return () => removeEventListener(CALLER_CHANGED, session.reload);
+  }, []);
+  const { value, error } = session;
+  if (error instanceof ApiError && [401, 403].includes(error.status))
+    return <SignIn reason={hasToken() || error.status === 403 ? error : undefined} />;
+  if (value === undefined)
+    return (
+      <main>
+        <Progress of={session} />
+      </main>
+    );
+  return (
+    <SessionContext.Provider value={value}>
+      <Shell />
+    </SessionContext.Provider>
+  );
+}
+
+async function loadSession(): Promise<Session> {
+  return { ...(await ask<Caller>('me')), model: await ask<ModelNames>('model') };
+}
+
+function Shell() {
+  const route = useRoute();
+  const { account, rights, softwareVersion } = useSession();
+  const main = useRef<HTMLElement>(null);
+  const place = JSON.stringify([route.view, route.subject, route.query.get('aggregate')]);
+  useLayoutEffect(() => {
+    scrollTo(0, 0);
+    // The link that had the focus is gone with its view.
+    if (document.activeElement === document.body) main.current?.focus({ preventScroll: true });
+  }, [place]);
+  return (
+    <>
+      <header class="top">
+        <a class="brand" href={linkTo('customers')}>
+          <img src="icon.svg" alt="" />
+          Ringfold
+        </a>
+        <nav aria-label="Sections">
+          {Object.entries(SECTIONS).map(([view, name]) => (
+            <a key={view} href={linkTo(view)} aria-current={view === route.view ? 'page' : undefined}>
+              {name}
+            </a>
+          ))}
+        </nav>
+        <SearchBox route={route} />
+        <div class="row account">
+          {account !== undefined && (
+            <span class="badge">
+              {account}
+              {rights?.masked && ' · masked'}
+            </span>
+          )}
+          {hasToken() && (
+            <button type="button" onClick={signOut}>
+              Sign out
+            </button>
+          )}
+          <button
+            type="button"
+            class="theme"
+            aria-label="Switch between light and dark"
+            title="Light or dark"
+            onClick={toggleTheme}
+          />
+        </div>
+      </header>
+      <main ref={main} tabIndex={-1}>
+        <View key={place} route={route} />
+      </main>
+      <footer>
+        Ringfold {softwareVersion} · <a href="openapi.json">OpenAPI</a>
+        {rights === undefined && ' · Access control is off'}
+      </footer>
+    </>
+  );
+}
+
+function View({ route }: { route: Route }) {
+  switch (route.view) {
+    case 'customers':
+      return route.subject === '' ? <CustomersView route={route} /> : <CustomerView route={route} />;
+    case 'live':
+      return <LiveView route={route} />;
+    case 'projections':
+      return <ProjectionsView route={route} />;
+    case 'consumers':
+      return <ConsumersView />;
+    case 'cluster':
+      return <ClusterView />;
+    default:
+      return (
+        <Empty title="There is no such page">
+          <p>Choose a section above.</p>
+        </Empty>
+      );
+  }
+}

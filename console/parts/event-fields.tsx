@@ -1,0 +1,87 @@
+import { useState } from 'preact/hooks';
+import type { RecordedEvent } from '../api.js';
+import {
+  currencyOf,
+  type Field,
+  fieldLabel,
+  fieldText,
+  hueOf,
+  leavesOf,
+  pathText,
+  printable,
+  rawText,
+  shorten,
+} from '../format.js';
+import { Dialog } from './dialog.js';
+import { Snippet } from './share.js';
+
+const FIELDS_MAX = 8;
+const TEXT_LENGTH_MAX = 120;
+
+/** Related types, such as `order-placed` and `order-cancelled`, share a colour. */
+export function EventType({ type }: { type: string }) {
+  return (
+    <span class="type" style={hueOf(type.split('-')[0]!)}>
+      {printable(type)}
+    </span>
+  );
+}
+
+/** The data of an event at a glance. With `onChoose`, each value is a button. */
+export function EventFields({ event, onChoose }: { event: RecordedEvent; onChoose?(field: Field): void }) {
+  const leaves = rawText(event.data) === '{}' ? [] : leavesOf({ path: ['data'], value: event.data });
+  const amounts = new Set(leaves.filter(currencyOf).map(({ parent }) => parent));
+  const fields = leaves.filter(({ path, parent }) => path.at(-1) !== 'currency' || !amounts.has(parent));
+  const actor = event.actor === undefined ? [] : [{ path: ['actor'], value: event.actor }];
+  return (
+    <div class="fields">
+      {[...fields.slice(0, FIELDS_MAX), ...actor].map((field) => {
+        const text = shorten(fieldText(field), TEXT_LENGTH_MAX);
+        return (
+          <span key={pathText(field.path)}>
+            <span class="muted">{shorten(labelOf(field), TEXT_LENGTH_MAX)}</span>{' '}
+            {onChoose === undefined ? (
+              <bdi>{text}</bdi>
+            ) : (
+              <button
+                type="button"
+                class="value"
+                title="Show only events with this value"
+                onClick={() => onChoose(field)}
+              >
+                {text}
+              </button>
+            )}
+          </span>
+        );
+      })}
+      {fields.length > FIELDS_MAX && <span class="muted">and {fields.length - FIELDS_MAX} more</span>}
+    </div>
+  );
+}
+
+function labelOf(field: Field): string {
+  const { path, parent } = field;
+  if (path[0] === 'actor') return 'by';
+  const isAmount = path.length > 2 && path.at(-1) === 'amountMinor' && currencyOf(field) !== undefined;
+  return isAmount || Array.isArray(parent) ? printable(path.at(-2)!) : fieldLabel(field);
+}
+
+export function JsonButton({ title, value }: { title: string; value: unknown }) {
+  const [isOpen, setOpen] = useState(false);
+  return (
+    <>
+      <button type="button" class="link" aria-label={`${title} as JSON`} onClick={() => setOpen(true)}>
+        JSON
+      </button>
+      {isOpen && (
+        <Dialog title={title} onClose={() => setOpen(false)}>
+          <Snippet
+            label="JSON"
+            text={JSON.stringify(value, undefined, 2).split('\n').map(printable).join('\n')}
+          />
+        </Dialog>
+      )}
+    </>
+  );
+}

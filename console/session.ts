@@ -1,0 +1,26 @@
+import { createContext } from 'preact';
+import { useContext } from 'preact/hooks';
+import type { Caller, ModelNames } from './api.js';
+
+export interface Session extends Caller {
+  readonly model: ModelNames;
+}
+
+export const SessionContext = createContext<Session | undefined>(undefined);
+
+export function useSession(): Session {
+  return useContext(SessionContext)!;
+}
+
+/** Only decides what the console offers. The node checks every request. */
+export function may(
+  { rights }: Session,
+  right: 'read' | 'append' | 'remove' | 'consumers' | 'projections',
+  name: string,
+): boolean {
+  return rights === undefined || rights[right].includes('*') || rights[right].includes(name);
+}
+
+export function mayOperate({ rights }: Session): boolean {
+  return rights?.operate ?? true;
+}

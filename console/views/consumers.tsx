@@ -1,0 +1,186 @@
+import { ask, type Consumer, type ConsumerList, type EventPage, type FailedEvent } from '../api.js';
+import { counted, durationText, numberText, printable, rawText } from '../format.js';
+import { Change } from '../parts/dialog.js';
+import { EventFields, EventType } from '../parts/event-fields.js';
+import { Card, Empty, Figures, Heading, Progress } from '../parts/page.js';
+import { Share, Snippet } from '../parts/share.js';
+import { useResource } from '../resource.js';
+import { customerLink, withQuery } from '../route.js';
+import { may, mayOperate, useSession } from '../session.js';
+import { streamPath } from './customer-story.js';
+
+const REFRESH_MS = 2000;
+const FAILED_EVENTS_MAX = 20;
+const EXAMPLE = `client.consume('thanks', { eventTypes: ['order-placed'] }, (event) => {
+  console.log('thank', event.customerId);
+});`;
+
+export function ConsumersView() {
+  const session = useSession();
+  if (mayOperate(session) || session.rights?.consumers.length) return <Consumers />;
+  return (
+    <>
+      <Heading title="Consumers" />
+      <Empty title="Your account may not see consumers">
+        <p>
+          That needs the right <code>--operate</code> or <code>--consumer</code>.
+        </p>
+      </Empty>
+    </>
+  );
+}
+
+/** The node lists only consumers that the caller may change. */
+function Consumers() {
+  const list = useResource<ConsumerList>(withQuery('consumers', { limit: FAILED_EVENTS_MAX }), {
+    refreshMs: REFRESH_MS,
+  });
+  const consumers = list.value?.consumers;
+  const tables = {
+    consumers: consumers?.map(({ failedEvents, ...consumer }) => consumer),
+    failures: consumers?.flatMap(({ name, failedEvents }) =>
+      failedEvents.map((event) => ({ consumer: name, ...event })),
+    ),
+  };
+  return (
+    <>
+      <Heading title="Consumers" about="Programs that react to events.">
+        <Share
+          path="consumers"
+          command={{ name: 'consumers' }}
+          code="console.log(await client.consumers.list());"
+          tables={tables}
+        />
+      </Heading>
+      <Progress of={list} />
+      {consumers?.length === 0 && (
+        <Empty title="No consumers yet">
+          <p>A consumer appears here when its first process starts.</p>
+          <Snippet label="In your program" text={EXAMPLE} />
+        </Empty>
+      )}
+      {consumers?.map((consumer) => (
+        <ConsumerCard key={consumer.name} consumer={consumer} onDone={list.reload} />
+      ))}
+    </>
+  );
+}
+
+function ConsumerCard({ consumer, onDone }: { consumer: Consumer; onDone(): void }) {
+  const { name, aggregates, eventTypes, failedEvents, waitingCount, parkedCount } = consumer;
+  const [tone, condition] = conditionOf(consumer);
+  const failedCount = waitingCount + parkedCount;
+  return (
+    <Card
+      title={name}
+      aside={
+        <>
+          {printable(eventTypes.join(', ')) || 'all events'} of {aggregates.join(', ')}
+          <span class={`badge ${tone}`}>{condition}</span>
+        </>
+      }
+    >
+      <Figures
+        of={{
+          Processes: numberText(consumer.processes),
+          'Appends behind': numberText(consumer.appendsBehind),
+          Lag: consumer.behindMs === 0 ? '–' : durationText(consumer.behindMs),
+          Blocking: numberText(waitingCount),
+          Parked: numberText(parkedCount),
+        }}
+      />
+      {failedEvents.map((event) => (
+        <div
+          class="failed spread"
+          key={rawText([event.customerId, event.aggregate, event.revision, event.timer])}
+        >
+          <Failed event={event} />
+          <Resolve name={name} customerId={event.customerId} onDone={onDone} />
+        </div>
+      ))}
+      {failedCount > 1 && (
+        <div class="failed spread">
+          <span class="muted">
+            {failedEvents.length} of {counted(failedCount, 'failed event')}
+          </span>
+          <Resolve name={name} onDone={onDone} />
+        </div>
+      )}
+    </Card>
+  );
+}
+
+function conditionOf({
+  waitingCount,
+  parkedCount,
+  processes,
+  appendsBehind,
+}: Consumer): [tone: string, text: string] {
+  if (waitingCount > 0) return ['problem', 'Blocked'];
+  if (processes === 0) return ['warning', 'Not running'];
+  if (parkedCount > 0) return ['warning', 'Has parked events'];
+  return ['good', appendsBehind > 0 ? 'Working' : 'Up to date'];
+}
+
+function Failed({ event }: { event: FailedEvent }) {
+  const { customerId, aggregate, revision, timer, attempts, retryAt, parked, message } = event;
+  const isReadable = may(useSession(), 'read', aggregate) && timer === undefined;
+  return (
+    <div class="stack">
+      <div class="row">
+        <a href={customerLink(event, { at: timer === undefined ? revision : undefined })}>
+          <strong>{printable(customerId)}</strong>
+        </a>
+        <span class="muted">
+          {timer === undefined ? `revision ${revision}` : `timer ${printable(timer)}`} ·{' '}
+          {counted(attempts, 'attempt')}
+          {parked ? ' · parked' : retryAt && ` · next at ${new Date(retryAt).toLocaleTimeString()}`}
+        </span>
+      </div>
+      {isReadable && (
+        <Content path={streamPath(event, '/events', { fromRevision: revision, toRevision: revision })} />
+      )}
+      <code class="problem">{printable(message)}</code>
+    </div>
+  );
+}
+
+function Content({ path }: { path: string }) {
+  const event = useResource<EventPage>(path).value?.events[0];
+  return event === undefined ? null : (
+    <div class="row">
+      <EventType type={event.type} />
+      <EventFields event={event} />
+    </div>
+  );
+}
+
+function Resolve({ name, customerId, onDone }: { name: string; customerId?: string; onDone(): void }) {
+  const run = (action: string) =>
+    ask(withQuery(`consumers/${name}/${action}`, { customerId }), { method: 'POST' });
+  const [suffix, events] =
+    customerId === undefined
+      ? [' all', 'all failed events']
+      : ['', `the failed events of ${printable(customerId)}`];
+  return (
+    <div class="row">
+      <Change label={`Retry${suffix}`} question={`Retry ${events}?`} run={() => run('retry')} onDone={onDone}>
+        <p>
+          The consumer <code>{name}</code> gets them again now.
+        </p>
+      </Change>
+      <Change
+        label={`Skip${suffix}`}
+        question={`Skip ${events}?`}
+        isDangerous
+        run={() => run('skip')}
+        onDone={onDone}
+      >
+        <p>
+          The consumer <code>{name}</code> will never handle them, and continues with later events. You cannot
+          undo this.
+        </p>
+      </Change>
+    </div>
+  );
+}

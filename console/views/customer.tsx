@@ -1,0 +1,242 @@
+import { useLayoutEffect, useState } from 'preact/hooks';
+import { ask, type Customer, type EventPage, type RecordedEvent } from '../api.js';
+import { literal } from '../export-text.js';
+import { leavesOf, pathText, printable, profileText, timeText } from '../format.js';
+import { EventType, JsonButton } from '../parts/event-fields.js';
+import { Card, Empty, Heading, Progress, Tabs } from '../parts/page.js';
+import { Share, type Shared } from '../parts/share.js';
+import { StateTree } from '../parts/state-tree.js';
+import { type Resource, useResource } from '../resource.js';
+import { customerLink, type Route, replaceRoute } from '../route.js';
+import { may, useSession } from '../session.js';
+import { AppendEvent, RemoveCustomer } from './customer-changes.js';
+import { type Revisions, Story, type Stream, streamPath, useStory, Why } from './customer-story.js';
+import { Values } from './customer-values.js';
+
+const REFRESH_MS = 5000;
+/** Browsers limit how often a page may change its URL, so the link follows the slider after a pause. */
+const LINK_DELAY_MS = 150;
+
+export function CustomerView({ route: { subject: customerId, query } }: { route: Route }) {
+  const stream = { customerId, aggregate: query.get('aggregate') ?? 'customer' };
+  const revisions = useResource('revisions', { load: () => loadRevisions(stream), refreshMs: REFRESH_MS });
+  if (revisions.value)
+    return <History stream={stream} query={query} revisions={revisions} {...revisions.value} />;
+  return (
+    <>
+      <Heading title={printable(customerId)}>
+        <AppendEvent stream={stream} onDone={revisions.reload} />
+      </Heading>
+      <Aggregates stream={stream} />
+      <Progress of={revisions} />
+      {revisions.value === null && (
+        <>
+          <Empty title="No events">
+            <p>This customer's {stream.aggregate} stream was never begun, or it was removed.</p>
+          </Empty>
+          <Values customerId={customerId} />
+        </>
+      )}
+    </>
+  );
+}
+
+/** After a removal, and with retention, the first revision is not 0. Null: there is no stream. */
+async function loadRevisions(stream: Stream): Promise<Revisions | null> {
+  const { events, lastRevision: last } = await ask<EventPage>(streamPath(stream, '/events', { limit: 1 }));
+  return last === undefined ? null : { first: events[0]?.revision ?? last, last };
+}
+
+function Aggregates({ stream }: { stream: Stream }) {
+  const session = useSession();
+  const names = session.model.aggregates.map(({ name }) => name).filter((name) => may(session, 'read', name));
+  return (
+    <Tabs
+      label="Aggregates"
+      names={names}
+      current={stream.aggregate}
+      linkOf={(aggregate) => customerLink({ ...stream, aggregate })}
+    />
+  );
+}
+
+function History({
+  stream,
+  query,
+  revisions,
+  first,
+  last,
+}: Revisions & { stream: Stream; query: URLSearchParams; revisions: Resource<unknown> }) {
+  const why = query.get('why') ?? undefined;
+  const linked = /^\d+$/.test(query.get('at') ?? '') ? Number(query.get('at')) : last;
+  const [showsOnlyChanges, setOnlyChanges] = useState(false);
+  const [slid, setSlid] = useState<number>();
+  const at = Math.max(first, Math.min(slid ?? linked, last));
+  const show = (revision: number, path: string | undefined) => {
+    replaceRoute(customerLink(stream, { at: revision >= last ? undefined : revision, why: path }));
+    setSlid(undefined);
+  };
+  useLayoutEffect(() => {
+    if (slid === undefined) return;
+    const timer = setTimeout(() => show(at, why), LINK_DELAY_MS);
+    return () => clearTimeout(timer);
+  }, [slid]);
+  const stateAt = (atRevision: number) => ask<Customer>(streamPath(stream, '', { atRevision }));
+  const states = useResource(String(at), {
+    load: () => Promise.all([stateAt(at), at > first ? stateAt(at - 1) : undefined]),
+  });
+  const [now, before] = states.value ?? [];
+  const story = useStory(stream, at, last);
+  const events = story.value?.events;
+  const id = printable(stream.customerId);
+  const state =
+    now &&
+    leavesOf({ path: [], value: now.state }).map(({ path, value }) => ({ path: pathText(path), value }));
+  const showLatest = () => {
+    show(last, undefined);
+    revisions.reload();
+  };
+  return (
+    <>
+      <Heading
+        title={profileText(now?.state, 'name') ?? id}
+        about={
+          <>
+            <code>{id}</code> {profileText(now?.state, 'email')}
+          </>
+        }
+      >
+        <Share {...sharing(stream, at === last ? undefined : at, why)} tables={{ events, state }} />
+        <AppendEvent stream={stream} onDone={showLatest} />
+        <RemoveCustomer stream={stream} onDone={showLatest} />
+      </Heading>
+      <Aggregates stream={stream} />
+      <Progress of={revisions} />
+      <Slider
+        first={first}
+        last={last}
+        at={at}
+        event={events?.find(({ revision }) => revision === at)}
+        onMove={setSlid}
+      />
+      <div class="beside">
+        <div class="stack">
+          <Card
+            title="State"
+            aside={
+              now && (
+                <>
+                  Click a value to see why{' '}
+                  <button type="button" class="link" onClick={() => setOnlyChanges(!showsOnlyChanges)}>
+                    {showsOnlyChanges ? 'Show all' : 'Only changes'}
+                  </button>
+                  <JsonButton title="State" value={now.state} />
+                </>
+              )
+            }
+          >
+            <Progress of={states} />
+            {now && (
+              <StateTree
+                field={{ path: [], value: now.state }}
+                before={before && { path: [], value: before.state }}
+                showsOnlyChanges={showsOnlyChanges}
+                chosen={why}
+                onChoose={(path) => show(at, path === why ? undefined : path)}
+              />
+            )}
+          </Card>
+          <Values customerId={stream.customerId} />
+        </div>
+        <div class={why === undefined ? 'side' : 'side sheet'}>
+          {why === undefined ? (
+            <Story
+              story={story}
+              first={first}
+              last={last}
+              at={at}
+              onChoose={(revision) => show(revision, undefined)}
+            />
+          ) : (
+            <Why
+              key={why}
+              stream={stream}
+              path={why}
+              at={at}
+              onChoose={(revision) => show(revision, undefined)}
+            />
+          )}
+        </div>
+      </div>
+    </>
+  );
+}
+
+function Slider({
+  first,
+  last,
+  at,
+  event,
+  onMove,
+}: Revisions & { at: number; event?: RecordedEvent; onMove(revision: number): void }) {
+  return (
+    <div class={at < last ? 'card slider past' : 'card slider'}>
+      <div class="row">
+        <strong>
+          Revision {at} of {last}
+        </strong>
+        {event && (
+          <>
+            <EventType type={event.type} />
+            <span class="muted">{timeText(event.occurredAt)}</span>
+          </>
+        )}
+      </div>
+      <input
+        type="range"
+        aria-label="Revision"
+        min={first}
+        max={last}
+        value={at}
+        disabled={first === last}
+        onInput={({ currentTarget }) => onMove(currentTarget.valueAsNumber)}
+      />
+      <div class="row steps">
+        <button
+          type="button"
+          aria-label="Earlier"
+          aria-disabled={at === first}
+          onClick={() => onMove(at - 1)}
+        >
+          ←
+        </button>
+        <button type="button" aria-label="Later" aria-disabled={at === last} onClick={() => onMove(at + 1)}>
+          →
+        </button>
+        <button type="button" aria-disabled={at === last} onClick={() => onMove(last)}>
+          Now
+        </button>
+      </div>
+    </div>
+  );
+}
+
+function sharing(
+  stream: Stream,
+  atRevision: number | undefined,
+  why: string | undefined,
+): Omit<Shared, 'tables'> {
+  const { customerId, aggregate } = stream;
+  const operands = why === undefined ? [customerId] : [customerId, why];
+  const [resource, name, method] = why === undefined ? ['', 'get', 'get'] : ['/why', 'why', 'explain'];
+  const options = `{ aggregate: ${literal(aggregate)}${atRevision === undefined ? '' : `, atRevision: ${atRevision}n`} }`;
+  return {
+    path: streamPath(stream, resource, { atRevision, path: why }),
+    command: {
+      name,
+      operands,
+      options: { aggregate: aggregate !== 'customer' && aggregate, 'at-revision': atRevision },
+    },
+    code: `console.log(await client.${method}(${operands.map(literal).join(', ')}, ${options}));`,
+  };
+}

@@ -1,0 +1,82 @@
+import { appendFile } from 'node:fs/promises';
+import { RingfoldError } from '../core/errors.js';
+import type { Cancel, Clock } from '../ports/clock.js';
+import type { Logger } from '../ports/logger.js';
+import type { ReadLog } from '../ports/read-log.js';
+
+/** @limit node Lines that wait for the file of `--read-log`; beyond it reads are refused. */
+export const READ_LOG_WAITING_BYTES_MAX = 16 * 1024 * 1024;
+const WRITE_INTERVAL_MS = 100;
+const OWNER_ONLY = { mode: 0o600 };
+
+/** One line of JSON for each read. The file is opened for each write, so renaming it is all that a rotation takes. */
+export class ReadLogFile implements ReadLog {
+  private readonly path: string;
+  private readonly clock: Clock;
+  private readonly logger: Logger;
+  private waiting = '';
+  private cancel: Cancel | undefined;
+  private writing: Promise<void> | undefined;
+  private isFailing = false;
+  private isClosed = false;
+
+  /** @throws INVALID_CONFIGURATION */
+  static async open(path: string, clock: Clock, logger: Logger): Promise<ReadLogFile> {
+    await appendFile(path, '', OWNER_ONLY).catch((cause: Error) => {
+      throw new RingfoldError('INVALID_CONFIGURATION', `--read-log cannot be written: ${cause.message}`, {
+        cause,
+      });
+    });
+    return new ReadLogFile(path, clock, logger);
+  }
+
+  private constructor(path: string, clock: Clock, logger: Logger) {
+    this.path = path;
+    this.clock = clock;
+    this.logger = logger;
+  }
+
+  add(account: string, call: string, subject: object): void {
+    if (this.waiting.length >= READ_LOG_WAITING_BYTES_MAX)
+      throw new RingfoldError('UNAVAILABLE', 'the node cannot write its --read-log, so it refuses reads');
+    const line = JSON.stringify({ time: new Date(this.clock.nowMs()), account, call, ...subject });
+    // Plain ASCII holds nothing that a terminal would act on.
+    this.waiting += `${line.replace(/[^ -~]/g, escaped)}\n`;
+    this.writeSoon();
+  }
+
+  /** Writes what waits, if it can. */
+  async close(): Promise<void> {
+    this.isClosed = true;
+    this.cancel?.();
+    await this.writing;
+    await this.write();
+  }
+
+  private writeSoon(): void {
+    if (this.isClosed) return;
+    this.cancel ??= this.clock.schedule(WRITE_INTERVAL_MS, () => {
+      this.writing = this.write();
+    });
+  }
+
+  private async write(): Promise<void> {
+    const { waiting, path } = this;
+    try {
+      // A write that failed may have left half a line.
+      await appendFile(path, this.isFailing ? `\n${waiting}` : waiting, OWNER_ONLY);
+      this.waiting = this.waiting.slice(waiting.length);
+      this.isFailing = false;
+    } catch (error) {
+      if (!this.isFailing)
+        this.logger.error({ error, path }, '--read-log cannot be written; reads will soon be refused');
+      this.isFailing = true;
+    }
+    this.cancel = undefined;
+    if (this.waiting !== '') this.writeSoon();
+  }
+}
+
+function escaped(character: string): string {
+  return `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
+}

@@ -1,0 +1,45 @@
+import { type ChildProcess, spawn } from 'node:child_process';
+
+export interface RunOptions {
+  /** Variables besides those of this process. */
+  environment?: Record<string, string>;
+  /** Kills the command and all that it has started. */
+  signal?: AbortSignal;
+}
+
+/** Runs a command of the shell with these lines on stdin. @returns what went wrong, if anything */
+export function runCommand(
+  command: string,
+  lines: readonly string[],
+  { environment, signal }: RunOptions = {},
+): Promise<string | undefined> {
+  const env = { ...process.env, ...environment };
+  // In a process group of its own: Ctrl-C at the terminal lets it finish what it has begun.
+  const child = spawn(command, { shell: true, detached: true, stdio: ['pipe', 'inherit', 'inherit'], env });
+  const end = () => endGroup(child, 'SIGTERM');
+  const kill = () => endGroup(child, 'SIGKILL');
+  // Many commands may run at once, each with a listener: that is no leak to be warned of.
+  process.setMaxListeners(process.getMaxListeners() + 1).once('exit', end);
+  signal?.addEventListener('abort', kill);
+  // It need not read all, or anything. There is no pipe when too many files are open.
+  child.stdin?.on('error', () => undefined);
+  child.stdin?.end(lines.map((line) => `${line}\n`).join(''));
+  return new Promise<string | undefined>((resolve) => {
+    child.on('error', (error) => resolve(`could not be started (${error.message})`));
+    child.on('exit', (exitCode, endedBy) => {
+      if (exitCode === 0) resolve(undefined);
+      else resolve(endedBy === null ? `ended with exit code ${exitCode}` : `was ended by ${endedBy}`);
+    });
+  }).finally(() => {
+    process.off('exit', end).setMaxListeners(process.getMaxListeners() - 1);
+    signal?.removeEventListener('abort', kill);
+  });
+}
+
+function endGroup({ pid }: ChildProcess, signal: NodeJS.Signals): void {
+  try {
+    if (pid !== undefined) process.kill(-pid, signal);
+  } catch {
+    // It has just ended.
+  }
+}

@@ -1,0 +1,39 @@
+import type { Account, Rights } from '../core/access/account.js';
+import type { CallOptions } from './types.js';
+
+export type { Account, Rights } from '../core/access/account.js';
+
+export interface GrantOptions extends CallOptions {
+  /** How long the token of a new account is valid. Default: for ever. */
+  validMs?: number | undefined;
+  /** Client certificates with this common name stand for the account. A new account then gets no token. */
+  commonName?: string | undefined;
+}
+
+export interface RotateOptions extends CallOptions {
+  /** How long the new token is valid. Default: for ever. */
+  validMs?: number | undefined;
+  /** How long the account's other tokens stay valid. Default: an hour. */
+  graceMs?: number | undefined;
+}
+
+/** The accounts of a cluster (docs/access.md). Once there is one, every method needs `operate`. */
+export interface AccessControl {
+  /** In order of their names. Empty: access control is off. */
+  list(options?: CallOptions): Promise<readonly Account[]>;
+  /**
+   * Creates an account, or adds rights to one. The first account turns access control on, and must have `operate`.
+   * Returns a token only if it creates the account. Nobody can show that token again.
+   */
+  grant(
+    name: string,
+    rights: Partial<Rights>,
+    options?: GrantOptions,
+  ): Promise<{ account: Account; token: string | undefined }>;
+  /** Gives an account a new token. */
+  rotate(name: string, options?: RotateOptions): Promise<{ account: Account; token: string }>;
+  /** Takes these rights away. Without any, deletes the account. @throws INVALID_ARGUMENT for the last operator */
+  revoke(name: string, rights?: Partial<Omit<Rights, 'masked'>>, options?: CallOptions): Promise<void>;
+  /** Deletes all accounts: everybody may do everything again. */
+  turnOff(options?: CallOptions): Promise<void>;
+}

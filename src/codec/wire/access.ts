@@ -1,0 +1,77 @@
+import type { AccessChange, NewToken } from '../../core/access/access-admin.js';
+import { type Account, type Rights, rightLists } from '../../core/access/account.js';
+import { RingfoldError } from '../../core/errors.js';
+import type { ringfold } from '../generated/messages.js';
+
+export function accountsToWire(accounts: readonly Account[]): ringfold.v1.IAccountList {
+  return {
+    accounts: accounts.map((one) => ({ ...one, rights: copyOfRights(one.rights), tokens: [...one.tokens] })),
+  };
+}
+
+export function accountsFromWire({ accounts }: ringfold.v1.IAccountList): readonly Account[] {
+  return (accounts ?? []).map(({ name, rights, tokens, commonName }) => ({
+    name: name ?? '',
+    rights: copyOfRights(rights ?? {}),
+    tokens: (tokens ?? []).map(({ hash, expiresAtMs }) => ({
+      hash: hash ?? '',
+      expiresAtMs: expiresAtMs ?? 0,
+    })),
+    commonName: commonName ?? '',
+  }));
+}
+
+export function accessChangeToWire(change: AccessChange): ringfold.v1.IChangeAccessRequest {
+  switch (change.kind) {
+    case 'grant':
+      return { grant: { ...change, rights: copyOfRights(change.rights) } };
+    case 'revoke':
+      return { revoke: { ...change, rights: change.rights && copyOfRights(change.rights) } };
+    case 'rotate':
+      return { rotate: change };
+    case 'turn_off':
+      return { turnOff: {} };
+  }
+}
+
+/** @throws INVALID_ARGUMENT */
+export function accessChangeFromWire({
+  grant,
+  revoke,
+  rotate,
+  turnOff,
+}: ringfold.v1.IChangeAccessRequest): AccessChange {
+  const name = (grant ?? revoke ?? rotate)?.name ?? '';
+  if (grant != null) {
+    return {
+      kind: 'grant',
+      name,
+      rights: copyOfRights(grant.rights ?? {}),
+      unmasks: grant.unmasks ?? false,
+      token: grant.token == null ? undefined : tokenFromWire(grant.token),
+      commonName: grant.commonName ?? '',
+    };
+  }
+  if (revoke != null)
+    return { kind: 'revoke', name, rights: revoke.rights == null ? undefined : copyOfRights(revoke.rights) };
+  if (rotate != null)
+    return { kind: 'rotate', name, token: tokenFromWire(rotate.token ?? {}), graceMs: rotate.graceMs ?? 0 };
+  if (turnOff != null) return { kind: 'turn_off' };
+  throw new RingfoldError(
+    'INVALID_ARGUMENT',
+    'the request must have one of grant, revoke, rotate and turn_off',
+  );
+}
+
+function tokenFromWire({ hash, validMs }: ringfold.v1.INewToken): NewToken {
+  return { hash: hash ?? '', validMs: validMs ?? 0 };
+}
+
+/** The message has the domain's members, so this serves both ways. */
+function copyOfRights(rights: Rights | ringfold.v1.IRights) {
+  return {
+    ...rightLists((right) => rights[right] ?? []),
+    operate: rights.operate ?? false,
+    masked: rights.masked ?? false,
+  };
+}

@@ -1,0 +1,154 @@
+import { utf8Bytes } from '../../lib/bytes.js';
+import { shorten } from '../../lib/shorten.js';
+import { TOKEN_PREFIX } from '../../lib/token-text.js';
+import { RingfoldError } from '../errors.js';
+import type { AccessChange, AccessCommand, NewToken } from './access-admin.js';
+import {
+  ACCESS_LIMITS,
+  type Account,
+  ALL,
+  isExpired,
+  LISTED_RIGHTS,
+  RIGHT_FLAGS,
+  type Rights,
+  rightLists,
+  type StoredToken,
+} from './account.js';
+import { ANONYMOUS } from './gate.js';
+
+type Change<Kind> = Extract<AccessChange, { kind: Kind }>;
+
+/** A hundred years, so that every expiry is a date. */
+const DURATION_MS_MAX = 36_525 * 86_400_000;
+
+/**
+ * The accounts after a change. Every member decides this alike, when it applies the cluster's log.
+ * @throws PERMISSION_DENIED, INVALID_ARGUMENT
+ */
+export function changedAccounts(accounts: readonly Account[], command: AccessCommand): readonly Account[] {
+  const { change, by, atMs } = command;
+  // The node that took the call may not have heard of the latest change, such as somebody else's first account.
+  const isAllowed =
+    accounts.length === 0 || by === '' || accounts.some((one) => one.name === by && one.rights.operate);
+  if (!isAllowed)
+    throw new RingfoldError('PERMISSION_DENIED', 'only an account with --operate may change accounts');
+  if (change.kind === 'turn_off') return [];
+  checkName(change.name);
+  const before = accounts.find(({ name }) => name === change.name);
+  const others = accounts.filter((one) => one !== before);
+  const after = changedAccount(before, change, atMs);
+  if (after !== undefined) checkAccount(after, others);
+  const all = after === undefined ? others : [...others, after];
+  if (all.some(({ rights }) => rights.operate)) return all.sort((a, b) => (a.name < b.name ? -1 : 1));
+  throw invalid(
+    accounts.length === 0
+      ? 'the first account needs --operate, to manage the others: `ringfold access grant ops --operate`'
+      : `'${change.name}' is the last account with --operate. Grant that to another one first, or run \`ringfold access off\``,
+  );
+}
+
+function changedAccount(
+  before: Account | undefined,
+  change: Change<'grant' | 'revoke' | 'rotate'>,
+  atMs: number,
+): Account | undefined {
+  if (change.kind === 'grant') return granted(before, change, atMs);
+  if (before === undefined)
+    throw invalid(`there is no account '${change.name}'; see \`ringfold access list\``);
+  if (change.kind === 'rotate') return rotated(before, change, atMs);
+  return change.rights && { ...before, rights: withoutRights(before, change.rights) };
+}
+
+function granted(before: Account | undefined, change: Change<'grant'>, atMs: number): Account {
+  const { name, rights, token, commonName, unmasks } = change;
+  const lists = rightLists((right) => {
+    const names = new Set([...(before?.rights[right] ?? []), ...rights[right]]);
+    return names.has(ALL) ? [ALL] : [...names].sort();
+  });
+  const operate = rights.operate || before?.rights.operate === true;
+  const masked = rights.masked || (before?.rights.masked === true && !unmasks);
+  return {
+    name,
+    rights: { ...lists, operate, masked },
+    tokens: before?.tokens ?? (token === undefined ? [] : [stored(token, atMs)]),
+    commonName: commonName || (before?.commonName ?? ''),
+  };
+}
+
+/** A revocation that changes nothing is refused: a mistyped name must not look like success. */
+function withoutRights({ name, rights }: Account, revoked: Rights): Rights {
+  const lists = rightLists((right) => {
+    if (revoked[right].includes(ALL)) return [];
+    const missing = revoked[right].find((one) => !rights[right].includes(one));
+    if (missing === undefined) return rights[right].filter((one) => !revoked[right].includes(one));
+    const flag = `--${RIGHT_FLAGS[right]}`;
+    throw invalid(
+      rights[right].includes(ALL)
+        ? `account '${name}' has ${flag} '*'. Revoke that, then grant what it should keep`
+        : `account '${name}' does not have ${flag} ${shorten(missing, 80)}`,
+    );
+  });
+  return { ...lists, operate: rights.operate && !revoked.operate, masked: rights.masked };
+}
+
+function rotated(before: Account, { token, graceMs }: Change<'rotate'>, atMs: number): Account {
+  if (before.tokens.some(({ hash }) => hash === token.hash)) return before;
+  const endMs = timeAfter(atMs, graceMs);
+  const others = before.tokens
+    .map(({ hash, expiresAtMs }) => ({ hash, expiresAtMs: Math.min(expiresAtMs || endMs, endMs) }))
+    .filter((one) => !isExpired(one, atMs));
+  return { ...before, tokens: [...others, stored(token, atMs)] };
+}
+
+function stored({ hash, validMs }: NewToken, atMs: number): StoredToken {
+  if (!/^[0-9a-f]{32}$/.test(hash))
+    throw invalid("a token's hash is the first 16 bytes of its SHA-256, in hex");
+  return { hash, expiresAtMs: validMs === 0 ? 0 : timeAfter(atMs, validMs) };
+}
+
+function timeAfter(atMs: number, durationMs: number): number {
+  if (durationMs > DURATION_MS_MAX) throw invalid('a token expires within 100 years, or never');
+  return atMs + durationMs;
+}
+
+function checkName(name: string): void {
+  const { accountNameBytesMax } = ACCESS_LIMITS;
+  if (name.startsWith(TOKEN_PREFIX)) throw invalid('give the name of the account, not a token');
+  if (name === ANONYMOUS)
+    throw invalid(`the name '${ANONYMOUS}' stands for callers without an account; choose another`);
+  if (name.length > accountNameBytesMax || !/^[a-z0-9][a-z0-9._@-]*$/.test(name))
+    throw invalid(
+      `an account's name is 1 to ${accountNameBytesMax} of a-z 0-9 . _ @ - and begins with a letter or digit`,
+    );
+}
+
+function checkAccount({ name, rights, tokens, commonName }: Account, others: readonly Account[]): void {
+  const { accountsMax, rightsBytesMax, tokensMax, commonNameBytesMax } = ACCESS_LIMITS;
+  const names = LISTED_RIGHTS.flatMap((right) => rights[right]);
+  if (others.length >= accountsMax)
+    throw invalid(`a cluster has at most ${accountsMax} accounts; revoke one first`);
+  if (rights.operate && rights.masked)
+    throw invalid('an account with --operate can take backups, so it cannot be --masked');
+  if (names.includes('')) throw invalid("a right needs a name, or '*' for all");
+  if (utf8Bytes(names.join('')).length > rightsBytesMax)
+    throw invalid(
+      `the names in an account's rights have at most ${rightsBytesMax} bytes; grant '*', or use two accounts`,
+    );
+  if (tokens.length > tokensMax)
+    throw invalid(
+      `an account has at most ${tokensMax} valid tokens; wait for one to expire, or use --grace 0`,
+    );
+  if (tokens.length === 0 && commonName === '')
+    throw invalid(`account '${name}' needs a token or a certificate`);
+  if (utf8Bytes(commonName).length > commonNameBytesMax)
+    throw invalid(`a common name has at most ${commonNameBytesMax} bytes`);
+  const isOwn = ({ hash }: StoredToken) => tokens.some((own) => own.hash === hash);
+  const twin = others.find(
+    (other) => (commonName !== '' && other.commonName === commonName) || other.tokens.some(isOwn),
+  );
+  if (twin !== undefined) throw invalid(`account '${twin.name}' already has this certificate or token`);
+}
+
+function invalid(message: string): RingfoldError {
+  return new RingfoldError('INVALID_ARGUMENT', message);
+}

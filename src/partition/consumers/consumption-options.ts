@@ -1,0 +1,52 @@
+import type { ConsumerSettings } from '../../core/consumers.js';
+import type { RecordedEvent, WriteRequest } from '../../core/customer-store.js';
+import type { Cursor } from '../../core/stream/cursor.js';
+import type { Keepers } from '../../core/stream/keepers.js';
+import type { SetEntry } from '../../core/stream/log-entry.js';
+import type { Clock } from '../../ports/clock.js';
+import type { Storage } from '../../ports/storage.js';
+import type { Feed } from '../feed.js';
+import type { FeedFilter } from '../feed-step.js';
+import type { SlotKeys } from '../keys.js';
+import type { Outcome } from '../outcome.js';
+import type { StreamName } from './consumed-streams.js';
+
+/** Those of one consumer that this node knows, for all its partitions. */
+export interface ConsumptionGroup {
+  write: (write: WriteRequest) => Promise<void>;
+  /** Somebody takes what `next` has. */
+  hasTakers: () => boolean;
+  /** `next` may have something. */
+  onReady: () => void;
+}
+
+export interface ConsumptionOptions extends ConsumptionGroup {
+  settings: ConsumerSettings;
+  storage: Storage;
+  keys: SlotKeys;
+  clock: Clock;
+  /** What is durable. */
+  keepers: () => Keepers;
+  row: (key: Uint8Array) => Uint8Array | undefined;
+  firstRevisionOf: (customerId: string, aggregateType: string) => number | undefined;
+  /** Of the stream's latest removal; 0: there was none. */
+  removedAtIndex: (stream: StreamName) => number;
+  /** `noteCursor` is told where each event leads to. */
+  feed: (filter: FeedFilter, cursor: Cursor, noteCursor: (cursor: Cursor) => void) => Feed;
+  /** Calls the listener when something was applied; returns how to stop that. */
+  follow: (listener: () => void) => () => void;
+  propose: (entry: SetEntry) => Promise<Outcome>;
+  /** Up to where everything committed before is readable here. @throws NOT_OWNER */
+  readIndexNow: () => number | Promise<number>;
+  appliedIndex: () => number;
+  whenApplied: (index: number) => Promise<void>;
+  /** Up to where everything was recorded before that time, if it was not long ago. */
+  indexBefore: (recordedFromMs: number) => number | undefined;
+  /** Appends above the index; undefined: there are many. */
+  countAfter: (index: number) => number | undefined;
+  /** The first event of a stream from a revision on that the consumer wants; undefined: there is none. */
+  nextEvent: (stream: StreamName, fromRevision: number) => Promise<RecordedEvent | undefined>;
+  digest: (bytes: Uint8Array) => Uint8Array;
+  /** Returns the write as it may be stored. @throws what the store would say of it before it begins */
+  check: (write: WriteRequest) => WriteRequest;
+}

@@ -1,0 +1,71 @@
+import { LIMITS } from '../../core/limits.js';
+import { Queue } from '../../lib/queue.js';
+import type { Piece } from './stream-progress.js';
+
+/** @limit node Timers and retries of a partition that are ready for a consumer's processes; others wait in the store. */
+const DUE_PIECES_MAX = 1000;
+
+/** Something of the stream has waited for this moment. */
+export interface DueStream {
+  readonly kind: 'due';
+  readonly aggregateType: string;
+}
+
+/** What there is to do for a customer, in its order. */
+export interface Lane {
+  readonly customerId: string;
+  readonly pieces: (Piece | DueStream)[];
+  /** Processes in a row that were lost while they had the first piece. */
+  losses: number;
+}
+
+/** One more lost process makes the delivery fail. A process gets one such delivery at a time, so that the right one does. */
+export function isSuspect(losses: number): boolean {
+  return losses === LIMITS.consumerLossesMax - 1;
+}
+
+/** The customers that have work. A lane either waits in a queue, or belongs to whoever took it until `release`. */
+export class Lanes {
+  private readonly lanes = new Map<string, Lane>();
+  private readonly ready = new Queue<Lane>();
+  /** Of lost processes. They hold up the position, so they go before any backlog. */
+  private readonly orphans = new Queue<Lane>();
+  private readonly suspects = new Queue<Lane>();
+  /** Pieces that are not from the feed, so that the window does not bound them. */
+  private dueCount = 0;
+
+  get hasRoomForDue(): boolean {
+    return this.dueCount < DUE_PIECES_MAX;
+  }
+
+  add(customerId: string, piece: Piece | DueStream): void {
+    const known = this.lanes.get(customerId);
+    if (piece.kind === 'due') {
+      if (known?.pieces.some((one) => one.kind === 'due' && one.aggregateType === piece.aggregateType))
+        return;
+    }
+    if (piece.kind !== 'event') this.dueCount++;
+    if (known !== undefined) return void known.pieces.push(piece);
+    const lane = { customerId, pieces: [piece], losses: 0 };
+    this.lanes.set(customerId, lane);
+    this.ready.push(lane);
+  }
+
+  take(mayBeSuspect: boolean): Lane | undefined {
+    return (mayBeSuspect ? this.suspects.shift() : undefined) ?? this.orphans.shift() ?? this.ready.shift();
+  }
+
+  /** Drops the first piece. @param found what was due, to be done in its place */
+  advance(lane: Lane, found: readonly Piece[] = []): void {
+    if (lane.pieces.shift()!.kind !== 'event') this.dueCount--;
+    if (found.length > 0) lane.pieces.unshift(...found);
+    this.dueCount += found.length;
+    lane.losses = 0;
+  }
+
+  release(lane: Lane): void {
+    if (lane.pieces.length === 0) this.lanes.delete(lane.customerId);
+    else if (lane.losses === 0) this.ready.push(lane);
+    else (isSuspect(lane.losses) ? this.suspects : this.orphans).push(lane);
+  }
+}

@@ -1,0 +1,78 @@
+import { type ConsumedStream, isForgettable } from '../../core/stream/consumed-stream.js';
+import type { Cursor } from '../../core/stream/cursor.js';
+import { Queue } from '../../lib/queue.js';
+import type { ChangeFate, ConsumedStreams, StreamName } from './consumed-streams.js';
+import { NotedStreams } from './noted-streams.js';
+import type { Place } from './window.js';
+
+/** Rows beyond this number stay until their stream changes again or another replica leads. */
+const SPENT_ROWS_MAX = 100_000;
+
+/** A row that only says which events are dealt with. */
+interface SpentRow {
+  readonly name: StreamName;
+  readonly nextRevision: number;
+}
+
+/** Changes what a consumer keeps of streams, notes what falls due, and deletes rows that the position makes needless. */
+export class Ledger {
+  readonly noted = new NotedStreams();
+  private readonly streams: ConsumedStreams;
+  private readonly appliedIndex: () => number;
+  private readonly onChange: () => void;
+  private readonly spentAtPlace = new Queue<SpentRow & { place: Place }>(SPENT_ROWS_MAX);
+  private readonly spentAtIndex = new Queue<SpentRow & { index: number }>(SPENT_ROWS_MAX);
+
+  constructor(streams: ConsumedStreams, appliedIndex: () => number, onChange: () => void) {
+    this.streams = streams;
+    this.appliedIndex = appliedIndex;
+    this.onChange = onChange;
+  }
+
+  get(name: StreamName): ConsumedStream {
+    return this.streams.get(name);
+  }
+
+  /** Takes effect for `get` at once, and resolves when it is decided. @param cause the event that has led to it */
+  change(
+    name: StreamName,
+    stream: ConsumedStream | undefined,
+    cause = this.causeOf(stream),
+  ): Promise<ChangeFate> {
+    const isDecided = this.streams.set(name, stream, cause);
+    if (stream === undefined) this.noted.forget(name);
+    else this.noted.note(name, stream);
+    this.onChange();
+    return isDecided;
+  }
+
+  /**
+   * If the stream's row holds nothing else, it is deleted once the position has passed the events that it covers.
+   * @param place of the last of them. Events that were read from their stream have none, and may be ahead of the feed.
+   */
+  forgetLater(name: StreamName, place?: Place): void {
+    const stream = this.get(name);
+    if (!isForgettable(stream)) return;
+    const { nextRevision } = stream;
+    if (place !== undefined) this.spentAtPlace.push({ name, nextRevision, place });
+    else this.spentAtIndex.push({ name, nextRevision, index: this.appliedIndex() });
+  }
+
+  forgetPassed({ fromIndex }: Cursor): void {
+    const { spentAtPlace, spentAtIndex } = this;
+    while (spentAtPlace.first?.place.isPassed) this.forget(spentAtPlace.shift()!);
+    while (spentAtIndex.size > 0 && spentAtIndex.first!.index <= fromIndex)
+      this.forget(spentAtIndex.shift()!);
+  }
+
+  private forget({ name, nextRevision }: SpentRow): void {
+    const stream = this.get(name);
+    // By now the row may cover a later event, which the position has not passed.
+    if (stream.nextRevision === nextRevision && isForgettable(stream)) void this.change(name, undefined);
+  }
+
+  private causeOf(stream: ConsumedStream | undefined): { revision: number; derivedAtIndex: number } {
+    const next = stream?.nextRevision ?? 0;
+    return { revision: stream?.waiting === undefined ? next - 1 : next, derivedAtIndex: this.appliedIndex() };
+  }
+}

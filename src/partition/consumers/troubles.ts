@@ -1,0 +1,99 @@
+import type { TroubledEvent } from '../../core/consumers.js';
+import type { ConsumedStream } from '../../core/stream/consumed-stream.js';
+import type { Clock } from '../../ports/clock.js';
+import type { StreamName } from './consumed-streams.js';
+import type { Ledger } from './ledger.js';
+import type { TroubleCounts } from './noted-streams.js';
+import { retried, skipped } from './stream-progress.js';
+
+/** Rows that an operator's command has in memory at a time. */
+const RESOLVED_AT_ONCE = 500;
+
+type Action = 'retry' | 'skip';
+
+/** The events of a partition that a consumer has failed for, as operators see and resolve them. */
+export class Troubles {
+  private readonly ledger: Ledger;
+  private readonly clock: Clock;
+  private readonly held = new Map<TroubledEvent, (action: Action) => void>();
+
+  constructor(ledger: Ledger, clock: Clock) {
+    this.ledger = ledger;
+    this.clock = clock;
+  }
+
+  get counts(): TroubleCounts {
+    const { waitingCount, parkedCount } = this.ledger.noted.troubleCounts;
+    return { waitingCount: waitingCount + this.held.size, parkedCount };
+  }
+
+  /** Those that hold up the position come first. */
+  *events(): Iterable<TroubledEvent> {
+    yield* this.held.keys();
+    for (const name of this.ledger.noted.troubled()) yield* this.eventsOf(name, this.ledger.get(name));
+  }
+
+  /** Shows a failure that cannot be stored, until the delay is over or an operator says what to do. */
+  hold(failure: Omit<TroubledEvent, 'isParked' | 'retryAtMs'>, delayMs: number): Promise<Action> {
+    const event = { ...failure, isParked: false, retryAtMs: this.clock.nowMs() + delayMs };
+    return new Promise((resolve) => {
+      const end = (action: Action) => {
+        cancel();
+        this.held.delete(event);
+        resolve(action);
+      };
+      const cancel = this.clock.schedule(delayMs, () => end('retry'));
+      this.held.set(event, end);
+    });
+  }
+
+  /** Of one customer, or of all. Resolves with how many events it concerned. */
+  async resolve(action: Action, customerId: string | undefined): Promise<number> {
+    const isMeant = (name: StreamName) => customerId === undefined || name.customerId === customerId;
+    const names = [...this.ledger.noted.troubled()].filter(isMeant);
+    const held = [...this.held].filter(([event]) => isMeant(event));
+    for (const [, end] of held) end(action);
+    let count = held.length;
+    for (let at = 0; at < names.length; at += RESOLVED_AT_ONCE) {
+      const changes = names.slice(at, at + RESOLVED_AT_ONCE).map((name) => this.resolveStream(action, name));
+      for (const resolved of await Promise.all(changes)) count += resolved;
+    }
+    return count;
+  }
+
+  close(): void {
+    for (const end of this.held.values()) end('retry');
+  }
+
+  private async resolveStream(action: Action, name: StreamName): Promise<number> {
+    const before = this.ledger.get(name);
+    const count = this.eventsOf(name, before).length;
+    if (count === 0) return 0;
+    const isDecided = this.ledger.change(name, action === 'retry' ? retried(before) : skipped(before));
+    this.ledger.forgetLater(name);
+    return (await isDecided) === 'written' ? count : 0;
+  }
+
+  private eventsOf(name: StreamName, stream: ConsumedStream): TroubledEvent[] {
+    const { customerId, aggregateType } = name;
+    const { nextRevision, waiting, timers, parked } = stream;
+    const common = { customerId, aggregateType, revision: nextRevision, timer: '', isParked: false };
+    const events: TroubledEvent[] = [];
+    if (waiting !== undefined && waiting.attempts > 0) events.push({ ...common, ...waiting });
+    for (const { name: timer, attempts, message, dueAtMs: retryAtMs } of timers)
+      if (attempts > 0) events.push({ ...common, timer, attempts, message, retryAtMs });
+    for (const { revision, timer, attempts, message } of parked)
+      events.push({
+        ...common,
+        revision,
+        timer: timer?.name ?? '',
+        isParked: true,
+        attempts,
+        message,
+        retryAtMs: 0,
+      });
+    // The removal of a customer deletes its row without a word to the consumer.
+    if (events.length === 0) this.ledger.noted.note(name, stream);
+    return events;
+  }
+}

@@ -1,0 +1,213 @@
+import { setMaxListeners } from 'node:events';
+import type { RequestListener } from 'node:http';
+import type { Socket } from 'node:net';
+import { TLSSocket } from 'node:tls';
+import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from 'fastify';
+import type { CallContext } from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
+import { TOKEN_PREFIX, withoutTokens } from '../../lib/token-text.js';
+import type { Clock } from '../../ports/clock.js';
+import type { Logger } from '../../ports/logger.js';
+import { checkHost, checkOrigin, PREFLIGHT_HEADERS } from './browser-guard.js';
+import { clusterOperations } from './cluster-operations.js';
+import { serveConsole } from './console-files.js';
+import { consumerOperations } from './consumer-operations.js';
+import { customerOperations } from './customer-operations.js';
+import type { HttpEnvironment } from './environment.js';
+import { feedOperation } from './feed.js';
+import { jsonText } from './json-text.js';
+import { nodeOperations } from './node-operations.js';
+import { openApiDocument } from './openapi.js';
+import type { Operation } from './operation.js';
+import { HttpRefusal, PROBLEM_TYPE, problemOf } from './problem.js';
+import { queryOperations } from './query-operations.js';
+import {
+  BodyReader,
+  badEncoding,
+  hasBody,
+  invalid,
+  notJson,
+  readJson,
+  readParameters,
+} from './request-input.js';
+import { valueOperations } from './value-operations.js';
+
+const JSON_TYPE = 'application/json; charset=utf-8';
+const COMMON_HEADERS = {
+  'cache-control': 'no-store',
+  'x-content-type-options': 'nosniff',
+  'cross-origin-resource-policy': 'same-origin',
+};
+const TOKEN_IN_QUERY =
+  /^[^?]*\?(.*&)?((access|auth|api|ringfold)?[_-]?token|api[_-]?key|auth|authorization|bearer)=/i;
+
+/** The routes of one HTTP port. */
+export async function createApp(environment: HttpEnvironment): Promise<RequestListener> {
+  const { control, softwareVersion } = environment;
+  const app = createFramework(environment);
+  const operations = {
+    customers: customerOperations(environment),
+    values: valueOperations(environment),
+    queries: queryOperations(environment),
+    feed: [feedOperation(environment)],
+    consumers: consumerOperations(environment),
+    node: nodeOperations(environment),
+    cluster: control === undefined ? [] : clusterOperations(environment, control),
+  };
+  const bodies = new BodyReader(environment.limits.arrivingBytesMax);
+  for (const operation of Object.values(operations).flat()) {
+    app.route({
+      method: operation.method,
+      url: operation.path.replace(/\{(\w+)\}/g, ':$1'),
+      exposeHeadRoute: !operation.isStream,
+      handler: handlerOf(operation, environment, bodies),
+    });
+  }
+  let document: string | undefined;
+  app.get('/openapi.json', (_, reply) => {
+    document ??= `${JSON.stringify(openApiDocument(operations, softwareVersion), undefined, 2)}\n`;
+    reply.type(JSON_TYPE).send(document);
+  });
+  serveConsole(app, environment.consoleDirectory);
+  await app.ready();
+  return app.routing;
+}
+
+function createFramework({ logger, limits, origins, control }: HttpEnvironment): FastifyInstance {
+  // zod checks the requests. Without compilers of ours, Fastify would load its own, which doubles its start.
+  const unused = (() => undefined) as never;
+  const app = fastify({
+    schemaController: { compilersFactory: { buildValidator: unused, buildSerializer: unused } },
+    routerOptions: { maxParamLength: limits.headerBytesMax },
+    frameworkErrors: (_error, _request, reply) => sendProblem(reply, badEncoding(), logger),
+  });
+  // A body is read only after its sender has been admitted.
+  app.removeAllContentTypeParsers();
+  app.addContentTypeParser('*', (_request, _body, done) => done(null));
+  app.addHook('onRequest', ({ headers, url, method }, reply, done) => {
+    reply.headers(COMMON_HEADERS);
+    const cors = checkOrigin(headers, origins);
+    if (cors !== undefined) reply.headers(cors);
+    if (cors !== undefined && method === 'OPTIONS')
+      return void reply.code(204).headers(PREFLIGHT_HEADERS).send();
+    // The router would drop the rest of the path, and deleting a value of `ana#1` would remove `ana`.
+    if (url.includes('#')) throw invalid('write # in a URL as %23');
+    if (hasTokenInQuery(url))
+      throw invalid(
+        'a token does not belong in the URL, which others may log; rotate it, and send "Authorization: Bearer TOKEN"',
+      );
+    done();
+  });
+  app.setErrorHandler((error, _, reply) => {
+    sendProblem(reply, Object(error).code === 'FST_ERR_CTP_INVALID_MEDIA_TYPE' ? notJson() : error, logger);
+  });
+  app.setNotFoundHandler(({ url }, reply) => {
+    const allowed = ['GET', 'HEAD', 'POST', 'PUT', 'DELETE']
+      .filter((method) => app.findRoute({ method, url }))
+      .join(', ');
+    if (allowed !== '') {
+      reply.header('allow', allowed);
+      throw new HttpRefusal(405, `this resource takes ${allowed}`);
+    }
+    if (control === undefined && url.startsWith('/v1/cluster'))
+      throw new HttpRefusal(404, 'the cluster is operated on another port: see --control-http-listen');
+    throw new HttpRefusal(
+      404,
+      'there is no such resource; /openapi.json lists them, all under /v1. Write a slash in an id as %2F',
+    );
+  });
+  return app;
+}
+
+function hasTokenInQuery(url: string): boolean {
+  const start = url.indexOf('?');
+  if (start === -1) return false;
+  // Only whole names and values count: a checkpoint may contain any letters.
+  const words = url.slice(start + 1).split(/[&=]/);
+  return (
+    TOKEN_IN_QUERY.test(url) ||
+    words.some((word) => word.startsWith(TOKEN_PREFIX) && withoutTokens(word) !== word)
+  );
+}
+
+function handlerOf(operation: Operation, environment: HttpEnvironment, bodies: BodyReader) {
+  const { gate, clock, tls, hosts } = environment;
+  const admission = environment.control?.admission;
+  return async ({ raw, headers, url, params }: FastifyRequest, reply: FastifyReply) => {
+    const { signal, commonName } = connectionOf(raw.socket);
+    const credentials = { authorization: headers.authorization, commonName };
+    const principal = gate.admit(credentials);
+    const rights = gate.rightsOf(principal);
+    // Before the admission: others must not use up the calls of operators.
+    if (environment.control !== undefined && rights?.operate === false)
+      throw new RingfoldError(
+        'PERMISSION_DENIED',
+        `account '${principal}' may not operate; use the port of --http-listen`,
+      );
+    // A page under a foreign name has no token, and the node has no certificate for that name.
+    if (tls === undefined && rights === undefined) checkHost(headers, hosts);
+    const parameters = readParameters(operation, url, params as Record<string, string>);
+    let body: unknown;
+    if (operation.body !== undefined) {
+      body = readJson(operation.body, await bodies.read(raw), 'the body');
+      // The token may have been revoked while the body arrived.
+      gate.admit(credentials);
+    } else if (hasBody(raw)) throw invalid('this request takes no body; its parameters belong in the query');
+    const header = (name: string) => headers[name]?.toString();
+    const run = (context: CallContext) =>
+      operation.run(parameters, { body, context, credentials, reply, header });
+    const deadlineMs = clock.monotonicMs() + Number(parameters.deadlineMs ?? Number.POSITIVE_INFINITY);
+    const context = { principal, deadlineMs, signal };
+    if (operation.isStream) return await run(context);
+    const answer = await untilDeadline(admission?.call(context, run) ?? run(context), deadlineMs, clock);
+    reply.code(operation.status ?? 200);
+    if (operation.answer === undefined) return '';
+    reply.type(JSON_TYPE);
+    return `${jsonText(answer)}\n`;
+  };
+}
+
+/** The store looks at a deadline only between its steps, and a step can wait for an election. */
+function untilDeadline(answer: Promise<unknown>, deadlineMs: number, clock: Clock): Promise<unknown> {
+  return new Promise((resolve, reject) => {
+    const message =
+      'there was no answer within deadlineMs; a change may still be applied. Repeat a write with the same Idempotency-Key, and a removal only after a GET';
+    // Node.js keeps one list of timers for each delay.
+    const delayMs = Math.ceil(deadlineMs - clock.monotonicMs());
+    const cancel = clock.schedule(delayMs, () => reject(new RingfoldError('DEADLINE_EXCEEDED', message)));
+    answer.then(resolve, reject).then(cancel);
+  });
+}
+
+interface Connection {
+  /** In HTTP/1.1, a caller cancels by closing the connection. */
+  readonly signal: AbortSignal;
+  readonly commonName: string | undefined;
+}
+
+const connections = new WeakMap<Socket, Connection>();
+
+/** Made once: each part costs more than a lookup. */
+function connectionOf(socket: Socket): Connection {
+  const known = connections.get(socket);
+  if (known !== undefined) return known;
+  const closing = new AbortController();
+  setMaxListeners(0, closing.signal);
+  if (socket.destroyed) closing.abort();
+  else socket.once('close', () => closing.abort());
+  const name =
+    socket instanceof TLSSocket && socket.authorized ? socket.getPeerCertificate()?.subject?.CN : undefined;
+  const connection = { signal: closing.signal, commonName: typeof name === 'string' ? name : undefined };
+  connections.set(socket, connection);
+  return connection;
+}
+
+function sendProblem(reply: FastifyReply, thrown: unknown, logger: Logger): void {
+  const problem = problemOf(thrown, logger);
+  if (problem.status === 401) reply.header('www-authenticate', 'Bearer realm="ringfold"');
+  if (problem.retryable) reply.header('retry-after', Math.ceil((problem.retryAfterMs ?? 1) / 1000));
+  reply
+    .code(problem.status)
+    .type(PROBLEM_TYPE)
+    .send(`${withoutTokens(jsonText(problem))}\n`);
+}

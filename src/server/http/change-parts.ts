@@ -1,0 +1,82 @@
+/** What appends and writes share: conditions, append ids, events and revisions. */
+
+import { createHash } from 'node:crypto';
+import { checkEventCount } from '../../codec/wire/append.js';
+import type { AppendResult, ExpectedRevision, ProposedEvent } from '../../core/customer-store.js';
+import { checkEventType } from '../../core/names.js';
+import { NO_BYTES, utf8Bytes } from '../../lib/bytes.js';
+import { uuidBytes } from '../../lib/uuid.js';
+import { HTTP_LIMITS } from './limits.js';
+import type { Call } from './operation.js';
+import { invalid } from './request-input.js';
+import { timeMsOf } from './request-parts.js';
+import type { NewEvent } from './schemas.js';
+
+export const IDEMPOTENCY_HEADER = {
+  'Idempotency-Key':
+    'A UUID or another unique text. Requests with the same key for a customer are applied once.',
+};
+export const CHANGE_HEADERS = {
+  'If-Match': 'Only if this is still the `ETag`, such as `"3"`.',
+  'If-None-Match': '`*`: only if it does not exist yet.',
+  ...IDEMPOTENCY_HEADER,
+};
+
+export function expectationOf(call: Call): ExpectedRevision {
+  const match = call.header('if-match');
+  const noneMatch = call.header('if-none-match');
+  if (noneMatch !== undefined) {
+    if (noneMatch === '*' && match === undefined) return { kind: 'no_stream' };
+    throw invalid('If-None-Match must be *, and cannot be combined with If-Match');
+  }
+  if (match === undefined) return { kind: 'any' };
+  if (match === '*') return { kind: 'stream_exists' };
+  // Shells swallow the quotes, and proxies that compress add `W/`.
+  const digits = /^(?:W\/)?("?)(\d{1,15})\1$/.exec(match)?.[2];
+  if (digits === undefined) throw invalid('If-Match must be one ETag, such as "3", or *');
+  return { kind: 'exact', revision: Number(digits) };
+}
+
+/** A key that is no UUID is hashed into one of version 8 (RFC 9562). This mapping must never change. */
+export function appendIdOf(call: Call): Uint8Array {
+  const key = call.header('idempotency-key')?.replace(/^"(.*)"$/, '$1');
+  if (key === undefined) return NO_BYTES;
+  if (key === '' || key.length > HTTP_LIMITS.idempotencyKeyLengthMax)
+    throw invalid(`Idempotency-Key must have 1 to ${HTTP_LIMITS.idempotencyKeyLengthMax} characters`);
+  const given = uuidBytes(key);
+  if (given !== undefined) return given;
+  const id = createHash('sha256').update(key, 'latin1').digest().subarray(0, 16);
+  id[6] = (id[6]! & 0x0f) | 0x80;
+  id[8] = (id[8]! & 0x3f) | 0x80;
+  return id;
+}
+
+export function proposedEvents(events: readonly NewEvent[]): ProposedEvent[] {
+  checkEventCount(events.length);
+  return events.map(({ type, version, data = {}, metadata, occurredAt }) => {
+    checkEventType(type);
+    return {
+      type,
+      version,
+      data: jsonBytes(data),
+      metadata: metadata === undefined ? NO_BYTES : jsonBytes(metadata),
+      occurredAtMs: occurredAt === undefined ? undefined : timeMsOf(occurredAt, 'occurredAt'),
+    };
+  });
+}
+
+export function jsonBytes(parsed: unknown): Uint8Array {
+  try {
+    return utf8Bytes(JSON.stringify(parsed));
+  } catch {
+    throw invalid('the body is nested too deeply');
+  }
+}
+
+export function revisionsJson({
+  firstRevision,
+  lastRevision,
+  filteredEvents,
+}: Pick<AppendResult, 'firstRevision' | 'lastRevision' | 'filteredEvents'>) {
+  return { firstRevision, lastRevision, filteredEvents };
+}

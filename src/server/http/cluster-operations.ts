@@ -1,0 +1,125 @@
+import { z } from 'zod';
+import { LIMITS } from '../../core/limits.js';
+import type { ControlPlane, Diagnosis, HttpEnvironment } from './environment.js';
+import { type Operation, operation } from './operation.js';
+import * as schemas from './schemas.js';
+
+const nodeId = z.string().min(1).describe('The whole id of a node.');
+const partition = z.int().min(0).max(LIMITS.partitionCountMax);
+
+/** Served on the control plane's port only, which admits only operators. */
+export function clusterOperations({ clock }: HttpEnvironment, control: ControlPlane): Operation[] {
+  return [
+    operation({
+      id: 'getCluster',
+      method: 'GET',
+      path: '/v1/cluster',
+      summary: 'Get the nodes, partitions and problems of the cluster',
+      parameters: {},
+      answer: schemas.Cluster,
+      run: async (_, { context }) => clusterJson(await control.diagnose(context)),
+    }),
+    operation({
+      id: 'getLoad',
+      method: 'GET',
+      path: '/v1/cluster/load',
+      summary: 'Get the counts and durations of the requests that this node has answered',
+      parameters: {},
+      answer: schemas.Load,
+      async run() {
+        const text = await control.metrics.text();
+        return {
+          atMs: clock.monotonicMs(),
+          appends: durationsIn(text, 'append'),
+          lookups: durationsIn(text, 'lookup'),
+        };
+      },
+    }),
+    ...changes(control),
+  ];
+}
+
+function changes({ admin }: ControlPlane): Operation[] {
+  const draining = (action: 'drain' | 'undrain', summary: string) =>
+    operation({
+      id: `${action}Node`,
+      method: 'POST',
+      path: `/v1/cluster/nodes/{nodeId}/${action}`,
+      summary,
+      parameters: { nodeId },
+      status: 204,
+      run: ({ nodeId }, { context }) => admin[action](nodeId, context),
+    });
+  return [
+    draining('drain', 'Begin to move all data off a node, which then leaves the cluster'),
+    draining('undrain', 'Cancel the draining of a node'),
+    operation({
+      id: 'transferLeader',
+      method: 'POST',
+      path: '/v1/cluster/partitions/{partition}/transfer-leader',
+      summary: 'Make another replica the leader of a partition',
+      parameters: { partition, to: nodeId },
+      status: 204,
+      run: ({ partition, to }, { context }) => admin.transferLeader(partition, to, context),
+    }),
+    operation({
+      id: 'splitPartition',
+      method: 'POST',
+      path: '/v1/cluster/partitions/{partition}/split',
+      summary: 'Begin to split a partition in two',
+      parameters: { partition },
+      status: 202,
+      answer: schemas.Split,
+      run: ({ partition }, { context }) => admin.splitPartition({ partition }, context),
+    }),
+  ];
+}
+
+function clusterJson({
+  clusterId,
+  nodeId,
+  replicationFactor,
+  findings,
+  members,
+  partitions,
+}: Diagnosis): schemas.Cluster {
+  const leaders = members.flatMap(({ node }) => node?.replicas ?? []).filter(({ role }) => role === 'leader');
+  // If two replicas think that they lead, the later term is right.
+  const led = new Map(leaders.sort((a, b) => a.term - b.term).map((replica) => [replica.partition, replica]));
+  return {
+    clusterId,
+    nodeId,
+    replicationFactor,
+    healthy: findings.every(({ severity }) => severity !== 'problem'),
+    findings,
+    members: members.map(({ member, node }) => ({
+      nodeId: member.nodeId,
+      address: member.addresses.client,
+      zone: member.zone,
+      status: member.status,
+      health: member.health,
+      answered: node !== undefined,
+      leaders: member.leaders,
+      replicas: member.replicas,
+      softwareVersion: node?.softwareVersion,
+      sizeBytes: node?.replicas.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0),
+    })),
+    partitions: partitions.map(({ partition, leaderNodeId, replicas }) => ({
+      partition,
+      leaderNodeId,
+      replicas: replicas.map(({ nodeId, role }) => ({ nodeId, role })),
+      lagEntries: led.get(partition)?.lagEntries,
+      sizeBytes: led.get(partition)?.sizeBytes,
+    })),
+  };
+}
+
+/** A histogram of docs/metrics.md, from Prometheus text. Its last bucket has no bound and counts everything. */
+function durationsIn(text: string, request: 'append' | 'lookup'): schemas.Durations {
+  const line = new RegExp(String.raw`^ringfold_${request}_duration_seconds_bucket\{le="(.+)"\} (\d+)$`, 'gm');
+  const buckets = [...text.matchAll(line)].map(([, seconds, count]) => ({
+    upToMs: Number(seconds) * 1000,
+    count: Number(count),
+  }));
+  return { count: buckets.at(-1)?.count ?? 0, buckets: buckets.slice(0, -1) };
+}

@@ -1,0 +1,196 @@
+import { z } from 'zod';
+import type { GetRequest, ReadBatch, RecordedEvent } from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
+import { parsePath } from '../../core/model/path-text.js';
+import { momentText } from '../../lib/moment.js';
+import { appendIdOf, CHANGE_HEADERS, expectationOf, proposedEvents, revisionsJson } from './change-parts.js';
+import type { HttpEnvironment } from './environment.js';
+import { eventJson, StoredJson } from './json-text.js';
+import { type Operation, operation } from './operation.js';
+import { HttpRefusal } from './problem.js';
+import { invalid } from './request-input.js';
+import { CUSTOMER, FRESHNESS, freshnessOf, PAGE, STREAM, timeMsOf } from './request-parts.js';
+import * as schemas from './schemas.js';
+
+const atRevision = schemas.count.optional().describe('Use the state after this revision.');
+
+/** One customer's states and events. */
+export function customerOperations(environment: HttpEnvironment): Operation[] {
+  return [getCustomer, appendEvents, listEvents, explainValue, removeCustomer].map((make) =>
+    make(environment),
+  );
+}
+
+function getCustomer({ store }: HttpEnvironment): Operation {
+  return operation({
+    id: 'getCustomer',
+    method: 'GET',
+    path: '/v1/customers/{id}',
+    summary: "Get a customer's state",
+    parameters: {
+      ...STREAM,
+      atRevision,
+      atTime: schemas.time.optional().describe('Use the state as recorded at this time.'),
+      ...FRESHNESS,
+    },
+    answer: schemas.Customer,
+    etag: 'The revision.',
+    async run(parameters, { context, reply }) {
+      const { id: customerId, aggregate } = parameters;
+      const asOf = asOfOf(parameters);
+      const result = await store.get(
+        { customerId, aggregateType: aggregate, asOf, ...freshnessOf(parameters) },
+        context,
+      );
+      if (result.status !== 'found') {
+        const stream = `the ${aggregate} stream of customer ${JSON.stringify(customerId)}`;
+        if (result.status === 'removed') throw new RingfoldError('CUSTOMER_REMOVED', `${stream} was removed`);
+        throw new HttpRefusal(404, `${stream} has no events${asOf === undefined ? '' : ' at that point'}`);
+      }
+      const { revision, stateVersion, sessionToken } = result;
+      reply.header('etag', `"${revision}"`);
+      return {
+        customerId,
+        aggregate,
+        revision,
+        recordedAt: momentText(result.recordedAtMs),
+        state: new StoredJson(result.state),
+        stateVersion,
+        sessionToken,
+      };
+    },
+  });
+}
+
+function asOfOf({ atRevision, atTime }: { atRevision?: number; atTime?: string }): GetRequest['asOf'] {
+  if (atTime === undefined)
+    return atRevision === undefined ? undefined : { kind: 'revision', revision: atRevision };
+  if (atRevision !== undefined) throw invalid('give atRevision or atTime, not both');
+  return { kind: 'time', timeMs: timeMsOf(atTime, 'atTime') };
+}
+
+function appendEvents({ store }: HttpEnvironment): Operation {
+  return operation({
+    id: 'appendEvents',
+    method: 'POST',
+    path: '/v1/customers/{id}/events',
+    summary: 'Append an event, or several atomically',
+    parameters: STREAM,
+    headers: CHANGE_HEADERS,
+    body: schemas.NewEvents,
+    status: 201,
+    answer: schemas.Appended,
+    etag: 'The last revision that was appended.',
+    async run({ id, aggregate }, call) {
+      const request = {
+        customerId: id,
+        aggregateType: aggregate,
+        appendId: appendIdOf(call),
+        expected: expectationOf(call),
+        events: proposedEvents([call.body].flat()),
+      };
+      const appended = await store.append(request, call.context);
+      const { lastRevision, repeated, sessionToken } = appended;
+      if (lastRevision >= 0) call.reply.header('etag', `"${lastRevision}"`);
+      return { ...revisionsJson(appended), repeated, sessionToken };
+    },
+  });
+}
+
+function listEvents({ store, limits }: HttpEnvironment): Operation {
+  return operation({
+    id: 'listEvents',
+    method: 'GET',
+    path: '/v1/customers/{id}/events',
+    summary: "List a customer's events",
+    parameters: {
+      ...STREAM,
+      direction: z.enum(['forwards', 'backwards']).default('forwards'),
+      fromRevision: schemas.count.optional(),
+      toRevision: schemas.count.optional().describe('The last one, in the direction of reading.'),
+      ...PAGE,
+      ...FRESHNESS,
+    },
+    answer: schemas.EventPage,
+    async run(parameters, { context }) {
+      const { id, aggregate, direction, fromRevision, toRevision, limit, pageToken = '' } = parameters;
+      if (!/^\d{0,15}$/.test(pageToken)) throw invalid('the pageToken is not from a page of events');
+      const request = {
+        customerId: id,
+        aggregateType: aggregate,
+        direction,
+        fromRevision: pageToken === '' ? fromRevision : Number(pageToken),
+        toRevision,
+        // The extra event begins the next page.
+        limit: limit + 1,
+        ...freshnessOf(parameters),
+      };
+      return await pageOf(store.read(request, context), limit, limits.pageBytesMax);
+    },
+  });
+}
+
+async function pageOf(
+  batches: AsyncIterable<ReadBatch>,
+  limit: number,
+  bytesMax: number,
+): Promise<schemas.EventPage> {
+  const events: RecordedEvent[] = [];
+  let sizeBytes = 0;
+  let lastRevision: number | undefined;
+  for await (const batch of batches) {
+    lastRevision ??= batch.lastRevision;
+    for (const event of batch.events) {
+      if (events.length === limit || sizeBytes >= bytesMax)
+        return { events: events.map(eventJson), lastRevision, nextPageToken: String(event.revision) };
+      events.push(event);
+      sizeBytes += event.data.length + event.metadata.length;
+    }
+  }
+  return { events: events.map(eventJson), lastRevision };
+}
+
+function explainValue({ store }: HttpEnvironment): Operation {
+  return operation({
+    id: 'explainValue',
+    method: 'GET',
+    path: '/v1/customers/{id}/why',
+    summary: 'List the events behind a part of the state',
+    parameters: {
+      ...STREAM,
+      path: z.string().optional().describe('Such as `profile.email` or `tags[0]`. Default: the whole state.'),
+      atRevision,
+    },
+    answer: schemas.Explanation,
+    async run({ id, aggregate, path = '', atRevision }, { context }) {
+      const request = { customerId: id, aggregateType: aggregate, path: parsePath(path), atRevision };
+      const { value, revision, events } = await store.explain(request, context);
+      return {
+        value: value.length === 0 ? undefined : new StoredJson(value),
+        revision,
+        events: events.map(eventJson),
+      };
+    },
+  });
+}
+
+function removeCustomer({ store }: HttpEnvironment): Operation {
+  return operation({
+    id: 'removeCustomer',
+    method: 'DELETE',
+    path: '/v1/customers/{id}',
+    summary: 'Remove a customer for good',
+    parameters: { ...CUSTOMER, aggregate: schemas.aggregate.optional().describe('Remove only this stream.') },
+    headers: { 'If-Match': 'With `aggregate`: only if the stream is at this revision.' },
+    answer: schemas.Removed,
+    async run({ id, aggregate }, call) {
+      if (call.header('idempotency-key') !== undefined)
+        throw invalid('a removal takes no Idempotency-Key: a repeat also removes what was appended since');
+      const expected = expectationOf(call);
+      const expectedRevision = expected.kind === 'exact' ? expected.revision : undefined;
+      if (expected.kind !== 'any' && (aggregate === undefined || expectedRevision === undefined))
+        throw invalid('a conditional removal needs the parameter aggregate, and its revision in If-Match');
+      return await store.remove({ customerId: id, aggregateType: aggregate, expectedRevision }, call.context);
+    },
+  });
+}

@@ -1,0 +1,45 @@
+import type { RecordedEvent } from '../../core/customer-store.js';
+import { utf8Text } from '../../lib/bytes.js';
+import { momentText } from '../../lib/moment.js';
+import { printable } from '../../lib/printable.js';
+import { uuidText } from '../../lib/uuid.js';
+
+/** JSON from the store. It is passed on without parsing, which is faster and rounds no number. */
+export class StoredJson {
+  readonly text: string;
+
+  constructor(bytes: Uint8Array) {
+    // In JSON these characters can only be white space.
+    this.text = utf8Text(bytes).replace(/[\t\n\r]/g, ' ');
+  }
+}
+
+/** JSON on one line, with every character escaped that a terminal would obey. */
+export function jsonText(value: unknown): string {
+  return printable(serialize(value));
+}
+
+function serialize(value: unknown): string {
+  if (typeof value !== 'object' || value === null) return JSON.stringify(value);
+  if (value instanceof StoredJson) return value.text;
+  if (Array.isArray(value)) return `[${value.map(serialize).join(',')}]`;
+  const members = Object.entries(value).filter(([, member]) => member !== undefined);
+  return `{${members.map(([name, member]) => `${JSON.stringify(name)}:${serialize(member)}`).join(',')}}`;
+}
+
+/** With the members that the command line prints. */
+export function eventJson(event: RecordedEvent) {
+  return {
+    customerId: event.customerId,
+    aggregate: event.aggregateType,
+    revision: event.revision,
+    type: event.type,
+    version: event.version,
+    data: new StoredJson(event.data),
+    metadata: event.metadata.length === 0 ? {} : new StoredJson(event.metadata),
+    occurredAt: momentText(event.occurredAtMs),
+    recordedAt: momentText(event.recordedAtMs),
+    appendId: uuidText(event.appendId),
+    actor: event.actor,
+  };
+}

@@ -1,0 +1,54 @@
+import type { Index, Projection } from '../../core/model/derived.js';
+import type { HttpEnvironment } from './environment.js';
+import { type Operation, operation } from './operation.js';
+import * as schemas from './schemas.js';
+
+/** What every admitted caller may know: its own rights, and the names in the model. */
+export function nodeOperations({
+  gate,
+  model,
+  control,
+  ports,
+  softwareVersion,
+}: HttpEnvironment): Operation[] {
+  return [
+    operation({
+      id: 'getCaller',
+      method: 'GET',
+      path: '/v1/me',
+      summary: 'Get your account and its rights',
+      parameters: {},
+      answer: schemas.Caller,
+      async run(_, { context: { principal } }) {
+        const rights = gate.rightsOf(principal);
+        // Parsing drops whatever else the gate keeps beside the rights.
+        return schemas.Caller.parse({
+          account: rights === undefined ? undefined : principal,
+          rights,
+          plane: control === undefined ? 'data' : 'control',
+          ports,
+          softwareVersion,
+        });
+      },
+    }),
+    operation({
+      id: 'getModel',
+      method: 'GET',
+      path: '/v1/model',
+      summary: 'List the aggregates, event types, indexes and projections',
+      parameters: {},
+      answer: schemas.ModelNames,
+      run: async () => ({
+        aggregates: model.aggregates.map(({ type, eventTypes }) => ({ name: type, eventTypes })),
+        indexes: namesOf(model.indexes),
+        projections: namesOf(model.projections),
+      }),
+    }),
+  ];
+}
+
+/** Each name once, however many versions it has. */
+function namesOf(definitions: readonly (Index | Projection)[]): schemas.ModelNames['indexes'] {
+  const aggregates = new Map(definitions.map(({ name, aggregateType }) => [name, aggregateType]));
+  return [...aggregates].map(([name, aggregate]) => ({ name, aggregate }));
+}

@@ -1,0 +1,68 @@
+import type { FastifyReply } from 'fastify';
+import { z } from 'zod';
+import type { Credentials } from '../../core/access/gate.js';
+import type { CallContext } from '../../core/customer-store.js';
+import { HTTP_LIMITS } from './limits.js';
+
+const DEADLINE_MS_DEFAULT = 10_000;
+const deadlineMs = z
+  .int()
+  .min(1)
+  .max(HTTP_LIMITS.deadlineMsMax)
+  .default(DEADLINE_MS_DEFAULT)
+  .describe('Maximum time for the request.');
+
+/** A request that has been admitted and checked. */
+export interface Call<Body = unknown> {
+  readonly body: Body;
+  readonly context: CallContext;
+  readonly credentials: Credentials;
+  readonly reply: FastifyReply;
+  /** @param name in lower case */
+  header(name: string): string | undefined;
+}
+
+interface Description {
+  /** The name of the method in generated clients. */
+  readonly id: string;
+  readonly method: 'GET' | 'POST' | 'PUT' | 'DELETE';
+  /** With parameters in braces. */
+  readonly path: string;
+  readonly summary: string;
+  readonly description?: string;
+  /** Request headers, each with its meaning. */
+  readonly headers?: Readonly<Record<string, string>>;
+  /** What the answer's `ETag` holds, if it has one. */
+  readonly etag?: string;
+  /** Default: 200. */
+  readonly status?: number;
+  /** It sends Server-Sent Events by itself, and has no deadline. */
+  readonly isStream?: boolean;
+}
+
+interface Definition<Shape extends z.ZodRawShape, Body, Answer> extends Description {
+  /** Those that are not in the path come from the query. */
+  readonly parameters: Shape;
+  readonly body?: z.ZodType<Body>;
+  readonly answer?: z.ZodType<Answer>;
+  run(parameters: z.output<z.ZodObject<Shape>>, call: Call<Body>): Promise<NoInfer<Answer>>;
+}
+
+/** One method of one resource. Routes and the OpenAPI document are both made from it. */
+export interface Operation extends Description {
+  readonly parameters: z.ZodObject;
+  /** `parameters` as JSON Schema. */
+  readonly parameterSchemas: ReadonlyMap<string, z.core.JSONSchema.JSONSchema>;
+  readonly body?: z.ZodType;
+  readonly answer?: z.ZodType;
+  run(parameters: object, call: Call): Promise<unknown>;
+}
+
+export function operation<Shape extends z.ZodRawShape, Body = undefined, Answer = void>(
+  definition: Definition<Shape, Body, Answer>,
+): Operation {
+  const shape: z.ZodRawShape = definition.parameters;
+  const parameters = z.object(definition.isStream ? shape : { ...shape, deadlineMs });
+  const { properties = {} } = z.toJSONSchema(parameters, { io: 'input' });
+  return { ...definition, parameters, parameterSchemas: new Map(Object.entries(properties)) } as Operation;
+}

@@ -1,0 +1,100 @@
+import { z } from 'zod';
+import type { KeysRequest } from '../../core/customer-queries.js';
+import { LIMITS } from '../../core/limits.js';
+import type { HttpEnvironment } from './environment.js';
+import { StoredJson } from './json-text.js';
+import { type Operation, operation } from './operation.js';
+import { readJson } from './request-input.js';
+import { PAGE } from './request-parts.js';
+import * as schemas from './schemas.js';
+import { search, withStates } from './search.js';
+
+const KEYS = {
+  key: z.string().optional().describe('Only this key.'),
+  prefix: z.string().optional().describe('Keys that begin with this text, or lists with these members.'),
+  from: z.string().optional().describe('From this key on.'),
+  to: z.string().optional().describe('Up to this key, and without it.'),
+  keyFormat: z
+    .enum(['text', 'json'])
+    .default('text')
+    .describe('`json` is for keys that are numbers or lists.'),
+  descending: z.boolean().default(false),
+  ...PAGE,
+};
+const states = z.boolean().default(false).describe('Include the states.');
+
+/** Questions that concern all customers. */
+export function queryOperations(environment: HttpEnvironment): Operation[] {
+  return [findCustomers, searchCustomers, readProjection].map((make) => make(environment));
+}
+
+function findCustomers(environment: HttpEnvironment): Operation {
+  const { queries, model } = environment;
+  return operation({
+    id: 'findCustomers',
+    method: 'GET',
+    path: '/v1/customers',
+    summary: 'Find customers by an index, or list all',
+    parameters: { index: z.string().min(1).optional().describe('Such as `email`.'), ...KEYS, states },
+    answer: schemas.CustomerPage,
+    async run({ index, states, ...keys }, { context }) {
+      const page = await queries.find({ index, ...keysRequest(keys) }, context);
+      const aggregate = model.indexes.find(({ name }) => name === index)?.aggregateType ?? 'customer';
+      const found = page.customers.map(({ customerId, key }) => ({ customerId, aggregate, index, key }));
+      return {
+        customers: states ? await withStates(environment, found, context) : found,
+        nextPageToken: page.nextPageToken || undefined,
+      };
+    },
+  });
+}
+
+function searchCustomers(environment: HttpEnvironment): Operation {
+  return operation({
+    id: 'searchCustomers',
+    method: 'GET',
+    path: '/v1/search',
+    summary: 'Search the ids and all indexes at once',
+    parameters: {
+      q: z.string().min(1).max(LIMITS.keyBytesMax).describe('An id, a key, or the beginning of a key.'),
+      states,
+    },
+    answer: schemas.SearchResult,
+    async run({ q, states }, { context }) {
+      const result = await search(environment, q, context);
+      return states
+        ? { ...result, customers: await withStates(environment, result.customers, context) }
+        : result;
+    },
+  });
+}
+
+function readProjection({ queries }: HttpEnvironment): Operation {
+  return operation({
+    id: 'readProjection',
+    method: 'GET',
+    path: '/v1/projections/{name}',
+    summary: 'Read the totals of a projection',
+    parameters: { name: z.string().min(1), ...KEYS },
+    answer: schemas.ProjectionPage,
+    async run({ name, ...keys }, { context }) {
+      const page = await queries.readProjection({ projection: name, ...keysRequest(keys) }, context);
+      return {
+        entries: page.entries.map(({ key, value }) => ({ key, value: new StoredJson(value) })),
+        nextPageToken: page.nextPageToken || undefined,
+      };
+    },
+  });
+}
+
+function keysRequest(parameters: z.output<z.ZodObject<typeof KEYS>>): KeysRequest {
+  const { keyFormat, limit, pageToken = '', descending } = parameters;
+  const read = (name: 'key' | 'prefix' | 'from' | 'to') => {
+    const text = parameters[name];
+    return text === undefined || keyFormat === 'text'
+      ? text
+      : readJson(schemas.Key, text, `the parameter "${name}"`);
+  };
+  const keys = { equals: read('key'), prefix: read('prefix'), from: read('from'), to: read('to') };
+  return { keys, limit, pageToken, isDescending: descending };
+}

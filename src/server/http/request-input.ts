@@ -1,0 +1,160 @@
+/** Reads and checks what a request carries. No message repeats a part of the query, where a token may stand by mistake. */
+import type { IncomingMessage } from 'node:http';
+import { finished } from 'node:stream';
+import type { z } from 'zod';
+import { RingfoldError } from '../../core/errors.js';
+import { LIMITS } from '../../core/limits.js';
+import { parseExactJson } from '../../lib/exact-json.js';
+import { jsonPath } from '../../lib/json-path.js';
+import { shorten } from '../../lib/shorten.js';
+import { similarName } from '../../lib/similar-name.js';
+import type { Operation } from './operation.js';
+import { HttpRefusal } from './problem.js';
+
+const REASON_LENGTH_MAX = 300;
+const strictUtf8 = new TextDecoder('utf-8', { fatal: true });
+
+export function invalid(message: string): RingfoldError {
+  return new RingfoldError('INVALID_ARGUMENT', message);
+}
+
+export function badEncoding(): RingfoldError {
+  return invalid('the URL is not percent-encoded UTF-8; write a percent sign as %25');
+}
+
+export function notJson(): HttpRefusal {
+  return new HttpRefusal(415, 'send the body uncompressed, with "Content-Type: application/json"');
+}
+
+/** Unknown parameters are refused: a misspelt `aggregate` would otherwise remove the whole customer. */
+export function readParameters(
+  operation: Operation,
+  url: string,
+  inPath: Record<string, string>,
+): Record<string, unknown> {
+  const { parameterSchemas } = operation;
+  const given: Record<string, unknown> = {};
+  for (const [name, text] of [...Object.entries(inPath), ...queryOf(url)]) {
+    const schema = parameterSchemas.get(name);
+    if (schema === undefined) {
+      const known = [...parameterSchemas.keys()].filter((one) => !(one in inPath));
+      const meant = similarName(name, known);
+      const hint = meant === undefined ? `it takes ${known.join(', ')}` : `did you mean ${meant}?`;
+      throw invalid(`the query has an unknown parameter; ${hint}`);
+    }
+    if (schema.type === 'array') {
+      given[name] ??= [];
+      (given[name] as unknown[]).push(typed(text, Object(schema.items).type));
+    } else if (name in given) throw invalid(`the parameter ${name} is given twice`);
+    else given[name] = typed(text, schema.type);
+  }
+  return checked(operation.parameters, given, 'the parameter');
+}
+
+/** `URLSearchParams` would replace broken sequences without a word. */
+function queryOf(url: string): [string, string][] {
+  const start = url.indexOf('?');
+  if (start === -1) return [];
+  const query = url.slice(start + 1);
+  try {
+    decodeURIComponent(query);
+  } catch {
+    throw badEncoding();
+  }
+  return [...new URLSearchParams(query)];
+}
+
+function typed(text: string, type: unknown): unknown {
+  if (type === 'integer' && /^-?\d+$/.test(text)) return Number(text);
+  if (type === 'boolean' && /^(true|false|)$/i.test(text)) return text.toLowerCase() !== 'false';
+  return text;
+}
+
+function checked<Value>(schema: z.ZodType<Value>, value: unknown, what: string): Value {
+  const result = schema.safeParse(value);
+  if (result.success) return result.data;
+  const { path, message } = mostSpecific(result.error.issues[0]!);
+  const place = path.length === 0 ? what : `${what} "${jsonPath(path)}"`;
+  throw invalid(shorten(`${place} is wrong: ${message.replace('Invalid input: ', '')}`, REASON_LENGTH_MAX));
+}
+
+/** Of a union, the issue of the alternative that has the value's type. */
+function mostSpecific(issue: z.core.$ZodIssue): { path: PropertyKey[]; message: string } {
+  if (issue.code !== 'invalid_union') return issue;
+  const issues = issue.errors.flat();
+  const meant = issues.find(({ code, path }) => code !== 'invalid_type' || path.length > 0) ?? issues[0]!;
+  return { path: [...issue.path, ...meant.path], message: meant.message };
+}
+
+/** @throws INVALID_ARGUMENT also for numbers that would be rounded */
+export function readJson<Value>(schema: z.ZodType<Value>, source: string | Uint8Array, what: string): Value {
+  let value: unknown;
+  try {
+    value = parseExactJson(typeof source === 'string' ? source : strictUtf8.decode(source));
+  } catch (thrown) {
+    throw invalid(shorten(`${what} cannot be read as JSON: ${(thrown as Error).message}`, REASON_LENGTH_MAX));
+  }
+  return checked(schema, value, what);
+}
+
+export function hasBody({ headers }: IncomingMessage): boolean {
+  return headers['transfer-encoding'] !== undefined || Number(headers['content-length']) > 0;
+}
+
+/** Receives the bodies of one port, within a bound for each and one for all together. */
+export class BodyReader {
+  private freeBytes: number;
+
+  constructor(arrivingBytesMax: number) {
+    this.freeBytes = arrivingBytesMax;
+  }
+
+  /** @throws REQUEST_TOO_LARGE, RESOURCE_EXHAUSTED, CANCELLED, 415 */
+  async read(request: IncomingMessage): Promise<Buffer> {
+    const { 'content-type': type = '', 'content-encoding': encoding = 'identity' } = request.headers;
+    // A form on a foreign page cannot send this type.
+    if (!/^application\/json\s*(;|$)/i.test(type) || encoding !== 'identity') throw notJson();
+    if (Number(request.headers['content-length']) > LIMITS.requestBytesMax) throw tooLarge();
+    // One growing buffer: in a list, chunks of one byte would take far more memory than they count for.
+    let body = Buffer.alloc(0);
+    let sizeBytes = 0;
+    try {
+      return await new Promise((resolve, reject) => {
+        finished(request, (error) => {
+          if (error) reject(new RingfoldError('CANCELLED', 'the body was not sent to its end'));
+          else resolve(body.subarray(0, sizeBytes));
+        });
+        request.on('data', (chunk: Buffer) => {
+          try {
+            body = this.withRoom(body, sizeBytes + chunk.length);
+            sizeBytes += chunk.copy(body, sizeBytes);
+          } catch (error) {
+            reject(error);
+          }
+        });
+      });
+    } finally {
+      // The rest of a refused body is discarded, so that its sender can read the answer.
+      request.removeAllListeners('data');
+      this.freeBytes += body.length;
+      body = Buffer.alloc(0);
+    }
+  }
+
+  private withRoom(body: Buffer<ArrayBuffer>, neededBytes: number): Buffer<ArrayBuffer> {
+    if (neededBytes <= body.length) return body;
+    if (neededBytes > LIMITS.requestBytesMax) throw tooLarge();
+    const sizeBytes = Math.min(Math.max(neededBytes, 2 * body.length), LIMITS.requestBytesMax);
+    if (sizeBytes - body.length > this.freeBytes)
+      throw new RingfoldError('RESOURCE_EXHAUSTED', 'too many bodies are arriving at this port; try again');
+    this.freeBytes -= sizeBytes - body.length;
+    return Buffer.concat([body], sizeBytes);
+  }
+}
+
+function tooLarge(): RingfoldError {
+  const { requestBytesMax } = LIMITS;
+  return new RingfoldError('REQUEST_TOO_LARGE', `a body has at most ${requestBytesMax} bytes; split it`, {
+    details: { requestBytesMax },
+  });
+}

@@ -1,0 +1,343 @@
+/** The JSON of the HTTP API. These schemas check requests, type the handlers and the console, and make the OpenAPI document. */
+import { z } from 'zod';
+import { LIMITS } from '../../core/limits.js';
+
+export const COMPONENTS = z.registry<{ id: string }>();
+
+function named<Schema extends z.ZodType>(id: string, schema: Schema): Schema {
+  COMPONENTS.add(schema, { id });
+  return schema;
+}
+
+export const count = z.int().min(0).meta({ format: 'int64' });
+export const time = z.string().meta({ format: 'date-time' });
+export const aggregate = z.string().min(1).max(LIMITS.aggregateTypeBytesMax);
+export const ttlMs = count.min(1).max(LIMITS.valueTtlMsMax).describe('Delete the value after this time.');
+const UINT32_MAX = 2 ** 32 - 1;
+const listOf = <Item extends z.ZodType>(item: Item) => z.array(item).readonly();
+const names = listOf(z.string());
+const metadata = z.unknown().meta({ type: 'object', additionalProperties: true });
+const sessionToken = z.string().describe('A read with this `sessionToken` sees at least this state.');
+const nextPageToken = z
+  .string()
+  .optional()
+  .describe('The `pageToken` of the next page. Absent on the last one.');
+const repeated = z.boolean().describe('The `Idempotency-Key` was known, and nothing was changed.');
+
+export const AnyJson = named('AnyJson', z.unknown().describe('Any JSON.'));
+export const Key = named('Key', z.union([z.string(), z.number(), listOf(z.union([z.string(), z.number()]))]));
+
+export const Problem = named(
+  'Problem',
+  z.object({
+    title: z.string(),
+    status: z.int(),
+    detail: z.string().describe('What was wrong, and what to do.'),
+    code: z.string().describe('For programs, such as `REVISION_CONFLICT`.'),
+    retryable: z.boolean().describe('The same request may succeed later.'),
+    retryAfterMs: z.number().optional(),
+    details: z.record(z.string(), z.string()).optional(),
+  }),
+);
+
+export const NewEvent = named(
+  'NewEvent',
+  z.strictObject({
+    type: z.string(),
+    data: z.unknown().optional().describe('The model checks it. Default: `{}`.'),
+    metadata: metadata.optional(),
+    occurredAt: time.optional().describe('Default: now.'),
+    version: count.min(1).max(UINT32_MAX).optional().describe('Of the event type. Default: the newest.'),
+  }),
+);
+export const NewEvents = named('NewEvents', z.union([NewEvent, z.array(NewEvent)]));
+
+export const RecordedEvent = named(
+  'RecordedEvent',
+  z.object({
+    customerId: z.string(),
+    aggregate: z.string(),
+    revision: count,
+    type: z.string(),
+    version: count,
+    data: z.unknown(),
+    metadata,
+    occurredAt: time,
+    recordedAt: time,
+    appendId: z.string(),
+    actor: z.string().optional().describe('The account that appended it.'),
+  }),
+);
+
+export const EventPage = named(
+  'EventPage',
+  z.object({
+    events: listOf(RecordedEvent),
+    lastRevision: count.optional().describe('Of the stream. Absent if it has no events.'),
+    nextPageToken,
+  }),
+);
+
+const revisions = {
+  firstRevision: count,
+  lastRevision: z.int().meta({ format: 'int64' }),
+  filteredEvents: count.optional().describe('Events that a stage of the model dropped.'),
+};
+export const Appended = named('Appended', z.object({ ...revisions, repeated, sessionToken }));
+
+export const Customer = named(
+  'Customer',
+  z.object({
+    customerId: z.string(),
+    aggregate: z.string(),
+    revision: count,
+    recordedAt: time,
+    state: z.unknown(),
+    stateVersion: count,
+    sessionToken,
+  }),
+);
+
+export const Explanation = named(
+  'Explanation',
+  z.object({
+    value: z.unknown().optional().describe('Absent if the state has nothing at the path.'),
+    revision: z.int(),
+    events: listOf(RecordedEvent),
+  }),
+);
+
+export const Removed = named(
+  'Removed',
+  z.object({ removedStreams: count, removedValues: count, sessionToken }),
+);
+
+export const ValueList = named(
+  'ValueList',
+  z.object({
+    values: listOf(z.object({ name: z.string(), version: count, expiresAt: time.optional() })),
+  }),
+);
+
+export const Write = named(
+  'Write',
+  z.strictObject({
+    appends: z
+      .array(
+        z.strictObject({
+          aggregate: aggregate.default('customer'),
+          expected: z.union([count, z.enum(['any', 'no_stream', 'stream_exists'])]).default('any'),
+          events: z.array(NewEvent),
+        }),
+      )
+      .default([]),
+    values: z
+      .array(
+        z
+          .strictObject({
+            name: z.string(),
+            value: z.unknown().optional(),
+            delete: z.boolean().optional(),
+            expectedVersion: count.optional().describe('0: the value must not exist.'),
+            ttlMs: ttlMs.optional(),
+          })
+          .refine(
+            (change) => (change.value === undefined) === (change.delete === true),
+            'needs either "value" or "delete": true',
+          ),
+      )
+      .default([]),
+  }),
+);
+
+export const Written = named(
+  'Written',
+  z.object({
+    appends: listOf(z.object(revisions)),
+    valueVersion: count.describe('Of every value that was put.'),
+    repeated,
+    sessionToken,
+  }),
+);
+
+export const FoundCustomer = named(
+  'FoundCustomer',
+  z.object({
+    customerId: z.string(),
+    aggregate: z.string().describe('The aggregate of the index, and of `state`.'),
+    index: z.string().optional(),
+    key: Key.optional(),
+    state: z
+      .unknown()
+      .optional()
+      .describe('With `states`. Absent if it cannot be read, or the page is full.'),
+    revision: count.optional(),
+    recordedAt: time.optional(),
+  }),
+);
+export const CustomerPage = named(
+  'CustomerPage',
+  z.object({ customers: listOf(FoundCustomer), nextPageToken }),
+);
+
+export const SearchResult = named(
+  'SearchResult',
+  z.object({
+    customers: listOf(FoundCustomer),
+    hasMore: z.boolean(),
+    failures: names.describe('Why the result may be incomplete.'),
+  }),
+);
+
+export const ProjectionPage = named(
+  'ProjectionPage',
+  z.object({
+    entries: listOf(z.object({ key: Key, value: z.unknown() })),
+    nextPageToken,
+  }),
+);
+
+export const FailedEvent = named(
+  'FailedEvent',
+  z.object({
+    customerId: z.string(),
+    aggregate: z.string(),
+    revision: z.int(),
+    timer: z.string().optional().describe('Its name, if a timer failed.'),
+    parked: z.boolean(),
+    attempts: count,
+    message: z.string(),
+    retryAt: time.optional(),
+  }),
+);
+export const Consumer = named(
+  'Consumer',
+  z.object({
+    name: z.string(),
+    aggregates: names,
+    eventTypes: names.describe('Empty: all.'),
+    processes: count,
+    appendsBehind: count,
+    behindMs: z.number(),
+    waitingCount: count,
+    parkedCount: count,
+    failedEvents: listOf(FailedEvent),
+  }),
+);
+export const ConsumerList = named('ConsumerList', z.object({ consumers: listOf(Consumer) }));
+export const EventCount = named('EventCount', z.object({ events: count }));
+
+export const Caller = named(
+  'Caller',
+  z.object({
+    account: z.string().optional().describe('Absent while access control is off, like `rights`.'),
+    rights: z
+      .object({
+        read: names,
+        append: names,
+        remove: names,
+        operate: z.boolean(),
+        masked: z.boolean(),
+        indexes: names,
+        projections: names,
+        values: names,
+        consumers: names,
+      })
+      .optional(),
+    plane: z.enum(['data', 'control']).describe('Of this port.'),
+    ports: z
+      .object({ client: count, control: count, controlHttp: count.optional() })
+      .describe('Other ports of this node.'),
+    softwareVersion: z.string(),
+  }),
+);
+
+const derived = listOf(z.object({ name: z.string(), aggregate: z.string() }));
+export const ModelNames = named(
+  'ModelNames',
+  z.object({
+    aggregates: listOf(z.object({ name: z.string(), eventTypes: names })),
+    indexes: derived,
+    projections: derived,
+  }),
+);
+
+export const Member = named(
+  'Member',
+  z.object({
+    nodeId: z.string(),
+    address: z.string().describe('For gRPC clients.'),
+    zone: z.string(),
+    status: z.string().describe('`active`, `draining`, `dead` or `removed`.'),
+    health: z.string().describe('`alive`, `suspect`, `failed`, `left` or `unknown`.'),
+    answered: z.boolean(),
+    leaders: count,
+    replicas: count,
+    softwareVersion: z.string().optional(),
+    sizeBytes: count.optional(),
+  }),
+);
+export const Partition = named(
+  'Partition',
+  z.object({
+    partition: count,
+    leaderNodeId: z.string().optional(),
+    replicas: listOf(z.object({ nodeId: z.string(), role: z.string() })),
+    lagEntries: count.optional(),
+    sizeBytes: count.optional(),
+  }),
+);
+export const Cluster = named(
+  'Cluster',
+  z.object({
+    clusterId: z.string(),
+    nodeId: z.string().describe('The node that answers.'),
+    replicationFactor: count,
+    healthy: z.boolean(),
+    findings: listOf(
+      z.object({ severity: z.enum(['problem', 'warning']), kind: z.string(), message: z.string() }),
+    ),
+    members: listOf(Member),
+    partitions: listOf(Partition),
+  }),
+);
+export const Split = named('Split', z.object({ child: count, atHash: count }));
+
+export const Durations = named(
+  'Durations',
+  z.object({
+    count,
+    buckets: listOf(z.object({ upToMs: z.number(), count })).describe('Cumulative, as in Prometheus.'),
+  }),
+);
+export const Load = named(
+  'Load',
+  z.object({
+    atMs: z.number().describe('On a clock that starts with the process, like the counts.'),
+    appends: Durations,
+    lookups: Durations,
+  }),
+);
+
+export type Problem = z.output<typeof Problem>;
+export type NewEvent = z.output<typeof NewEvent>;
+export type RecordedEvent = z.output<typeof RecordedEvent>;
+export type EventPage = z.output<typeof EventPage>;
+export type Customer = z.output<typeof Customer>;
+export type Explanation = z.output<typeof Explanation>;
+export type ValueList = z.output<typeof ValueList>;
+export type Written = z.output<typeof Written>;
+export type FoundCustomer = z.output<typeof FoundCustomer>;
+export type CustomerPage = z.output<typeof CustomerPage>;
+export type SearchResult = z.output<typeof SearchResult>;
+export type ProjectionPage = z.output<typeof ProjectionPage>;
+export type FailedEvent = z.output<typeof FailedEvent>;
+export type Consumer = z.output<typeof Consumer>;
+export type ConsumerList = z.output<typeof ConsumerList>;
+export type Caller = z.output<typeof Caller>;
+export type ModelNames = z.output<typeof ModelNames>;
+export type Member = z.output<typeof Member>;
+export type Partition = z.output<typeof Partition>;
+export type Cluster = z.output<typeof Cluster>;
+export type Durations = z.output<typeof Durations>;
+export type Load = z.output<typeof Load>;

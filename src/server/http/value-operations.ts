@@ -1,0 +1,167 @@
+import { isUtf8 } from 'node:buffer';
+import { z } from 'zod';
+import type { ExpectedRevision, WriteRequest } from '../../core/customer-store.js';
+import { checkValueName } from '../../core/names.js';
+import { asBuffer } from '../../lib/bytes.js';
+import { momentText } from '../../lib/moment.js';
+import {
+  appendIdOf,
+  CHANGE_HEADERS,
+  expectationOf,
+  IDEMPOTENCY_HEADER,
+  jsonBytes,
+  proposedEvents,
+  revisionsJson,
+} from './change-parts.js';
+import type { HttpEnvironment } from './environment.js';
+import { StoredJson } from './json-text.js';
+import { type Call, type Operation, operation } from './operation.js';
+import { HttpRefusal } from './problem.js';
+import { invalid } from './request-input.js';
+import { CUSTOMER, FRESHNESS, freshnessOf } from './request-parts.js';
+import * as schemas from './schemas.js';
+
+const VALUE = { ...CUSTOMER, name: z.string().min(1) };
+const VALUE_PATH = '/v1/customers/{id}/values/{name}';
+
+/** State without history, and writes that change it together with streams. */
+export function valueOperations(environment: HttpEnvironment): Operation[] {
+  return [listValues, getValue, putValue, deleteValue, writeCustomer].map((make) => make(environment));
+}
+
+function listValues({ store }: HttpEnvironment): Operation {
+  return operation({
+    id: 'listValues',
+    method: 'GET',
+    path: '/v1/customers/{id}/values',
+    summary: "List the names of a customer's values",
+    parameters: { ...CUSTOMER, ...FRESHNESS },
+    answer: schemas.ValueList,
+    async run({ id, ...freshness }, { context }) {
+      const request = { customerId: id, names: [], namesOnly: true, ...freshnessOf(freshness) };
+      const { values } = await store.getValues(request, context);
+      return {
+        values: values.map(({ name, version, expiresAtMs }) => ({
+          name,
+          version,
+          expiresAt: expiresAtMs === 0 ? undefined : momentText(expiresAtMs),
+        })),
+      };
+    },
+  });
+}
+
+function getValue({ store }: HttpEnvironment): Operation {
+  return operation({
+    id: 'getValue',
+    method: 'GET',
+    path: VALUE_PATH,
+    summary: 'Get a value',
+    parameters: { ...VALUE, ...FRESHNESS },
+    answer: schemas.AnyJson,
+    etag: 'The version of the value.',
+    async run({ id, name, ...freshness }, { context, reply }) {
+      checkValueName(name);
+      const request = { customerId: id, names: [name], namesOnly: false, ...freshnessOf(freshness) };
+      const [found] = (await store.getValues(request, context)).values;
+      if (found === undefined)
+        throw new HttpRefusal(404, `customer ${JSON.stringify(id)} has no value ${JSON.stringify(name)}`);
+      if (!isJson(found.value)) throw new HttpRefusal(406, 'the value is not JSON; read it over gRPC');
+      reply.header('etag', `"${found.version}"`);
+      return new StoredJson(found.value);
+    },
+  });
+}
+
+/** gRPC takes any bytes as a value. */
+function isJson(bytes: Uint8Array): boolean {
+  try {
+    JSON.parse(asBuffer(bytes).toString());
+    return isUtf8(bytes);
+  } catch {
+    return false;
+  }
+}
+
+function putValue(environment: HttpEnvironment): Operation {
+  return operation({
+    id: 'putValue',
+    method: 'PUT',
+    path: VALUE_PATH,
+    summary: 'Put a value',
+    parameters: { ...VALUE, ttlMs: schemas.ttlMs.optional() },
+    headers: CHANGE_HEADERS,
+    body: schemas.AnyJson,
+    answer: schemas.Written,
+    etag: 'The new version of the value.',
+    async run({ id, name, ttlMs = 0 }, call) {
+      const values = [{ name, ttlMs, value: jsonBytes(call.body), expectedVersion: expectedVersionOf(call) }];
+      const written = await write(environment, { customerId: id, streams: [], values }, call);
+      call.reply.header('etag', `"${written.valueVersion}"`);
+      return written;
+    },
+  });
+}
+
+function deleteValue(environment: HttpEnvironment): Operation {
+  return operation({
+    id: 'deleteValue',
+    method: 'DELETE',
+    path: VALUE_PATH,
+    summary: 'Delete a value',
+    parameters: VALUE,
+    headers: CHANGE_HEADERS,
+    answer: schemas.Written,
+    run({ id, name }, call) {
+      const values = [{ name, ttlMs: 0, expectedVersion: expectedVersionOf(call) }];
+      return write(environment, { customerId: id, streams: [], values }, call);
+    },
+  });
+}
+
+function expectedVersionOf(call: Call): number | undefined {
+  const expected = expectationOf(call);
+  if (expected.kind === 'stream_exists') throw invalid('If-Match must name the version of the value');
+  if (expected.kind === 'exact') return expected.revision;
+  return expected.kind === 'no_stream' ? 0 : undefined;
+}
+
+function writeCustomer(environment: HttpEnvironment): Operation {
+  return operation({
+    id: 'writeCustomer',
+    method: 'POST',
+    path: '/v1/customers/{id}/writes',
+    summary: 'Change several streams and values of a customer atomically',
+    parameters: CUSTOMER,
+    headers: IDEMPOTENCY_HEADER,
+    body: schemas.Write,
+    answer: schemas.Written,
+    run({ id }, call) {
+      if (expectationOf(call).kind !== 'any')
+        throw invalid('a write takes its conditions in the body: "expected" and "expectedVersion"');
+      const streams = call.body.appends.map(({ aggregate, expected, events }) => ({
+        aggregateType: aggregate,
+        expected: (typeof expected === 'number'
+          ? { kind: 'exact', revision: expected }
+          : { kind: expected }) satisfies ExpectedRevision,
+        events: proposedEvents(events),
+      }));
+      const values = call.body.values.map(({ name, value, expectedVersion, ttlMs = 0 }) => ({
+        name,
+        expectedVersion,
+        ttlMs,
+        value: value === undefined ? undefined : jsonBytes(value),
+      }));
+      return write(environment, { customerId: id, streams, values }, call);
+    },
+  });
+}
+
+async function write(
+  { store }: HttpEnvironment,
+  change: Omit<WriteRequest, 'appendId'>,
+  call: Call,
+): Promise<schemas.Written> {
+  const { streams, ...result } = await store.write({ ...change, appendId: appendIdOf(call) }, call.context);
+  return { appends: streams.map(revisionsJson), ...result };
+}

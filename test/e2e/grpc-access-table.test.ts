@@ -1,0 +1,278 @@
+/** Account × call × port, cell by cell. The console is a page on the two HTTP ports, and makes these same requests. */
+import { afterAll, beforeAll, expect, it } from 'vitest';
+import {
+  type AdminClient,
+  type Client,
+  customer,
+  defineProjection,
+  type Rights,
+} from '../../src/client/index.js';
+import type { CLUSTER_ADMIN_SERVICE } from '../../src/codec/cluster-admin-service.js';
+import { customerHash } from '../../src/core/hash.js';
+import { NO_BYTES } from '../../src/lib/bytes.js';
+import { collect } from '../support/collect.js';
+import { type GuardedNode, startGuardedNode } from '../support/guarded-node.js';
+import { waitUntil } from '../support/wait-until.js';
+
+const ACCOUNTS = {
+  monitor: {},
+  reader: { read: ['customer'] },
+  auditor: { read: ['*'] },
+  other: { read: ['activity'], append: ['activity'], remove: ['activity'] },
+  writer: { append: ['customer'] },
+  eraser: { remove: ['*'] },
+  masked: { read: ['*'], masked: true },
+  granted: { masked: true, indexes: ['email'], projections: ['count'], values: ['cart'] },
+  worker: { read: ['customer'], consumers: ['mail'] },
+  ops: { operate: true },
+} satisfies Record<string, Partial<Rights>>;
+type Name = keyof typeof ACCOUNTS;
+
+const EVERYBODY = Object.keys(ACCOUNTS) as Name[];
+const UNMASKED: Name[] = ['reader', 'auditor', 'worker'];
+const READERS: Name[] = [...UNMASKED, 'masked'];
+const TAGGED = { type: 'tagged', data: { tag: 'vip' } };
+const HISTORY = {
+  customerId: 'bo',
+  customerHash: customerHash('', 'bo'),
+  customerDigest: NO_BYTES,
+  removals: [],
+  removedAppends: [],
+  events: [],
+};
+
+/** Who may; the call over gRPC; the request over HTTP, as `METHOD path body`. */
+type Row<Caller> = [allowed: Name[], grpc: ((caller: Caller) => Promise<unknown>) | undefined, http?: string];
+
+const DATA: Record<string, Row<Client>> = {
+  get: [READERS, (client) => client.get('ana'), 'GET /v1/customers/{id}'],
+  getMany: [READERS, (client) => client.getMany(['ana']).then(throwFirstError)],
+  read: [READERS, (client) => collect(client.read('ana')), 'GET /v1/customers/{id}/events'],
+  explain: [READERS, (client) => client.explain('ana', 'tags'), 'GET /v1/customers/{id}/why?path=tags'],
+  subscribe: [
+    READERS,
+    (client) => first(client.subscribe({ aggregates: ['customer'] })),
+    'GET /v1/feed?aggregate=customer',
+  ],
+  'subscribe to all': [[...READERS, 'other'], (client) => first(client.subscribe()), 'GET /v1/feed'],
+  append: [
+    ['writer'],
+    (client) => client.append('ana', TAGGED),
+    `POST /v1/customers/{id}/events ${JSON.stringify(TAGGED)}`,
+  ],
+  appendMany: [
+    ['writer'],
+    (client) => client.appendMany([{ customerId: 'ana', events: TAGGED }]).then(throwFirstError),
+  ],
+  'write to two aggregates': [
+    [],
+    (client) =>
+      client.write('ana', { appends: [{ events: TAGGED }, { aggregate: 'activity', events: TAGGED }] }),
+    `POST /v1/customers/{id}/writes ${JSON.stringify({ appends: [{ events: [TAGGED] }, { aggregate: 'activity', events: [TAGGED] }] })}`,
+  ],
+  'put a value': [
+    ['writer'],
+    (client) => client.values.put('ana', 'mail', 1),
+    'PUT /v1/customers/{id}/values/{name} 1',
+  ],
+  'delete a value': [
+    ['writer'],
+    (client) => client.values.delete('ana', 'mail'),
+    'DELETE /v1/customers/{id}/values/{name}',
+  ],
+  'get a value': [
+    UNMASKED,
+    (client) => client.values.get('ana', 'mail'),
+    'GET /v1/customers/{id}/values/{name}',
+  ],
+  'list values': [
+    [...UNMASKED, 'granted'],
+    (client) => client.values.list('ana'),
+    'GET /v1/customers/{id}/values',
+  ],
+  'remove a customer': [['eraser'], (client) => client.remove('ana'), 'DELETE /v1/customers/{id}'],
+  'remove a stream': [
+    ['eraser', 'other'],
+    (client) => client.remove('ana', { aggregate: 'activity' }),
+    'DELETE /v1/customers/{id}?aggregate=activity',
+  ],
+  list: [[...READERS, 'ops'], (client) => client.list().toArray(), 'GET /v1/customers'],
+  find: [
+    [...UNMASKED, 'granted'],
+    (client) => client.find('email', 'a').toArray(),
+    'GET /v1/customers?index=email&key=a',
+  ],
+  search: [[...READERS, 'other', 'granted'], undefined, 'GET /v1/search?q=a'],
+  projection: [UNMASKED, (client) => client.for('mail').get('all'), 'GET /v1/projections/{name}'],
+  'granted projection': [
+    [...UNMASKED, 'granted'],
+    (client) => client.for('count').get('all'),
+    'GET /v1/projections/count',
+  ],
+  export: [['auditor', 'ops'], (client) => collect(client.histories())],
+  restore: [['ops'], (client) => client.restore([HISTORY]).then(throwFirstError)],
+  consume: [['worker'], consumeOne],
+  'list consumers': [['worker', 'ops'], (client) => client.consumers.list(), 'GET /v1/consumers'],
+  retry: [['worker', 'ops'], (client) => client.consumers.retry('mail'), 'POST /v1/consumers/{name}/retry'],
+  skip: [['worker', 'ops'], (client) => client.consumers.skip('mail'), 'POST /v1/consumers/{name}/skip'],
+  forget: [['worker', 'ops'], (client) => client.consumers.forget('mail'), 'DELETE /v1/consumers/{name}'],
+  me: [EVERYBODY, undefined, 'GET /v1/me'],
+  model: [EVERYBODY, undefined, 'GET /v1/model'],
+};
+
+/** Changes name a node or partition that does not exist. */
+const CONTROL: Record<keyof typeof CLUSTER_ADMIN_SERVICE, Row<AdminClient>> = {
+  listMembers: [['ops'], (admin) => admin.listMembers(), 'GET /v1/cluster'],
+  listPartitions: [['ops'], (admin) => admin.listPartitions()],
+  describeNode: [['ops'], (admin) => admin.describeNode(), 'GET /v1/cluster/load'],
+  watchTopology: [['ops'], (admin) => first(admin.watchTopology())],
+  watchMembers: [['ops'], (admin) => first(admin.watchMembers())],
+  transferLeader: [
+    ['ops'],
+    (admin) => admin.transferLeader(9, 'x'),
+    'POST /v1/cluster/partitions/{partition}/transfer-leader?to=x',
+  ],
+  drain: [['ops'], (admin) => admin.drain('x'), 'POST /v1/cluster/nodes/{nodeId}/drain'],
+  undrain: [['ops'], (admin) => admin.undrain('x'), 'POST /v1/cluster/nodes/{nodeId}/undrain'],
+  upgrade: [['ops'], (admin) => admin.upgrade()],
+  splitPartition: [
+    ['ops'],
+    (admin) => admin.splitPartition({ partition: 9 }),
+    'POST /v1/cluster/partitions/{partition}/split',
+  ],
+  movePartition: [['ops'], (admin) => admin.movePartition({ partition: 9, fromNodeId: 'x', toNodeId: 'y' })],
+  snapshot: [['ops'], (admin) => collect(admin.snapshot({ partition: 0 }))],
+  listAccounts: [['ops'], (admin) => admin.access.list()],
+  changeAccess: [['ops'], (admin) => admin.access.grant('new', {})],
+};
+
+const PARAMETERS: Record<string, string> = { id: 'ana', name: 'mail', partition: '9', nodeId: 'x' };
+
+interface Caller {
+  name: string;
+  token: string;
+  client: Client;
+  admin: AdminClient;
+}
+
+let guarded: GuardedNode;
+const callers: Caller[] = [];
+
+beforeAll(async () => {
+  const counter = (name: string) =>
+    defineProjection({
+      name,
+      version: 1,
+      from: { aggregate: customer },
+      key: () => 'all',
+      initial: 0,
+      add: (n) => n + 1,
+      merge: (a, b) => a + b,
+    });
+  guarded = await startGuardedNode({ aggregates: [counter('count'), counter('mail')] });
+  const { grant, access, clientWith, adminWith } = guarded;
+  const add = (name: string, token: string) =>
+    callers.push({ name, token, client: clientWith(token), admin: adminWith(token) });
+  const mighty = { operate: true, read: ['*'] };
+  add('expired', (await access.grant('expired', mighty, { validMs: 1 })).token!);
+  add('revoked', await grant('revoked', mighty));
+  await access.revoke('revoked');
+  add('none', '');
+  add('wrong', 'rf_wrong');
+  for (const name of EVERYBODY) add(name, await grant(name, ACCOUNTS[name]));
+});
+
+afterAll(() => guarded.stop());
+
+it.each(Object.entries(DATA))('%s', async (_, [allowed, grpc, http]) => {
+  await guarded.root.append('ana', TAGGED);
+  if (grpc !== undefined) await expectRow(allowed, ({ client }) => codeOf(grpc(client)));
+  if (http === undefined) return;
+  await expectRow(allowed, ({ token }) => codeOver(guarded.node.httpUrl!, http, token));
+  const operators = allowed.filter((name) => name === 'ops');
+  await expectRow(operators, ({ token }) => codeOver(guarded.node.controlHttpUrl!, http, token));
+});
+
+it.each(Object.entries(CONTROL))('control: %s', async (_, [allowed, grpc, http]) => {
+  await expectRow(allowed, ({ admin }) => codeOf(grpc!(admin)));
+  if (http === undefined) return;
+  await expectRow(allowed, ({ token }) => codeOver(guarded.node.controlHttpUrl!, http, token));
+  expect(await statusOf(guarded.node.httpUrl!, http, guarded.rootToken)).toBe(404);
+});
+
+it('metrics need any account, health checks none', async () => {
+  await expectRow(EVERYBODY, ({ token }) =>
+    codeOver(`http://${guarded.node.metricsAddress}`, 'GET /metrics', token),
+  );
+  expect(await statusOf(`http://${guarded.node.metricsAddress}`, 'GET /readyz', '')).toBe(200);
+});
+
+it('has a row for every operation of the HTTP API', async () => {
+  const { paths } = (await (await fetch(`${guarded.node.controlHttpUrl}/openapi.json`)).json()) as {
+    paths: object;
+  };
+  const served = Object.entries(paths).flatMap(([path, methods]) =>
+    Object.keys(methods).map((method) => `${method.toUpperCase()} ${path}`),
+  );
+  const tested = [...Object.values(DATA), ...Object.values(CONTROL)].map(([, , http]) =>
+    http?.split(/[ ?]/, 2).join(' '),
+  );
+  expect(served.filter((operation) => !tested.includes(operation))).toEqual([]);
+});
+
+async function expectRow(
+  allowed: readonly string[],
+  call: (caller: Caller) => Promise<string>,
+): Promise<void> {
+  for (const caller of callers) {
+    const refusal = caller.name in ACCOUNTS ? 'PERMISSION_DENIED' : 'UNAUTHENTICATED';
+    expect(await call(caller), caller.name).toBe(allowed.includes(caller.name) ? 'allowed' : refusal);
+  }
+}
+
+/** Being told that there is no such node or consumer means that the call was let in. */
+function codeOf(call: Promise<unknown>): Promise<string> {
+  return call.then(
+    () => 'allowed',
+    ({ code }) => (code === 'INVALID_ARGUMENT' ? 'allowed' : code),
+  );
+}
+
+async function codeOver(origin: string, request: string, token: string): Promise<string> {
+  const status = await statusOf(origin, request, token);
+  return (
+    { 401: 'UNAUTHENTICATED', 403: 'PERMISSION_DENIED' }[status] ??
+    (status < 500 ? 'allowed' : String(status))
+  );
+}
+
+async function statusOf(origin: string, request: string, token: string): Promise<number> {
+  const [method, path = '', body] = request.split(' ');
+  const url = `${origin}${path.replace(/\{(\w+)\}/g, (_, name) => PARAMETERS[name]!)}`;
+  const headers = {
+    ...(token && { authorization: `Bearer ${token}` }),
+    ...(body && { 'content-type': 'application/json' }),
+  };
+  let status = 0;
+  await waitUntil(async () => {
+    const response = await fetch(url, { method, headers, body });
+    await response.body?.cancel();
+    status = response.status;
+    return status !== 429;
+  }, 'the control plane takes another call');
+  return status;
+}
+
+async function first(items: AsyncIterable<unknown>): Promise<void> {
+  for await (const _ of items) return;
+}
+
+function throwFirstError([outcome]: readonly object[]): void {
+  if (outcome instanceof Error) throw outcome;
+  if (outcome !== undefined && 'error' in outcome) throw outcome.error;
+}
+
+function consumeOne(client: Client): Promise<void> {
+  const consumer = client.consume('mail', { from: 'beginning' }, (): void => void consumer.close());
+  return consumer.closed;
+}

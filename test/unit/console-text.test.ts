@@ -1,0 +1,55 @@
+import { execFileSync } from 'node:child_process';
+import Papa from 'papaparse';
+import { describe, expect, it } from 'vitest';
+import { commandText, csvText } from '../../console/export-text.js';
+import { fieldText } from '../../console/format.js';
+import { quantileMs } from '../../console/rates.js';
+
+describe('the console', () => {
+  it.each([
+    ['=1+1', "'=1+1"],
+    [' @A1', "' @A1"],
+    ['-1', "'-1"],
+    [-1, '-1'],
+    ['a;+1', "a;'+1"],
+    ['a","b', 'a","b'],
+    ['\r\n=1\u001b', '\\u000d\\u000a=1\\u001b'],
+  ])('writes %j into CSV as %j', (value, cell) => {
+    expect(Papa.parse(csvText([{ '=a': { b: value } }]).trim(), { delimiter: ',' }).data).toEqual([
+      ["'=a.b"],
+      [cell],
+    ]);
+  });
+
+  it('quotes ids so that a shell passes them on unchanged', () => {
+    const operands = ['-x', "it's $(echo a) `echo b` *", "\u001b[2J\n'🙂\\ 100%", ''];
+    const command = commandText({ name: 'get', operands, options: { limit: 0, json: true, states: false } });
+    expect(command).not.toMatch(/\p{Cc}/u);
+    const printed = execFileSync('bash', ['-c', `ringfold() { printf '%s\\0' "$@"; }; ${command}`], {
+      encoding: 'utf8',
+    });
+    expect(printed.split('\0').slice(0, -1)).toEqual(['get', '--limit', '0', '--json', '--', ...operands]);
+  });
+
+  it("shows money in its currency's unit, and other numbers as they are", () => {
+    expect(fieldText({ path: ['EUR', 'paidMinor'], value: 499 })).toMatch(/4[.,]99/);
+    expect(fieldText({ path: ['amountMinor'], value: 499, parent: { currency: 'JPY' } })).toMatch(/499/);
+    expect(fieldText({ path: ['versionMinor'], value: 499 })).toBe('499');
+    expect(fieldText({ path: ['seenAtMs'], value: 1e18 })).toBe(String(1e18));
+  });
+
+  it('takes latencies from the requests between two samples', () => {
+    const sample = (fast: number, slow: number, count: number) => ({
+      count,
+      buckets: [
+        { upToMs: 1, count: fast },
+        { upToMs: 5, count: slow },
+      ],
+    });
+    const before = sample(1000, 1000, 1000);
+    expect([0.1, 0.5, 0.99].map((share) => quantileMs(before, sample(1020, 1080, 1100), share))).toEqual([
+      0.5, 3, 5,
+    ]);
+    expect(quantileMs(before, before, 0.5)).toBeUndefined();
+  });
+});
