@@ -1,0 +1,122 @@
+"""Calls that outlast the failure of a node: retries, timeouts, and streams that resume."""
+
+import asyncio
+from collections.abc import AsyncGenerator, Awaitable, Callable
+from contextlib import aclosing
+from time import monotonic
+from typing import TypeVar
+
+from . import _messages as pb
+from ._cluster import Cluster, backoff_seconds
+from ._connection import Connection
+from ._errors import RingfoldError, is_transient, proves_not_executed, unavailable
+from ._requests import encode
+from ._target import checked_timeout
+
+CALLS_UNDER_WAY_MAX = 512
+# A node that is cut off from its cluster can hold a call although the others could answer it.
+FIRST_ATTEMPT_SECONDS_MAX = 3.0
+
+_Result = TypeVar("_Result")
+_Attempt = Callable[[Connection, float], Awaitable[_Result]]
+
+
+class Calls:
+    def __init__(self, cluster: Cluster) -> None:
+        self._cluster = cluster
+        self._places = asyncio.Semaphore(CALLS_UNDER_WAY_MAX)
+
+    def seconds(self, timeout: float | None) -> float:
+        return self._cluster.target.timeout if timeout is None else checked_timeout(timeout)
+
+    async def exchange(
+        self, customer_id: str, call: pb.ExchangeCall, timeout: float | None, is_idempotent: bool = True
+    ) -> pb.ExchangeAnswer:
+        return await self._retry(
+            lambda node, seconds: node.exchange.call(call, seconds), customer_id, timeout, is_idempotent
+        )
+
+    async def unary(
+        self, method: str, request: "pb._Message", customer_id: str | None, timeout: float | None
+    ) -> bytes:
+        encoded = encode(request)
+        return await self._retry(lambda node, _: node.channel.unary(method, encoded), customer_id, timeout)
+
+    async def stream(
+        self,
+        method: str,
+        request: "pb._Message",
+        customer_id: str | None,
+        timeout: float | None,
+        resume_timeout: float | None,
+    ) -> AsyncGenerator[bytes, None]:
+        """Sends `request` again when the stream breaks: change it after each response to ask for the rest."""
+
+        async def begin(node: Connection, _: float) -> tuple[bytes | None, AsyncGenerator[bytes, None]]:
+            responses = node.channel.stream(method, encode(request))
+            return await anext(responses, None), responses
+
+        while True:
+            first, rest = await self._retry(begin, customer_id, timeout)
+            try:
+                async with aclosing(rest):
+                    if first is not None:
+                        yield first
+                    async for response in rest:
+                        yield response
+                return
+            except RingfoldError as error:
+                if not is_transient(error):
+                    raise
+                await asyncio.sleep(max(error.retry_after, backoff_seconds(1)))
+            timeout = resume_timeout
+
+    async def _retry(
+        self,
+        attempt: _Attempt[_Result],
+        customer_id: str | None,
+        timeout: float | None,
+        is_idempotent: bool = True,
+    ) -> _Result:
+        seconds = self.seconds(timeout)
+        deadline = monotonic() + seconds
+        node: Connection | None = None
+        reason: RingfoldError | None = None
+        failures = 0
+        try:
+            async with asyncio.timeout(seconds), self._places:
+                while True:
+                    node = await self._cluster.choose(customer_id, avoided=node)
+                    try:
+                        if is_idempotent and failures == 0 and len(self._cluster.connected) > 1:
+                            return await _briefly(attempt(node, deadline - monotonic()), node)
+                        return await attempt(node, deadline - monotonic())
+                    except RingfoldError as error:
+                        if not (is_transient(error) if is_idempotent else proves_not_executed(error)):
+                            raise
+                        reason = error
+                    failures += 1
+                    self._cluster.demote(node)
+                    await asyncio.sleep(max(reason.retry_after, backoff_seconds(failures)))
+        except TimeoutError:
+            raise self._gave_up(reason if is_idempotent else None, seconds) from None
+
+    def _gave_up(self, reason: RingfoldError | None, seconds: float) -> RingfoldError:
+        if not self._cluster.connected:
+            reason = self._cluster.why_unreachable()
+        if reason is None:
+            return timed_out(seconds)
+        message = f"{reason.message} (gave up after {seconds:g} s)"
+        return RingfoldError(reason.code, message, reason.details, reason.retryable, reason.retry_after)
+
+
+def timed_out(seconds: float) -> RingfoldError:
+    return RingfoldError("DEADLINE_EXCEEDED", f"no answer within {seconds:g} s", retryable=True)
+
+
+async def _briefly(attempt: Awaitable[_Result], node: Connection) -> _Result:
+    try:
+        async with asyncio.timeout(FIRST_ATTEMPT_SECONDS_MAX):
+            return await attempt
+    except TimeoutError:
+        raise unavailable(node.address, "the node is slow to answer") from None

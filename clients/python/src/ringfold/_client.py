@@ -1,0 +1,391 @@
+"""The calls that programs make."""
+
+import asyncio
+import json
+import math
+from collections.abc import AsyncGenerator, Awaitable, Callable, Sequence
+from contextlib import aclosing
+from datetime import datetime
+from typing import Any, Literal, Self, TypeVar
+from uuid import UUID
+from weakref import WeakValueDictionary
+
+from . import _messages as pb
+from . import _requests as requests
+from . import _results as results
+from ._calls import Calls, timed_out
+from ._cluster import Cluster, backoff_seconds
+from ._errors import ConflictError, RingfoldError, invalid
+from ._target import Target, Tls, parse_target
+from ._types import (
+    Append,
+    AppendResult,
+    Batch,
+    Consistency,
+    DeleteValue,
+    Event,
+    Expected,
+    Explanation,
+    Found,
+    Key,
+    KeyRange,
+    Lookup,
+    PutValue,
+    RecordedEvent,
+    RemoveResult,
+    WriteResult,
+)
+from ._values import Values
+
+PAGE_ITEMS_MAX = 1000
+
+_Item = TypeVar("_Item")
+_Decision = Event | Sequence[Event] | None
+_Decide = Callable[[Any], _Decision | Awaitable[_Decision]]
+
+
+def connect(
+    url: str,
+    *,
+    token: str | None = None,
+    tls: Tls | None = None,
+    timeout: float | None = None,
+    discover: bool | None = None,
+) -> "Client":
+    """Returns a client at once; it connects with its first call. Use it with `async with`, or close it.
+
+    Args:
+        url: `ringfold://[TOKEN@]host:port[,host:port...]`. One node is enough.
+        token: Default: the one in `url`, or else the variable RINGFOLD_TOKEN.
+        tls: Default: no encryption.
+        timeout: Seconds that a call may take, retries included. Default: 10.
+        discover: With False, the client uses only the nodes in `url`. Default: True.
+    """
+    return Client(parse_target(url, token, tls, timeout, discover))
+
+
+class Client:
+    """A client of a cluster, made by `connect`. All tasks of one event loop can share it.
+
+    Calls fail with RingfoldError. Their `timeout` is in seconds and includes retries.
+    """
+
+    def __init__(self, target: Target) -> None:
+        self._cluster = Cluster(target)
+        self._calls = Calls(self._cluster)
+        self._turns: WeakValueDictionary[tuple[str, str], asyncio.Lock] = WeakValueDictionary()
+        self.values = Values(self._calls)
+
+    def __repr__(self) -> str:
+        return f"<ringfold.Client {','.join(self._cluster.target.seeds)}>"
+
+    async def __aenter__(self) -> Self:
+        return self
+
+    async def __aexit__(self, *_: object) -> None:
+        await self.close()
+
+    async def close(self) -> None:
+        """Closes the connections. Calls under way fail with CLOSED."""
+        await self._cluster.close()
+
+    async def append(
+        self,
+        customer_id: str,
+        events: Event | Sequence[Event],
+        *,
+        aggregate: str = "customer",
+        expected: Expected = "any",
+        append_id: UUID | str | None = None,
+        timeout: float | None = None,
+    ) -> AppendResult:
+        """Appends events atomically and durably. Raises ConflictError if the stream is not as `expected`.
+
+        The client's own retries are applied once. To make yours safe as well, pass the same `append_id`.
+        """
+        request = pb.AppendRequest(
+            customer_id=customer_id,
+            aggregate_type=aggregate,
+            append_id=requests.append_id(append_id),
+            expected_revision=requests.expected_revision(expected),
+            events=requests.events(events),
+        )
+        answer = await self._calls.exchange(customer_id, pb.ExchangeCall(append=request), timeout)
+        return results.appended(answer.append, answer.append)
+
+    async def get(
+        self,
+        customer_id: str,
+        *,
+        aggregate: str = "customer",
+        at_revision: int | None = None,
+        at_time: datetime | None = None,
+        consistency: Consistency | None = None,
+        session_token: str | None = None,
+        timeout: float | None = None,
+    ) -> Lookup | None:
+        """Returns the state, now or at an earlier point; None if the stream has no events or was removed.
+
+        `consistency` is "linearizable" by default, and "session" if you pass a `session_token`.
+        """
+        if at_revision is not None and at_time is not None:
+            raise invalid("give at_revision or at_time, not both")
+        request = pb.GetRequest(
+            customer_id=customer_id,
+            aggregate_type=aggregate,
+            at_revision=requests.number(at_revision, "at_revision"),
+            at_time_ms=requests.milliseconds(at_time, "at_time"),
+            consistency=requests.consistency(consistency, session_token),
+            session_token=session_token,
+        )
+        answer = await self._calls.exchange(customer_id, pb.ExchangeCall(get=request), timeout)
+        return results.lookup(answer.get)
+
+    async def update(
+        self,
+        customer_id: str,
+        decide: _Decide,
+        *,
+        aggregate: str = "customer",
+        retries: int = 10,
+        timeout: float | None = None,
+    ) -> AppendResult | None:
+        """Appends what `decide` returns for the current state, which is None for a new customer.
+
+        If somebody else appends in between, `decide` runs again, at most `retries` times. Updates of one
+        stream through this client take turns. Returns None if `decide` returns no events.
+        """
+        seconds = self._calls.seconds(timeout)
+        deadline = asyncio.timeout(seconds)
+        try:
+            async with deadline, self._turns.setdefault((customer_id, aggregate), asyncio.Lock()):
+                return await self._update(customer_id, decide, aggregate, retries, seconds)
+        except TimeoutError:
+            if deadline.expired():
+                raise timed_out(seconds) from None
+            raise
+
+    async def _update(
+        self, customer_id: str, decide: _Decide, aggregate: str, retries: int, timeout: float
+    ) -> AppendResult | None:
+        conflicts = 0
+        while True:
+            found = await self.get(customer_id, aggregate=aggregate, timeout=timeout)
+            decision = decide(found.state if found else None)
+            events = await decision if isinstance(decision, Awaitable) else decision
+            if not events:
+                return None
+            expected: Expected = found.revision if found else "no_stream"
+            try:
+                return await self.append(
+                    customer_id, events, aggregate=aggregate, expected=expected, timeout=timeout
+                )
+            except ConflictError:
+                conflicts += 1
+                if conflicts > retries:
+                    raise
+            await asyncio.sleep(backoff_seconds(min(conflicts, 4)))
+
+    async def write(
+        self,
+        customer_id: str,
+        *changes: Append | PutValue | DeleteValue,
+        append_id: UUID | str | None = None,
+        timeout: float | None = None,
+    ) -> WriteResult:
+        """Changes several aggregates and values of a customer: all of them, or none."""
+        call = requests.write(customer_id, changes, append_id)
+        return results.written((await self._calls.exchange(customer_id, call, timeout)).write)
+
+    async def remove(
+        self,
+        customer_id: str,
+        *,
+        aggregate: str | None = None,
+        expected_revision: int | None = None,
+        timeout: float | None = None,
+    ) -> RemoveResult:
+        """Removes a customer, or one `aggregate` of theirs, for good.
+
+        A repeat would remove what was appended since, so the client does not retry when the outcome is
+        unknown. After UNAVAILABLE or DEADLINE_EXCEEDED, look with `get` before you call this again.
+        """
+        if aggregate == "":
+            raise invalid("aggregate is empty; leave it out to remove the whole customer")
+        request = pb.RemoveRequest(
+            customer_id=customer_id,
+            aggregate_type=aggregate,
+            expected_revision=requests.number(expected_revision, "expected_revision"),
+        )
+        call = pb.ExchangeCall(remove=request)
+        removed = (await self._calls.exchange(customer_id, call, timeout, is_idempotent=False)).remove
+        return RemoveResult(removed.removed_streams, removed.removed_values, removed.session_token)
+
+    async def read(
+        self,
+        customer_id: str,
+        *,
+        aggregate: str = "customer",
+        backwards: bool = False,
+        from_revision: int | None = None,
+        to_revision: int | None = None,
+        limit: int | None = None,
+        as_stored: bool = False,
+        consistency: Consistency | None = None,
+        session_token: str | None = None,
+        timeout: float | None = None,
+    ) -> AsyncGenerator[RecordedEvent, None]:
+        """Yields the events of a stream, in their newest shape unless `as_stored`.
+
+        Both revisions are included. `timeout` applies to the start, and to each restart after a failure.
+        """
+        request = pb.ReadRequest(
+            customer_id=customer_id,
+            aggregate_type=aggregate,
+            direction=pb.DIRECTION_BACKWARDS if backwards else pb.DIRECTION_FORWARDS,
+            from_revision=requests.number(from_revision, "from_revision"),
+            to_revision=requests.number(to_revision, "to_revision"),
+            limit=requests.number(limit, "limit", 1),
+            as_stored=as_stored,
+            consistency=requests.consistency(consistency, session_token),
+            session_token=session_token,
+        )
+        async with aclosing(self._calls.stream("Read", request, customer_id, timeout, timeout)) as responses:
+            async for response in responses:
+                for event in pb.ReadResponse.FromString(response).events:
+                    yield results.event(event)
+                    following = event.revision + (-1 if backwards else 1)
+                    if following < 0 or request.limit == 1 or event.revision == to_revision:
+                        return
+                    request.from_revision = following
+                    request.limit = max(request.limit - 1, 0)
+
+    async def subscribe(
+        self,
+        *,
+        start: Literal["beginning", "now"] = "now",
+        checkpoint: str | None = None,
+        aggregates: Sequence[str] = (),
+        event_types: Sequence[str] = (),
+        removals: bool = False,
+        as_stored: bool = False,
+        timeout: float | None = None,
+    ) -> AsyncGenerator[Batch, None]:
+        """Yields the events of all customers: after `checkpoint` if there is one, or else from `start`.
+
+        It begins when you iterate, and `timeout` applies until the first batch. From then on it outlasts
+        any outage, and neither skips nor repeats an event.
+        """
+        if start not in ("beginning", "now"):
+            raise invalid("start is 'beginning' or 'now'; to resume, pass checkpoint")
+        request = pb.SubscribeRequest(
+            beginning=pb.Empty() if start == "beginning" and not checkpoint else None,
+            checkpoint=checkpoint or None,
+            aggregate_types=requests.names(aggregates),
+            event_types=requests.names(event_types),
+            removals=removals,
+            as_stored=as_stored,
+        )
+        was_caught_up = False
+        async with aclosing(self._calls.stream("Subscribe", request, None, timeout, math.inf)) as responses:
+            async for response in responses:
+                step = pb.SubscribeResponse.FromString(response)
+                if removals and not step.tells_removals:
+                    raise RingfoldError("UNAVAILABLE", "the node is too old to report removals; upgrade it")
+                request.checkpoint = step.checkpoint
+                yield results.batch(step, step.caught_up and not was_caught_up)
+                was_caught_up |= step.caught_up
+        raise RingfoldError("UNAVAILABLE", "the subscription was ended; resume it", retryable=True)
+
+    async def explain(
+        self,
+        customer_id: str,
+        path: str | Sequence[str | int],
+        *,
+        aggregate: str = "customer",
+        at_revision: int | None = None,
+        timeout: float | None = None,
+    ) -> Explanation:
+        """Returns the events behind a value of the state, such as `"profile.email"` or `["tags", 0]`."""
+        members = path.split(".") if path and isinstance(path, str) else [str(member) for member in path]
+        request = pb.ExplainRequest(
+            customer_id=customer_id,
+            aggregate_type=aggregate,
+            path=members,
+            at_revision=requests.number(at_revision, "at_revision"),
+        )
+        answer = pb.ExplainResponse.FromString(
+            await self._calls.unary("Explain", request, customer_id, timeout)
+        )
+        events = [results.event(event) for event in answer.events]
+        return Explanation(json.loads(answer.value or b"null"), events, answer.revision)
+
+    def find(
+        self,
+        index: str,
+        keys: Key | KeyRange,
+        *,
+        descending: bool = False,
+        limit: int | None = None,
+        timeout: float | None = None,
+    ) -> AsyncGenerator[Found, None]:
+        """Yields customers by the keys of an index, in their order. `timeout` applies to each page."""
+        if not index:
+            raise invalid("name an index, or use customers() to list everybody")
+        request = pb.FindRequest(index=index, keys=requests.keys(keys), descending=descending)
+        return (
+            Found(found.customer_id, json.loads(found.key))
+            async for found in self._pages("Find", request, _customers_of, limit, timeout)
+        )
+
+    def customers(
+        self, *, limit: int | None = None, timeout: float | None = None
+    ) -> AsyncGenerator[str, None]:
+        """Yields the ids of all customers, in a stable order. `timeout` applies to each page."""
+        return (
+            found.customer_id
+            async for found in self._pages("Find", pb.FindRequest(), _customers_of, limit, timeout)
+        )
+
+    def totals(
+        self,
+        projection: str,
+        keys: Key | KeyRange = KeyRange(),
+        *,
+        descending: bool = False,
+        limit: int | None = None,
+        timeout: float | None = None,
+    ) -> AsyncGenerator[tuple[Key, Any], None]:
+        """Yields the keys of a projection with their totals. `timeout` applies to each page."""
+        request = pb.ReadProjectionRequest(
+            projection=projection, keys=requests.keys(keys), descending=descending
+        )
+        return self._pages("ReadProjection", request, _totals_of, limit, timeout)
+
+    async def _pages(
+        self,
+        method: str,
+        request: pb.FindRequest | pb.ReadProjectionRequest,
+        decode: Callable[[bytes], tuple[Sequence[_Item], str]],
+        limit: int | None,
+        timeout: float | None,
+    ) -> AsyncGenerator[_Item, None]:
+        left = requests.number(limit, "limit", 1) or requests.NUMBER_MAX
+        while left > 0:
+            request.limit = min(left, PAGE_ITEMS_MAX)
+            items, request.page_token = decode(await self._calls.unary(method, request, None, timeout))
+            for item in items:
+                yield item
+            if not request.page_token:
+                return
+            left -= len(items)
+
+
+def _customers_of(response: bytes) -> tuple[Sequence[pb.FindResponse.Found], str]:
+    page = pb.FindResponse.FromString(response)
+    return page.customers, page.next_page_token
+
+
+def _totals_of(response: bytes) -> tuple[Sequence[tuple[Key, Any]], str]:
+    page = pb.ReadProjectionResponse.FromString(response)
+    return [(json.loads(entry.key), json.loads(entry.value)) for entry in page.entries], page.next_page_token

@@ -1,0 +1,120 @@
+"""Keeps a connection to every node of a cluster, and chooses whom to ask."""
+
+import asyncio
+import random
+from copy import copy
+
+from ._channel import Channel
+from ._connection import Connection
+from ._errors import RingfoldError, invalid, is_transient, unavailable
+from ._target import Target
+
+BACKOFF_SECONDS_MIN = 0.025
+BACKOFF_SECONDS_MAX = 1.0
+_DRAIN_SECONDS = 0.025
+
+
+def backoff_seconds(failures: int) -> float:
+    """Half of it is random, so that clients that have failed together do not return together."""
+    doubled = BACKOFF_SECONDS_MIN * (1 << min(failures - 1, 16))
+    return min(doubled, BACKOFF_SECONDS_MAX) * random.uniform(0.5, 1)
+
+
+class Cluster:
+    def __init__(self, target: Target) -> None:
+        self.target = target
+        # The routes of the first one count. A node whose call fails moves to the end.
+        self.connected: dict[str, Connection] = {}
+        self._keepers: dict[str, asyncio.Task[None]] = {}
+        self._failures: dict[str, RingfoldError] = {}
+        self._members: set[str] = set()
+        self._cluster_id = ""
+        self._changed = asyncio.Event()
+        self._loop: asyncio.AbstractEventLoop | None = None
+        self._is_closed = False
+
+    async def choose(self, customer_id: str | None, avoided: Connection | None) -> Connection:
+        """The customer's owner if it is connected, or else a node that forwards. Waits until there is one."""
+        self._start()
+        while not self.connected:
+            self._raise_refusal()
+            self._changed.clear()
+            await self._changed.wait()
+            self._check_open()
+        first = next(iter(self.connected.values()))
+        if customer_id is None or len(self.connected) == 1:
+            return first
+        owner = self.connected.get(first.routes.owner_address(customer_id) or "", first)
+        return first if owner is avoided else owner
+
+    def demote(self, connection: Connection) -> None:
+        if self.connected.get(connection.address) is connection:
+            self.connected[connection.address] = self.connected.pop(connection.address)
+
+    def why_unreachable(self) -> RingfoldError:
+        seed = self.target.seeds[0]
+        return self._failures.get(seed) or unavailable(seed, "the node does not answer")
+
+    async def close(self) -> None:
+        keepers = list(self._keepers.values())
+        if not self._is_closed:
+            self._is_closed = True
+            self._changed.set()
+            for keeper in keepers:
+                keeper.cancel()
+        await asyncio.gather(*keepers, return_exceptions=True)
+        # A thread of grpcio reports the end of cancelled calls, and logs errors if the event loop is closed
+        # by then. It offers no way to wait for that.
+        await asyncio.sleep(_DRAIN_SECONDS)
+
+    def _check_open(self) -> None:
+        if self._is_closed:
+            raise RingfoldError("CLOSED", "the client is closed")
+
+    def _start(self) -> None:
+        self._check_open()
+        if self._loop is None:
+            self._loop = asyncio.get_running_loop()
+            for seed in self.target.seeds:
+                self._keep(seed)
+        elif self._loop is not asyncio.get_running_loop():
+            raise invalid("this client belongs to another event loop; connect once in each loop")
+
+    def _raise_refusal(self) -> None:
+        """Waiting does not help when every seed has failed, and one of them for a lasting reason."""
+        if all(seed in self._failures for seed in self.target.seeds):
+            for seed in self.target.seeds:
+                if not is_transient(self._failures[seed]):
+                    raise copy(self._failures[seed])
+
+    def _keep(self, address: str) -> None:
+        if address not in self._keepers and not self._is_closed:
+            self._keepers[address] = asyncio.create_task(self._stay_connected(address))
+
+    async def _stay_connected(self, address: str) -> None:
+        is_seed = address in self.target.seeds
+        failures = 0
+        while is_seed or address in self._members:
+            # From here, an address that a node has named may lead to another cluster, which then refuses.
+            channel = Channel(address, self.target, "" if is_seed else self._cluster_id)
+            try:
+                self._failures[address] = await Connection(channel).run(self._on_routes)
+            finally:
+                failures = 1 if self.connected.pop(address, None) else failures + 1
+                self._changed.set()
+                await channel.close()
+            await asyncio.sleep(backoff_seconds(failures))
+        del self._keepers[address]
+        self._failures.pop(address, None)
+
+    def _on_routes(self, connection: Connection) -> None:
+        self.connected[connection.address] = connection
+        self._failures.pop(connection.address, None)
+        self._changed.set()
+        if self.target.discover:
+            self._cluster_id = next(iter(self.connected.values())).routes.cluster_id
+            self._members = {
+                address for node in self.connected.values() for address in node.routes.addresses.values()
+            }
+            for address in self._members:
+                self._keep(address)

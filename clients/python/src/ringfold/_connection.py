@@ -1,0 +1,54 @@
+"""One connection to a node, until it fails. Routes arrive every second, so they also show that it lives."""
+
+import asyncio
+from collections.abc import Callable
+
+from . import _messages as pb
+from ._channel import Channel
+from ._errors import RingfoldError, unavailable
+from ._exchange import Exchange
+from ._routes import Routes
+
+SILENCE_SECONDS_MAX = 3.0
+CONNECT_SECONDS_MAX = 10.0
+_TICK_SECONDS = 0.25
+
+
+class Connection:
+    def __init__(self, channel: Channel) -> None:
+        self.channel = channel
+        self.address = channel.address
+        self.exchange = Exchange(channel)
+        self.routes = Routes()
+        self._patience_seconds = CONNECT_SECONDS_MAX
+
+    async def run(self, on_routes: Callable[["Connection"], None]) -> RingfoldError:
+        """Returns why the connection has failed. Its calls have failed for the same reason by then."""
+        jobs = (self._watch_routes(on_routes), self.exchange.run(), self._watch_silence())
+        tasks = [asyncio.create_task(job) for job in jobs]
+        failure = unavailable(self.address, "the connection was closed")
+        try:
+            await asyncio.gather(*tasks)
+        except RingfoldError as error:
+            failure = error
+        except Exception as error:
+            failure = unavailable(self.address, f"its answer cannot be read: {error!r}")
+        finally:
+            for task in tasks:
+                task.cancel()
+            self.exchange.fail(failure)
+        return failure
+
+    async def _watch_routes(self, on_routes: Callable[["Connection"], None]) -> None:
+        async for update in self.channel.stream("WatchRoutes", b""):
+            self._patience_seconds = SILENCE_SECONDS_MAX
+            self.routes.apply(pb.WatchRoutesResponse.FromString(update))
+            on_routes(self)
+        raise unavailable(self.address, "the node is stopping")
+
+    async def _watch_silence(self) -> None:
+        # Counting ticks instead of reading the clock keeps a blocked event loop from blaming the node.
+        while self._patience_seconds > 0:
+            await asyncio.sleep(_TICK_SECONDS)
+            self._patience_seconds -= _TICK_SECONDS
+        raise unavailable(self.address, "the node does not answer")

@@ -1,0 +1,49 @@
+"""Hashes of customer ids, and new append ids: see docs/protocol.md."""
+
+import hashlib
+import secrets
+import struct
+import time
+
+_MASK = 0xFFFFFFFF
+_PRIME_1, _PRIME_2, _PRIME_3, _PRIME_4, _PRIME_5 = 2654435761, 2246822519, 3266489917, 668265263, 374761393
+
+
+def customer_digest(customer_id: str) -> str:
+    """How a `Removal` names a customer whose id is forgotten. Keep it beside your copies of their data."""
+    return hashlib.sha256(f"\0{customer_id}".encode()).hexdigest()[:32]
+
+
+def new_append_id() -> bytes:
+    """A UUID of version 7 whose 12 bits after the version hold the fraction of the millisecond (RFC 9562)."""
+    milliseconds, nanoseconds = divmod(time.time_ns(), 1_000_000)
+    high = milliseconds << 16 | 0x7000 | nanoseconds * 4096 // 1_000_000
+    return struct.pack(">QQ", high, 1 << 63 | secrets.randbits(62))
+
+
+def customer_hash(customer_id: str, space: str = "") -> int:
+    """The xxHash32, with seed 0, that places a customer in a partition."""
+    text = f"{space}\0{customer_id}".encode()
+    words: tuple[int, ...] = struct.unpack_from(f"<{len(text) // 4}I", text)
+    striped = len(text) // 16 * 4
+    mixed = (_mix_stripes(words[:striped]) if striped else _PRIME_5) + len(text)
+    for word in words[striped:]:
+        mixed = _rotate(mixed + word * _PRIME_3, 17) * _PRIME_4
+    for byte in text[len(words) * 4 :]:
+        mixed = _rotate(mixed + byte * _PRIME_5, 11) * _PRIME_1
+    mixed &= _MASK
+    mixed = (mixed ^ mixed >> 15) * _PRIME_2 & _MASK
+    mixed = (mixed ^ mixed >> 13) * _PRIME_3 & _MASK
+    return mixed ^ mixed >> 16
+
+
+def _mix_stripes(words: tuple[int, ...]) -> int:
+    lanes = [_PRIME_1 + _PRIME_2, _PRIME_2, 0, -_PRIME_1]
+    for at, word in enumerate(words):
+        lanes[at % 4] = _rotate(lanes[at % 4] + word * _PRIME_2, 13) * _PRIME_1
+    return sum(map(_rotate, lanes, (1, 7, 12, 18)))
+
+
+def _rotate(value: int, bits: int) -> int:
+    value &= _MASK
+    return (value << bits | value >> 32 - bits) & _MASK

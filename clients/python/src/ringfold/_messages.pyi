@@ -1,0 +1,597 @@
+# Generated from customer_store.proto by `npm run generate`. Do not edit.
+from collections.abc import Mapping, Sequence
+from typing import Self
+
+class _Message:
+    @classmethod
+    def FromString(cls, encoded: bytes) -> Self: ...
+    def SerializeToString(self) -> bytes: ...
+    def HasField(self, name: str) -> bool: ...
+
+CONSISTENCY_LINEARIZABLE: int
+CONSISTENCY_SESSION: int
+CONSISTENCY_EVENTUAL: int
+DIRECTION_FORWARDS: int
+DIRECTION_BACKWARDS: int
+
+class WatchRoutesRequest(_Message):
+    def __init__(self) -> None: ...
+
+class WatchRoutesResponse(_Message):
+    version: int
+    is_complete: bool
+    nodes: Sequence[RouteNode]
+    partitions: Sequence[RoutePartition]
+    cluster_id: str
+    def __init__(self, *, version: int | None = ..., is_complete: bool | None = ..., nodes: Sequence[RouteNode] | None = ..., partitions: Sequence[RoutePartition] | None = ..., cluster_id: str | None = ...) -> None: ...
+
+class RouteNode(_Message):
+    node_id: str
+    address: str
+    zone: str
+    def __init__(self, *, node_id: str | None = ..., address: str | None = ..., zone: str | None = ...) -> None: ...
+
+class RoutePartition(_Message):
+    partition: int
+    start: int
+    end: int
+    leader_node_id: str
+    replica_node_ids: Sequence[str]
+    def __init__(self, *, partition: int | None = ..., start: int | None = ..., end: int | None = ..., leader_node_id: str | None = ..., replica_node_ids: Sequence[str] | None = ...) -> None: ...
+
+class ExchangeRequest(_Message):
+    calls: Sequence[ExchangeCall]
+    cancelled: Sequence[int]
+    def __init__(self, *, calls: Sequence[ExchangeCall] | None = ..., cancelled: Sequence[int] | None = ...) -> None: ...
+
+class ExchangeCall(_Message):
+    id: int
+    deadline_ms: int
+    get: GetRequest
+    append: AppendRequest
+    remove: RemoveRequest
+    confirm: ConfirmRequest
+    write: WriteRequest
+    get_values: GetValuesRequest
+    find: FindRequest
+    read_projection: ReadProjectionRequest
+    pass_on: bool
+    watch: int
+    def __init__(self, *, id: int | None = ..., deadline_ms: int | None = ..., get: GetRequest | None = ..., append: AppendRequest | None = ..., remove: RemoveRequest | None = ..., confirm: ConfirmRequest | None = ..., write: WriteRequest | None = ..., get_values: GetValuesRequest | None = ..., find: FindRequest | None = ..., read_projection: ReadProjectionRequest | None = ..., pass_on: bool | None = ..., watch: int | None = ...) -> None: ...
+
+class ConfirmRequest(_Message):
+    epochs: Sequence[int]
+    wait_ms: int
+    def __init__(self, *, epochs: Sequence[int] | None = ..., wait_ms: int | None = ...) -> None: ...
+
+class ConfirmResponse(_Message):
+    confirmed: Sequence[int]
+    lost: Sequence[int]
+    def __init__(self, *, confirmed: Sequence[int] | None = ..., lost: Sequence[int] | None = ...) -> None: ...
+
+class WatchesEnded(_Message):
+    watches: Sequence[int]
+    def __init__(self, *, watches: Sequence[int] | None = ...) -> None: ...
+
+class ExchangeResponse(_Message):
+    answers: Sequence[ExchangeAnswer]
+    def __init__(self, *, answers: Sequence[ExchangeAnswer] | None = ...) -> None: ...
+
+class ExchangeAnswer(_Message):
+    id: int
+    get: GetResponse
+    append: AppendResponse
+    remove: RemoveResponse
+    error: ErrorDetail
+    confirm: ConfirmResponse
+    ended: WatchesEnded
+    write: WriteResponse
+    get_values: GetValuesResponse
+    find: FindResponse
+    read_projection: ReadProjectionResponse
+    epoch: int
+    def __init__(self, *, id: int | None = ..., get: GetResponse | None = ..., append: AppendResponse | None = ..., remove: RemoveResponse | None = ..., error: ErrorDetail | None = ..., confirm: ConfirmResponse | None = ..., ended: WatchesEnded | None = ..., write: WriteResponse | None = ..., get_values: GetValuesResponse | None = ..., find: FindResponse | None = ..., read_projection: ReadProjectionResponse | None = ..., epoch: int | None = ...) -> None: ...
+
+class ProposedEvent(_Message):
+    type: str
+    version: int
+    data: bytes
+    metadata: bytes
+    occurred_at_ms: int
+    def __init__(self, *, type: str | None = ..., version: int | None = ..., data: bytes | None = ..., metadata: bytes | None = ..., occurred_at_ms: int | None = ...) -> None: ...
+
+class RecordedEvent(_Message):
+    customer_id: str
+    aggregate_type: str
+    revision: int
+    type: str
+    version: int
+    data: bytes
+    metadata: bytes
+    occurred_at_ms: int
+    recorded_at_ms: int
+    append_id: bytes
+    is_time_given: bool
+    state_before: StateBefore
+    actor: str
+    def __init__(self, *, customer_id: str | None = ..., aggregate_type: str | None = ..., revision: int | None = ..., type: str | None = ..., version: int | None = ..., data: bytes | None = ..., metadata: bytes | None = ..., occurred_at_ms: int | None = ..., recorded_at_ms: int | None = ..., append_id: bytes | None = ..., is_time_given: bool | None = ..., state_before: StateBefore | None = ..., actor: str | None = ...) -> None: ...
+
+class StateBefore(_Message):
+    state: bytes
+    state_version: int
+    recorded_at_ms: int
+    def __init__(self, *, state: bytes | None = ..., state_version: int | None = ..., recorded_at_ms: int | None = ...) -> None: ...
+
+class StreamRemoval(_Message):
+    customer_id: str
+    customer_hash: int
+    customer_digest: bytes
+    aggregate_type: str
+    last_revision: int
+    last_recorded_at_ms: int
+    audit: RemovalAudit
+    def __init__(self, *, customer_id: str | None = ..., customer_hash: int | None = ..., customer_digest: bytes | None = ..., aggregate_type: str | None = ..., last_revision: int | None = ..., last_recorded_at_ms: int | None = ..., audit: RemovalAudit | None = ...) -> None: ...
+
+class RemovalAudit(_Message):
+    actor: str
+    at_ms: int
+    def __init__(self, *, actor: str | None = ..., at_ms: int | None = ...) -> None: ...
+
+class ExpectedRevision(_Message):
+    any: Empty
+    no_stream: Empty
+    stream_exists: Empty
+    exact: int
+    def __init__(self, *, any: Empty | None = ..., no_stream: Empty | None = ..., stream_exists: Empty | None = ..., exact: int | None = ...) -> None: ...
+
+class Empty(_Message):
+    def __init__(self) -> None: ...
+
+class AppendRequest(_Message):
+    customer_id: str
+    aggregate_type: str
+    append_id: bytes
+    expected_revision: ExpectedRevision
+    events: Sequence[ProposedEvent]
+    space: str
+    def __init__(self, *, customer_id: str | None = ..., aggregate_type: str | None = ..., append_id: bytes | None = ..., expected_revision: ExpectedRevision | None = ..., events: Sequence[ProposedEvent] | None = ..., space: str | None = ...) -> None: ...
+
+class AppendResponse(_Message):
+    first_revision: int
+    last_revision: int
+    session_token: str
+    repeated: bool
+    began_stream: bool
+    filtered_events: int
+    def __init__(self, *, first_revision: int | None = ..., last_revision: int | None = ..., session_token: str | None = ..., repeated: bool | None = ..., began_stream: bool | None = ..., filtered_events: int | None = ...) -> None: ...
+
+class AppendBatchRequest(_Message):
+    appends: Sequence[AppendRequest]
+    def __init__(self, *, appends: Sequence[AppendRequest] | None = ...) -> None: ...
+
+class AppendBatchResponse(_Message):
+    class Result(_Message):
+        ok: AppendResponse
+        error: ErrorDetail
+        def __init__(self, *, ok: AppendResponse | None = ..., error: ErrorDetail | None = ...) -> None: ...
+    results: Sequence[AppendBatchResponse.Result]
+    def __init__(self, *, results: Sequence[AppendBatchResponse.Result] | None = ...) -> None: ...
+
+class GetRequest(_Message):
+    customer_id: str
+    aggregate_type: str
+    at_revision: int
+    at_time_ms: int
+    not_modified_since: NotModifiedSince
+    consistency: int
+    session_token: str
+    space: str
+    def __init__(self, *, customer_id: str | None = ..., aggregate_type: str | None = ..., at_revision: int | None = ..., at_time_ms: int | None = ..., not_modified_since: NotModifiedSince | None = ..., consistency: int | None = ..., session_token: str | None = ..., space: str | None = ...) -> None: ...
+
+class NotModifiedSince(_Message):
+    revision: int
+    state_version: int
+    session_token: str
+    def __init__(self, *, revision: int | None = ..., state_version: int | None = ..., session_token: str | None = ...) -> None: ...
+
+class GetResponse(_Message):
+    STATUS_NOT_FOUND: int
+    STATUS_FOUND: int
+    STATUS_REMOVED: int
+    STATUS_NOT_MODIFIED: int
+    status: int
+    state: bytes
+    revision: int
+    state_version: int
+    session_token: str
+    recorded_at_ms: int
+    def __init__(self, *, status: int | None = ..., state: bytes | None = ..., revision: int | None = ..., state_version: int | None = ..., session_token: str | None = ..., recorded_at_ms: int | None = ...) -> None: ...
+
+class BatchGetRequest(_Message):
+    gets: Sequence[GetRequest]
+    def __init__(self, *, gets: Sequence[GetRequest] | None = ...) -> None: ...
+
+class BatchGetResponse(_Message):
+    class Result(_Message):
+        ok: GetResponse
+        error: ErrorDetail
+        def __init__(self, *, ok: GetResponse | None = ..., error: ErrorDetail | None = ...) -> None: ...
+    results: Sequence[BatchGetResponse.Result]
+    def __init__(self, *, results: Sequence[BatchGetResponse.Result] | None = ...) -> None: ...
+
+class ReadRequest(_Message):
+    customer_id: str
+    aggregate_type: str
+    direction: int
+    from_revision: int
+    limit: int
+    consistency: int
+    session_token: str
+    space: str
+    to_revision: int
+    as_stored: bool
+    def __init__(self, *, customer_id: str | None = ..., aggregate_type: str | None = ..., direction: int | None = ..., from_revision: int | None = ..., limit: int | None = ..., consistency: int | None = ..., session_token: str | None = ..., space: str | None = ..., to_revision: int | None = ..., as_stored: bool | None = ...) -> None: ...
+
+class ReadResponse(_Message):
+    events: Sequence[RecordedEvent]
+    last_revision: int
+    def __init__(self, *, events: Sequence[RecordedEvent] | None = ..., last_revision: int | None = ...) -> None: ...
+
+class SubscribeRequest(_Message):
+    beginning: Empty
+    now: Empty
+    checkpoint: str
+    partitions: Sequence[int]
+    aggregate_types: Sequence[str]
+    event_types: Sequence[str]
+    space: str
+    as_stored: bool
+    removals: bool
+    def __init__(self, *, beginning: Empty | None = ..., now: Empty | None = ..., checkpoint: str | None = ..., partitions: Sequence[int] | None = ..., aggregate_types: Sequence[str] | None = ..., event_types: Sequence[str] | None = ..., space: str | None = ..., as_stored: bool | None = ..., removals: bool | None = ...) -> None: ...
+
+class SubscribeResponse(_Message):
+    events: Sequence[SubscribedEvent]
+    checkpoint: str
+    caught_up: bool
+    removals: Sequence[SubscribedRemoval]
+    tells_removals: bool
+    def __init__(self, *, events: Sequence[SubscribedEvent] | None = ..., checkpoint: str | None = ..., caught_up: bool | None = ..., removals: Sequence[SubscribedRemoval] | None = ..., tells_removals: bool | None = ...) -> None: ...
+
+class SubscribedEvent(_Message):
+    event: RecordedEvent
+    partition: int
+    cursor: bytes
+    def __init__(self, *, event: RecordedEvent | None = ..., partition: int | None = ..., cursor: bytes | None = ...) -> None: ...
+
+class SubscribedRemoval(_Message):
+    removal: StreamRemoval
+    partition: int
+    cursor: bytes
+    def __init__(self, *, removal: StreamRemoval | None = ..., partition: int | None = ..., cursor: bytes | None = ...) -> None: ...
+
+class RemoveRequest(_Message):
+    customer_id: str
+    aggregate_type: str
+    expected_revision: int
+    space: str
+    def __init__(self, *, customer_id: str | None = ..., aggregate_type: str | None = ..., expected_revision: int | None = ..., space: str | None = ...) -> None: ...
+
+class RemoveResponse(_Message):
+    removed_streams: int
+    session_token: str
+    removed_values: int
+    def __init__(self, *, removed_streams: int | None = ..., session_token: str | None = ..., removed_values: int | None = ...) -> None: ...
+
+class ExplainRequest(_Message):
+    customer_id: str
+    aggregate_type: str
+    path: Sequence[str]
+    at_revision: int
+    space: str
+    def __init__(self, *, customer_id: str | None = ..., aggregate_type: str | None = ..., path: Sequence[str] | None = ..., at_revision: int | None = ..., space: str | None = ...) -> None: ...
+
+class ExplainResponse(_Message):
+    value: bytes
+    events: Sequence[RecordedEvent]
+    revision: int
+    def __init__(self, *, value: bytes | None = ..., events: Sequence[RecordedEvent] | None = ..., revision: int | None = ...) -> None: ...
+
+class ExportRequest(_Message):
+    partition: int
+    customer_id: str
+    space: str
+    after: bytes
+    last_hash: int
+    def __init__(self, *, partition: int | None = ..., customer_id: str | None = ..., space: str | None = ..., after: bytes | None = ..., last_hash: int | None = ...) -> None: ...
+
+class ExportResponse(_Message):
+    customers: Sequence[CustomerHistory]
+    cursor: bytes
+    def __init__(self, *, customers: Sequence[CustomerHistory] | None = ..., cursor: bytes | None = ...) -> None: ...
+
+class CustomerHistory(_Message):
+    class RemovedAppend(_Message):
+        append_id: bytes
+        first_revision: int
+        last_revision: int
+        request_digest: bytes
+        def __init__(self, *, append_id: bytes | None = ..., first_revision: int | None = ..., last_revision: int | None = ..., request_digest: bytes | None = ...) -> None: ...
+    class EarlierState(_Message):
+        aggregate_type: str
+        revision: int
+        recorded_at_ms: int
+        state: bytes
+        state_version: int
+        def __init__(self, *, aggregate_type: str | None = ..., revision: int | None = ..., recorded_at_ms: int | None = ..., state: bytes | None = ..., state_version: int | None = ...) -> None: ...
+    class Value(_Message):
+        name: str
+        value: bytes
+        version: int
+        expires_at_ms: int
+        def __init__(self, *, name: str | None = ..., value: bytes | None = ..., version: int | None = ..., expires_at_ms: int | None = ...) -> None: ...
+    customer_id: str
+    customer_hash: int
+    customer_digest: bytes
+    removals: Sequence[StreamRemoval]
+    removed_appends: Sequence[CustomerHistory.RemovedAppend]
+    events: Sequence[RecordedEvent]
+    after_append_id: bytes
+    values: Sequence[CustomerHistory.Value]
+    removed_value_version: int
+    earlier_states: Sequence[CustomerHistory.EarlierState]
+    def __init__(self, *, customer_id: str | None = ..., customer_hash: int | None = ..., customer_digest: bytes | None = ..., removals: Sequence[StreamRemoval] | None = ..., removed_appends: Sequence[CustomerHistory.RemovedAppend] | None = ..., events: Sequence[RecordedEvent] | None = ..., after_append_id: bytes | None = ..., values: Sequence[CustomerHistory.Value] | None = ..., removed_value_version: int | None = ..., earlier_states: Sequence[CustomerHistory.EarlierState] | None = ...) -> None: ...
+
+class RestoreRequest(_Message):
+    customers: Sequence[CustomerHistory]
+    def __init__(self, *, customers: Sequence[CustomerHistory] | None = ...) -> None: ...
+
+class RestoreResponse(_Message):
+    class Result(_Message):
+        ok: RestoredHistory
+        error: ErrorDetail
+        def __init__(self, *, ok: RestoredHistory | None = ..., error: ErrorDetail | None = ...) -> None: ...
+    results: Sequence[RestoreResponse.Result]
+    def __init__(self, *, results: Sequence[RestoreResponse.Result] | None = ...) -> None: ...
+
+class RestoredHistory(_Message):
+    events: int
+    repeated_events: int
+    moved_events: int
+    removed_events: int
+    removals: int
+    session_token: str
+    values: int
+    repeated_values: int
+    removed_values: int
+    def __init__(self, *, events: int | None = ..., repeated_events: int | None = ..., moved_events: int | None = ..., removed_events: int | None = ..., removals: int | None = ..., session_token: str | None = ..., values: int | None = ..., repeated_values: int | None = ..., removed_values: int | None = ...) -> None: ...
+
+class WriteRequest(_Message):
+    class Stream(_Message):
+        aggregate_type: str
+        expected_revision: ExpectedRevision
+        events: Sequence[ProposedEvent]
+        def __init__(self, *, aggregate_type: str | None = ..., expected_revision: ExpectedRevision | None = ..., events: Sequence[ProposedEvent] | None = ...) -> None: ...
+    customer_id: str
+    append_id: bytes
+    streams: Sequence[WriteRequest.Stream]
+    values: Sequence[ValueChange]
+    space: str
+    def __init__(self, *, customer_id: str | None = ..., append_id: bytes | None = ..., streams: Sequence[WriteRequest.Stream] | None = ..., values: Sequence[ValueChange] | None = ..., space: str | None = ...) -> None: ...
+
+class ValueChange(_Message):
+    name: str
+    value: bytes
+    expected_version: int
+    ttl_ms: int
+    def __init__(self, *, name: str | None = ..., value: bytes | None = ..., expected_version: int | None = ..., ttl_ms: int | None = ...) -> None: ...
+
+class WriteResponse(_Message):
+    class Stream(_Message):
+        first_revision: int
+        last_revision: int
+        began_stream: bool
+        filtered_events: int
+        def __init__(self, *, first_revision: int | None = ..., last_revision: int | None = ..., began_stream: bool | None = ..., filtered_events: int | None = ...) -> None: ...
+    streams: Sequence[WriteResponse.Stream]
+    value_version: int
+    session_token: str
+    repeated: bool
+    def __init__(self, *, streams: Sequence[WriteResponse.Stream] | None = ..., value_version: int | None = ..., session_token: str | None = ..., repeated: bool | None = ...) -> None: ...
+
+class GetValuesRequest(_Message):
+    customer_id: str
+    names: Sequence[str]
+    names_only: bool
+    consistency: int
+    session_token: str
+    space: str
+    def __init__(self, *, customer_id: str | None = ..., names: Sequence[str] | None = ..., names_only: bool | None = ..., consistency: int | None = ..., session_token: str | None = ..., space: str | None = ...) -> None: ...
+
+class GetValuesResponse(_Message):
+    class Value(_Message):
+        name: str
+        value: bytes
+        version: int
+        expires_at_ms: int
+        def __init__(self, *, name: str | None = ..., value: bytes | None = ..., version: int | None = ..., expires_at_ms: int | None = ...) -> None: ...
+    values: Sequence[GetValuesResponse.Value]
+    session_token: str
+    def __init__(self, *, values: Sequence[GetValuesResponse.Value] | None = ..., session_token: str | None = ...) -> None: ...
+
+class KeySelection(_Message):
+    equals: bytes
+    prefix: bytes
+    to: bytes
+    def __init__(self, *, equals: bytes | None = ..., prefix: bytes | None = ..., to: bytes | None = ...) -> None: ...
+
+class FindRequest(_Message):
+    index: str
+    keys: KeySelection
+    limit: int
+    page_token: str
+    descending: bool
+    space: str
+    def __init__(self, *, index: str | None = ..., keys: KeySelection | None = ..., limit: int | None = ..., page_token: str | None = ..., descending: bool | None = ..., space: str | None = ...) -> None: ...
+
+class FindResponse(_Message):
+    class Found(_Message):
+        customer_id: str
+        key: bytes
+        def __init__(self, *, customer_id: str | None = ..., key: bytes | None = ...) -> None: ...
+    customers: Sequence[FindResponse.Found]
+    next_page_token: str
+    def __init__(self, *, customers: Sequence[FindResponse.Found] | None = ..., next_page_token: str | None = ...) -> None: ...
+
+class ReadProjectionRequest(_Message):
+    projection: str
+    keys: KeySelection
+    limit: int
+    page_token: str
+    descending: bool
+    space: str
+    def __init__(self, *, projection: str | None = ..., keys: KeySelection | None = ..., limit: int | None = ..., page_token: str | None = ..., descending: bool | None = ..., space: str | None = ...) -> None: ...
+
+class ReadProjectionResponse(_Message):
+    class Entry(_Message):
+        key: bytes
+        value: bytes
+        def __init__(self, *, key: bytes | None = ..., value: bytes | None = ...) -> None: ...
+    entries: Sequence[ReadProjectionResponse.Entry]
+    next_page_token: str
+    def __init__(self, *, entries: Sequence[ReadProjectionResponse.Entry] | None = ..., next_page_token: str | None = ...) -> None: ...
+
+class Consumer(_Message):
+    name: str
+    aggregate_types: Sequence[str]
+    event_types: Sequence[str]
+    beginning: Empty
+    recorded_from_ms: int
+    began_ago_ms: int
+    began_at_ms: int
+    def __init__(self, *, name: str | None = ..., aggregate_types: Sequence[str] | None = ..., event_types: Sequence[str] | None = ..., beginning: Empty | None = ..., recorded_from_ms: int | None = ..., began_ago_ms: int | None = ..., began_at_ms: int | None = ...) -> None: ...
+
+class TakeEventsRequest(_Message):
+    node_id: str
+    consumer: Consumer
+    session_id: str
+    capacity: int
+    wait_ms: int
+    received_id: int
+    is_leaving: bool
+    done_ids: Sequence[int]
+    def __init__(self, *, node_id: str | None = ..., consumer: Consumer | None = ..., session_id: str | None = ..., capacity: int | None = ..., wait_ms: int | None = ..., received_id: int | None = ..., is_leaving: bool | None = ..., done_ids: Sequence[int] | None = ...) -> None: ...
+
+class TakeEventsResponse(_Message):
+    deliveries: Sequence[Delivery]
+    def __init__(self, *, deliveries: Sequence[Delivery] | None = ...) -> None: ...
+
+class Delivery(_Message):
+    id: int
+    key: str
+    attempt: int
+    state: bytes
+    event: RecordedEvent
+    timer: Timer
+    losses: int
+    def __init__(self, *, id: int | None = ..., key: str | None = ..., attempt: int | None = ..., state: bytes | None = ..., event: RecordedEvent | None = ..., timer: Timer | None = ..., losses: int | None = ...) -> None: ...
+
+class Timer(_Message):
+    customer_id: str
+    aggregate_type: str
+    name: str
+    data: bytes
+    due_at_ms: int
+    def __init__(self, *, customer_id: str | None = ..., aggregate_type: str | None = ..., name: str | None = ..., data: bytes | None = ..., due_at_ms: int | None = ...) -> None: ...
+
+class FinishEventsRequest(_Message):
+    node_id: str
+    consumer: str
+    session_id: str
+    deliveries: Sequence[FinishedDelivery]
+    def __init__(self, *, node_id: str | None = ..., consumer: str | None = ..., session_id: str | None = ..., deliveries: Sequence[FinishedDelivery] | None = ...) -> None: ...
+
+class FinishedDelivery(_Message):
+    class Later(_Message):
+        name: str
+        after_ms: int
+        data: bytes
+        def __init__(self, *, name: str | None = ..., after_ms: int | None = ..., data: bytes | None = ...) -> None: ...
+    class Done(_Message):
+        state: bytes
+        writes: Sequence[WriteRequest]
+        later: Sequence[FinishedDelivery.Later]
+        cancelled: Sequence[str]
+        def __init__(self, *, state: bytes | None = ..., writes: Sequence[WriteRequest] | None = ..., later: Sequence[FinishedDelivery.Later] | None = ..., cancelled: Sequence[str] | None = ...) -> None: ...
+    class Failed(_Message):
+        message: str
+        retry_after_ms: int
+        is_parked: bool
+        def __init__(self, *, message: str | None = ..., retry_after_ms: int | None = ..., is_parked: bool | None = ...) -> None: ...
+    id: int
+    done: FinishedDelivery.Done
+    failed: FinishedDelivery.Failed
+    def __init__(self, *, id: int | None = ..., done: FinishedDelivery.Done | None = ..., failed: FinishedDelivery.Failed | None = ...) -> None: ...
+
+class FinishEventsResponse(_Message):
+    class Result(_Message):
+        ok: Empty
+        error: ErrorDetail
+        def __init__(self, *, ok: Empty | None = ..., error: ErrorDetail | None = ...) -> None: ...
+    results: Sequence[FinishEventsResponse.Result]
+    def __init__(self, *, results: Sequence[FinishEventsResponse.Result] | None = ...) -> None: ...
+
+class ListConsumersRequest(_Message):
+    node_id: str
+    consumer: str
+    limit: int
+    def __init__(self, *, node_id: str | None = ..., consumer: str | None = ..., limit: int | None = ...) -> None: ...
+
+class ListConsumersResponse(_Message):
+    consumers: Sequence[ConsumerView]
+    def __init__(self, *, consumers: Sequence[ConsumerView] | None = ...) -> None: ...
+
+class ConsumerView(_Message):
+    name: str
+    aggregate_types: Sequence[str]
+    event_types: Sequence[str]
+    sessions: int
+    appends_behind: int
+    behind_ms: int
+    waiting_count: int
+    parked_count: int
+    events: Sequence[TroubledEvent]
+    def __init__(self, *, name: str | None = ..., aggregate_types: Sequence[str] | None = ..., event_types: Sequence[str] | None = ..., sessions: int | None = ..., appends_behind: int | None = ..., behind_ms: int | None = ..., waiting_count: int | None = ..., parked_count: int | None = ..., events: Sequence[TroubledEvent] | None = ...) -> None: ...
+
+class TroubledEvent(_Message):
+    customer_id: str
+    aggregate_type: str
+    revision: int
+    timer: str
+    is_parked: bool
+    attempts: int
+    message: str
+    retry_at_ms: int
+    def __init__(self, *, customer_id: str | None = ..., aggregate_type: str | None = ..., revision: int | None = ..., timer: str | None = ..., is_parked: bool | None = ..., attempts: int | None = ..., message: str | None = ..., retry_at_ms: int | None = ...) -> None: ...
+
+class ChangeConsumerRequest(_Message):
+    ACTION_UNSPECIFIED: int
+    ACTION_RETRY: int
+    ACTION_SKIP: int
+    ACTION_FORGET: int
+    node_id: str
+    consumer: str
+    action: int
+    customer_id: str
+    def __init__(self, *, node_id: str | None = ..., consumer: str | None = ..., action: int | None = ..., customer_id: str | None = ...) -> None: ...
+
+class ChangeConsumerResponse(_Message):
+    changed: int
+    def __init__(self, *, changed: int | None = ...) -> None: ...
+
+class ErrorDetail(_Message):
+    code: str
+    message: str
+    retryable: bool
+    retry_after_ms: int
+    details: Mapping[str, str]
+    def __init__(self, *, code: str | None = ..., message: str | None = ..., retryable: bool | None = ..., retry_after_ms: int | None = ..., details: Mapping[str, str] | None = ...) -> None: ...

@@ -1,0 +1,78 @@
+"""Messages as the results that callers get."""
+
+import json
+from datetime import UTC, datetime
+from uuid import UUID
+
+from . import _messages as pb
+from ._requests import EPOCH, MILLISECOND
+from ._types import AppendResult, Batch, Lookup, RecordedEvent, Removal, Value, WriteResult
+
+
+def event(message: pb.RecordedEvent) -> RecordedEvent:
+    return RecordedEvent(
+        customer_id=message.customer_id,
+        aggregate=message.aggregate_type,
+        revision=message.revision,
+        type=message.type,
+        version=message.version,
+        data=json.loads(message.data),
+        metadata=json.loads(message.metadata) if message.metadata else {},
+        occurred_at=_moment(message.occurred_at_ms),
+        recorded_at=_moment(message.recorded_at_ms),
+        append_id=UUID(bytes=message.append_id),
+        actor=message.actor or None,
+    )
+
+
+def appended(
+    stream: pb.AppendResponse | pb.WriteResponse.Stream, response: pb.AppendResponse | pb.WriteResponse
+) -> AppendResult:
+    return AppendResult(
+        first_revision=stream.first_revision,
+        last_revision=stream.last_revision,
+        session_token=response.session_token,
+        repeated=response.repeated,
+        began_stream=stream.began_stream,
+        filtered_events=stream.filtered_events,
+    )
+
+
+def written(response: pb.WriteResponse) -> WriteResult:
+    appends = [appended(stream, response) for stream in response.streams]
+    return WriteResult(appends, response.value_version, response.session_token, response.repeated)
+
+
+def lookup(response: pb.GetResponse) -> Lookup | None:
+    if response.status != pb.GetResponse.STATUS_FOUND:
+        return None
+    return Lookup(
+        state=json.loads(response.state),
+        revision=response.revision,
+        state_version=response.state_version,
+        recorded_at=_moment(response.recorded_at_ms),
+        session_token=response.session_token,
+    )
+
+
+def value(message: pb.GetValuesResponse.Value) -> Value:
+    expires_at = _moment(message.expires_at_ms) if message.expires_at_ms else None
+    return Value(message.name, json.loads(message.value), message.version, expires_at)
+
+
+def batch(response: pb.SubscribeResponse, caught_up: bool) -> Batch:
+    removals = [_removal(item.removal) for item in response.removals]
+    return Batch(removals, [event(item.event) for item in response.events], response.checkpoint, caught_up)
+
+
+def _removal(message: pb.StreamRemoval) -> Removal:
+    digest = message.customer_digest.hex()
+    return Removal(message.customer_id or None, digest, message.aggregate_type, message.last_revision)
+
+
+def _moment(milliseconds: int) -> datetime:
+    try:
+        return EPOCH + milliseconds * MILLISECOND
+    except OverflowError:
+        # Other languages have years that Python lacks. Such an event must not block a subscription.
+        return (datetime.max if milliseconds > 0 else datetime.min).replace(tzinfo=UTC)

@@ -1,0 +1,131 @@
+import { execFile, spawnSync } from 'node:child_process';
+import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { customer, defineProjection } from '../../src/client/index.js';
+import type { StartNodeOptions } from '../../src/embedded.js';
+import { LocalCluster } from '../support/local-cluster.js';
+import { startRealNode } from '../support/real-node.js';
+import { finished, spawnRingfold } from '../support/ringfold-process.js';
+
+const ROOT = join(import.meta.dirname, '..', '..');
+const PACKAGE = join(ROOT, 'clients', 'python');
+const PYTHON = process.env.PYTHON ?? '/usr/bin/python3';
+
+const tagCount = defineProjection({
+  name: 'tag-count',
+  version: 1,
+  from: { aggregate: customer, events: ['tagged'] },
+  key: ({ data }) => data.tag,
+  initial: 0,
+  add: (total) => total + 1,
+  merge: (a, b) => a + b,
+});
+
+function lacks(...modules: string[]): boolean {
+  const program =
+    'import importlib.util, sys; sys.exit(not all(map(importlib.util.find_spec, sys.argv[1:])))';
+  if (spawnSync(PYTHON, ['-c', program, ...modules]).status === 0) return false;
+  console.warn(`NOT TESTED: ${PYTHON} needs ${modules.join(', ')}; see clients/python/README.md`);
+  return true;
+}
+
+/** Resolves with all that was printed. */
+function run(python: string, args: string[], variables: Record<string, string> = {}): Promise<string> {
+  const env = { ...process.env, PYTHONDONTWRITEBYTECODE: '1', ...variables };
+  return new Promise((resolve, reject) => {
+    execFile(python, args, { cwd: PACKAGE, env, timeout: 200_000 }, (error, stdout, stderr) => {
+      if (error === null) resolve(stdout + stderr);
+      else reject(new Error(`${error.message}\n${stdout}`));
+    });
+  });
+}
+
+async function node(options?: StartNodeOptions) {
+  const started = await startRealNode({ partitions: 4, ...options });
+  onTestFinished(() => started.stop());
+  return started;
+}
+
+describe('the source of the Python client', () => {
+  it.skipIf(lacks('flake8'))('passes the linter', async () => {
+    expect(await run(PYTHON, ['-m', 'flake8', '--jobs=1'])).toBe('');
+  });
+
+  it.skipIf(lacks('mypy'))('passes the type checker', async () => {
+    expect(await run(PYTHON, ['-m', 'mypy', '--cache-dir=/dev/null'])).toContain('Success');
+  });
+});
+
+describe.skipIf(lacks('grpc', 'google.protobuf', 'pip', 'setuptools', 'wheel'))('the installed wheel', () => {
+  let directory: string;
+  let python: string;
+
+  beforeAll(async () => {
+    directory = mkdtempSync(join(tmpdir(), 'ringfold-python-'));
+    python = join(directory, 'venv', 'bin', 'python');
+    const source = join(directory, 'source');
+    const { version } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8'));
+    cpSync(PACKAGE, source, { recursive: true });
+    const offline = ['--no-index', '--no-deps', '--no-build-isolation'];
+    await run(PYTHON, ['-m', 'pip', 'wheel', ...offline, '--wheel-dir', directory, source]);
+    await run(PYTHON, ['-m', 'venv', '--system-site-packages', '--without-pip', join(directory, 'venv')]);
+    const wheel = join(directory, `ringfold-${version}-py3-none-any.whl`);
+    await run(python, ['-m', 'pip', 'install', '--no-index', wheel]);
+  });
+  afterAll(() => rmSync(directory, { recursive: true, force: true }));
+
+  async function passes(name: string, variables?: Record<string, string>): Promise<void> {
+    const output = await run(python, ['-m', 'unittest', `tests/test_${name}.py`], variables);
+    expect(output).toMatch(/^Ran [1-9].*\n\nOK$/m);
+    expect(output).not.toMatch(/never retrieved|never awaited|was destroyed/);
+  }
+
+  it('hashes, and reads connection strings', () => passes('offline'));
+
+  it('does the tour of its README in ten lines', async () => {
+    const tour = /```python\n(.*?)```/s.exec(readFileSync(join(PACKAGE, 'README.md'), 'utf8'))![1]!;
+    expect(tour.split('\n').filter(Boolean).length).toBeLessThanOrEqual(10);
+    const output = await run(python, ['-c', tour.replace('127.0.0.1:7400', (await node()).address)]);
+    expect(output).toBe("{'email': 'alice@example.com'}\n['registered']\n['alice']\n");
+  });
+
+  it('makes every call', async () => {
+    const { address, controlAddress } = await node({ aggregates: [tagCount] });
+    await passes('calls', { NODE_ADDRESS: address, CONTROL_ADDRESS: controlAddress });
+  });
+
+  it('connects with TLS and a client certificate', async () => {
+    const certificates = join(ROOT, 'test', 'support', 'certificates');
+    const { address } = await node({
+      tlsCert: join(certificates, 'node.pem'),
+      tlsKey: join(certificates, 'node-key.pem'),
+      tlsCa: join(certificates, 'authority.pem'),
+    });
+    await passes('tls', { NODE_ADDRESS: address, CERTIFICATES: certificates });
+  });
+
+  it('sends its token', async () => {
+    const { address, controlAddress } = await node();
+    async function grant(token: string, ...rights: string[]): Promise<string> {
+      const args = ['access', 'grant', ...rights, '--json', '--control', controlAddress];
+      const ended = await finished(spawnRingfold(args, token ? ['env', `RINGFOLD_TOKEN=${token}`] : []));
+      expect(ended.exitCode, ended.stderr).toBe(0);
+      return JSON.parse(ended.stdout).token;
+    }
+    const ops = await grant('', 'ops', '--operate', '--read', '*', '--append', '*');
+    const reader = await grant(ops, 'reader', '--read', '*');
+    await passes('access', { NODE_ADDRESS: address, OPS_TOKEN: ops, READER_TOKEN: reader });
+  });
+
+  it('asks owners, and hides the failure of a node', async () => {
+    const cluster = await LocalCluster.start(3);
+    const busiest = await cluster.busiest();
+    const nodes = [...cluster.nodes.filter((one) => one !== busiest), busiest];
+    const pids = Object.fromEntries(nodes.map(({ process }) => [process.address, process.pid]));
+    await passes('routing', { PIDS_BY_ADDRESS: JSON.stringify(pids) });
+    await passes('failover', { PIDS_BY_ADDRESS: JSON.stringify(pids) });
+    expect(cluster.running).toHaveLength(2);
+  });
+});
