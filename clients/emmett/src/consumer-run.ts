@@ -1,0 +1,119 @@
+import { setMaxListeners } from 'node:events';
+import { EmmettError, type MessageConsumerOptions, onShutdown } from '@event-driven-io/emmett';
+import {
+  type CheckpointPlace,
+  type Position,
+  parsePosition,
+  StoredCheckpoint,
+  toCheckpoint,
+} from './checkpoints.js';
+import { toMessage } from './messages.js';
+import type { Streams } from './streams.js';
+
+export type AnyProcessor = NonNullable<MessageConsumerOptions['processors']>[number];
+
+export interface Registration {
+  readonly processor: AnyProcessor;
+  /** Absent: the processor keeps its checkpoint itself. */
+  readonly place?: CheckpointPlace;
+  /** It starts at the checkpoint that is stored there. */
+  readonly resumes?: boolean;
+}
+
+/** A consumer from one start to its stop. Each processor has a subscription of its own, so none waits for another. */
+export class ConsumerRun {
+  private readonly streams: Streams;
+  private readonly stopping = new AbortController();
+  private readonly failures: unknown[] = [];
+  private readonly catchUps: Promise<void>[] = [];
+  private isShuttingDown = false;
+  /** Rejects with the first failure, once all processors have ended. */
+  readonly ended: Promise<void>;
+
+  constructor(streams: Streams, registrations: readonly Registration[]) {
+    this.streams = streams;
+    setMaxListeners(0, this.stopping.signal);
+    this.ended = this.runAll(registrations);
+  }
+
+  async caughtUp(): Promise<void> {
+    await Promise.all(this.catchUps);
+    if (this.failures.length > 0) throw this.failures[0];
+  }
+
+  stop(): void {
+    this.stopping.abort();
+  }
+
+  private readonly fail = (error: unknown): void => {
+    this.failures.push(error);
+    this.stop();
+  };
+
+  private async runAll(registrations: readonly Registration[]): Promise<void> {
+    // Emmett's processors catch SIGTERM and close themselves; open subscriptions would keep the process alive.
+    const stopListening = onShutdown(() => {
+      this.isShuttingDown = true;
+      this.stop();
+    });
+    await Promise.all(
+      registrations.map(async (registration) => {
+        let onCaughtUp = () => {};
+        this.catchUps.push(
+          new Promise((resolve) => {
+            onCaughtUp = resolve;
+          }),
+        );
+        await this.run(registration, onCaughtUp).catch(this.fail);
+        onCaughtUp();
+      }),
+    );
+    stopListening();
+    if (this.failures.length > 0) throw this.failures[0];
+  }
+
+  private async run({ processor, place, resumes }: Registration, onCaughtUp: () => void): Promise<void> {
+    if (processor.isActive) throw new EmmettError(`the processor ${processor.id} is running already`);
+    const stored = place && new StoredCheckpoint(this.streams.client, place, this.fail);
+    const saved = await stored?.load();
+    try {
+      const asked = await processor.start({});
+      await this.follow(processor, (resumes ? saved : asked) ?? 'BEGINNING', stored, onCaughtUp);
+    } finally {
+      await stored?.flush();
+      if (processor.isActive || !this.isShuttingDown) await processor.close({});
+    }
+  }
+
+  private async follow(
+    processor: AnyProcessor,
+    position: Position,
+    stored: StoredCheckpoint | undefined,
+    onCaughtUp: () => void,
+  ): Promise<void> {
+    const { streams, stopping } = this;
+    if (stopping.signal.aborted) return;
+    let { count, from } = parsePosition(position);
+    const subscription = streams.client.subscribe({ from, aggregates: streams.aggregates });
+    stopping.signal.addEventListener('abort', () => subscription.close());
+    for await (const item of subscription) {
+      // A closed processor ignores messages: its checkpoint must not pass them.
+      if (!processor.isActive) return;
+      if (item.kind === 'caughtUp') {
+        stored?.save(toCheckpoint(count, item.checkpoint));
+        await stored?.flush();
+        onCaughtUp();
+      } else if (item.event.aggregate === streams.aggregateOf(item.event.customerId)) {
+        const message = toMessage(item.event);
+        const checkpoint = toCheckpoint(++count, item.checkpoint);
+        const result = await processor.handle(
+          [{ ...message, metadata: { ...message.metadata, checkpoint } }],
+          {},
+        );
+        if (result?.type === 'STOP' && result.error !== undefined) throw result.error;
+        stored?.save(checkpoint);
+        if (result?.type === 'STOP') return;
+      }
+    }
+  }
+}

@@ -1,0 +1,10 @@
+/** `ringfold-emmett`: Ringfold as an event store for Emmett. */
+
+export type { RingfoldCheckpoint } from './checkpoints.js';
+export type { RingfoldConsumer, RingfoldMessageMetadata } from './consumer.js';
+export {
+  getRingfoldEventStore,
+  type RingfoldEventStore,
+  type RingfoldEventStoreOptions,
+} from './event-store.js';
+export type { RingfoldReadEventMetadata } from './messages.js';
