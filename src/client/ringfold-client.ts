@@ -11,6 +11,7 @@ import { type CallBounds, callBounds } from './call-bounds.js';
 import { callRemoval } from './call-removal.js';
 import { checkArray, checkedArguments, checkOptionNames, invalid, shown } from './check-arguments.js';
 import type { ClusterConnections, Route } from './cluster-connections.js';
+import { askClusterId } from './cluster-id.js';
 import type { ConsumeOptions, Consumer, EventHandler } from './consume-types.js';
 import { ConsumerControl } from './consumer-control.js';
 import { QueryClient } from './customer-queries.js';
@@ -295,6 +296,10 @@ export class RingfoldClient implements Client {
     return callRemoval(nodes, bounds, attempt);
   }
 
+  async clusterId(options: CallOptions = {}): Promise<string> {
+    return askClusterId(this.nodes, this.boundsOf(options, CALL_OPTIONS));
+  }
+
   async close(): Promise<void> {
     this.nodes.close();
   }
@@ -303,11 +308,11 @@ export class RingfoldClient implements Client {
     return this.close();
   }
 
-  /** For calls whose items fail one by one: what must hold for the call as a whole. */
-  private boundsOf(options: CallOptions, known: readonly string[], checkItems: () => void): CallBounds {
+  /** Checks what must hold for the call as a whole; its items fail one by one. */
+  private boundsOf(options: CallOptions, known: readonly string[], checkItems?: () => void): CallBounds {
     const bounds = checkedArguments(() => {
       checkOptionNames(options, known);
-      checkItems();
+      checkItems?.();
       return callBounds(options, this.deadlineMs);
     });
     this.nodes.throwIfEnded(bounds);

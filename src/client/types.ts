@@ -401,6 +401,8 @@ export interface Client extends CustomerQueries {
    * One outcome for each; a customer's histories must be given in their order. At most 3 MiB at a time.
    */
   restore(histories: readonly CustomerHistory[], options?: CallOptions): Promise<RestoreOutcome[]>;
+  /** The id of the cluster that answers, as `ringfold status` shows it. It never changes. */
+  clusterId(options?: CallOptions): Promise<string>;
   subscribe(options: SubscribeWithRemovalsOptions): Subscription<SubscriptionItem | RemovalItem>;
   subscribe(options?: SubscribeOptions): Subscription;
   /**

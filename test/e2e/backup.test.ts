@@ -60,6 +60,20 @@ describe('a backup', () => {
     expect(lines(await exported(copy))).toEqual(lines(await exported(node)));
   });
 
+  it('is restored to the one node that --address names', async () => {
+    const { node, client } = await aNode(2);
+    await client.append('ana', tagged('a'));
+    await runOn(node, ['backup', at('one')]);
+    const { node: copy, client: atCopy } = await aNode(2);
+    const mistaken = await runOn(copy, ['restore', at('one'), '--control', copy.controlAddress]);
+    expect(mistaken).toMatchObject({ exitCode: EXIT.invalid, connections: [] });
+    const { stdout, connections } = await runOn(copy, ['restore', at('one'), '--address', copy.address]);
+    expect(stdout).toContain(`1 event and 0 values restored to ${copy.address}`);
+    expect(connections.map(({ address }) => address)).toEqual([copy.address]);
+    await using admin = connectAdmin(copy.controlAddress);
+    expect(await atCopy.clusterId()).toBe((await admin.listMembers()).clusterId);
+  });
+
   it('goes through a pipe', async () => {
     const { node, client } = await aNode(4);
     await client.append('ana', [tagged('a')]);

@@ -188,6 +188,10 @@ export class FakeClient implements Client {
   }
 
   /** Appends what it does not have, an append a request: what a real node makes of it is for tests of one. */
+  async clusterId(): Promise<string> {
+    return 'fake-cluster';
+  }
+
   async restore(histories: readonly CustomerHistory[], call: CallOptions = {}): Promise<RestoreOutcome[]> {
     this.callOptions.push(call);
     this.batchSizes.push(histories.length);

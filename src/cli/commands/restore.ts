@@ -3,7 +3,6 @@ import { type Command, Option } from 'commander';
 import { counted, printable } from '../../lib/printable.js';
 import type { RestoredTotals } from '../backup/history-writer.js';
 import type { Backup } from '../backup/manifest.js';
-import { addControlOption, type ControlOptions, withAdmin } from '../control-session.js';
 import { EXIT, type ExitCode } from '../exit-codes.js';
 import { parseTime } from '../input/arguments.js';
 import { startProgress } from '../output/progress.js';
@@ -11,7 +10,7 @@ import type { ProgramParts } from '../program-parts.js';
 import { type Session, setAction } from '../session.js';
 import { parseRate } from './backup.js';
 
-interface RestoreCommandOptions extends ControlOptions {
+interface RestoreCommandOptions {
   until?: Date;
   customer?: string;
   removals?: string;
@@ -22,8 +21,7 @@ export function addRestoreCommand(program: Command, parts: ProgramParts): void {
   const command = program
     .command('restore')
     .description('Restore a backup into a new cluster, or one customer into any.')
-    .argument('<directory>', 'directory or file of the backup, or - for stdin');
-  addControlOption(command)
+    .argument('<directory>', 'directory or file of the backup, or - for stdin')
     .option('--until <time>', 'leave out events that were recorded later', parseTime)
     .option('--customer <customerId>', 'only this customer; the cluster may have data')
     .addOption(
@@ -31,35 +29,32 @@ export function addRestoreCommand(program: Command, parts: ProgramParts): void {
     )
     .option('--rate <size>', 'write at most this much per second, like 20MiB', parseRate)
     .addHelpText('after', EXAMPLES);
-  setAction<RestoreCommandOptions, [string]>(command, parts, (session, options, directory) =>
-    restore(session, parts, options, directory),
-  );
+  setAction<RestoreCommandOptions, [string]>(command, parts, restore);
 }
 
 const EXAMPLES = `
 Examples:
-  $ ringfold restore monday
+  $ ringfold restore monday --address new-node:7400
   $ ringfold restore monday --until 2026-12-18T10:00Z
   $ ringfold restore monday --customer ana
   $ ringfold restore monday --removals removals.jsonl
   $ ssh storage 'cat ringfold.backup' | ringfold restore -
 
-The cluster may have any number of nodes and partitions. If a restore breaks
-off, run the same command again. docs/operations.md describes backups.`;
+The backup goes to the cluster at --address, which may have any number of nodes
+and partitions. If a restore breaks off, run the same command again.
+docs/operations.md describes backups.`;
 
 async function restore(
   session: Session,
-  parts: ProgramParts,
   options: RestoreCommandOptions,
   directory: string,
 ): Promise<ExitCode> {
   const { openChain } = await import('../backup/manifest.js');
   const { isStreamed, spoolBackup } = await import('../backup/spool.js');
-  if (!(await isStreamed(directory)))
-    return await restoreChain(session, parts, options, await openChain(directory));
+  if (!(await isStreamed(directory))) return await restoreChain(session, options, await openChain(directory));
   const spool = await spoolBackup(directory, session);
   try {
-    const exitCode = await restoreChain(session, parts, options, await openChain(spool));
+    const exitCode = await restoreChain(session, options, await openChain(spool));
     await rm(spool, { recursive: true });
     return exitCode;
   } catch (thrown) {
@@ -72,7 +67,6 @@ async function restore(
 
 async function restoreChain(
   session: Session,
-  parts: ProgramParts,
   options: RestoreCommandOptions,
   chain: readonly Backup[],
 ): Promise<ExitCode> {
@@ -82,7 +76,6 @@ async function restoreChain(
   const { restoreBackup } = await import('../backup/restore-backup.js');
   const { checkRemovals, readRemovals } = await import('../backup/removals-file.js');
   const { callOptions, notes } = session;
-  const { clusterId } = await withAdmin(session, parts, options, (admin) => admin.listMembers(callOptions));
   const { directory } = chain.at(-1)!;
   const untilMs = options.until?.getTime();
   const progress = startProgress(session, 'restore', 100);
@@ -90,8 +83,9 @@ async function restoreChain(
   try {
     const { removals } = options;
     const removalsDigest = removals === undefined ? null : await checkRemovals(removals);
-    const totals = await session.withClient((client) =>
-      restoreBackup({
+    const totals = await session.withClient(async (client) => {
+      const clusterId = await client.clusterId(callOptions);
+      return await restoreBackup({
         ...{ client, chain, untilMs, callOptions },
         removals: removals === undefined ? undefined : () => readRemovals(removals),
         progress: new RestoreProgress(directory, clusterId, { untilMs: untilMs ?? null, removalsDigest }),
@@ -100,15 +94,15 @@ async function restoreChain(
         onResume: () => notes.line('continuing the restore that broke off'),
         onNoProgressFile: ({ message }) =>
           notes.prose(`If this restore breaks off, it cannot continue: ${printable(message)}`),
-      }),
-    );
+      });
+    });
     progress.stop();
     const seconds = ((performance.now() - startMs) / 1000).toFixed(1);
     const { events, repeatedEvents, values, repeatedValues } = totals;
     await session.out.line(
       session.settings.json
         ? JSON.stringify({ directory, ...totals, durationMs: Math.round(performance.now() - startMs) })
-        : `${counted(events + repeatedEvents, 'event')} and ${counted(values + repeatedValues, 'value')} restored (${seconds} s)`,
+        : `${counted(events + repeatedEvents, 'event')} and ${counted(values + repeatedValues, 'value')} restored to ${printable(session.settings.address)} (${seconds} s)`,
     );
     return EXIT.ok;
   } finally {

@@ -1,0 +1,22 @@
+import { CUSTOMER_STORE_SERVICE } from '../codec/service.js';
+import { RingfoldError } from '../core/errors.js';
+import type { CallBounds } from './call-bounds.js';
+import type { ClusterConnections } from './cluster-connections.js';
+import { withRetries } from './retry.js';
+
+/** Routes carry the id, and every account may watch them. */
+export function askClusterId(nodes: ClusterConnections, bounds: CallBounds): Promise<string> {
+  const { watchRoutes } = CUSTOMER_STORE_SERVICE;
+  const request = watchRoutes.requestSerialize({});
+  return withRetries(nodes, bounds, async () => {
+    const connection = nodes.any();
+    try {
+      for await (const { clusterId } of connection.serverStream(watchRoutes, request, bounds))
+        if (clusterId !== '') return clusterId;
+      throw new RingfoldError('UNAVAILABLE', `${connection.address} belongs to no cluster yet`);
+    } catch (thrown) {
+      nodes.noteFailure(connection, RingfoldError.from(thrown));
+      throw thrown;
+    }
+  });
+}
