@@ -53,7 +53,7 @@ class ConsumedClient extends FakeClient {
       (name: string) =>
       async (...given: unknown[]) => {
         this.calls.push([name, ...given]);
-        return 1;
+        return this.known.length;
       };
     const consumers = {
       list: async () => this.known,
@@ -94,6 +94,11 @@ describe('ringfold consumers', () => {
     const { exitCode, stderr } = await run(['consumers'], { client: new ConsumedClient([]) });
     expect(exitCode).toBe(3);
     expect(stderr).toContain('there are no consumers');
+  });
+
+  it.each(['retry', 'skip'])('tells a script when there is nothing to %s', async (command) => {
+    const words = ['consumers', command, 'mail', '--customer', 'nobody'];
+    expect(await run(words, { client: new ConsumedClient([]) })).toMatchObject({ exitCode: 3 });
   });
 
   it('retries, skips and forgets', async () => {

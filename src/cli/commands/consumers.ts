@@ -64,13 +64,16 @@ A process becomes a consumer with \`client.consume\`. Exit code 3: there are non
 const RETRY_EXAMPLES = `
 Examples:
   $ ringfold consumers retry mail
-  $ ringfold consumers retry mail --customer ana`;
+  $ ringfold consumers retry mail --customer ana
+
+Exit code 3: there is no such event.`;
 
 const SKIP_EXAMPLES = `
 Examples:
   $ ringfold consumers skip mail --customer ana
 
-The consumer goes on with the customer's next event.`;
+The consumer goes on with the customer's next event.
+Exit code 3: there is no such event.`;
 
 const FORGET_EXAMPLES = `
 Examples:
@@ -131,5 +134,5 @@ async function change(
   const count = await session.withClient((client) => ask(client.consumers));
   if (session.settings.json) await session.out.line(JSON.stringify({ events: count }));
   else await session.notes.prose(`${count} ${count === 1 ? 'event' : 'events'} ${what}`);
-  return EXIT.ok;
+  return count === 0 ? EXIT.notFound : EXIT.ok;
 }
