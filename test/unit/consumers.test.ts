@@ -240,6 +240,17 @@ describe('a new leader', () => {
   });
 });
 
+it('tells the age of its oldest event while no process runs', async () => {
+  const mail = await ConsumedNode.open();
+  await mail.handle('ana', STATE);
+  await mail.ask({ isLeaving: true });
+  await mail.append('bob');
+  mail.wallAheadMs = HOUR_MS;
+  await expect.poll(async () => (await mail.view())?.behindMs, SOON).toBeGreaterThanOrEqual(HOUR_MS);
+  expect(await mail.view()).toMatchObject({ sessions: 0, appendsBehind: 1 });
+  expect((await mail.take(1)).map(nameOf)).toEqual(['bob 0']);
+});
+
 it('refuses the 1,001st process of a consumer', async () => {
   const mail = await ConsumedNode.open();
   const answers = await Promise.allSettled(

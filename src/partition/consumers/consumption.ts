@@ -159,8 +159,10 @@ export class Consumption {
     return Math.min(dueInMs, this.saved.dueInMs(this.position), restMsMax);
   }
 
+  /** Without a process, it reads only as far as the first event that waits: that one tells the lag. */
   private wantsMoreOf(feed: Feed): boolean {
-    return this.options.hasTakers() && !this.window.isFull && feed.isBehind;
+    const hasRoom = this.options.hasTakers() ? !this.window.isFull : this.window.isEmpty;
+    return hasRoom && feed.isBehind;
   }
 
   private async read(feed: Feed): Promise<void> {

@@ -31,6 +31,10 @@ export class Window {
     this.reached = start;
   }
 
+  get isEmpty(): boolean {
+    return this.places.size === 0;
+  }
+
   get isFull(): boolean {
     return this.places.size >= WINDOW_EVENTS_MAX || this.sizeBytes >= WINDOW_BYTES_MAX;
   }
