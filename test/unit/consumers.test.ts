@@ -251,6 +251,18 @@ it('tells the age of its oldest event while no process runs', async () => {
   expect((await mail.take(1)).map(nameOf)).toEqual(['bob 0']);
 });
 
+it.each([
+  ['cancelled', done({ cancelled: ['remind'] })],
+  ['replaced', timers(['remind'])],
+])('does not bring back a parked timer that was %s', async (_what, outcome) => {
+  const mail = await ConsumedNode.open();
+  await mail.handle('ana', timers(['remind', 'review'], 0));
+  for (let count = 0; count < 2; count++) await mail.finish(await mail.take(1), PARK);
+  await mail.handle('ana', outcome);
+  expect(await mail.change('retry')).toBe(1);
+  expect((await mail.take(1)).map(nameOf)).toEqual(['ana review']);
+});
+
 it('refuses the 1,001st process of a consumer', async () => {
   const mail = await ConsumedNode.open();
   const answers = await Promise.allSettled(

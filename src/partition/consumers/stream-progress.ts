@@ -98,8 +98,10 @@ export function succeeded(
   const replaced = new Set([...cancelled, ...timers.map(({ name }) => name)]);
   const isLeft = ({ name, key }: ConsumerTimer) =>
     !replaced.has(name) && !(piece.kind === 'timer' && key === piece.timer.key);
+  const progress = passed(before, piece);
   const after = {
-    ...passed(before, piece),
+    ...progress,
+    parked: progress.parked.filter((one) => !(isFailedTimer(one) && replaced.has(one.timer!.name))),
     state: state ?? before.state,
     timers: [...before.timers.filter(isLeft), ...timers],
     writes,
@@ -112,6 +114,11 @@ export function succeeded(
   if (keptBytes(after) > Math.max(KEPT_PER_STREAM_BYTES_MAX, keptBytes(before)))
     throw tooMuch(`${KEPT_PER_STREAM_BYTES_MAX} bytes in timers and parked writes`, keptBytes(after));
   return after;
+}
+
+/** With writes, the call has succeeded, and only these are parked. */
+function isFailedTimer({ timer, writes }: ParkedEvent): boolean {
+  return timer !== undefined && writes.length === 0;
 }
 
 function tooMuch(limit: string, wanted: number): RingfoldError {
@@ -153,7 +160,6 @@ export function withParkedWrite(before: ConsumedStream, message: string): Consum
 /** As an operator wants it: at once. */
 export function retried(before: ConsumedStream): ConsumedStream {
   const { waiting, timers, parked } = before;
-  const isFailedTimer = ({ timer, writes }: ParkedEvent) => timer !== undefined && writes.length === 0;
   const parkedTimers = parked.filter(isFailedTimer).map(({ timer }) => ({ ...timer!, dueAtMs: 0 }));
   return {
     ...before,
