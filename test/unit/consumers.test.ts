@@ -2,7 +2,7 @@ import { afterEach, describe, expect, it, vi } from 'vitest';
 import { RingfoldError } from '../../src/core/errors.js';
 import { customerHash } from '../../src/core/hash.js';
 import { LIMITS } from '../../src/core/limits.js';
-import { activity, createModel } from '../../src/core/model/index.js';
+import { activity, createModel, customerModel, enrich } from '../../src/core/model/index.js';
 import { NO_BYTES, utf8Bytes } from '../../src/lib/bytes.js';
 import type { ConsumersOptions } from '../../src/node/consume/consumers.js';
 import { Dispatcher } from '../../src/partition/consumers/dispatcher.js';
@@ -13,7 +13,7 @@ import { KeeperRows } from '../../src/partition/keepers/keeper-rows.js';
 import { ConsumedNode, done, failure, HOUR_MS, MAIL, nameOf } from '../support/consumed-node.js';
 import { anyCall } from '../support/open-node.js';
 import { RecordingLogger } from '../support/recording-logger.js';
-import { appendIdOf, aRemove, aWrite, valuesOf } from '../support/store-requests.js';
+import { anAppend, anEvent, appendIdOf, aRemove, aWrite, valuesOf } from '../support/store-requests.js';
 import { times } from '../support/thorough.js';
 
 const SOON = { timeout: 10_000, interval: 5 };
@@ -360,6 +360,41 @@ describe('a write that is refused after its event is done', () => {
     for (let count = 0; count < 3; count++) await mail.handle('ana', large);
     await expect.poll(mail.view, SOON).toMatchObject({ parkedCount: 2, waitingCount: 1 });
     expect(await mail.change('skip')).toBe(3);
+    expect(await mail.handle('ana', done())).toBeUndefined();
+  });
+});
+
+describe('a write whose stage is down', () => {
+  const waitsForStage = {
+    waitingCount: 1,
+    events: [{ customerId: 'ana', revision: 0, message: expect.stringContaining("stage 'lookup'") }],
+  };
+  async function blocked(add: () => Promise<undefined>): Promise<ConsumedNode> {
+    const stage = enrich({ name: 'lookup', of: activity, timeoutMs: 60_000, add });
+    const mail = await ConsumedNode.open({ model: customerModel.withAggregates([activity], [], [stage]) });
+    const { appendId, customerId, ...stream } = anAppend('friend', [anEvent('thanked', {})], {
+      aggregateType: 'activity',
+    });
+    await mail.handle('ana', done({ writes: [{ appendId, customerId, streams: [stream], values: [] }] }));
+    return mail;
+  }
+
+  it('waits in sight until an operator skips it', async () => {
+    const mail = await blocked(() => Promise.reject(new TypeError('no such member')));
+    await expect.poll(mail.view, SOON).toMatchObject(waitsForStage);
+    expect(await mail.change('skip', 'ana')).toBe(1);
+    expect(await mail.handle('ana', done())).toBeUndefined();
+  });
+
+  it('stays in sight, and can be skipped, while the stage is asked again', async () => {
+    const calls: ((error: Error) => void)[] = [];
+    const mail = await blocked(() => new Promise((_, reject) => calls.push(reject)));
+    await expect.poll(() => calls.length, SOON).toBe(1);
+    calls[0]!(new Error('down'));
+    await expect.poll(() => calls.length, SOON).toBe(2);
+    expect(await mail.view()).toMatchObject(waitsForStage);
+    expect(await mail.change('skip', 'ana')).toBe(1);
+    calls[1]!(new Error('down'));
     expect(await mail.handle('ana', done())).toBeUndefined();
   });
 });

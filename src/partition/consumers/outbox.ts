@@ -5,7 +5,7 @@ import { idOf, type StreamName } from './consumed-streams.js';
 import type { ConsumptionOptions } from './consumption-options.js';
 import type { Ledger } from './ledger.js';
 import { originOfWrites, withoutFirstWrite, withParkedWrite } from './stream-progress.js';
-import type { Troubles } from './troubles.js';
+import type { HeldFailure, Troubles } from './troubles.js';
 
 const RETRY_MS_MIN = 50;
 const RETRY_MS_MAX = 5_000;
@@ -51,9 +51,12 @@ export class Outbox {
   private async send(name: StreamName, write: WriteRequest): Promise<void> {
     const { ledger, troubles, clock, checkServing } = this.options;
     let isSkipped = false;
+    let failure: HeldFailure | undefined;
     for (let attempts = 1; ; attempts++) {
       checkServing();
-      const error: RingfoldError | undefined = isSkipped ? undefined : await this.attempt(write);
+      const error: RingfoldError | undefined = isSkipped
+        ? undefined
+        : await this.attemptAfter(failure, write);
       checkServing();
       const stream = ledger.get(name);
       const [first] = stream.writes;
@@ -65,13 +68,24 @@ export class Outbox {
         REFUSALS.has(error.code) && ledger.noted.hasRoomFor(name) && withParkedWrite(stream, message);
       if (parked) return void ledger.change(name, parked);
       const delayMs = Math.min(RETRY_MS_MIN * 2 ** (attempts - 1), RETRY_MS_MAX);
-      if (error.retryable) await new Promise<void>((resolve) => clock.schedule(delayMs, resolve));
-      else {
+      // A stage may throw for one event every time, and then only an operator can end the waiting.
+      if (error.retryable && error.code !== 'STAGE_UNAVAILABLE') {
+        failure = undefined;
+        await new Promise<void>((resolve) => clock.schedule(delayMs, resolve));
+      } else {
         const { revision, timer } = originOfWrites(stream);
-        const failure = { ...name, revision, timer: timer?.name ?? '', attempts, message };
+        failure = { ...name, revision, timer: timer?.name ?? '', attempts, message };
         isSkipped = (await troubles.hold(failure, delayMs)) === 'skip';
       }
     }
+  }
+
+  private attemptAfter(
+    failure: HeldFailure | undefined,
+    write: WriteRequest,
+  ): Promise<RingfoldError | undefined> {
+    const attempt = this.attempt(write);
+    return failure === undefined ? attempt : this.options.troubles.holdDuring(failure, attempt);
   }
 
   private async attempt(write: WriteRequest): Promise<RingfoldError | undefined> {

@@ -10,6 +10,7 @@ import { retried, skipped } from './stream-progress.js';
 const RESOLVED_AT_ONCE = 500;
 
 type Action = 'retry' | 'skip';
+export type HeldFailure = Omit<TroubledEvent, 'isParked' | 'retryAtMs'>;
 
 /** The events of a partition that a consumer has failed for, as operators see and resolve them. */
 export class Troubles {
@@ -34,7 +35,7 @@ export class Troubles {
   }
 
   /** Shows a failure that cannot be stored, until the delay is over or an operator says what to do. */
-  hold(failure: Omit<TroubledEvent, 'isParked' | 'retryAtMs'>, delayMs: number): Promise<Action> {
+  hold(failure: HeldFailure, delayMs: number): Promise<Action> {
     const event = { ...failure, isParked: false, retryAtMs: this.clock.nowMs() + delayMs };
     return new Promise((resolve) => {
       const end = (action: Action) => {
@@ -45,6 +46,19 @@ export class Troubles {
       const cancel = this.clock.schedule(delayMs, () => end('retry'));
       this.held.set(event, end);
     });
+  }
+
+  /** Goes on showing a failure during the next attempt, which may be long. Undefined: an operator has skipped it meanwhile. */
+  async holdDuring<Result>(failure: HeldFailure, attempt: Promise<Result>): Promise<Result | undefined> {
+    const event = { ...failure, isParked: false, retryAtMs: this.clock.nowMs() };
+    let isSkipped = false;
+    this.held.set(event, (action) => {
+      if (action !== 'skip') return;
+      isSkipped = true;
+      this.held.delete(event);
+    });
+    const result = await attempt.finally(() => this.held.delete(event));
+    return isSkipped ? undefined : result;
   }
 
   /** Of one customer, or of all. Resolves with how many events it concerned. */
