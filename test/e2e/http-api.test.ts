@@ -6,7 +6,7 @@ import { Validator } from '@seriousme/openapi-schema-validator';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { LIMITS } from '../../src/core/limits.js';
-import { customer, defineProjection } from '../../src/core/model/index.js';
+import { activity, customer, defineProjection, filter } from '../../src/core/model/index.js';
 import type { RunningNode } from '../../src/embedded.js';
 import { collect } from '../support/collect.js';
 import { askHttp, type HttpOptions, messagesIn, openHttp } from '../support/http-api.js';
@@ -117,6 +117,17 @@ describe('customers', () => {
     expect((await remove('0')).json).toMatchObject({ status: 412, details: { actualRevision: '1' } });
     expect((await remove('1')).status).toBe(200);
     expect((await ask('GET /v1/customers/ana')).status).toBe(410);
+  });
+
+  it('get no made-up ETag from an append whose events are all dropped', async () => {
+    const keep = filter({ name: 'no-probes', of: activity, keep: ({ type }) => type !== 'probe' });
+    await using staged = await startRealNode({ intake: [keep] });
+    const post = (json: unknown, headers = {}) =>
+      askHttp(staged.httpUrl!, 'POST /v1/customers/ana/events?aggregate=activity', { json, headers });
+    expect((await post([{ type: 'seen' }, { type: 'probe' }, { type: 'seen' }])).headers.etag).toBe('"1"');
+    const dropped = await post({ type: 'probe' });
+    expect([dropped.json.filteredEvents, dropped.headers.etag]).toEqual([1, undefined]);
+    expect((await post({ type: 'probe' }, { 'if-match': '"1"' })).headers.etag).toBe('"1"');
   });
 
   it.each([

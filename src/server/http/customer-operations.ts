@@ -90,8 +90,10 @@ function appendEvents({ store }: HttpEnvironment): Operation {
         events: proposedEvents([call.body].flat()),
       };
       const appended = await store.append(request, call.context);
-      const { lastRevision, repeated, sessionToken } = appended;
-      if (lastRevision >= 0) call.reply.header('etag', `"${lastRevision}"`);
+      const { firstRevision, lastRevision, repeated, sessionToken } = appended;
+      // If stages have dropped all events, only an exact expectation tells where the stream is.
+      if (firstRevision <= lastRevision || request.expected.kind === 'exact')
+        call.reply.header('etag', `"${lastRevision}"`);
       return { ...revisionsJson(appended), repeated, sessionToken };
     },
   });
