@@ -1,11 +1,14 @@
 import { X509Certificate } from 'node:crypto';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { afterAll, beforeAll, expect, it, onTestFinished } from 'vitest';
 import { connectAdmin, type Rights } from '../../src/client/index.js';
 import { CERTIFICATES } from '../support/certificates.js';
 import { collect } from '../support/collect.js';
 import { type GuardedNode, startGuardedNode } from '../support/guarded-node.js';
 import { askHttp, messagesIn, openHttp } from '../support/http-api.js';
 import { startRealNode } from '../support/real-node.js';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 import { waitUntil } from '../support/wait-until.js';
 
 const EMAIL = 'hidden@example.com';
@@ -93,6 +96,20 @@ it('never repeats a token that is in the wrong place', async () => {
     expect(status).toBeGreaterThanOrEqual(400);
     expect(text).not.toContain(rootToken.slice(0, 16));
   }
+});
+
+it('keeps what was searched for out of the read log', async () => {
+  const readLog = join(await temporaryDirectory(), 'reads.jsonl');
+  const { node, root, rootToken, stop } = await startGuardedNode({ readLog });
+  onTestFinished(stop);
+  await root.append('ana', { type: 'registered', data: { email: EMAIL } });
+  const { json } = await askHttp(node.httpUrl!, `GET /v1/search?states&q=${EMAIL}`, bearer(rootToken));
+  expect(json.customers).toMatchObject([{ customerId: 'ana' }]);
+  await stop();
+  const lines = await readFile(readLog, 'utf8');
+  expect(lines).not.toContain(EMAIL);
+  expect(lines).toContain('"account":"root","call":"search"');
+  expect(lines).toContain('"call":"get","customerId":"ana"');
 });
 
 it('knows an account by its client certificate', async () => {

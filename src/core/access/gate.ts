@@ -1,3 +1,4 @@
+import type { CallContext } from '../customer-store.js';
 import type { RingfoldError } from '../errors.js';
 import type { Rights } from './account.js';
 
@@ -10,6 +11,11 @@ export interface Credentials {
   readonly authorization?: string;
   /** The common name in the subject of a client certificate that TLS has verified. */
   readonly commonName?: string;
+}
+
+/** Of a lookup that tries the text of a search as an id. The text may be personal data, so no log may hold it. */
+export interface SearchContext extends CallContext {
+  readonly isSearch: true;
 }
 
 /** Tells every port who its callers are. The services behind it check what they may do. */

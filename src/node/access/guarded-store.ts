@@ -1,4 +1,5 @@
 import { ALL } from '../../core/access/account.js';
+import type { SearchContext } from '../../core/access/gate.js';
 import type { CustomerQueries } from '../../core/customer-queries.js';
 import type { CallContext, CustomerStore, GetRequest } from '../../core/customer-store.js';
 import type { Model } from '../../core/model/model.js';
@@ -21,11 +22,13 @@ export function guardedStore(store: CustomerStore, { gate, model, readLog }: Gua
   const streamReads = (
     call: string,
     request: Pick<GetRequest, 'customerId' | 'aggregateType'>,
-    { principal }: CallContext,
+    { principal, isSearch }: CallContext & Partial<SearchContext>,
   ) => {
+    const { customerId, aggregateType: aggregate } = request;
     const caller = gate.callerOf(principal);
-    caller?.need('read', request.aggregateType);
-    readLog?.add(principal, call, { customerId: request.customerId, aggregate: request.aggregateType });
+    caller?.need('read', aggregate);
+    if (isSearch) readLog?.add(principal, 'search', { aggregate });
+    else readLog?.add(principal, call, { customerId, aggregate });
     return readsFor(caller);
   };
   return {

@@ -1,3 +1,4 @@
+import type { SearchContext } from '../../core/access/gate.js';
 import type { CallContext } from '../../core/customer-store.js';
 import type { Index, KeySelection } from '../../core/model/derived.js';
 import { momentText } from '../../lib/moment.js';
@@ -16,8 +17,9 @@ export async function search(
   text: string,
   context: CallContext,
 ): Promise<SearchResult> {
+  const searching: SearchContext = { ...context, isSearch: true };
   const byId = async (aggregate: string): Promise<FoundCustomer[]> => {
-    const { status } = await store.get({ customerId: text, aggregateType: aggregate, ...FRESH }, context);
+    const { status } = await store.get({ customerId: text, aggregateType: aggregate, ...FRESH }, searching);
     return status === 'found' ? [{ customerId: text, aggregate }] : [];
   };
   const byKey = async ({ name: index, aggregateType: aggregate }: Index, keys: KeySelection) => {
