@@ -116,7 +116,14 @@ describe.skipIf(lacks('grpc', 'google.protobuf', 'pip', 'setuptools', 'wheel'))(
     }
     const ops = await grant('', 'ops', '--operate', '--read', '*', '--append', '*');
     const reader = await grant(ops, 'reader', '--read', '*');
-    await passes('access', { NODE_ADDRESS: address, OPS_TOKEN: ops, READER_TOKEN: reader });
+    const revoke = ['access', 'revoke', 'leaver', '--control', controlAddress];
+    await passes('access', {
+      NODE_ADDRESS: address,
+      OPS_TOKEN: ops,
+      READER_TOKEN: reader,
+      LEAVER_TOKEN: await grant(ops, 'leaver', '--read', '*'),
+      REVOKE_LEAVER: JSON.stringify([process.execPath, join(ROOT, 'dist', 'main.js'), ...revoke]),
+    });
   });
 
   it('asks owners, and hides the failure of a node', async () => {

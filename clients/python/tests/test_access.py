@@ -1,5 +1,7 @@
 """With a node that has the accounts `ops` and `reader`; test/clients/python.test.ts starts it."""
 
+import asyncio
+import json
 import os
 from unittest import IsolatedAsyncioTestCase
 
@@ -26,3 +28,34 @@ class Access(IsolatedAsyncioTestCase):
                     await client.append("ben", Event("registered"))
             self.assertEqual(raised.exception.code, code)
             self.assertNotRegex(str(raised.exception), f"gave up|{reader[:-8]}")
+
+    async def test_a_revocation_surfaces_when_the_seed_is_gone(self) -> None:
+        host, port = os.environ["NODE_ADDRESS"].split(":")
+        writers: list[asyncio.StreamWriter] = []
+
+        async def copy(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+            writers.append(writer)
+            while chunk := await reader.read(65536):
+                writer.write(chunk)
+
+        async def relay(reader: asyncio.StreamReader, writer: asyncio.StreamWriter) -> None:
+            answers, requests = await asyncio.open_connection(host, port)
+            await asyncio.gather(copy(reader, requests), copy(answers, writer), return_exceptions=True)
+
+        seed = await asyncio.start_server(relay, host, 0)
+        address = f"{host}:{seed.sockets[0].getsockname()[1]}"
+        async with connect(address, token=os.environ["LEAVER_TOKEN"]) as client:
+            await client.get("ana")
+            seed.close()
+            for writer in writers:
+                writer.close()
+            await client.get("ana")
+            revoking = await asyncio.create_subprocess_exec(
+                *json.loads(os.environ["REVOKE_LEAVER"]),
+                env={**os.environ, "RINGFOLD_TOKEN": os.environ["OPS_TOKEN"]},
+                stdout=asyncio.subprocess.DEVNULL,
+            )
+            self.assertEqual(await revoking.wait(), 0)
+            with self.assertRaises(RingfoldError) as raised:
+                await client.get("ana")
+        self.assertEqual(raised.exception.code, "UNAUTHENTICATED")

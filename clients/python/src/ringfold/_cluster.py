@@ -81,11 +81,13 @@ class Cluster:
             raise invalid("this client belongs to another event loop; connect once in each loop")
 
     def _raise_refusal(self) -> None:
-        """Waiting does not help when every seed has failed, and one of them for a lasting reason."""
+        """Waiting does not help when every seed has failed, and a node has refused for a lasting reason."""
         if all(seed in self._failures for seed in self.target.seeds):
-            for seed in self.target.seeds:
-                if not is_transient(self._failures[seed]):
-                    raise copy(self._failures[seed])
+            for address, failure in self._failures.items():
+                # Other addresses may be wrong from here, but a member that refuses the token speaks for all.
+                is_seed = address in self.target.seeds
+                if (is_seed and not is_transient(failure)) or failure.code == "UNAUTHENTICATED":
+                    raise copy(failure)
 
     def _keep(self, address: str) -> None:
         if address not in self._keepers and not self._is_closed:
