@@ -86,6 +86,17 @@ describe('a consumer for Emmett', () => {
     expect(await consumed()).toEqual([2, 3]);
   });
 
+  it.each([
+    ['BEGINNING', [1, 2, 3, 4]],
+    ['END', [4]],
+  ] as const)('goes to the %s at its first start only', async (startFrom, expected) => {
+    const { consumer, counts } = counting({ startFrom });
+    await catchUp(consumer);
+    await store.appendToStream('cart-1', [added(4)]);
+    await catchUp(consumer);
+    expect(counts).toEqual(expected);
+  });
+
   it("gives Emmett's own processors each event of many partitions once, across restarts", async () => {
     const more = Array.from({ length: 30 }, (_, at) => at + 4);
     await Promise.all(more.map((count) => store.appendToStream(`cart-${count}`, [added(count)])));
@@ -113,8 +124,10 @@ describe('a consumer for Emmett', () => {
           truncate: async () => void rows.splice(0),
         },
       });
-      await catchUp(consumer);
-      expect(rows).toEqual([1n, 2n, 3n]);
+      for (let starts = 0; starts < 2; starts++) {
+        await catchUp(consumer);
+        expect(rows).toEqual([1n, 2n, 3n]);
+      }
     }
   });
 

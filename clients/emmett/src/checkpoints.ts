@@ -33,6 +33,7 @@ export interface CheckpointPlace {
 
 /** Saves checkpoints in the background, one at a time and only the latest, so that handlers never wait for a disk. */
 export class StoredCheckpoint {
+  hasSaved = false;
   private readonly client: Client;
   private readonly place: CheckpointPlace;
   private readonly onFailure: (error: unknown) => void;
@@ -74,6 +75,7 @@ export class StoredCheckpoint {
         expected: this.expected,
       });
       this.expected = version;
+      this.hasSaved = true;
     }
     this.saving = undefined;
   }

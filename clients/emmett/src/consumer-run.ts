@@ -16,8 +16,10 @@ export interface Registration {
   readonly processor: AnyProcessor;
   /** Absent: the processor keeps its checkpoint itself. */
   readonly place?: CheckpointPlace;
-  /** It starts at the checkpoint that is stored there. */
-  readonly resumes?: boolean;
+  /** It starts at the checkpoint that is stored there. As in Emmett, `startFrom` counts only until it has saved one. */
+  resumes?: boolean;
+  /** Each start empties its read model, so it never resumes. */
+  readonly truncates?: boolean;
 }
 
 /** A consumer from one start to its stop. Each processor has a subscription of its own, so none waits for another. */
@@ -72,7 +74,8 @@ export class ConsumerRun {
     if (this.failures.length > 0) throw this.failures[0];
   }
 
-  private async run({ processor, place, resumes }: Registration, onCaughtUp: () => void): Promise<void> {
+  private async run(registration: Registration, onCaughtUp: () => void): Promise<void> {
+    const { processor, place, resumes, truncates } = registration;
     if (processor.isActive) throw new EmmettError(`the processor ${processor.id} is running already`);
     const stored = place && new StoredCheckpoint(this.streams.client, place, this.fail);
     const saved = await stored?.load();
@@ -81,6 +84,7 @@ export class ConsumerRun {
       await this.follow(processor, (resumes ? saved : asked) ?? 'BEGINNING', stored, onCaughtUp);
     } finally {
       await stored?.flush();
+      if (stored?.hasSaved && !truncates) registration.resumes = true;
       if (processor.isActive || !this.isShuttingDown) await processor.close({});
     }
   }

@@ -82,10 +82,11 @@ export class RingfoldConsumer implements MessageConsumer {
         'a projector needs a processorId or a projection with a name, to find its checkpoint',
       );
     // A read model that is emptied needs all events again.
-    const startFrom = truncateOnStart && projection.truncate ? ('BEGINNING' as const) : undefined;
+    const truncates = truncateOnStart === true && projection.truncate !== undefined;
+    const startFrom = truncates ? ('BEGINNING' as const) : undefined;
     const completed = { startFrom, version: projection.version, ...options };
     const processor = projector(completed);
-    this.register(processor, completed);
+    this.register(processor, completed, truncates);
     return processor;
   }
 
@@ -120,7 +121,7 @@ export class RingfoldConsumer implements MessageConsumer {
     return this.stop();
   }
 
-  private register(processor: AnyProcessor, options: CheckpointOptions): void {
+  private register(processor: AnyProcessor, options: CheckpointOptions, truncates = false): void {
     if (this.isRunning) throw new EmmettError('stop the consumer before you add a processor');
     const {
       version = defaultProcessorVersion,
@@ -130,7 +131,7 @@ export class RingfoldConsumer implements MessageConsumer {
     const place = { customerId: `emmett:${processor.id}`, name: `checkpoint:${partition}:${version}` };
     const resumes = startFrom === 'CURRENT';
     this.registrations.push(
-      options.checkpoints === undefined ? { processor, place, resumes } : { processor },
+      options.checkpoints === undefined ? { processor, place, resumes, truncates } : { processor },
     );
   }
 }
