@@ -30,6 +30,8 @@ const LOOK_MS = 250;
 const DOUBLINGS_MAX = 30;
 const TIME_MS_MAX = 2 ** 31 - 1;
 const WARNING_INTERVAL_MS = 10_000;
+/** Nodes answer every 1.5 s, also when they have no events. */
+const SILENCE_WARNED_MS = 5_000;
 
 const NUMBERS = {
   concurrency: { standard: 16, max: 1_000 },
@@ -58,6 +60,8 @@ export class EventConsumer implements Consumer {
   /** Resolves when it is closing and no handler is at work. */
   private readonly idle: Promise<void>;
   private readonly warned = new Set<string>();
+  /** Undefined: it has warned that no node answers. */
+  private answeredAtMs: number | undefined = performance.now();
   private warnedAtMs = Number.NEGATIVE_INFINITY;
   /** No new events. */
   private readonly closing = new AbortController();
@@ -109,6 +113,7 @@ export class EventConsumer implements Consumer {
           takers.add(taker);
           void taker.then(() => takers.delete(taker));
         }
+        this.warnOfSilence();
         await this.nodes.pause(LOOK_MS, { deadlineAtMs: Number.POSITIVE_INFINITY, signal });
       } catch (thrown) {
         // Unless it was told to end, its client was.
@@ -140,6 +145,7 @@ export class EventConsumer implements Consumer {
         start: this.agedStart,
       }),
       onDeliveries: (deliveries) => {
+        this.answeredAtMs = performance.now();
         for (const delivery of deliveries) {
           const { subject } = delivery;
           const { customerId } = subject.kind === 'event' ? subject.event : subject.timer;
@@ -252,6 +258,14 @@ export class EventConsumer implements Consumer {
       .join('\n');
     process.emitWarning(message, { code: 'RINGFOLD_HANDLER_FAILED', detail });
   };
+
+  /** A consumer without a node looks the same as one without events. */
+  private warnOfSilence(): void {
+    if (this.answeredAtMs === undefined || performance.now() - this.answeredAtMs < SILENCE_WARNED_MS) return;
+    this.answeredAtMs = undefined;
+    const message = `consumer '${this.consumer.name}': no node answers; still trying. Check the address, and that a node runs`;
+    process.emitWarning(message, { code: 'RINGFOLD_NO_NODE' });
+  }
 
   private readonly onDoubt = (members: readonly string[]): void =>
     this.warnOnce(

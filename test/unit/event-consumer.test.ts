@@ -19,6 +19,7 @@ class Scene {
   readonly outcomes: FinishedDelivery['outcome'][] = [];
   readonly errors: Error[] = [];
   refuse: (told: FinishedDelivery) => RingfoldError | undefined = () => undefined;
+  isDown = false;
   private readonly waiting: Delivery[] = [];
   private lastId = 0;
 
@@ -50,6 +51,7 @@ class Scene {
   }
 
   async unary(method: unknown, bytes: Buffer): Promise<unknown> {
+    if (this.isDown) throw new RingfoldError('UNAVAILABLE', 'down');
     if (method === takeEvents) {
       this.takes.push(takeEvents.requestDeserialize(bytes) as TakeRequest);
       await pause(500);
@@ -70,6 +72,19 @@ beforeEach(() => {
 afterEach(() => {
   vi.useRealTimers();
   vi.restoreAllMocks();
+});
+
+it('warns once of each time that no node answers', async () => {
+  const scene = new Scene(() => undefined);
+  for (const times of [1, 2]) {
+    scene.isDown = false;
+    await pass(60_000);
+    expect(process.emitWarning).toHaveBeenCalledTimes(times - 1);
+    scene.isDown = true;
+    await pass(60_000);
+    expect(process.emitWarning).toHaveBeenCalledTimes(times);
+  }
+  expect(process.emitWarning).toHaveBeenLastCalledWith(expect.any(String), { code: 'RINGFOLD_NO_NODE' });
 });
 
 describe('what a handler returns', () => {
