@@ -65,6 +65,7 @@ export class MaskedReads implements Reads {
       throw new RingfoldError(
         'PERMISSION_DENIED',
         `${path.join('.')} is masked for account '${context.principal}'`,
+        { details: { account: context.principal, right: '--unmasked' } },
       );
     // An explanation does not say which version of the state its owner has. A lookup does.
     await this.get({ customerId, aggregateType, consistency: 'linearizable', sessionToken: '' }, context);

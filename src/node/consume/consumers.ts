@@ -242,7 +242,7 @@ export function isConsumerMethod(name: string): boolean {
 
 function checkUnused(consumer: string, processes: number): void {
   if (processes === 0) return;
-  const message = `the consumer '${consumer}' is in use by ${processes} ${processes === 1 ? 'process: stop it' : 'processes: stop them'} first`;
+  const message = `the consumer '${consumer}' is in use by ${processes} ${processes === 1 ? 'process: stop it' : 'processes: stop them'} first. One that was killed counts for 5 more seconds`;
   throw new RingfoldError('INVALID_ARGUMENT', message, { details: { consumer } });
 }
 
