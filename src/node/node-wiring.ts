@@ -335,7 +335,6 @@ export class NodeWiring {
     });
     this.spread = new TopologySpread({
       clock,
-      random: () => Buffer.from(random.uuid()).readUInt32BE() / 2 ** 32,
       intervalMs: ANTI_ENTROPY_INTERVAL_MS,
       ownNews: () => this.groups.ownNews(),
       peers: () => this.seat.otherMembers(),

@@ -128,4 +128,5 @@ export const KEPT_SEEDS: readonly KeptSeed[] = [
     seed: 702233,
     showed: 'nothing wrong, but a checker that left out a partition while it changed its leader',
   },
+  { seed: 1225000441, showed: 'a node that had missed who leads a partition was not told again for seconds' },
 ];

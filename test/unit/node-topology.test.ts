@@ -43,14 +43,12 @@ describe('spreading who leads', () => {
   let sent: [string, number[]][];
   let own: LeaderNews[];
   let peers: string[];
-  let chance: number;
   let spread: TopologySpread;
   beforeEach(() => {
     clock = new ManualClock();
-    [sent, own, peers, chance] = [[], [newsOf({ group: 4 }), newsOf({ group: 5 })], ['b', 'c', 'd'], 0];
+    [sent, own, peers] = [[], [newsOf({ group: 4 }), newsOf({ group: 5 })], ['b', 'c', 'd']];
     spread = new TopologySpread({
       clock,
-      random: () => chance,
       intervalMs: 1000,
       ownNews: () => own,
       peers: () => peers,
@@ -69,26 +67,26 @@ describe('spreading who leads', () => {
     expect(sent).toHaveLength(3);
   });
 
-  it('tells one of them everything from time to time, until it is stopped', async () => {
+  it('tells everybody everything within two intervals, until it is stopped', async () => {
     spread.start();
     await clock.advance(999);
     expect(sent).toEqual([]);
     await clock.advance(1);
-    chance = 0.99;
     await clock.advance(1000);
     expect(sent).toEqual([
       ['b', [4, 5]],
       ['d', [4, 5]],
+      ['c', [4, 5]],
     ]);
     own = [];
     await clock.advance(1000);
     [own, peers] = [[newsOf()], []];
     await clock.advance(1000);
-    expect(sent).toHaveLength(2);
+    expect(sent).toHaveLength(3);
     spread.stop();
     peers = ['b'];
     await clock.advance(5000);
-    expect(sent).toHaveLength(2);
+    expect(sent).toHaveLength(3);
   });
 });
 

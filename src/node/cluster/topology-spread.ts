@@ -3,8 +3,6 @@ import type { Clock } from '../../ports/clock.js';
 
 export interface TopologySpreadOptions {
   clock: Clock;
-  /** In [0, 1). */
-  random: () => number;
   intervalMs: number;
   /** What this node's leaders have to tell. */
   ownNews: () => readonly LeaderNews[];
@@ -14,14 +12,16 @@ export interface TopologySpreadOptions {
 }
 
 /**
- * Tells the others who leads what: changes at once and to all, everything from time to time to one of them, so that
- * what was lost on the way is made good (anti-entropy). Each leader speaks for itself alone.
+ * Tells the others who leads what: changes at once and to all, and everything to half of them in each interval. A node
+ * that has missed a change cannot pass requests on, so it must hear again within two intervals, however large the
+ * cluster is. Each leader speaks for itself alone.
  */
 export class TopologySpread {
   private readonly options: TopologySpreadOptions;
   private readonly changed = new Map<number, LeaderNews>();
   private cancel: (() => void) | undefined;
   private isScheduled = false;
+  private turn = 0;
 
   constructor(options: TopologySpreadOptions) {
     this.options = options;
@@ -30,7 +30,7 @@ export class TopologySpread {
   start(): void {
     const { clock, intervalMs } = this.options;
     this.cancel = clock.schedule(intervalMs, () => {
-      this.tellOne();
+      this.tellHalf();
       this.start();
     });
   }
@@ -58,9 +58,8 @@ export class TopologySpread {
     if (news.length > 0) this.options.send(nodeId, news);
   }
 
-  private tellOne(): void {
-    const peers = this.options.peers();
-    const chosen = peers[Math.floor(this.options.random() * peers.length)];
-    if (chosen !== undefined) this.tellAllTo(chosen);
+  private tellHalf(): void {
+    const half = this.turn++ % 2;
+    for (const [at, nodeId] of this.options.peers().entries()) if (at % 2 === half) this.tellAllTo(nodeId);
   }
 }
