@@ -129,4 +129,8 @@ export const KEPT_SEEDS: readonly KeptSeed[] = [
     showed: 'nothing wrong, but a checker that left out a partition while it changed its leader',
   },
   { seed: 1225000441, showed: 'a node that had missed who leads a partition was not told again for seconds' },
+  {
+    seed: 1225001740,
+    showed: "a copy left over from a split became a replica, at an index of the old partition's log",
+  },
 ];

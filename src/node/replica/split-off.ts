@@ -75,6 +75,8 @@ export function putMissedSplit(
   if (splitOff?.child !== copy.child || !isVoter) return undefined;
   if (isOutdated(storage, copy.child, replicaId)) return undefined;
   const applied = decodeApplied(appliedRow);
+  // It has passed the split without its copy, which is only waiting to be cleared. Later indexes are not the new group's.
+  if (applied.index >= index) return undefined;
   const marks = log!.marks.all.filter(({ firstIndex }) => firstIndex <= applied.index);
   const range = { start: atHash, end: splitOff.rangeEnd };
   putSplitOff(batch, new SlotKeys(copy.slot), splitOff, { replicaId, range, index, applied, marks });
