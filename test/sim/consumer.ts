@@ -12,6 +12,7 @@ import { checkClientError } from './checkers/client-errors.js';
 import type { ClientOptions } from './client-options.js';
 import { ClientPort, type ClientRequest, type ConsumerMethod } from './client-port.js';
 import { type ConsumerHistory, copyKeyOf, isWithCopy, isWithTimer, timerKeyOf } from './consumer-history.js';
+import type { FaultProfile } from './fault-profile.js';
 import { callThrough } from './outgoing-call.js';
 import { SimClock } from './sim-clock.js';
 import { SimNetwork } from './sim-network.js';
@@ -31,6 +32,11 @@ const SLEEP_PROBABILITY = 0.01;
 const SLEEP_MS = 5000;
 /** When nothing has come for so long, nothing more will: not even what a process had that has died. */
 const QUIET_MS = 5500;
+/** A leader looks at its wall clock so often while it has timers. */
+const TIMER_LOOK_MS = 500;
+
+type ConsumerOptions = Pick<ClientOptions, 'hasLoneReplicas'> &
+  Pick<FaultProfile, 'clockSkewMsMax' | 'clockDriftMax'>;
 
 interface Session {
   readonly id: string;
@@ -50,7 +56,7 @@ export class SimConsumer {
   private readonly nodeIds: readonly string[];
   private readonly random: Prng;
   private readonly history: ConsumerHistory;
-  private readonly options: Pick<ClientOptions, 'hasLoneReplicas'>;
+  private readonly options: ConsumerOptions;
   private isFinishing = false;
   private quietSinceMs = 0;
   private sessions = 0;
@@ -61,7 +67,7 @@ export class SimConsumer {
     network: SimNetwork,
     random: Prng,
     history: ConsumerHistory,
-    options: Pick<ClientOptions, 'hasLoneReplicas'>,
+    options: ConsumerOptions,
   ) {
     this.name = name;
     this.network = network;
@@ -73,7 +79,14 @@ export class SimConsumer {
   }
 
   get isDone(): boolean {
-    return this.isFinishing && this.clock.monotonicMs() - this.quietSinceMs >= QUIET_MS;
+    return this.isFinishing && this.clock.monotonicMs() - this.quietSinceMs >= this.quietMs;
+  }
+
+  /** A timer that the fastest clock has set may be waiting for the slowest one. */
+  private get quietMs(): number {
+    const { clockSkewMsMax, clockDriftMax } = this.options;
+    const apartMs = 2 * (clockSkewMsMax + clockDriftMax * this.quietSinceMs);
+    return Math.max(QUIET_MS, (apartMs + TIMER_MS_MAX + TIMER_LOOK_MS) / (1 - clockDriftMax));
   }
 
   start(): void {

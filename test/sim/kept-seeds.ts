@@ -133,4 +133,8 @@ export const KEPT_SEEDS: readonly KeptSeed[] = [
     seed: 1225001740,
     showed: "a copy left over from a split became a replica, at an index of the old partition's log",
   },
+  {
+    seed: 1225002407,
+    showed: "nothing wrong, but a simulation that ended before a slow clock's timers came",
+  },
 ];

@@ -326,10 +326,11 @@ class Simulation {
   }
 
   private makeConsumers(nodeIds: readonly string[]): SimConsumer[] {
-    const { seed, network, consumerHistory } = this;
+    const { seed, network, consumerHistory, hasLoneReplicas } = this;
+    const options = { ...this.profile, hasLoneReplicas };
     return Array.from({ length: this.profile.consumerCount }, (_, at) => {
       const random = Prng.seeded(seed, 9, at);
-      return new SimConsumer(`consumer${at + 1}`, nodeIds, network, random, consumerHistory, this);
+      return new SimConsumer(`consumer${at + 1}`, nodeIds, network, random, consumerHistory, options);
     });
   }
 
