@@ -118,6 +118,10 @@ const KEPT_WITHOUT_CONSUMERS: readonly KeptSeed[] = KEPT_WITHOUT_VALUES.map((kep
 /** Of whole nodes. */
 export const KEPT_SEEDS: readonly KeptSeed[] = [
   ...KEPT_WITHOUT_CONSUMERS,
+  {
+    seed: 1225002714,
+    showed: 'a switch to a snapshot that met a damaged row kept the snapshot, and gave up the slot in use',
+  },
   { seed: 700229, showed: "a read that a disk had refused counted as a failure of a consumer's handler" },
   {
     seed: 701373,

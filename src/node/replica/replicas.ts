@@ -210,9 +210,10 @@ export class Replicas {
     try {
       await this.places.put(group, { ...this.places.of(group), slot, replicaId }, (batch) => {
         replica.beginSwitch(batch, successor, snapshot);
+        // It reads rows and may throw. What is put before that is written, so the slots change only after it.
+        child = putMissedSplit(batch, storage, replica, subject.keys);
         slots.switchOn(batch, slot);
         slots.discard(batch, replica.slot);
-        child = putMissedSplit(batch, storage, replica, subject.keys);
         const copySlot = replica.subject.endSplitCopy();
         if (child === undefined) this.discardSplitCopies(batch, replica.slot, copySlot);
       });
