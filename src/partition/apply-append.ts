@@ -19,6 +19,8 @@ import type { AppendedStream, Outcome } from './outcome.js';
 /** What was refused before is on its way again by then. */
 const RETRY_NOT_ALL_THERE_MS = 20;
 
+const NO_VALUES: CustomerRecord['values'] = [];
+
 /** What is to be cleared from disk: a removed stream. */
 export type Erasure = Pick<RemovedStream, 'aggregateType' | 'lastRevision'>;
 
@@ -40,7 +42,7 @@ export interface AppendDecision {
   /** What was removed since it was first written is in the log again, and must not stay there. */
   erasures?: readonly Erasure[];
   /** When the first of the values that were put ends. */
-  expiresAtMs?: number;
+  expiresAtMs?: number | undefined;
 }
 
 /**
@@ -79,28 +81,30 @@ export function applyAppend(
     const appendId = at === 0 ? entry.appendId : rows.furtherAppendId(entry.appendId, stream.aggregateType);
     return newCommit(entry, stream, index, appendId, customer, tombstone);
   });
-  const values = rows.putValues(batch, address, customer?.values ?? [], entry.values, index);
-  rows.putRecord(batch, address, { ...advance(customer, tombstone, commits), values });
+  const values = rows.putValues(batch, address, customer?.values ?? NO_VALUES, entry.values, index);
+  rows.putRecord(batch, address, advance(customer, tombstone, commits, values));
   const { requestDigest } = entry;
   const streams = commits.map((commit): AppendedStream => {
     const beganStream = headOf(customer, commit.aggregateType) === undefined;
     return { firstRevision: commit.firstRevision, lastRevision: lastRevisionOf(commit), beganStream };
   });
-  for (const [at, key] of appendKeys.entries()) {
+  for (let at = 0; at < appendKeys.length; at++) {
     const { firstRevision = 0, lastRevision = 0, beganStream = false } = streams[at] ?? {};
     const record: AppendRecord = { firstRevision, lastRevision, index, requestDigest };
     // As the first release writes it, as long as some member may be of that.
     if (entry.isStamped && beganStream) record.beganStream = true;
     if (streams.length === 0) record.hasNoEvents = true;
-    rows.putAppend(batch, key, record);
+    rows.putAppend(batch, appendKeys[at]!, record);
   }
-  const ends = entry.values.filter(({ expiresAtMs }) => expiresAtMs > 0);
-  const expiresAtMs = Math.min(...ends.map((value) => value.expiresAtMs));
-  return {
-    outcome: { kind: 'appended', streams, index, repeated: false },
-    commits,
-    ...(ends.length > 0 && { expiresAtMs }),
-  };
+  const outcome: Outcome = { kind: 'appended', streams, index, repeated: false };
+  return { outcome, commits, expiresAtMs: firstExpiryMs(entry) };
+}
+
+function firstExpiryMs({ values }: AppendEntry): number | undefined {
+  let firstMs: number | undefined;
+  for (const { expiresAtMs } of values)
+    if (expiresAtMs > 0) firstMs = Math.min(firstMs ?? expiresAtMs, expiresAtMs);
+  return firstMs;
 }
 
 /** One for each stream, and one for values alone. */
@@ -255,8 +259,9 @@ export function advance(
   customer: CustomerRecord | undefined,
   tombstone: Tombstone | undefined,
   commits: readonly NewCommit[],
+  values = customer?.values ?? NO_VALUES,
 ): CustomerRecord {
-  const streams = [...(customer?.streams ?? [])];
+  const streams = customer?.streams.slice() ?? [];
   for (const commit of commits) {
     const { aggregateType, firstRevision } = commit;
     const known = streams.findIndex((head) => head.aggregateType === aggregateType);
@@ -269,7 +274,7 @@ export function advance(
     };
   }
   const hasTombstone = customer?.hasTombstone === true || tombstone !== undefined;
-  return { streams, values: customer?.values ?? [], hasTombstone };
+  return { streams, values, hasTombstone };
 }
 
 export function lastRevisionOf({ firstRevision, commit }: NewCommit): number {

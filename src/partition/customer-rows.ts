@@ -12,7 +12,7 @@ import { APPEND_ID_BYTES } from '../core/limits.js';
 import type { ValueWrite } from '../core/stream/log-entry.js';
 import type { AppendRecord, CustomerRecord, Tombstone, ValueHead } from '../core/stream/records.js';
 import { assert } from '../lib/assert.js';
-import { asBuffer, NO_BYTES } from '../lib/bytes.js';
+import { latin1Text, NO_BYTES } from '../lib/bytes.js';
 import type { Digest } from '../ports/digest.js';
 import type { RowBatch, Storage } from '../ports/storage.js';
 import { AppendIdTimes } from './append-id-times.js';
@@ -39,12 +39,26 @@ const VALUE_OVERHEAD_BYTES = 80;
 class StagedRows {
   readonly customers = new Map<string, KnownCustomer>();
   readonly tombstones = new Map<string, Tombstone>();
-  readonly appends = new Map<string, AppendRecord>();
+  /** Nearly all append ids are known to be new, so these are indexed only when one is looked for. */
+  private appends: { key: Buffer; record: AppendRecord }[] = [];
+  private readonly indexedAppends = new Map<string, AppendRecord>();
+
+  putAppend(key: Buffer, record: AppendRecord): void {
+    this.appends.push({ key, record });
+  }
+
+  /** @param keyText as `latin1Text` makes it */
+  append(keyText: string): AppendRecord | undefined {
+    for (const { key, record } of this.appends) this.indexedAppends.set(latin1Text(key), record);
+    this.appends = [];
+    return this.indexedAppends.get(keyText);
+  }
 
   clear(): void {
-    this.customers.clear();
-    this.tombstones.clear();
-    this.appends.clear();
+    this.appends = [];
+    // Clearing a map makes a new table, even if it is empty.
+    for (const rows of [this.customers, this.tombstones, this.indexedAppends])
+      if (rows.size > 0) rows.clear();
   }
 }
 
@@ -126,8 +140,8 @@ export class CustomerRows {
 
   latestAppend(key: Buffer): AppendRecord | undefined {
     if (this.appendIds.isNew(key, key.length - APPEND_ID_BYTES)) return undefined;
-    const text = key.toString('latin1');
-    const staged = this.staged.appends.get(text) ?? this.sealed.appends.get(text);
+    const text = latin1Text(key);
+    const staged = this.staged.append(text) ?? this.sealed.append(text);
     if (staged !== undefined) return staged;
     const row = this.storage.getSync(key);
     return row === undefined ? undefined : decodeAppendRecord(row);
@@ -181,7 +195,7 @@ export class CustomerRows {
   putAppend(batch: RowBatch, key: Buffer, record: AppendRecord): void {
     batch.put(key, encodeAppendRecord(record));
     this.appendIds.add(key, key.length - APPEND_ID_BYTES);
-    this.staged.appends.set(key.toString('latin1'), record);
+    this.staged.putAppend(key, record);
   }
 
   /** What was put so far is in the batch that is written next. */
@@ -213,7 +227,7 @@ export class CustomerRows {
 
   /** A removal that was restored knows no more of its customer than this. */
   private digestKey(address: CustomerAddress): string {
-    return asBuffer(this.digestOf(address)).toString('latin1');
+    return latin1Text(this.digestOf(address));
   }
 
   digestOf(address: CustomerAddress): Uint8Array {
@@ -228,7 +242,7 @@ function recordOf({ record, digest }: KnownCustomer, address: CustomerAddress): 
 }
 
 function digestText({ digest }: CustomerAddress): string | undefined {
-  return digest === undefined ? undefined : asBuffer(digest).toString('latin1');
+  return digest === undefined ? undefined : latin1Text(digest);
 }
 
 function recordSizeBytes(address: { customerId: string }, record: CustomerRecord | null): number {

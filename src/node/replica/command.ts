@@ -37,6 +37,17 @@ export class Command<Value> {
     return this.known;
   }
 
+  /**
+   * The value, to be applied. The log keeps only the bytes from then on: a value is a dozen objects that the garbage
+   * collector would copy, and then sweep.
+   * @throws as the codec's `decode`
+   */
+  take(): Value {
+    const { value } = this;
+    if (this.bytes !== undefined) this.known = undefined;
+    return value;
+  }
+
   get encoded(): Uint8Array {
     this.bytes ??= this.codec.encode(this.known!);
     return this.bytes;

@@ -413,7 +413,7 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
       this.applying = entry;
       if (entry.kind === 'command') {
         try {
-          outcome = machine.apply(entry.payload.value, entry.index, waitingRows);
+          outcome = machine.apply(entry.payload.take(), entry.index, waitingRows);
         } catch (thrown) {
           const error = RingfoldError.from(thrown);
           proposal?.reject(stoppedBy(error, this.isOnlyReplica));
