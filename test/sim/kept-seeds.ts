@@ -141,4 +141,5 @@ export const KEPT_SEEDS: readonly KeptSeed[] = [
     seed: 1225002407,
     showed: "nothing wrong, but a simulation that ended before a slow clock's timers came",
   },
+  { seed: 1225003828, showed: 'a damaged row kept a replica from taking any snapshot, and was not reported' },
 ];

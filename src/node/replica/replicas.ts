@@ -217,8 +217,11 @@ export class Replicas {
         const copySlot = replica.subject.endSplitCopy();
         if (child === undefined) this.discardSplitCopies(batch, replica.slot, copySlot);
       });
-    } catch (error) {
+    } catch (thrown) {
       replica.cancelSwitch();
+      const error = RingfoldError.from(thrown);
+      // The next snapshot would meet the same row.
+      if (error.code === 'STORAGE_DAMAGED') replica.quarantine(error);
       throw error;
     }
     const rows = new ReplicaRows(storage, subject.keys);

@@ -67,13 +67,14 @@ export function putMissedSplit(
 ): number | undefined {
   const before = new SlotKeys(slot);
   const [rangeRow, copyRow] = [storage.getSync(keys.rangeRow()), storage.getSync(before.splitCopy())];
-  const appliedRow = storage.getSync(before.applied());
-  if (rangeRow === undefined || copyRow === undefined || appliedRow === undefined) return undefined;
+  if (rangeRow === undefined || copyRow === undefined) return undefined;
   const { index, end: atHash, splitOff } = decodeRange(rangeRow);
   const copy = decodeSplitCopy(copyRow);
   const isVoter = splitOff?.configuration.replicas.some(({ id }) => id === replicaId) === true;
   if (splitOff?.child !== copy.child || !isVoter) return undefined;
   if (isOutdated(storage, copy.child, replicaId)) return undefined;
+  const appliedRow = storage.getSync(before.applied());
+  if (appliedRow === undefined) return undefined;
   const applied = decodeApplied(appliedRow);
   // It has passed the split without its copy, which is only waiting to be cleared. Later indexes are not the new group's.
   if (applied.index >= index) return undefined;
