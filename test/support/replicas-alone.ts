@@ -193,6 +193,13 @@ export class ReplicasAlone {
     return { slot, metadata: { index, term: TERM, configuration } };
   }
 
+  /** The row gets a value whose checksum is wrong. */
+  async damage(key: Uint8Array): Promise<void> {
+    const batch = this.store.batch();
+    batch.put(key, utf8Bytes('damaged'));
+    await batch.write();
+  }
+
   /** Of whatever kind. */
   async rowsIn(slot: number): Promise<number> {
     const keys = new SlotKeys(slot);

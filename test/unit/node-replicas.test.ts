@@ -120,6 +120,27 @@ describe('a snapshot that is switched on', () => {
     expect([await node.rowsIn(slot), await node.rowsIn(replica.slot)]).toEqual([0, 0]);
   });
 
+  it('takes the place of a damaged row that it does not need', async () => {
+    const replica = await node.make(LEARNER);
+    const { slot, metadata } = await node.snapshot(10, LEARNER);
+    await node.damage(replica.keys.applied());
+    await node.replicas.switchTo(replica, slot, metadata);
+    expect(slotOfNewest()).toEqual({ slot, index: 10 });
+  });
+
+  it('is not, if a row that it needs is damaged: the leader is told to replace the replica', async () => {
+    const replica = await node.make(LEARNER);
+    const { slot, metadata } = await node.snapshot(10, LEARNER);
+    await node.damage(replica.keys.splitCopy());
+    await expect(node.replicas.switchTo(replica, slot, metadata)).rejects.toMatchObject({
+      code: 'STORAGE_DAMAGED',
+    });
+    node.hear(LEARNER, { kind: 'heartbeat', commit: 0 });
+    expect(node.troubles.map(({ trouble }) => trouble)).toEqual([
+      { group: GROUP, replica: LEARNER, isQuarantined: true },
+    ]);
+  });
+
   it('that the disk has no room for is as if it had not come, unless it is there when there is room', async () => {
     const replica = await node.make(LEARNER);
     const { slot, metadata } = await node.snapshot(10, LEARNER);
