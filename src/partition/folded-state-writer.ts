@@ -85,8 +85,9 @@ export class FoldedStateWriter {
     }
   }
 
-  /** Not after a removal: writing the state then would bring back what is to be gone. */
+  /** Not after a removal, or a split that took the customer away: writing the state then would bring back what is to be gone. */
   private isWanted({ address, aggregateType, folded }: Waiting): boolean {
+    if (!this.keys.has(address.hash)) return false;
     const head = headOf(this.rows.published(address), aggregateType);
     return head !== undefined && head.firstRevision <= folded.revision;
   }

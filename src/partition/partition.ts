@@ -551,14 +551,14 @@ export class Partition {
   /** Deletes values whose time is over. For the leader. @throws what proposing fails with: it is tried again */
   async expire(): Promise<void> {
     if (this.quarantine !== undefined || this.retired !== undefined) return;
-    await this.expiries.run(this.environment.clock.nowMs());
+    await this.guard.run(() => this.expiries.run(this.environment.clock.nowMs()));
   }
 
   /** Cuts streams that have more events than their aggregate retains. For the leader. @throws as `Retention.run` */
   async retain(): Promise<void> {
     if (this.quarantine !== undefined || this.retired !== undefined) return;
     if (this.environment.featureLevel() < FEATURE_LEVELS.retention) return;
-    await this.retention.run();
+    await this.guard.run(() => this.retention.run());
   }
 
   /** @throws INVALID_MODEL when there are states that the model can neither take nor fold again */
@@ -582,16 +582,17 @@ export class Partition {
     dropLog: () => Promise<boolean> = async () => true,
   ): Promise<number> {
     if (this.quarantine !== undefined || this.retired !== undefined) return 0;
-    if (this.leftovers.isDue)
-      await this.leftovers.clear(() => isStopped() || this.retired !== undefined, dropLog);
-    await this.clearDropped(isStopped);
+    const isOver = () => isStopped() || this.retired !== undefined;
+    try {
+      if (this.leftovers.isDue) await this.leftovers.clear(isOver, dropLog);
+    } catch (error) {
+      throw this.guard.note(error);
+    }
+    await this.clearDropped(isOver);
     if (!this.hasErasures) return 0;
     this.hasErasures = false;
     try {
-      const { streams, isDone } = await this.eraser.run(
-        () => isStopped() || this.retired !== undefined,
-        dropLog,
-      );
+      const { streams, isDone } = await this.eraser.run(isOver, dropLog);
       this.hasErasures ||= !isDone;
       if (streams > 0) this.machine.tail.forgetRemovedCustomers();
       return streams;
@@ -608,7 +609,7 @@ export class Partition {
     const options = { storage, writes, keys: this.keys, keepers: () => keepers.published() };
     keepers.hasDropped = false;
     try {
-      keepers.hasDropped ||= !(await clearDropped(options, () => isStopped() || this.retired !== undefined));
+      keepers.hasDropped ||= !(await clearDropped(options, isStopped));
     } catch (error) {
       keepers.hasDropped = true;
       throw this.guard.note(error);

@@ -142,4 +142,8 @@ export const KEPT_SEEDS: readonly KeptSeed[] = [
     showed: "nothing wrong, but a simulation that ended before a slow clock's timers came",
   },
   { seed: 1225003828, showed: 'a damaged row kept a replica from taking any snapshot, and was not reported' },
+  {
+    seed: 1225006094,
+    showed: 'a state that was stored just after its customer had left with a split outlived the customer',
+  },
 ];

@@ -1,7 +1,10 @@
 import { beforeEach, describe, expect, it } from 'vitest';
+import { encodeRange, encodeSplitCopy } from '../../src/codec/replica-rows.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import type { Configuration, Message } from '../../src/core/raft/types.js';
+import { groupOf } from '../../src/node/partition-directory.js';
 import { READ_AGAIN_MS, READ_TRIES_MAX } from '../../src/node/replica/failed-reads.js';
+import { SlotKeys } from '../../src/partition/keys.js';
 import { GROUP, ReplicasAlone } from '../support/replicas-alone.js';
 import { waitUntil } from '../support/wait-until.js';
 
@@ -139,6 +142,34 @@ describe('a snapshot that is switched on', () => {
     expect(node.troubles.map(({ trouble }) => trouble)).toEqual([
       { group: GROUP, replica: LEARNER, isQuarantined: true },
     ]);
+  });
+
+  it('brings a replica of a split that was missed, even if a read fails just after the switch', async () => {
+    const replica = await node.make(LEARNER);
+    await node.append(LEARNER, 3);
+    const copy = { child: 5, atHash: 1000, slot: await node.slots.allocate() };
+    const { slot, metadata } = await node.snapshot(10, LEARNER);
+    const replicas = metadata.configuration.replicas.map((one) => ({ ...one, role: 'voter' as const }));
+    const configuration = { ...metadata.configuration, replicas };
+    const splitOff = { child: copy.child, term: metadata.term, leader: 1, rangeEnd: 2000, configuration };
+    await node.writes.write((batch) => {
+      batch.put(replica.keys.splitCopy(), encodeSplitCopy(copy));
+      node.slots.switchOn(batch, copy.slot);
+      batch.put(
+        new SlotKeys(slot).rangeRow(),
+        encodeRange({ start: 0, end: copy.atHash, index: 7, splitOff }),
+      );
+    });
+    node.store.holdWrites();
+    const failing = expect(node.replicas.switchTo(replica, slot, metadata)).rejects.toThrow('Input/output');
+    await waitUntil(() => node.store.writesUnderWay > 0, 'the switch is written down');
+    node.isUnreadable = true;
+    await node.store.releaseWrites();
+    await failing;
+    node.isUnreadable = false;
+    await node.clock.advance(READ_AGAIN_MS);
+    await waitUntil(() => node.replica?.slot === slot, 'the replica is opened anew');
+    expect(node.replicas.get(groupOf(copy.child))?.slot).toBe(copy.slot);
   });
 
   it('that the disk has no room for is as if it had not come, unless it is there when there is room', async () => {

@@ -5,8 +5,9 @@ import { MemoryStore } from '../../src/adapters/memory/memory-store.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import { SlotRegistry } from '../../src/node/replica/slot-registry.js';
 import { packRows, unpackRows } from '../../src/node/replica/snapshot-rows.js';
-import { SlotKeys } from '../../src/partition/keys.js';
+import { kindAndSlotOf, SlotKeys } from '../../src/partition/keys.js';
 import type { BackgroundWrites } from '../../src/ports/background-writes.js';
+import { StoreError } from '../../src/ports/key-value-store.js';
 import type { RowBatch } from '../../src/ports/storage.js';
 import { ALL_KEYS, drain } from '../support/rows.js';
 
@@ -43,6 +44,25 @@ async function slotsWithRows(): Promise<number[]> {
 }
 
 describe('the registry of slots', () => {
+  it('clears the other slots when one has a block that cannot be read', async () => {
+    const slots = open();
+    const [unreadable, other] = [await slots.allocate(), await slots.allocate()];
+    for (const slot of [unreadable, other]) {
+      await fill(slot, 3);
+      slots.abandon(slot);
+    }
+    const scan = store.scan.bind(store);
+    store.scan = (range, options) =>
+      kindAndSlotOf(range.start).slot === unreadable
+        ? {
+            next: () => Promise.reject(new StoreError('damaged', 'Corruption')),
+            close: async () => undefined,
+          }
+        : scan(range, options);
+    await expect(slots.clear(going)).rejects.toMatchObject({ code: 'STORAGE_DAMAGED' });
+    expect(await slotsWithRows()).toEqual([unreadable]);
+  });
+
   it('gives away each slot once, also after a restart that came before the slot was used', async () => {
     const first = open();
     const given = [await first.allocate(), await first.allocate()];

@@ -204,7 +204,7 @@ export class ConsumerGroup {
       void consumption.ended.then((reason) => {
         if (this.consumptions.get(partition) === consumption) this.consumptions.delete(partition);
         if (reason.code === 'INVALID_ARGUMENT') this.refuse(reason);
-        else this.warn(reason);
+        else this.warn(partition.noteDamage(reason));
       });
     } catch (thrown) {
       const error = RingfoldError.from(thrown);

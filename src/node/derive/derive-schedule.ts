@@ -1,5 +1,5 @@
 import type { DerivedStatus } from '../../core/cluster-admin.js';
-import { type ErrorCode, RingfoldError } from '../../core/errors.js';
+import type { ErrorCode } from '../../core/errors.js';
 import type { Derived, DerivedTrouble } from '../../partition/keepers/derive-step.js';
 import type { Partition } from '../../partition/partition.js';
 import type { Cancel, Clock } from '../../ports/clock.js';
@@ -131,7 +131,7 @@ export class DeriveSchedule {
       this.counted.set(partition, undefined);
       return isDone;
     } catch (thrown) {
-      const error = RingfoldError.from(thrown);
+      const error = partition.noteDamage(thrown);
       // Another node leads now, or the store has stopped: whoever it concerns is told elsewhere.
       if (error.retryable || this.isStopped || this.counted.get(partition) === error.code) return true;
       this.counted.set(partition, error.code);

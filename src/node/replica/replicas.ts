@@ -227,11 +227,13 @@ export class Replicas {
     const rows = new ReplicaRows(storage, subject.keys);
     try {
       await rows.read(subject.codec);
+      if (!replica.finishSwitch(successor, rows, snapshot)) throw replacedMeanwhile();
     } catch (thrown) {
       replica.log?.stop(RingfoldError.from(thrown));
+      // The new group's replica is on disk all the same.
+      if (child !== undefined) this.failedReads.note(groupOf(child));
       throw thrown;
     }
-    if (!replica.finishSwitch(successor, rows, snapshot)) throw replacedMeanwhile();
     this.replicas.set(group, successor);
     if (child !== undefined) await this.openSplitOff(groupOf(child), false);
   }
@@ -241,16 +243,18 @@ export class Replicas {
    * @param isComplete it has all that the group begins with: if all have voted for it, it leads at once
    */
   async openSplitOff(group: number, isComplete: boolean): Promise<void> {
-    const place = this.places.stored(group);
-    this.places.note(group, place);
-    if (this.replicas.has(group) || this.inTransition.has(group)) return;
-    await this.inTransitionOf(group, () => this.openReplica(group, place)).catch((thrown: unknown) => {
+    try {
+      const place = this.places.stored(group);
+      this.places.note(group, place);
+      if (this.replicas.has(group) || this.inTransition.has(group)) return;
+      await this.inTransitionOf(group, () => this.openReplica(group, place));
+    } catch (thrown) {
       this.failedReads.note(group);
       throw thrown;
-    });
+    }
     const log = this.replicas.get(group)?.log;
     if (!isComplete || log === undefined || log.raft.role === 'leader') return;
-    if (log.raft.hardState.votedFor !== place.replicaId) return;
+    if (log.raft.hardState.votedFor !== log.raft.replicaId) return;
     log.raft.takeUpLeadership();
     log.pump();
   }

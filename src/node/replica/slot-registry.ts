@@ -76,15 +76,25 @@ export class SlotRegistry {
     this.filling.delete(slot);
   }
 
-  /** Clears what is to be cleared, and stops in between when told to. False: something waits for scans to end. */
+  /**
+   * Clears what is to be cleared, and stops in between when told to. False: something waits for scans to end.
+   * @throws STORAGE_DAMAGED after the other slots are cleared, if one has a block that cannot be read
+   */
   async clear(isStopped: () => boolean): Promise<boolean> {
+    let damage: RingfoldError | undefined;
     for (const slot of [...this.discarded]) {
       // Asked now and not when the list was made: what was being filled then may be in use by now. What is neither
       // filled nor in use stays so, since no slot is given away twice.
       if (!this.discarded.has(slot) || this.filling.has(slot)) continue;
       if (!this.emptied.has(slot)) {
         const ranges = SLOT_KINDS.map((kind) => new SlotKeys(slot).all(kind));
-        for (const range of ranges) await this.deleteRows(range, isStopped);
+        try {
+          for (const range of ranges) await this.deleteRows(range, isStopped);
+        } catch (thrown) {
+          damage = RingfoldError.from(thrown);
+          if (damage.code !== 'STORAGE_DAMAGED') throw thrown;
+          continue;
+        }
         if (isStopped()) return false;
         // Somebody removed may be among them. There may be no rows any more, and yet they are in files, after a crash.
         this.emptied.set(slot, new FileClearing(this.storage, ranges));
@@ -96,6 +106,7 @@ export class SlotRegistry {
       });
       this.emptied.delete(slot);
     }
+    if (damage !== undefined) throw damage;
     return this.emptied.size === 0;
   }
 

@@ -172,11 +172,17 @@ export class PartitionSplitter implements PartitionSplits {
 
   private copy(partition: Partition, { child, atHash }: PartitionSplit): void {
     const { slots, logger } = this.options;
+    const { log } = this.replicaOf(partition.number);
     this.copying.add(partition);
     const work = async () => {
       const slot = await slots.allocate();
       const copy = partition.splitting.begin({ child, atHash, slot });
-      const isStopped = () => this.isStopped || partition.isRetired || partition.splitting.copy !== copy;
+      // A stopped replica is opened anew before it is retired, and its successor writes nothing to this copy.
+      const isStopped = () =>
+        this.isStopped ||
+        log?.stopped !== undefined ||
+        partition.isRetired ||
+        partition.splitting.copy !== copy;
       try {
         await partition.whenDurable();
         const take = (count: number) => this.bandwidth.take(count);

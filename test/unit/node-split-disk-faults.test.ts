@@ -1,0 +1,135 @@
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { MemoryStore } from '../../src/adapters/memory/memory-store.js';
+import { customerHash, HASH_SPACE_SIZE } from '../../src/core/hash.js';
+import type { RingfoldNode } from '../../src/node/node.js';
+import { groupOf } from '../../src/node/partition-directory.js';
+import { customerAddress, ROW_KINDS, type RowKind, replicaKey } from '../../src/partition/keys.js';
+import type { Partition } from '../../src/partition/partition.js';
+import {
+  type ByteRange,
+  type RowScan,
+  type ScanOptions,
+  StoreError,
+} from '../../src/ports/key-value-store.js';
+import { anyCall, openTestNode } from '../support/open-node.js';
+import { drain } from '../support/rows.js';
+import { anAppend, anOrder, aWrite, eventsOf, orderIdsOf } from '../support/store-requests.js';
+import { waitUntil } from '../support/wait-until.js';
+
+const CUSTOMERS = Array.from({ length: 20 }, (_, at) => `c${at}`);
+/** It goes to the new partition. */
+const LEAVING = CUSTOMERS.find((customerId) => customerHash('', customerId) >= HASH_SPACE_SIZE / 2)!;
+/** A replica is opened anew two seconds after a read has failed. */
+const REOPENED_WITHIN_MS = 10_000;
+const TIMEOUT_MS = 30_000;
+
+/** Fails a read, holds a scan, or damages a row when it is told to. */
+class FaultyStore extends MemoryStore {
+  failsOnce: ((key: Uint8Array) => boolean) | undefined;
+  private readonly holds = new Map<number, (letGo: () => void) => void>();
+
+  override getSync(key: Uint8Array): Uint8Array | undefined {
+    if (!this.failsOnce?.(key)) return super.getSync(key);
+    this.failsOnce = undefined;
+    throw new StoreError('failed', 'Input/output error');
+  }
+
+  override scan(range: ByteRange, options?: ScanOptions): RowScan {
+    const scan = super.scan(range, options);
+    const kind = range.start[1]!;
+    const onHeld = this.holds.get(kind);
+    if (onHeld === undefined) return scan;
+    this.holds.delete(kind);
+    const mayGoOn = new Promise<void>(onHeld);
+    return { next: (rowsMax) => mayGoOn.then(() => scan.next(rowsMax)), close: () => scan.close() };
+  }
+
+  /** Resolves when the next scan of such rows has begun; that waits until the result is called. */
+  holdScan(kind: RowKind): Promise<() => void> {
+    return new Promise((resolve) => this.holds.set(ROW_KINDS[kind], resolve));
+  }
+
+  async damage(key: Uint8Array): Promise<void> {
+    const batch = this.batch();
+    batch.put(key, Buffer.from('damaged'));
+    await batch.write();
+  }
+}
+
+let store: FaultyStore;
+let node: RingfoldNode;
+let partition: Partition;
+
+beforeEach(async () => {
+  store = new FaultyStore();
+  node = await openTestNode({ store, settings: { partitions: 1 } });
+  await node.start({ client: 'localhost:1', control: 'localhost:2' });
+  for (const customerId of CUSTOMERS) await order(customerId, 'first');
+  partition = node.partitions[0]!;
+});
+afterEach(() => node.close());
+
+const order = (customerId: string, orderId: string) =>
+  node.store.append(anAppend(customerId, [anOrder(orderId)]), anyCall);
+const splitDone = () =>
+  waitUntil(() => node.record!.splits.length === 0, 'the split is done', REOPENED_WITHIN_MS);
+
+/** A failed read stops the replica, which is opened anew a while later. */
+async function stopReplica(newCustomerId: string): Promise<void> {
+  store.failsOnce = (key) => key[1] === ROW_KINDS.customer;
+  await expect(order(newCustomerId, 'refused')).rejects.toThrow('Input/output error');
+}
+
+describe('a split on a disk that fails', { timeout: TIMEOUT_MS }, () => {
+  it('does not use a copy that ended while its replica was being opened anew', async () => {
+    // Keepers are copied last, and the log is read when a replica is opened.
+    const copying = store.holdScan('keepers');
+    await node.admin.splitPartition({ partition: 0 });
+    const endCopy = await copying;
+    const opening = store.holdScan('entry');
+    await stopReplica('new-1');
+    const endOpening = await opening;
+    const { copy } = partition.splitting;
+    endCopy();
+    await waitUntil(() => copy!.isComplete || partition.splitting.copy !== copy, 'the copy has ended');
+    const copyingAgain = store.holdScan('keepers');
+    endOpening();
+    const endSecondCopy = await copyingAgain;
+    await order(LEAVING, 'acknowledged');
+    // The next replica would find the first copy on disk.
+    const second = node.partitions[0]!;
+    await stopReplica('new-2');
+    await waitUntil(() => second.isRetired, 'the replica is opened anew', REOPENED_WITHIN_MS);
+    endSecondCopy();
+    await splitDone();
+    expect(orderIdsOf(await eventsOf(node.store, LEAVING))).toEqual(['first', 'acknowledged']);
+  });
+
+  it('opens the new partition although a read of its place has failed', async () => {
+    const place = replicaKey(groupOf(1));
+    store.failsOnce = (key) => Buffer.compare(key, place) === 0 && partition.range.end < HASH_SPACE_SIZE;
+    await node.admin.splitPartition({ partition: 0 });
+    await splitDone();
+    expect(store.failsOnce).toBeUndefined();
+    expect(await order(LEAVING, 'second')).toMatchObject({ firstRevision: 1 });
+  });
+});
+
+describe('a partition is quarantined when background work meets a damaged row', () => {
+  it('of a customer who has left with a split', async () => {
+    await node.admin.splitPartition({ partition: 0 });
+    await splitDone();
+    const address = customerAddress('', LEAVING, customerHash('', LEAVING));
+    await store.damage(partition.keys.commit(address, 'customer', 0));
+    await expect(partition.erase()).rejects.toMatchObject({ code: 'STORAGE_DAMAGED' });
+    expect(partition.quarantine).toBeDefined();
+  });
+
+  it('that says when a value expires', async () => {
+    await node.store.write(aWrite(LEAVING, [{ name: 'code', value: 'x', ttlMs: 500 }]), anyCall);
+    const [row] = await drain(store.scan(partition.keys.all('expiry')));
+    await store.damage(row!.key);
+    await waitUntil(() => partition.quarantine !== undefined, 'the damage is found');
+    expect(partition.quarantine!.code).toBe('STORAGE_DAMAGED');
+  });
+});
