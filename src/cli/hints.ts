@@ -67,7 +67,7 @@ export function hintOf(
   if (code === 'REQUEST_TOO_LARGE' && command === 'why') return '';
   if (code === 'REVISION_CONFLICT' && command === 'values') return '';
   // It is not the store of a node; the message says what to do.
-  if (code === 'STORAGE_DAMAGED' && details.backup !== undefined) return '';
+  if (code.startsWith('STORAGE_') && details.backup !== undefined) return '';
   // No bug, and other messages say what to do already.
   const failure = systemFailureOf(cause);
   if (failure !== undefined) return code === 'INTERNAL' ? `${failure.reason}: ${failure.remedy}` : '';

@@ -60,6 +60,18 @@ describe('a backup', () => {
     expect(lines(await exported(copy))).toEqual(lines(await exported(node)));
   });
 
+  it('keeps the time of a removal whose customer has come back', async () => {
+    const { node, client } = await aNode(1);
+    await client.append('ana', tagged('a'));
+    await client.remove('ana');
+    await runOn(node, ['backup', at('one')]);
+    await client.append('ana', tagged('b'));
+    await runOn(node, ['backup', at('two'), '--since', at('one')]);
+    const { node: copy } = await aNode(1);
+    await runOn(copy, ['restore', at('two')]);
+    expect(await exported(copy)).toBe(await exported(node));
+  });
+
   it('is restored to the one node that --address names', async () => {
     const { node, client } = await aNode(2);
     await client.append('ana', tagged('a'));

@@ -77,6 +77,14 @@ describe('ringfold backup', () => {
     expect(result.stderr).toContain(`${path}: it is a file, not a directory (INVALID_ARGUMENT)`);
   });
 
+  it('fails when the program that reads it ends early', async () => {
+    const outputFailed = AbortSignal.abort(Object.assign(new Error('write EPIPE'), { code: 'EPIPE' }));
+    const { exitCode, stderr } = await run(['backup', '-'], { adminAt: emptyCluster().at, outputFailed });
+    expect(exitCode).toBe(EXIT.storage);
+    expect(stderr).toContain('the backup is incomplete');
+    expect(stderr).not.toContain('the node');
+  });
+
   it('does not write to a terminal', async () => {
     const result = await run(['backup', '-'], { adminAt: emptyCluster().at, columns: 80 });
     expect(result.stderr).toContain('a backup is no text for a terminal');

@@ -112,7 +112,11 @@ export class PipeTarget implements BackupTarget {
   async write(record: Buffer): Promise<void> {
     await new Promise<void>((resolve, reject) => {
       const refuse = (cause: unknown) =>
-        reject(new RingfoldError('CANCELLED', 'the output cannot be written', { cause }));
+        reject(
+          (cause as NodeJS.ErrnoException).code === 'EPIPE'
+            ? readerEnded(cause)
+            : new RingfoldError('CANCELLED', 'the output cannot be written', { cause }),
+        );
       if (this.#failed.aborted) refuse(this.#failed.reason);
       // Let the stream's `error` event come first: it says why.
       else this.#stream.write(record, (error) => (error ? setImmediate(refuse, error) : resolve()));
@@ -130,4 +134,11 @@ export class PipeTarget implements BackupTarget {
   }
 
   async discard(): Promise<void> {}
+}
+
+/** Other commands end quietly then, but a part of a backup is of no use. */
+function readerEnded(cause: unknown): RingfoldError {
+  const message =
+    'the program that reads the backup ended early, so the backup is incomplete. Check that program';
+  return new RingfoldError('STORAGE_FAILED', message, { cause, details: { backup: '-' } });
 }

@@ -106,7 +106,8 @@ async function reasonForNone(directory: string): Promise<string> {
   const names = await readdir(directory).catch((thrown) => {
     throw fileError(directory, thrown);
   });
-  if (names.some(isPartFile)) return 'the backup there was not finished';
+  if (names.some(isPartFile))
+    return 'the backup there was not finished. Delete the directory and back up again';
   const backups = await backupsIn(directory);
   const newest = backups.at(-1);
   if (newest === undefined) return `it has no ${MANIFEST_FILE}, so it is no backup`;
