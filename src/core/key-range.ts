@@ -11,6 +11,11 @@ export function isSameRange(one: KeyRange, other: KeyRange | undefined): boolean
   return one.start === other?.start && one.end === other.end;
 }
 
+/** A hash as people read and type it. */
+export function hashText(hash: number): string {
+  return `0x${hash.toString(16).padStart(8, '0')}`;
+}
+
 /** `count` ranges of equal size (but for rounding) that cover the hash space, in order. */
 export function equalKeyRanges(count: number): KeyRange[] {
   assert(Number.isInteger(count) && count > 0, 'a key space has at least one range');

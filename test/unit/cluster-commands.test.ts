@@ -45,16 +45,18 @@ describe('a split', () => {
   it('may be asked for twice, and not at two places', () => {
     const begun = clusterAfter(FOUND, begin(0, 5));
     expectNothingToDo(begun, begin(0, 5));
-    expect(refusalOf(begun, begin(0, 6))).toContain('partition 0 is being split already, at hash 5');
+    expect(refusalOf(begun, begin(0, 6))).toContain('partition 0 is being split already, at hash 0x00000005');
   });
 
   it('is refused at a boundary, of a single hash, and of what is not there', () => {
     const record = clusterAfter(FOUND, begin(0, 1), finish(4));
     expect(refusalOf(record, begin(1, quarter))).toContain(
-      'partition 1 has the hashes from 1073741824 to before 2147483648: it can be split at 1073741825 to 2147483647, not at 1073741824',
+      'partition 1 has the hashes from 0x40000000 to 0x7fffffff: it can be split at 0x40000001 to 0x7fffffff, not at 0x40000000',
     );
-    expect(refusalOf(record, begin(1, 2 * quarter))).toContain('not at 2147483648');
-    expect(refusalOf(record, begin(0, 0))).toContain('partition 0 has a single hash, 0: it cannot be split');
+    expect(refusalOf(record, begin(1, 2 * quarter))).toContain('not at 0x80000000');
+    expect(refusalOf(record, begin(0, 0))).toContain(
+      'partition 0 has a single hash, 0x00000000: it cannot be split',
+    );
     expect(refusalOf(record, begin(7, 3))).toContain('there is no partition 7; this cluster has 0 to 4');
     expect(refusalOf(record, finish(7))).toContain('there is no partition 7');
   });

@@ -4,6 +4,7 @@ import type { AdminClient, MemberView, PartitionView } from '../../client/admin-
 import type { CallOptions } from '../../client/types.js';
 import { RingfoldError } from '../../core/errors.js';
 import { HASH_SPACE_SIZE } from '../../core/hash.js';
+import { hashText } from '../../core/key-range.js';
 import { printable } from '../../lib/printable.js';
 import { sizeText } from '../../lib/size.js';
 import { addControlOption, type ControlOptions, quickCall, withAdmin } from '../control-session.js';
@@ -184,11 +185,6 @@ function tableOf(
       .join(' ') || '-',
   ]);
   return renderTable(COLUMNS, cells, { colours });
-}
-
-/** As `--at` takes it. */
-function hashText(hash: number): string {
-  return `0x${hash.toString(16).padStart(8, '0')}`;
 }
 
 async function splitPartition(

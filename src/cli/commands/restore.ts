@@ -123,7 +123,7 @@ async function restoreOne(
   );
   const name = printable(customerId);
   if (totals === undefined) {
-    const message = `${chain.at(-1)!.directory} does not have ${name}${until === undefined ? '' : ' at that time'}. Ids are case-sensitive.`;
+    const message = `${chain.at(-1)!.directory} does not have ${name}${until === undefined ? '' : ' at that time'}. Ids are case-sensitive. If the customer was removed, use an earlier backup.`;
     if (settings.json) await out.line('null');
     else await notes.prose(message);
     return EXIT.notFound;

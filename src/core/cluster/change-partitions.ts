@@ -1,4 +1,5 @@
 import { RingfoldError } from '../errors.js';
+import { hashText } from '../key-range.js';
 import { LIMITS } from '../limits.js';
 import type { ClusterCommand } from './commands.js';
 import type { ClusterRecord, ReplicaMove } from './record.js';
@@ -17,13 +18,13 @@ export function withSplitBegun(
   const underWay = splits.find((split) => split.partition === partition);
   if (underWay?.atHash === atHash) return record;
   if (underWay !== undefined)
-    return refusal(`partition ${partition} is being split already, at hash ${underWay.atHash}`);
+    return refusal(`partition ${partition} is being split already, at hash ${hashText(underWay.atHash)}`);
   if (range.end - range.start === 1)
-    return refusal(`partition ${partition} has a single hash, ${range.start}: it cannot be split`);
+    return refusal(`partition ${partition} has a single hash, ${hashText(range.start)}: it cannot be split`);
   if (atHash <= range.start || atHash >= range.end) {
-    const [first, last] = [range.start + 1, range.end - 1];
+    const [start, first, last] = [range.start, range.start + 1, range.end - 1].map(hashText);
     return refusal(
-      `partition ${partition} has the hashes from ${range.start} to before ${range.end}: it can be split at ${first} to ${last}, not at ${atHash}`,
+      `partition ${partition} has the hashes from ${start} to ${last}: it can be split at ${first} to ${last}, not at ${hashText(atHash)}`,
     );
   }
   const child = partitions.length;

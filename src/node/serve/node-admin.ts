@@ -247,7 +247,9 @@ export class NodeAdmin implements ClusterAdmin {
       throw refuse(`node ${fromNodeId} has no replica of partition ${partition}: it is on ${holders}`);
     }
     if (placed.includes(toNodeId))
-      throw refuse(`node ${toNodeId} has a replica of partition ${partition} already`);
+      throw refuse(
+        `node ${toNodeId} has a replica of partition ${partition} already: choose a node without one, or add a node`,
+      );
     await this.options.move(partition, fromNodeId, toNodeId);
   }
 
