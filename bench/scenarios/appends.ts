@@ -65,7 +65,11 @@ async function inProcess(
     });
     rates.push((count / durationMs) * 1000);
   }
-  return measurement(`durable appends, ${callers} ${callers === 1 ? 'caller' : 'callers'}`, '1/s', rates);
+  return measurement(
+    `durable appends in process, ${callers} ${callers === 1 ? 'caller' : 'callers'}`,
+    '1/s',
+    rates,
+  );
 }
 
 async function overGrpc(node: RunningNode, scale: Scale, appended: { count: number }): Promise<Measurement> {
