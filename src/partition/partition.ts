@@ -22,6 +22,7 @@ import type {
 import { RingfoldError } from '../core/errors.js';
 import { FEATURE_LEVELS } from '../core/feature-levels.js';
 import { customerHash } from '../core/hash.js';
+import type { KeyPage } from '../core/key-pages.js';
 import { isSameRange, type KeyRange } from '../core/key-range.js';
 import type { Aggregate } from '../core/model/aggregate.js';
 import { checkEventsKnown } from '../core/model/chosen-events.js';
@@ -57,7 +58,7 @@ import { Histories } from './histories.js';
 import { Interests } from './interests.js';
 import { clearDropped } from './keepers/clear-dropped.js';
 import type { Derived, DerivedTrouble } from './keepers/derive-step.js';
-import { DerivedData } from './keepers/derived-data.js';
+import { DerivedData, type DerivedQuery } from './keepers/derived-data.js';
 import { KeeperRows } from './keepers/keeper-rows.js';
 import type { SharedTurns } from './keepers/shared-turns.js';
 import { type CustomerAddress, customerAddress, SlotKeys } from './keys.js';
@@ -369,6 +370,11 @@ export class Partition {
     if (!this.keys.has(hash)) throw movedOn();
   }
 
+  /** As `DerivedData.read`. */
+  readKeys(query: DerivedQuery, context: CallContext): KeyPage | Promise<KeyPage> {
+    return this.guard.run(() => this.derived.read(query, context));
+  }
+
   async explain(request: ExplainRequest, hash: number, context: CallContext): Promise<Explanation> {
     const { model, clock } = this.environment;
     const aggregate = model.aggregate(request.aggregateType);
@@ -441,7 +447,7 @@ export class Partition {
       checkFeatureLevel(this.environment.featureLevel(), FEATURE_LEVELS.retention, what);
       await restoreStatesBefore(history, restoring);
     }
-    const { index, ...counts } = await this.histories.restore(history, restoring);
+    const { index, ...counts } = await this.guard.run(() => this.histories.restore(history, restoring));
     return { ...counts, sessionToken: this.tokenFor(history.customerHash, index) };
   }
 

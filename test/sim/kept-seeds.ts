@@ -146,4 +146,8 @@ export const KEPT_SEEDS: readonly KeptSeed[] = [
     seed: 1225006094,
     showed: 'a state that was stored just after its customer had left with a split outlived the customer',
   },
+  {
+    seed: 1225008635,
+    showed: 'searches failed at a damaged row of an index, whose replica was never replaced',
+  },
 ];

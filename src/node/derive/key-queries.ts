@@ -247,7 +247,7 @@ export class KeyQueries implements CustomerQueries {
         const partition = directory.partition(number);
         if ((query.rangeEnds[at] ?? partition.range.end) !== partition.range.end)
           throw dividedOtherwise(number);
-        return partition.derived.read(asked, context);
+        return partition.readKeys(asked, context);
       } catch (error) {
         // Not at once: nobody would hear of those that fail later.
         return Promise.reject(error);

@@ -1,6 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { MemoryStore } from '../../src/adapters/memory/memory-store.js';
 import { customerHash, HASH_SPACE_SIZE } from '../../src/core/hash.js';
+import { createModel, customer, defineIndex } from '../../src/core/model/index.js';
 import type { RingfoldNode } from '../../src/node/node.js';
 import { groupOf } from '../../src/node/partition-directory.js';
 import { customerAddress, ROW_KINDS, type RowKind, replicaKey } from '../../src/partition/keys.js';
@@ -13,8 +14,16 @@ import {
 } from '../../src/ports/key-value-store.js';
 import { anyCall, openTestNode } from '../support/open-node.js';
 import { drain } from '../support/rows.js';
-import { anAppend, anOrder, aWrite, eventsOf, orderIdsOf } from '../support/store-requests.js';
+import { anAppend, anEvent, anOrder, aWrite, eventsOf, orderIdsOf } from '../support/store-requests.js';
 import { waitUntil } from '../support/wait-until.js';
+
+const byEmail = defineIndex({
+  name: 'email',
+  version: 1,
+  of: customer,
+  keys: ({ profile }) => [profile.email],
+});
+const model = createModel([customer], [byEmail]);
 
 const CUSTOMERS = Array.from({ length: 20 }, (_, at) => `c${at}`);
 /** It goes to the new partition. */
@@ -62,7 +71,7 @@ let partition: Partition;
 
 beforeEach(async () => {
   store = new FaultyStore();
-  node = await openTestNode({ store, settings: { partitions: 1 } });
+  node = await openTestNode({ store, model, settings: { partitions: 1 } });
   await node.start({ client: 'localhost:1', control: 'localhost:2' });
   for (const customerId of CUSTOMERS) await order(customerId, 'first');
   partition = node.partitions[0]!;
@@ -115,13 +124,28 @@ describe('a split on a disk that fails', { timeout: TIMEOUT_MS }, () => {
   });
 });
 
-describe('a partition is quarantined when background work meets a damaged row', () => {
+describe('a partition is quarantined for a damaged row', () => {
   it('of a customer who has left with a split', async () => {
     await node.admin.splitPartition({ partition: 0 });
     await splitDone();
     const address = customerAddress('', LEAVING, customerHash('', LEAVING));
     await store.damage(partition.keys.commit(address, 'customer', 0));
     await expect(partition.erase()).rejects.toMatchObject({ code: 'STORAGE_DAMAGED' });
+    expect(partition.quarantine).toBeDefined();
+  });
+
+  it('of an index', async () => {
+    await node.store.append(anAppend('ana', [anEvent('registered', { email: 'ana@example.com' })]), anyCall);
+    const request = {
+      index: 'email',
+      keys: { equals: 'ana@example.com' },
+      limit: 1,
+      pageToken: '',
+      isDescending: false,
+    };
+    await node.queries.find(request, anyCall);
+    for (const { key } of await drain(store.scan(partition.keys.all('posting')))) await store.damage(key);
+    await expect(node.queries.find(request, anyCall)).rejects.toMatchObject({ code: 'STORAGE_DAMAGED' });
     expect(partition.quarantine).toBeDefined();
   });
 
