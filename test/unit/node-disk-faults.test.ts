@@ -28,6 +28,7 @@ const model = createModel([customer], [byEmail]);
 const CUSTOMERS = Array.from({ length: 20 }, (_, at) => `c${at}`);
 /** It goes to the new partition. */
 const LEAVING = CUSTOMERS.find((customerId) => customerHash('', customerId) >= HASH_SPACE_SIZE / 2)!;
+const ADDRESS = customerAddress('', LEAVING, customerHash('', LEAVING));
 /** A replica is opened anew two seconds after a read has failed. */
 const REOPENED_WITHIN_MS = 10_000;
 const TIMEOUT_MS = 30_000;
@@ -126,12 +127,13 @@ describe('a split on a disk that fails', { timeout: TIMEOUT_MS }, () => {
 
 describe('a partition is quarantined for a damaged row', () => {
   it('of a customer who has left with a split', async () => {
+    // Folded states are not copied, so only the clearing reads this row.
+    await store.damage(partition.keys.foldedState(ADDRESS, 'customer'));
     await node.admin.splitPartition({ partition: 0 });
-    await splitDone();
-    const address = customerAddress('', LEAVING, customerHash('', LEAVING));
-    await store.damage(partition.keys.commit(address, 'customer', 0));
-    await expect(partition.erase()).rejects.toMatchObject({ code: 'STORAGE_DAMAGED' });
-    expect(partition.quarantine).toBeDefined();
+    await waitUntil(() => node.partitions.length === 2, 'the partition is split');
+    // The node may have begun by itself.
+    await Promise.allSettled([partition.erase()]);
+    expect(partition.quarantine?.code).toBe('STORAGE_DAMAGED');
   });
 
   it('of an index', async () => {
@@ -150,9 +152,10 @@ describe('a partition is quarantined for a damaged row', () => {
   });
 
   it('that says when a value expires', async () => {
-    await node.store.write(aWrite(LEAVING, [{ name: 'code', value: 'x', ttlMs: 500 }]), anyCall);
-    const [row] = await drain(store.scan(partition.keys.all('expiry')));
-    await store.damage(row!.key);
+    await store.damage(partition.keys.expiry(ADDRESS, 'later', Number.MAX_SAFE_INTEGER));
+    await Promise.allSettled([
+      node.store.write(aWrite(LEAVING, [{ name: 'code', value: 'x', ttlMs: 1 }]), anyCall),
+    ]);
     await waitUntil(() => partition.quarantine !== undefined, 'the damage is found');
     expect(partition.quarantine!.code).toBe('STORAGE_DAMAGED');
   });
