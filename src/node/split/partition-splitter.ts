@@ -176,6 +176,8 @@ export class PartitionSplitter implements PartitionSplits {
     this.copying.add(partition);
     const work = async () => {
       const slot = await slots.allocate();
+      // The others have split it meanwhile. A copy made now would be in the way of the next split.
+      if (!partition.keys.has(atHash)) return slots.abandon(slot);
       const copy = partition.splitting.begin({ child, atHash, slot });
       // A stopped replica is opened anew before it is retired, and its successor writes nothing to this copy.
       const isStopped = () =>
