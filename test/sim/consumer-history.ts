@@ -1,11 +1,33 @@
+import type { LogEntry } from '../../src/core/stream/log-entry.js';
+import { groupOf } from '../../src/node/partition-directory.js';
+import { consumerOf } from '../../src/partition/consumers/consumer-keepers.js';
+
 /** What consumers were told, and what is to come of it. */
 export class ConsumerHistory {
   /** Those that clients append to. */
   readonly keys: readonly string[];
   readonly deliveries: { readonly key: string; readonly revision: number; readonly count: number }[] = [];
+  /** Groups whose log has the consumer. */
+  private readonly begunIn = new Set<number>();
+  private readonly firstRevisions = new Map<string, number>();
 
   constructor(keys: readonly string[]) {
     this.keys = keys;
+  }
+
+  tookEffect(group: number, entry: LogEntry): void {
+    if (entry.kind === 'set' && entry.keepers.some(consumerOf)) this.begunIn.add(group);
+    if (entry.kind === 'split' && this.begunIn.has(group)) this.begunIn.add(groupOf(entry.child));
+    if (entry.kind === 'cut' && !this.begunIn.has(group))
+      this.firstRevisions.set(
+        entry.customerId,
+        Math.max(entry.firstRevision, this.firstRevisionOf(entry.customerId)),
+      );
+  }
+
+  /** Earlier events were cut off before the consumer began in their partition. */
+  firstRevisionOf(key: string): number {
+    return this.firstRevisions.get(key) ?? 0;
   }
 
   /** @param count what the consumer has kept: how many events it has copied */

@@ -150,4 +150,16 @@ export const KEPT_SEEDS: readonly KeptSeed[] = [
     seed: 1225008635,
     showed: 'searches failed at a damaged row of an index, whose replica was never replaced',
   },
+  {
+    seed: 1225012411,
+    showed: 'a copy that was begun just after its split kept the next split from beginning',
+  },
+  {
+    seed: 1225012797,
+    showed: 'nothing wrong, but a simulation that asked a record about a partition it did not know yet',
+  },
+  {
+    seed: 1225013391,
+    showed: 'nothing wrong, but a checker that expected events which were cut before the consumer began',
+  },
 ];

@@ -220,7 +220,10 @@ export class RingfoldSimNode implements SimNode {
     const active = record?.members.filter(({ status }) => status === 'active') ?? [];
     const activeIds = active.map(({ nodeId }) => nodeId);
     if (!isSameSet(activeIds, this.ports.currentIds) || record!.splits.length > 0) return false;
-    const { voters, learners } = placement.wantedOf(group)!;
+    // A replica of a new partition may be here before the record names the partition.
+    const wanted = placement.wantedOf(group);
+    if (wanted === undefined) return false;
+    const { voters, learners } = wanted;
     const { replicas } = groups.replicas.get(group)!.log!.raft.configuration;
     const nodesWith = (role: string) =>
       replicas.filter((one) => one.role === role).map(({ nodeId }) => nodeId);

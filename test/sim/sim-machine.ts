@@ -3,6 +3,7 @@ import { Prng } from '../../src/lib/prng.js';
 import type { Logger } from '../../src/ports/logger.js';
 import type { Checkers } from './checkers/checkers.js';
 import { ClientPort } from './client-port.js';
+import type { ConsumerHistory } from './consumer-history.js';
 import { ProcessGate } from './process-gate.js';
 import { SimClock } from './sim-clock.js';
 import { SimGossip } from './sim-gossip.js';
@@ -27,6 +28,7 @@ export interface SimWorld {
   readonly tuning: SimTuning;
   /** Somebody asks for indexes and projections. */
   readonly isAsked?: boolean;
+  readonly consumerHistory?: ConsumerHistory;
 }
 
 /** One run of a node's process. */
@@ -207,6 +209,7 @@ export class SimMachine {
         });
       },
       appliedUntold: (group, position) => checkers.leaderCommits.sawApplied(group, position),
+      tookEffect: (group, entry) => this.world.consumerHistory?.tookEffect(group, entry),
     };
   }
 

@@ -1,6 +1,7 @@
 import type { ClusterAdmin } from '../../src/core/cluster-admin.js';
 import type { KeyRange } from '../../src/core/key-range.js';
 import type { HardState, ReplicaId } from '../../src/core/raft/types.js';
+import type { LogEntry } from '../../src/core/stream/log-entry.js';
 import type { Prng } from '../../src/lib/prng.js';
 import type { Clock } from '../../src/ports/clock.js';
 import type { KeyValueStore } from '../../src/ports/key-value-store.js';
@@ -87,6 +88,8 @@ export interface ReplicaObserver {
   applied(group: number, state: AppliedState): void;
   /** The same of an entry after which the state is not known: the process died before it told of an earlier one. */
   appliedUntold?(group: number, position: { index: number; term: number }): void;
+  /** Of each set, cut and split that took effect. */
+  tookEffect?(group: number, entry: LogEntry): void;
 }
 
 /** A node's process, as the simulation drives it. When its ports die it falls silent; nobody closes it. */

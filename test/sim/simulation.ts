@@ -142,6 +142,7 @@ class Simulation {
     this.network = new SimNetwork(this.time, Prng.seeded(seed, 1), this.trace, this.profile.network);
     const { falseSuspicionProbability } = this.profile;
     this.gossip = new SimGossip(this.network, { ...CALM_GOSSIP, falseSuspicionProbability });
+    this.consumerHistory = new ConsumerHistory(this.keys);
     const world = this.makeWorld();
     this.machines = this.makeMachines(world);
     this.pace = this.makePace();
@@ -158,7 +159,6 @@ class Simulation {
     this.subscribers = this.makeSubscribers(world.nodeIds);
     this.valueClients = this.makeValueClients(world.nodeIds);
     this.askers = this.makeAskers(world.nodeIds);
-    this.consumerHistory = new ConsumerHistory(this.keys);
     this.consumers = this.makeConsumers(world.nodeIds);
   }
 
@@ -237,6 +237,7 @@ class Simulation {
       subject: options.subject,
       tuning: profile.tuning,
       isAsked: profile.askerCount > 0,
+      consumerHistory: this.consumerHistory,
       seed,
       network,
       gossip,

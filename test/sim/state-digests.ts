@@ -1,5 +1,6 @@
 import { crc32 } from 'node:zlib';
 import { encodedContent } from '../../src/codec/peer-frame.js';
+import type { LogEntry } from '../../src/core/stream/log-entry.js';
 import { NO_BYTES } from '../../src/lib/bytes.js';
 import type { ReplicaObserver as NodeObserver } from '../../src/node/replica/replica-observer.js';
 import type { ReplicaObserver } from './sim-node.js';
@@ -33,6 +34,8 @@ export class StateDigests {
       undone: (group, replicaId, term) => told.undone?.(group, replicaId, term),
       applied: (group, _replicaId, entry, outcome) => {
         const { index, term, kind } = entry;
+        if (entry.kind === 'command' && (outcome as { isApplied?: boolean } | undefined)?.isApplied)
+          told.tookEffect?.(group, entry.payload.value as LogEntry);
         const digests = this.digestsOf(group);
         // Of a group that was split off from another one the chain begins later.
         if (digests.length === 0) digests[index - 1] = 'nothing';

@@ -128,7 +128,7 @@ describe('a split on a disk that fails', { timeout: TIMEOUT_MS }, () => {
 describe('a partition is quarantined for a damaged row', () => {
   it('of a customer who has left with a split', async () => {
     // Folded states are not copied, so only the clearing reads this row.
-    await store.damage(partition.keys.foldedState(ADDRESS, 'customer'));
+    await store.damage(partition.keys.foldedState(ADDRESS, 'unread'));
     await node.admin.splitPartition({ partition: 0 });
     await waitUntil(() => node.partitions.length === 2, 'the partition is split');
     // The node may have begun by itself.

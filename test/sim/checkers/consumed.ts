@@ -10,9 +10,10 @@ export function checkConsumed(history: ConsumerHistory, streams: FinalStreams, c
   for (const key of history.keys) {
     const events = streams.get(key) ?? [];
     const isWhole = !events.includes(REMOVED);
+    const first = history.firstRevisionOf(key);
     const wanted = (isWanted: (revision: number) => boolean) =>
       events.flatMap((tag, revision) =>
-        tag === REMOVED || !isWanted(revision) ? [] : [Buffer.from(tag).toString('hex')],
+        tag === REMOVED || revision < first || !isWanted(revision) ? [] : [Buffer.from(tag).toString('hex')],
       );
     const copied = copies.get(copyKeyOf(key)) ?? [];
     const called = copies.get(timerKeyOf(key)) ?? [];
@@ -28,15 +29,17 @@ export function checkConsumed(history: ConsumerHistory, streams: FinalStreams, c
     // They come when their time is over, in no order.
     const inTime = isWhole ? called : called.filter((tag) => due.has(tag));
     checkSame(`timers of ${key}`, inTime.toSorted(), [...due].toSorted());
-    if (isWhole) checkStates(history, key);
+    if (isWhole) checkStates(history, key, first);
   }
 }
 
 /** What a consumer keeps comes with the next event, and of no other. */
-function checkStates({ deliveries }: ConsumerHistory, of: string): void {
+function checkStates({ deliveries }: ConsumerHistory, of: string, first: number): void {
   for (const { key, revision, count } of deliveries) {
     if (key !== of) continue;
-    const expected = Array.from({ length: revision }, (_, at) => at).filter(isWithCopy).length;
+    const expected = Array.from({ length: revision - first }, (_, at) => first + at).filter(
+      isWithCopy,
+    ).length;
     if (count !== expected)
       violated(`event ${revision} of ${key} came with the state ${count}; it should be ${expected}`);
   }
