@@ -107,7 +107,7 @@ async function reasonForNone(directory: string): Promise<string> {
     throw fileError(directory, thrown);
   });
   if (names.some(isPartFile))
-    return 'the backup there was not finished. Delete the directory and back up again';
+    return 'the backup there was not finished. Unless it is still running, back up again';
   const backups = await backupsIn(directory);
   const newest = backups.at(-1);
   if (newest === undefined) return `it has no ${MANIFEST_FILE}, so it is no backup`;
