@@ -87,7 +87,8 @@ export const STORAGE_BUGS: readonly PlantedBug[] = [
       patchMethod(CustomerRows.prototype, 'seal', (seal) => {
         return function () {
           seal.call(this);
-          this.sealed.appends.clear();
+          this.sealed.appends = [];
+          this.sealed.indexedAppends.clear();
         };
       }),
     caughtBy: ['appends-kept', 'same-state'],
