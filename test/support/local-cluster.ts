@@ -101,7 +101,8 @@ export class LocalNode {
     const place = await this.cluster.hosts.place(this.number, this.directory);
     const started = await startRingfold(this.directory, {
       args: [...this.cluster.args, ...place.args, ...args],
-      wrapper: [...place.wrapper, ...wrapper],
+      // That of the place comes last: it may replace the command that follows it.
+      wrapper: [...wrapper, ...place.wrapper],
     });
     this.current = started;
     void started.ended.then(() => {
