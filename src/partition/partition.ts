@@ -707,7 +707,9 @@ export class Partition {
 
   /** All that it keeps goes, and its position. */
   async forgetConsumer(name: string): Promise<void> {
-    const keepers = this.keepers.published().keepers.filter((record) => consumerOf(record) === name);
+    const keepers = this.keeping()
+      .keepers()
+      .keepers.filter((record) => consumerOf(record) === name);
     if (keepers.length === 0) return;
     const outcome = await this.keeping().propose({
       ...{ kind: 'set', space: '', customerId: '', actor: '', stampedAtMs: this.environment.clock.nowMs() },

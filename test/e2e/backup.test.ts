@@ -8,6 +8,7 @@ import type { Client } from '../../src/client/types.js';
 import type { RunningNode } from '../../src/embedded.js';
 import { collect } from '../support/collect.js';
 import { runAt, startRealNode } from '../support/real-node.js';
+import { finished, spawnRingfold } from '../support/ringfold-process.js';
 import { canMount, smallDisk } from '../support/small-disk.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 import { waitUntil } from '../support/wait-until.js';
@@ -112,6 +113,16 @@ describe('a backup', () => {
     expect(result).toMatchObject({ exitCode: EXIT.storage });
     expect(result.stderr).toContain('it was cut short');
     expect(await exported(empty)).toBe('');
+  });
+
+  it('fails when the program at the other end of the pipe has ended', async () => {
+    const { node, client } = await aNode(1);
+    await client.append('ana', tagged('a'));
+    const command = spawnRingfold(['backup', '-', '--control', node.controlAddress]);
+    command.stdout!.destroy();
+    const { exitCode, stderr } = await finished(command);
+    expect(stderr).toContain('the backup is incomplete');
+    expect(exitCode).toBe(EXIT.storage);
   });
 
   it('that is damaged, incomplete or of a later version is refused before anything is restored', async () => {

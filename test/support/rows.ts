@@ -30,6 +30,17 @@ export function scanTexts(store: KeyValueStore, range: ByteRange, options?: Scan
   return drain(store.scan(range, options)).then(texts);
 }
 
+/** Gives these rows a value whose checksum is wrong. */
+export async function damage(store: KeyValueStore, ...keys: readonly Uint8Array[]): Promise<void> {
+  const batch = store.batch();
+  for (const key of keys) batch.put(key, bytes('damaged'));
+  await batch.write();
+}
+
+export async function damageAll(store: KeyValueStore, range: ByteRange): Promise<void> {
+  await damage(store, ...(await drain(store.scan(range))).map(({ key }) => key));
+}
+
 /** Writes rows in one batch; an undefined value deletes. */
 export async function write(store: KeyValueStore, rows: Record<string, string | undefined>): Promise<void> {
   const batch = store.batch();

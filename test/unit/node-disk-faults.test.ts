@@ -12,8 +12,10 @@ import {
   type ScanOptions,
   StoreError,
 } from '../../src/ports/key-value-store.js';
+import { ConsumedNode } from '../support/consumed-node.js';
+import { aHistory } from '../support/histories.js';
 import { anyCall, openTestNode } from '../support/open-node.js';
-import { drain } from '../support/rows.js';
+import { damage, damageAll } from '../support/rows.js';
 import { anAppend, anEvent, anOrder, aWrite, eventsOf, orderIdsOf } from '../support/store-requests.js';
 import { waitUntil } from '../support/wait-until.js';
 
@@ -32,8 +34,9 @@ const ADDRESS = customerAddress('', LEAVING, customerHash('', LEAVING));
 /** A replica is opened anew two seconds after a read has failed. */
 const REOPENED_WITHIN_MS = 10_000;
 const TIMEOUT_MS = 30_000;
+const DAMAGED = { code: 'STORAGE_DAMAGED' };
 
-/** Fails a read, holds a scan, or damages a row when it is told to. */
+/** Fails a read or holds a scan when it is told to. */
 class FaultyStore extends MemoryStore {
   failsOnce: ((key: Uint8Array) => boolean) | undefined;
   private readonly holds = new Map<number, (letGo: () => void) => void>();
@@ -58,12 +61,6 @@ class FaultyStore extends MemoryStore {
   holdScan(kind: RowKind): Promise<() => void> {
     return new Promise((resolve) => this.holds.set(ROW_KINDS[kind], resolve));
   }
-
-  async damage(key: Uint8Array): Promise<void> {
-    const batch = this.batch();
-    batch.put(key, Buffer.from('damaged'));
-    await batch.write();
-  }
 }
 
 let store: FaultyStore;
@@ -81,6 +78,11 @@ afterEach(() => node.close());
 
 const order = (customerId: string, orderId: string) =>
   node.store.append(anAppend(customerId, [anOrder(orderId)]), anyCall);
+const findAna = () =>
+  node.queries.find(
+    { index: 'email', keys: { equals: 'ana@example.com' }, limit: 1, pageToken: '', isDescending: false },
+    anyCall,
+  );
 const splitDone = () =>
   waitUntil(() => node.record!.splits.length === 0, 'the split is done', REOPENED_WITHIN_MS);
 
@@ -128,7 +130,7 @@ describe('a split on a disk that fails', { timeout: TIMEOUT_MS }, () => {
 describe('a partition is quarantined for a damaged row', () => {
   it('of a customer who has left with a split', async () => {
     // Folded states are not copied, so only the clearing reads this row.
-    await store.damage(partition.keys.foldedState(ADDRESS, 'unread'));
+    await damage(store, partition.keys.foldedState(ADDRESS, 'unread'));
     await node.admin.splitPartition({ partition: 0 });
     await waitUntil(() => node.partitions.length === 2, 'the partition is split');
     // The node may have begun by itself.
@@ -138,25 +140,38 @@ describe('a partition is quarantined for a damaged row', () => {
 
   it('of an index', async () => {
     await node.store.append(anAppend('ana', [anEvent('registered', { email: 'ana@example.com' })]), anyCall);
-    const request = {
-      index: 'email',
-      keys: { equals: 'ana@example.com' },
-      limit: 1,
-      pageToken: '',
-      isDescending: false,
-    };
-    await node.queries.find(request, anyCall);
-    for (const { key } of await drain(store.scan(partition.keys.all('posting')))) await store.damage(key);
-    await expect(node.queries.find(request, anyCall)).rejects.toMatchObject({ code: 'STORAGE_DAMAGED' });
+    await findAna();
+    await damageAll(store, partition.keys.all('posting'));
+    await expect(findAna()).rejects.toMatchObject(DAMAGED);
+    expect(partition.quarantine).toBeDefined();
+  });
+
+  it('that a restore reads to find whose removal it has', async () => {
+    await damage(store, partition.keys.customer(ADDRESS));
+    const history = aHistory('', { customerHash: ADDRESS.hash, customerDigest: new Uint8Array(16) });
+    await expect(node.store.restore(history, anyCall)).rejects.toMatchObject(DAMAGED);
     expect(partition.quarantine).toBeDefined();
   });
 
   it('that says when a value expires', async () => {
-    await store.damage(partition.keys.expiry(ADDRESS, 'later', Number.MAX_SAFE_INTEGER));
+    await damage(store, partition.keys.expiry(ADDRESS, 'later', Number.MAX_SAFE_INTEGER));
     await Promise.allSettled([
       node.store.write(aWrite(LEAVING, [{ name: 'code', value: 'x', ttlMs: 1 }]), anyCall),
     ]);
     await waitUntil(() => partition.quarantine !== undefined, 'the damage is found');
     expect(partition.quarantine!.code).toBe('STORAGE_DAMAGED');
+  });
+
+  it('of events that a consumer is to get', async () => {
+    const disk = new MemoryStore();
+    const consumed = await ConsumedNode.open({ store: disk });
+    await consumed.append('ana');
+    await damageAll(disk, consumed.node.partitions[0]!.keys.all('commit'));
+    // Until then the event is in memory.
+    await consumed.restart({ store: disk });
+    const partition = consumed.node.partitions[0]!;
+    await Promise.allSettled([consumed.ask()]);
+    await waitUntil(() => partition.quarantine !== undefined, 'the damage is found');
+    expect(partition.quarantine).toMatchObject(DAMAGED);
   });
 });

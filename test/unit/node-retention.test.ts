@@ -13,6 +13,7 @@ import { createModel, defineAggregate, defineProjection, z } from '../../src/cor
 import { NO_BYTES, utf8Text } from '../../src/lib/bytes.js';
 import type { RingfoldNode } from '../../src/node/node.js';
 import { anyCall, openTestNode } from '../support/open-node.js';
+import { damageAll } from '../support/rows.js';
 import { anAppend, anEvent, appendIdOf, aRemove, eventsOf, stateOf } from '../support/store-requests.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 import { waitUntil } from '../support/wait-until.js';
@@ -92,6 +93,14 @@ describe('a stream that retains its latest events', () => {
     await retain();
     expect((await revisions('ada')).length).toBeGreaterThanOrEqual(100);
     expect((await revisions('ada')).length).toBeLessThan(107);
+  });
+
+  it('has its partition quarantined when the event to cut at is damaged', async () => {
+    await measure('ada', 125);
+    const partition = node.partitions.find(({ keys }) => keys.has(customerHash('', 'ada')))!;
+    await damageAll(store, partition.keys.all('commit'));
+    await expect(retain()).rejects.toMatchObject({ code: 'STORAGE_DAMAGED' });
+    expect(partition.quarantine).toBeDefined();
   });
 
   it('is cut at once after a look that found nothing, but only an hour after a cut', async () => {
