@@ -32,6 +32,7 @@ export interface Comparison {
 export interface ComparisonOptions {
   readonly nodeCount: number;
   readonly nodeArguments?: readonly string[];
+  readonly eventCount?: number;
   readonly orders?: number;
   readonly peers: readonly Peer[];
   readonly contests: readonly Contest[];
@@ -51,9 +52,9 @@ interface Duel {
 export async function compare(options: ComparisonOptions, scale: Scale): Promise<Comparison> {
   return await withDirectory(async (directory) => {
     const { customers, partitions } = scale.comparison;
-    const { nodeCount, nodeArguments, orders } = options;
+    const { nodeCount, nodeArguments, eventCount, orders } = options;
     const cluster = { directory, nodeCount, partitions, nodeArguments };
-    const ringfold = await startRingfold({ ...cluster, customers, orders });
+    const ringfold = await startRingfold({ ...cluster, customers, eventCount, orders });
     try {
       await ringfold.cluster.balanced();
       const duels: Duel[] = [];
@@ -75,11 +76,16 @@ export async function compare(options: ComparisonOptions, scale: Scale): Promise
 async function against(
   peer: Peer,
   ringfold: Contender,
-  { contests, orders, note }: ComparisonOptions,
+  { contests, eventCount, orders, note }: ComparisonOptions,
   scale: Scale,
 ): Promise<Duel[]> {
   return await withDirectory(async (directory) => {
-    const running = await peer.start({ directory, customers: scale.comparison.customers, orders });
+    const running = await peer.start({
+      directory,
+      customers: scale.comparison.customers,
+      eventCount,
+      orders,
+    });
     try {
       const duels: Duel[] = [];
       const name = `${peer.name} ${running.version}`;

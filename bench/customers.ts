@@ -1,7 +1,7 @@
 import { type CustomerState, customer } from '../src/core/model/index.js';
 import { checkThat } from './harness.js';
 
-/** What Ringfold and its peers are compared with: customers of twenty events, and appends to others. */
+/** What Ringfold and its peers are compared with: customers with a history, and appends to others. */
 
 /** As peers store it, which know no models: what a fold needs, and nothing that key and position say. */
 export interface StoredEvent {
@@ -12,9 +12,8 @@ export interface StoredEvent {
   readonly recordedAtMs: number;
 }
 
+/** Unless a scenario gives another even number. */
 export const EVENTS_PER_CUSTOMER = 20;
-/** Every customer registers, is tagged, and orders and pays in between. */
-const ORDERS_PER_CUSTOMER = (EVENTS_PER_CUSTOMER - 2) / 2;
 const FIRST_AT_MS = Date.UTC(2026, 0, 1);
 const BETWEEN_EVENTS_MS = 60_000;
 /** Prime to every number of customers in use: walking by it visits all of them in a scattered order. */
@@ -26,15 +25,20 @@ export function customerNames(customers: number): string[] {
   return Array.from({ length: customers }, (_, at) => `customer-${(at * STRIDE) % customers}`);
 }
 
-/** Whom appends go to, so that those who are looked up keep their twenty events. */
+/** Whom appends go to, so that those who are looked up keep their number of events. */
 export function writerNames(customers: number): string[] {
   return Array.from({ length: customers }, (_, at) => `writer-${(at * STRIDE) % customers}`);
 }
 
-export function historyOf(customerId: string): StoredEvent[] {
+/** Every customer registers, is tagged, and orders and pays in between. */
+function ordersAmong(eventCount: number): number {
+  return (eventCount - 2) / 2;
+}
+
+export function historyOf(customerId: string, eventCount = EVENTS_PER_CUSTOMER): StoredEvent[] {
   const events = [
     { type: 'registered', data: { name: `Name of ${customerId}`, email: `${customerId}@example.com` } },
-    ...Array.from({ length: ORDERS_PER_CUSTOMER }, (_, order) => [
+    ...Array.from({ length: ordersAmong(eventCount) }, (_, order) => [
       { type: 'order-placed', data: orderData(order) },
       { type: 'payment-received', data: { amount: orderData(order).total, method: 'card' } },
     ]).flat(),
@@ -110,12 +114,16 @@ export function foldHistory(customerId: string, events: readonly StoredEvent[]):
 
 const NO_METADATA = {};
 
-/** That an answer is the state of a customer of twenty events; cheap enough for every one. */
-export function checkState(customerId: string, state: CustomerState | undefined): void {
-  checkThat(
+/** That an answer is the state of a customer of so many events; cheap enough for every one. */
+export function checkState(
+  customerId: string,
+  state: CustomerState | undefined,
+  eventCount = EVENTS_PER_CUSTOMER,
+): void {
+  const isRight =
     state?.profile.email === `${customerId}@example.com` &&
-      state.orders.placed === ORDERS_PER_CUSTOMER &&
-      state.tags[0] === LAST_TAG,
-    `the state of ${customerId} is ${JSON.stringify(state)}`,
-  );
+    state.orders.placed === ordersAmong(eventCount) &&
+    state.tags[0] === LAST_TAG;
+  // Making the message for every answer would be measured with the lookup.
+  if (!isRight) checkThat(false, `the state of ${customerId} is ${JSON.stringify(state)}`);
 }

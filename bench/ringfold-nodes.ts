@@ -28,6 +28,8 @@ export const patiently = { deadlineMs: 120_000 };
 export interface RingfoldOptions extends ClusterOptions {
   /** How many are looked up, and how many are appended to. */
   customers: number;
+  /** Of each customer who is looked up. Default: `EVENTS_PER_CUSTOMER`. */
+  eventCount?: number;
   /** Events that the revenue is the sum of; needs `REVENUE_MODEL`. Default: none. */
   orders?: number;
 }
@@ -49,13 +51,13 @@ export const REVENUE_MODEL = ['--model', join(packageRoot(), 'bench', 'revenue-m
 
 /** Ringfold as its users have it: a process a node, and the client in this process. */
 export async function startRingfold(options: RingfoldOptions): Promise<RunningRingfold> {
-  const { customers, orders = 0 } = options;
+  const { customers, eventCount, orders = 0 } = options;
   const cluster = await RingfoldCluster.start(options);
   const client = connect({ addresses: cluster.addresses });
   try {
-    await fill(client, customers);
+    await fill(client, customers, eventCount);
     await fillOrders(client, orders);
-    return running(client, cluster, customers, orders);
+    return running(client, cluster, options);
   } catch (error) {
     await client.close();
     await cluster.stop();
@@ -66,14 +68,13 @@ export async function startRingfold(options: RingfoldOptions): Promise<RunningRi
 function running(
   client: Client,
   cluster: RingfoldCluster,
-  customers: number,
-  orders: number,
+  { customers, eventCount, orders = 0 }: RingfoldOptions,
 ): RunningRingfold {
   const names = customerNames(customers);
   const writers = writerNames(customers);
   const lookup: Operation = {
     how: 'linearizable get',
-    call: (at) => checkedLookup(client, names[at % customers]!),
+    call: (at) => checkedLookup(client, names[at % customers]!, eventCount),
   };
   const find: Operation = {
     how: 'find by email',
@@ -148,10 +149,9 @@ function revenue(client: Client, orders: number): Operation {
   };
 }
 
-/** Of a customer of twenty events. */
-export async function checkedLookup(client: Client, name: string): Promise<void> {
+export async function checkedLookup(client: Client, name: string, eventCount?: number): Promise<void> {
   const lookup = await client.get<CustomerState>(name);
-  checkState(name, lookup.status === 'found' ? lookup.state : undefined);
+  checkState(name, lookup.status === 'found' ? lookup.state : undefined, eventCount);
 }
 
 /** How many events these customers have. */
@@ -166,11 +166,14 @@ export async function countEvents(client: Client, customers: readonly string[]):
   return found;
 }
 
-async function fill(client: Client, customers: number): Promise<void> {
+async function fill(client: Client, customers: number, eventCount?: number): Promise<void> {
   const names = customerNames(customers);
   await eachOf(Math.ceil(customers / CUSTOMERS_PER_BATCH), 4, async (part) => {
     const some = names.slice(part * CUSTOMERS_PER_BATCH, (part + 1) * CUSTOMERS_PER_BATCH);
-    const items = some.map((customerId) => ({ customerId, events: historyOf(customerId).map(eventOf) }));
+    const items = some.map((customerId) => ({
+      customerId,
+      events: historyOf(customerId, eventCount).map(eventOf),
+    }));
     for (const outcome of await client.appendMany(items, patiently)) {
       checkThat(outcome.ok, `an append of a batch failed: ${outcome.ok ? '' : outcome.error.message}`);
     }

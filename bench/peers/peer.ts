@@ -37,6 +37,8 @@ export interface PeerOptions {
   directory: string;
   /** How many are looked up, and how many are appended to. */
   customers: number;
+  /** Of each customer who is looked up. Only PostgreSQL is given another number than `EVENTS_PER_CUSTOMER`. */
+  eventCount?: number;
   /** Events that the revenue is the sum of. Default: none. */
   orders?: number;
 }

@@ -11,7 +11,7 @@ import {
 } from '../customers.js';
 import { checkThat } from '../harness.js';
 import { freePorts, type ServerProcess } from '../server-process.js';
-import { eachOf, type Operation, type Peer, programOf, type RunningPeer } from './peer.js';
+import { eachOf, type Operation, type Peer, type PeerOptions, programOf, type RunningPeer } from './peer.js';
 import { startPostgresql } from './postgresql-server.js';
 
 /** More only makes its processes wait for each other on a small machine. */
@@ -27,7 +27,8 @@ export const postgresql: Peer = {
   programs: ['postgres', 'initdb'],
   debianPackage: 'postgresql',
 
-  async start({ directory, customers, orders = 0 }) {
+  async start(options) {
+    const { directory, orders = 0 } = options;
     const [port] = await freePorts(1);
     const programs = { initdb: programOf(postgresql, 'initdb'), postgres: programOf(postgresql, 'postgres') };
     const server = await startPostgresql(programs, directory, port!);
@@ -36,11 +37,11 @@ export const postgresql: Peer = {
     pool.on('error', () => undefined);
     try {
       await server.answers(() => pool.query('select 1'));
-      await fill(pool, customers);
+      await fill(pool, options);
       await fillOrders(pool, orders);
       await pool.query('vacuum analyze');
       const pipelined = await Pipelined.connect(address);
-      return await running(pool, pipelined, server, customers, orders);
+      return await running(pool, pipelined, server, options);
     } catch (error) {
       await pool.end();
       await server.stop('SIGINT');
@@ -82,17 +83,17 @@ async function running(
   pool: pg.Pool,
   pipelined: Pipelined,
   server: ServerProcess,
-  customers: number,
-  orders: number,
+  options: PeerOptions,
 ): Promise<RunningPeer> {
+  const { customers, orders = 0 } = options;
   const { rows } = await pool.query<{ server_version: string }>('show server_version');
   const appended = { count: 0 };
   return {
     version: rows[0]!.server_version.split(' ')[0]!,
     lookups: [
-      foldedEvents(pool, 'pool', customers),
-      foldedEvents(pipelined, 'pipelined', customers),
-      readyMadeState(pipelined, 'pipelined', customers),
+      foldedEvents(pool, 'pool', options),
+      foldedEvents(pipelined, 'pipelined', options),
+      readyMadeState(pipelined, 'pipelined', options),
     ],
     appends: [insert(pool, customers, appended)],
     finds: [foundByEmail(pipelined, customers)],
@@ -145,7 +146,7 @@ interface EventRow {
   recorded_at_ms: string;
 }
 
-function foldedEvents(queries: Queries, how: string, customers: number): Operation {
+function foldedEvents(queries: Queries, how: string, { customers, eventCount }: PeerOptions): Operation {
   const names = customerNames(customers);
   return {
     how: `query of the events, folded by the client, ${how}`,
@@ -166,12 +167,12 @@ function foldedEvents(queries: Queries, how: string, customers: number): Operati
         occurredAtMs: Number(occurred_at_ms),
         recordedAtMs: Number(recorded_at_ms),
       }));
-      checkState(name, foldHistory(name, events));
+      checkState(name, foldHistory(name, events), eventCount);
     },
   };
 }
 
-function readyMadeState(queries: Queries, how: string, customers: number): Operation {
+function readyMadeState(queries: Queries, how: string, { customers, eventCount }: PeerOptions): Operation {
   const names = customerNames(customers);
   return {
     how: `query of a ready-made state, ${how}`,
@@ -182,7 +183,7 @@ function readyMadeState(queries: Queries, how: string, customers: number): Opera
         text: 'select state from states where customer = $1',
         values: [name],
       });
-      checkState(name, rows[0]?.state);
+      checkState(name, rows[0]?.state, eventCount);
     },
   };
 }
@@ -234,7 +235,7 @@ async function fillOrders(pool: pg.Pool, orders: number): Promise<void> {
   await pool.query('create index on orders (day) include (amount_minor)');
 }
 
-async function fill(pool: pg.Pool, customers: number): Promise<void> {
+async function fill(pool: pg.Pool, { customers, eventCount }: PeerOptions): Promise<void> {
   await pool.query(`
     create table events (
       customer text not null, revision int4 not null, type text not null, version int4 not null,
@@ -247,17 +248,22 @@ async function fill(pool: pg.Pool, customers: number): Promise<void> {
   await eachOf(Math.ceil(customers / CUSTOMERS_PER_FILL), 4, async (part) => {
     const some = names.slice(part * CUSTOMERS_PER_FILL, (part + 1) * CUSTOMERS_PER_FILL);
     const events = some.flatMap((customer) =>
-      historyOf(customer).map(({ type, version, data, occurredAtMs, recordedAtMs }, revision) => ({
-        customer,
-        revision,
-        type,
-        version,
-        data,
-        occurred_at_ms: occurredAtMs,
-        recorded_at_ms: recordedAtMs,
-      })),
+      historyOf(customer, eventCount).map(
+        ({ type, version, data, occurredAtMs, recordedAtMs }, revision) => ({
+          customer,
+          revision,
+          type,
+          version,
+          data,
+          occurred_at_ms: occurredAtMs,
+          recorded_at_ms: recordedAtMs,
+        }),
+      ),
     );
-    const states = some.map((customer) => ({ customer, state: foldHistory(customer, historyOf(customer)) }));
+    const states = some.map((customer) => ({
+      customer,
+      state: foldHistory(customer, historyOf(customer, eventCount)),
+    }));
     await pool.query('insert into events select * from json_populate_recordset(null::events, $1)', [
       JSON.stringify(events),
     ]);

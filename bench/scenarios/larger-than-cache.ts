@@ -1,13 +1,13 @@
 import { type Contest, compare } from '../compare.js';
-import { EVENTS_PER_CUSTOMER } from '../customers.js';
 import { type Scale, SEED } from '../harness.js';
 import { postgresql } from '../peers/postgresql.js';
 import type { Scenario } from '../scenario.js';
 
-const CUSTOMERS: Record<Scale['name'], number> = { full: 100_000, small: 50 };
+const CUSTOMERS: Record<Scale['name'], number> = { full: 500_000, small: 50 };
+const EVENT_COUNT = 10;
 const CALLERS = 64;
 const TIMES_AS_FAST = 3;
-/** Room for a tenth of the customers. PostgreSQL keeps all of them in its own buffers. */
+/** Room for a fiftieth of the customers. PostgreSQL keeps all of them in its own buffers. */
 const NODE_ARGUMENTS = ['--fold-cache-bytes', '8MiB', '--store-cache-bytes', '8MiB'];
 
 const LOOKUPS: Contest = {
@@ -28,7 +28,7 @@ export const largerThanCacheScenario: Scenario = {
     nodes: [1],
     clients: 1,
     callers: [CALLERS],
-    data: `${CUSTOMERS[name]} customers of ${EVENTS_PER_CUSTOMER} events, caches for a tenth of them`,
+    data: `${CUSTOMERS[name]} customers of ${EVENT_COUNT} events, caches for a fiftieth of them`,
     warmUp: `${warmUpMs} ms, and once every customer`,
     duration: `${durationMs} ms, Ringfold and the peer by turns`,
     repetitions,
@@ -37,7 +37,8 @@ export const largerThanCacheScenario: Scenario = {
 
   async run({ scale, peers, note }) {
     const comparison = { ...scale.comparison, customers: CUSTOMERS[scale.name] };
-    const options = { nodeCount: 1, nodeArguments: NODE_ARGUMENTS, peers, contests: [LOOKUPS], note };
+    const node = { nodeCount: 1, nodeArguments: NODE_ARGUMENTS };
+    const options = { ...node, eventCount: EVENT_COUNT, peers, contests: [LOOKUPS], note };
     return { comparison: await compare(options, { ...scale, comparison }) };
   },
 };
