@@ -6,7 +6,7 @@ import { startRingfold } from './ringfold-nodes.js';
 export interface Contest {
   readonly scenario: string;
   readonly callers: readonly number[];
-  /** What is looked up is warm: the first time is another scenario's matter. The warm-up reaches every customer. */
+  /** What is looked up is warm: the first time is another scenario's matter. The first warm-up reaches every customer. */
   readonly isWarm?: boolean;
   operationsOf(contender: Contender): readonly Operation[];
 }
@@ -132,10 +132,10 @@ async function duel(
 ): Promise<Duel> {
   const [own] = contest.operationsOf(ringfold);
   const { customers, warmUpMs, durationMs } = comparison;
-  const times = { warmUpMs, durationMs, warmUpCalls: contest.isWarm === true ? customers : 0 };
   const ringfoldPerSecond: number[] = [];
   const peerPerSecond: number[] = [];
   for (let i = 0; i < repetitions; i++) {
+    const times = { warmUpMs, durationMs, warmUpCalls: contest.isWarm === true && i === 0 ? customers : 0 };
     ringfoldPerSecond.push(await callsPerSecond(own!, callers, times));
     if (peer !== undefined) peerPerSecond.push(await callsPerSecond(peer.operation, callers, times));
   }

@@ -72,8 +72,8 @@ function compared({ scale, comparison }: Report): string[] {
   return [
     '## Compared with other systems',
     '',
-    `Lookups use ${figure(customers)} customers with 20 events each, appends as many others. Each caller waits for its answer and`,
-    `calls again. A run measures ${durationMs} ms after a warm-up of ${warmUpMs} ms; before lookups every customer is looked up once.`,
+    `Lookups use ${figure(customers)} customers with 20 events each, and appends as many others, unless a scenario's conditions differ.`,
+    `Each caller waits for its answer and calls again. A run measures ${durationMs} ms after a warm-up of ${warmUpMs} ms; before the first run of lookups, every customer is looked up once.`,
     `Ringfold and the peer run alternately, ${scale.repetitions} times each. "Ringfold / peer" compares neighbouring runs. Figures are`,
     'medians (with minimum and maximum).',
     '',

@@ -11,9 +11,9 @@ import { growthByEventSize } from './growth-event-size.js';
 import { growthByEvents } from './growth-events.js';
 import { growthByNodes } from './growth-nodes.js';
 import { httpScenario } from './http.js';
-import { largerThanCacheScenario } from './larger-than-cache.js';
 import { lookupPatternsScenario } from './lookup-patterns.js';
 import { lookupsScenario } from './lookups.js';
+import { largerThanCacheScenario, manyCustomersScenario } from './many-customers.js';
 import { nodeAddScenario } from './node-add.js';
 import { oneNodeScenario } from './one-node.js';
 import { openLoopScenario } from './open-loop.js';
@@ -32,6 +32,7 @@ export const SCENARIOS: readonly Scenario[] = [
   accessScenario,
   openLoopScenario,
   lookupPatternsScenario,
+  manyCustomersScenario,
   largerThanCacheScenario,
   httpScenario,
   findScenario,

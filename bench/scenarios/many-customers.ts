@@ -1,0 +1,71 @@
+import { type Contest, compare } from '../compare.js';
+import { type Scale, SEED } from '../harness.js';
+import { postgresql } from '../peers/postgresql.js';
+import type { Scenario } from '../scenario.js';
+
+const CUSTOMERS: Record<Scale['name'], number> = { full: 500_000, small: 50 };
+const EVENT_COUNT = 10;
+const CALLERS = 64;
+const TIMES_AS_FAST = 3;
+
+export const manyCustomersScenario = lookupsOfMany({
+  name: 'many-customers',
+  what: 'lookups of half a million customers',
+  caches: 'caches of the default size',
+  nodeArguments: [],
+});
+
+/** These lookups have to read the store. PostgreSQL keeps its 512 MB of buffers. */
+export const largerThanCacheScenario = lookupsOfMany({
+  name: 'larger-than-cache',
+  what: 'lookups of more customers than the caches hold',
+  caches: 'caches of 8 MiB',
+  nodeArguments: ['--fold-cache-bytes', '8MiB', '--store-cache-bytes', '8MiB'],
+});
+
+interface Variant {
+  readonly name: string;
+  readonly what: string;
+  readonly caches: string;
+  readonly nodeArguments: readonly string[];
+}
+
+/** Each lookup is of another customer than those before. */
+function lookupsOfMany({ name, what, caches, nodeArguments }: Variant): Scenario {
+  const contest: Contest = {
+    scenario: `${what}, one node`,
+    callers: [CALLERS],
+    isWarm: true,
+    operationsOf: ({ lookups }) =>
+      lookups.map((one) => ({ ...one, toReach: one.toReach && { [CALLERS]: TIMES_AS_FAST } })),
+  };
+  return {
+    name,
+    about: `${what}, beside PostgreSQL`,
+    peers: [postgresql],
+
+    conditions: (scale) => ({
+      nodes: [1],
+      clients: 1,
+      callers: [CALLERS],
+      data: `${CUSTOMERS[scale.name]} customers of ${EVENT_COUNT} events, ${caches}`,
+      warmUp: `${scale.comparison.warmUpMs} ms, and once every customer`,
+      duration: `${scale.comparison.durationMs} ms, Ringfold and the peer by turns`,
+      repetitions: scale.repetitions,
+      seed: SEED,
+    }),
+
+    async run({ scale, peers, note }) {
+      const comparison = { ...scale.comparison, customers: CUSTOMERS[scale.name] };
+      const options = {
+        nodeCount: 1,
+        nodeArguments,
+        eventCount: EVENT_COUNT,
+        peers,
+        contests: [contest],
+        note,
+      };
+      return { comparison: await compare(options, { ...scale, comparison }) };
+    },
+  };
+}
