@@ -130,16 +130,23 @@ async function duel(
   peer: Duel['peer'],
   { repetitions, comparison }: Scale,
 ): Promise<Duel> {
-  const [own] = contest.operationsOf(ringfold);
+  const own = continuing(contest.operationsOf(ringfold)[0]!);
+  const other = peer && continuing(peer.operation);
   const { customers, warmUpMs, durationMs } = comparison;
   const ringfoldPerSecond: number[] = [];
   const peerPerSecond: number[] = [];
   for (let i = 0; i < repetitions; i++) {
     const times = { warmUpMs, durationMs, warmUpCalls: contest.isWarm === true && i === 0 ? customers : 0 };
-    ringfoldPerSecond.push(await callsPerSecond(own!, callers, times));
-    if (peer !== undefined) peerPerSecond.push(await callsPerSecond(peer.operation, callers, times));
+    ringfoldPerSecond.push(await callsPerSecond(own, callers, times));
+    if (other !== undefined) peerPerSecond.push(await callsPerSecond(other, callers, times));
   }
   return { contest, callers, peer, ringfoldPerSecond, peerPerSecond };
+}
+
+/** Each run goes on with the next customer, so that none finds in a cache just those of the run before. */
+function continuing({ how, call }: Operation): Operation {
+  let next = 0;
+  return { how, call: () => call(next++) };
 }
 
 export interface LoopTimes {

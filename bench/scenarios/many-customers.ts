@@ -11,7 +11,7 @@ const TIMES_AS_FAST = 3;
 export const manyCustomersScenario = lookupsOfMany({
   name: 'many-customers',
   what: 'lookups of half a million customers',
-  caches: 'caches of the default size',
+  caches: 'caches of the default size, which grows with the memory',
   nodeArguments: [],
 });
 
@@ -20,7 +20,7 @@ export const largerThanCacheScenario = lookupsOfMany({
   name: 'larger-than-cache',
   what: 'lookups of more customers than the caches hold',
   caches: 'caches of 8 MiB',
-  nodeArguments: ['--fold-cache-bytes', '8MiB', '--store-cache-bytes', '8MiB'],
+  nodeArguments: ['fold', 'customer', 'store'].flatMap((cache) => [`--${cache}-cache-bytes`, '8MiB']),
 });
 
 interface Variant {
