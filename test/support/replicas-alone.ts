@@ -78,6 +78,10 @@ export class ReplicasAlone {
   readonly clock = new ManualClock();
   /** Rows cannot be read one by one. */
   isUnreadable = false;
+  /** Only this row cannot be. */
+  unreadableKey: Uint8Array | undefined;
+  /** The slot of the replica of `GROUP` when a change of it was last announced. */
+  announcedSlot: number | undefined;
   /** What groups are about. */
   isRecordKnown = true;
   /** Nodes that were told of the leader here. */
@@ -112,7 +116,7 @@ export class ReplicasAlone {
     this.slots = new SlotRegistry(shown, this.writes);
     this.replicas = new Replicas({
       isMember: () => true,
-      hasMissedSplit: () => false,
+      hasMissedSplit: () => true,
       newMark: () => undefined,
       nodeId: 'self',
       storage: shown,
@@ -128,7 +132,9 @@ export class ReplicasAlone {
       sendTrouble: (nodeId, trouble) => this.troubles.push({ nodeId, trouble }),
       tellLeader: (nodeId) => this.toldOfLeader.push(nodeId),
       confirmLeadership: async () => undefined,
-      onChange: () => undefined,
+      onChange: (group) => {
+        if (group === GROUP) this.announcedSlot = this.replica?.slot;
+      },
       onSnapshotOffer: () => undefined,
       onQuarantined: () => undefined,
       notOwner: () => new RingfoldError('NOT_OWNER', 'for a test'),
@@ -152,10 +158,10 @@ export class ReplicasAlone {
     return { letGo };
   }
 
-  /** The leader, which is replica 1 elsewhere, writes to the learner here, of that id. */
-  hear(to: number, body: MessageBody<string>, group = GROUP): void {
+  /** The leader, which is replica 1 elsewhere, writes to the replica here, of that id. */
+  hear(to: number, body: MessageBody<string>, group = GROUP, isToLearner = true): void {
     const message = { ...body, from: LEADER.id, to, term: TERM } as unknown as Message<Command<unknown>>;
-    const frame = { messages: [{ group, message, isToLearner: true }], troubles: [], leaders: [] };
+    const frame = { messages: [{ group, message, isToLearner }], troubles: [], leaders: [] };
     this.replicas.messages.receive(LEADER.nodeId, frame);
   }
 
@@ -233,7 +239,8 @@ export class ReplicasAlone {
         return storage().state;
       },
       getSync: (key) => {
-        if (this.isUnreadable) throw new RingfoldError('STORAGE_FAILED', 'Input/output error');
+        const isThisOne = this.unreadableKey !== undefined && Buffer.compare(key, this.unreadableKey) === 0;
+        if (this.isUnreadable || isThisOne) throw new RingfoldError('STORAGE_FAILED', 'Input/output error');
         return storage().getSync(key);
       },
       scan: (range, options) => {

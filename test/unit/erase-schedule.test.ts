@@ -27,7 +27,7 @@ let clock: ManualClock;
 let partition: CountedPartition;
 let other: CountedPartition;
 let snapshots: Set<string>;
-let areSlotsClear: boolean;
+let areSlotsClear: boolean | Error;
 let slotRuns: number;
 let schedule: EraseSchedule;
 
@@ -42,6 +42,7 @@ beforeEach(() => {
     writes: { write: async (fill) => fill({ sizeBytes: 0, put() {}, delete() {} }) },
     clearSlots: async () => {
       slotRuns++;
+      if (areSlotsClear instanceof Error) throw areSlotsClear;
       return areSlotsClear;
     },
     clock,
@@ -81,6 +82,14 @@ describe('removed data', () => {
     const slotsBefore = slotRuns;
     await clock.advance(5_000);
     expect(slotRuns - slotsBefore).toBe(5);
+  });
+
+  it('is not looked after every second in slots that cannot be cleared', async () => {
+    areSlotsClear = false;
+    await clock.advance(WITHIN_MS / 2);
+    areSlotsClear = new Error('a block cannot be read');
+    await clock.advance(5_000);
+    expect(slotRuns).toBe(2);
   });
 
   it('stays in the log that whoever is sent a snapshot will need', async () => {

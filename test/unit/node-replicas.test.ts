@@ -4,7 +4,7 @@ import { RingfoldError } from '../../src/core/errors.js';
 import type { Configuration, Message } from '../../src/core/raft/types.js';
 import { groupOf } from '../../src/node/partition-directory.js';
 import { READ_AGAIN_MS, READ_TRIES_MAX } from '../../src/node/replica/failed-reads.js';
-import { SlotKeys } from '../../src/partition/keys.js';
+import { replicaKey, SlotKeys } from '../../src/partition/keys.js';
 import { GROUP, ReplicasAlone } from '../support/replicas-alone.js';
 import { waitUntil } from '../support/wait-until.js';
 
@@ -17,6 +17,23 @@ beforeEach(async () => {
 });
 
 const slotOfNewest = () => ({ slot: node.replica?.slot, index: node.replica?.log?.appliedIndex });
+
+/** A replica that has copied the part to be split off, and a snapshot from after that split. */
+async function snapshotAfterSplit() {
+  const replica = await node.make(LEARNER);
+  await node.append(LEARNER, 3);
+  const copy = { child: 5, atHash: 1000, slot: await node.slots.allocate() };
+  const { slot, metadata } = await node.snapshot(10, LEARNER);
+  const replicas = metadata.configuration.replicas.map((one) => ({ ...one, role: 'voter' as const }));
+  const configuration = { ...metadata.configuration, replicas };
+  const splitOff = { child: copy.child, term: metadata.term, leader: 1, rangeEnd: 2000, configuration };
+  await node.writes.write((batch) => {
+    batch.put(replica.keys.splitCopy(), encodeSplitCopy(copy));
+    node.slots.switchOn(batch, copy.slot);
+    batch.put(new SlotKeys(slot).rangeRow(), encodeRange({ start: 0, end: copy.atHash, index: 7, splitOff }));
+  });
+  return { replica, slot, metadata, copy };
+}
 
 describe('a snapshot that is switched on', () => {
   it('takes the place of what was there', async () => {
@@ -145,21 +162,7 @@ describe('a snapshot that is switched on', () => {
   });
 
   it('brings a replica of a split that was missed, even if a read fails just after the switch', async () => {
-    const replica = await node.make(LEARNER);
-    await node.append(LEARNER, 3);
-    const copy = { child: 5, atHash: 1000, slot: await node.slots.allocate() };
-    const { slot, metadata } = await node.snapshot(10, LEARNER);
-    const replicas = metadata.configuration.replicas.map((one) => ({ ...one, role: 'voter' as const }));
-    const configuration = { ...metadata.configuration, replicas };
-    const splitOff = { child: copy.child, term: metadata.term, leader: 1, rangeEnd: 2000, configuration };
-    await node.writes.write((batch) => {
-      batch.put(replica.keys.splitCopy(), encodeSplitCopy(copy));
-      node.slots.switchOn(batch, copy.slot);
-      batch.put(
-        new SlotKeys(slot).rangeRow(),
-        encodeRange({ start: 0, end: copy.atHash, index: 7, splitOff }),
-      );
-    });
+    const { replica, slot, metadata, copy } = await snapshotAfterSplit();
     node.store.holdWrites();
     const failing = expect(node.replicas.switchTo(replica, slot, metadata)).rejects.toThrow('Input/output');
     await waitUntil(() => node.store.writesUnderWay > 0, 'the switch is written down');
@@ -187,6 +190,44 @@ describe('a snapshot that is switched on', () => {
       { slot, index: 10 },
     ]).toContainEqual(found);
     expect(node.replica?.log?.stopped).toBeUndefined();
+  });
+});
+
+describe('a replica that a split has made, and whose place could not be read', () => {
+  const heartbeat = { kind: 'heartbeat', commit: 0 } as const;
+  let made: Awaited<ReturnType<typeof snapshotAfterSplit>>;
+  let child: number;
+
+  beforeEach(async () => {
+    made = await snapshotAfterSplit();
+    child = groupOf(made.copy.child);
+    node.store.holdWrites();
+    const switching = node.replicas.switchTo(made.replica, made.slot, made.metadata);
+    const failing = expect(switching).rejects.toThrow('Input/output');
+    await waitUntil(() => node.store.writesUnderWay > 0, 'the switch is written down');
+    node.unreadableKey = replicaKey(child);
+    await node.store.releaseWrites();
+    await failing;
+    node.unreadableKey = undefined;
+  });
+
+  it('does not hide that its parent is another copy now', () => {
+    expect(node.announcedSlot).toBe(made.slot);
+  });
+
+  it('is not reported as lost while the read is still to be tried again', () => {
+    node.hear(LEARNER, heartbeat, child, false);
+    expect(node.troubles).toEqual([]);
+  });
+
+  it('leaves no rows behind when the others replace it meanwhile', async () => {
+    node.hear(LEARNER + 1, heartbeat, child);
+    await node.clock.advance(READ_AGAIN_MS);
+    await waitUntil(() => node.replicas.get(child) !== undefined, 'a replica is opened');
+    await node.make(LEARNER + 1, child);
+    expect(await node.rowsIn(made.copy.slot)).toBeGreaterThan(0);
+    await node.slots.clear(() => false);
+    expect(await node.rowsIn(made.copy.slot)).toBe(0);
   });
 });
 

@@ -27,6 +27,11 @@ beforeEach(async () => {
   };
 });
 
+const UNREADABLE = {
+  next: () => Promise.reject(new StoreError('damaged', 'Corruption')),
+  close: async () => undefined,
+};
+
 const open = () => new SlotRegistry(storage, writes);
 const going = () => false;
 const commitKey = (slot: number, name: string) =>
@@ -53,14 +58,23 @@ describe('the registry of slots', () => {
     }
     const scan = store.scan.bind(store);
     store.scan = (range, options) =>
-      kindAndSlotOf(range.start).slot === unreadable
-        ? {
-            next: () => Promise.reject(new StoreError('damaged', 'Corruption')),
-            close: async () => undefined,
-          }
-        : scan(range, options);
+      kindAndSlotOf(range.start).slot === unreadable ? UNREADABLE : scan(range, options);
     await expect(slots.clear(going)).rejects.toMatchObject({ code: 'STORAGE_DAMAGED' });
     expect(await slotsWithRows()).toEqual([unreadable]);
+  });
+
+  it('deletes the other kinds of rows of a slot with a block that cannot be read', async () => {
+    const slots = open();
+    const slot = await slots.allocate();
+    await fill(slot, 3);
+    slots.abandon(slot);
+    const scan = store.scan.bind(store);
+    store.scan = (range, options) =>
+      Buffer.compare(range.start, new SlotKeys(slot).all('entry').start) === 0
+        ? UNREADABLE
+        : scan(range, options);
+    await expect(slots.clear(going)).rejects.toMatchObject({ code: 'STORAGE_DAMAGED' });
+    expect(await slotsWithRows()).toEqual([]);
   });
 
   it('gives away each slot once, also after a restart that came before the slot was used', async () => {

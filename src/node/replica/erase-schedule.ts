@@ -129,6 +129,8 @@ export class EraseSchedule {
     try {
       this.doSlotsWait = !(await this.options.clearSlots(() => this.isStopped));
     } catch (error) {
+      // Trying again every second would only repeat the warning.
+      this.doSlotsWait = false;
       const { code, message } = RingfoldError.from(error);
       this.options.logger.warn({ code }, `clearing replicas that have left failed: ${message}`);
     }

@@ -48,14 +48,19 @@ export class FailedReads {
     this.waiting.set(group, cancel);
   }
 
+  /** Another try is to come. */
+  has(group: number): boolean {
+    return this.waiting.has(group);
+  }
+
   /** It has stopped, and may be back before long. */
   mayPass(group: number): boolean {
-    return this.waiting.has(group) && !this.isLasting(group);
+    return this.has(group) && !this.isLasting(group);
   }
 
   /** It was tried often enough; it is tried on, but the others need not wait for it. */
   isLasting(group: number): boolean {
-    return this.waiting.has(group) && this.tries.get(group)!.count > READ_TRIES_MAX;
+    return this.has(group) && this.tries.get(group)!.count > READ_TRIES_MAX;
   }
 
   /** The replica has left: what failed is not its successor's. */

@@ -120,9 +120,11 @@ export class ReplicaMessages {
       return;
     }
     // A voter that is not here has been lost with its disk; it must not vote or answer as if it were new.
-    if (!isToLearner && isMember() && hasMissedSplit(group))
+    if (!isToLearner && isMember() && !failedReads.mayPass(group) && hasMissedSplit(group))
       sendTrouble(fromNodeId, { group, replica: message.to, isQuarantined: true });
     if (!isToLearner || !isMember()) return;
+    // A split may have made a replica whose place could not be read yet. A new one would leave its rows on disk for good.
+    if (slot === 0 && failedReads.has(group)) return;
     this.noteSender(group, message.from, fromNodeId);
     onUnknown(group, message.to);
   }

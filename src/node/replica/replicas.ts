@@ -199,8 +199,12 @@ export class Replicas {
     // It would begin from nothing, and not from the snapshot.
     if (subject.quarantine !== undefined) throw subject.quarantine;
     const successor = new Replica(this.host, group, { slot, replicaId }, subject);
-    await this.inTransitionOf(group, () => this.replace(replica, successor, metadata));
-    this.options.onChange(group);
+    try {
+      await this.inTransitionOf(group, () => this.replace(replica, successor, metadata));
+    } finally {
+      // The successor may be in place although a group that was split off could not be opened.
+      this.options.onChange(group);
+    }
   }
 
   private async replace(replica: Replica, successor: Replica, snapshot: SnapshotMetadata): Promise<void> {

@@ -88,13 +88,9 @@ export class SlotRegistry {
       if (!this.discarded.has(slot) || this.filling.has(slot)) continue;
       if (!this.emptied.has(slot)) {
         const ranges = SLOT_KINDS.map((kind) => new SlotKeys(slot).all(kind));
-        try {
-          for (const range of ranges) await this.deleteRows(range, isStopped);
-        } catch (thrown) {
-          damage = RingfoldError.from(thrown);
-          if (damage.code !== 'STORAGE_DAMAGED') throw thrown;
-          continue;
-        }
+        const unreadable = await this.deleteReadable(ranges, isStopped);
+        damage ??= unreadable;
+        if (unreadable !== undefined) continue;
         if (isStopped()) return false;
         // Somebody removed may be among them. There may be no rows any more, and yet they are in files, after a crash.
         this.emptied.set(slot, new FileClearing(this.storage, ranges));
@@ -108,6 +104,23 @@ export class SlotRegistry {
     }
     if (damage !== undefined) throw damage;
     return this.emptied.size === 0;
+  }
+
+  /** Returns the damage that kept it from deleting a range, if any did. */
+  private async deleteReadable(
+    ranges: readonly ByteRange[],
+    isStopped: () => boolean,
+  ): Promise<RingfoldError | undefined> {
+    let damage: RingfoldError | undefined;
+    for (const range of ranges) {
+      try {
+        await this.deleteRows(range, isStopped);
+      } catch (thrown) {
+        damage = RingfoldError.from(thrown);
+        if (damage.code !== 'STORAGE_DAMAGED') throw thrown;
+      }
+    }
+    return damage;
   }
 
   private async deleteRows(range: ByteRange, isStopped: () => boolean): Promise<void> {
