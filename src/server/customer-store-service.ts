@@ -165,7 +165,7 @@ function answerIsFull(): RingfoldError {
 }
 
 /**
- * Hands over all histories at once, in their order. Each names the append that comes before it, so that it waits for its
+ * Hands over all histories at once, in their order, except those after a removal. Each names the append that comes before it, so that it waits for its
  * turn wherever one of them is held up. After one that fails, those of the same customer that had to follow it fail alike.
  */
 export async function restoreAll(
@@ -176,9 +176,12 @@ export async function restoreAll(
   const results: OrError<RestoreResult>[] = [];
   const places = groupBy([...histories.keys()], (at) => hashOf(histories[at]!));
   const ofOneHash = async (own: readonly number[]) => {
-    const pieces = inOrder(own.map((at) => histories[at]!));
-    const outcomes = await Promise.all(pieces.map(restoreOne));
-    const failure = outcomes.find((outcome) => outcome instanceof RingfoldError);
+    const outcomes: OrError<RestoreResult>[] = [];
+    let failure: RingfoldError | undefined;
+    for (const run of splitAfterRemovals(inOrder(own.map((at) => histories[at]!)))) {
+      outcomes.push(...(await Promise.all(run.map((piece) => failure ?? restoreOne(piece)))));
+      failure ??= outcomes.find((outcome) => outcome instanceof RingfoldError);
+    }
     for (const [place, outcome] of outcomes.entries())
       results[own[place]!] = outcome instanceof RingfoldError ? failure! : outcome;
   };
@@ -186,6 +189,16 @@ export async function restoreAll(
     store.restore(history, context).catch((thrown: unknown) => failureOf(thrown, logger));
   await Promise.all([...places.values()].map(ofOneHash));
   return results;
+}
+
+/** Events cannot name a removal to wait for. If they overtook it, it would be stored without its time and actor. */
+function splitAfterRemovals(pieces: readonly CustomerHistory[]): CustomerHistory[][] {
+  const runs: CustomerHistory[][] = [[]];
+  for (const piece of pieces) {
+    runs.at(-1)!.push(piece);
+    if (piece.removals.length > 0) runs.push([]);
+  }
+  return runs;
 }
 
 /** Of customers with one hash: nearly always a single one. */

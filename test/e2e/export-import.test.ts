@@ -83,6 +83,19 @@ describe('an export', () => {
     expect((await copy.ringfold(['export'])).stdout).toBe(first);
   });
 
+  it('keeps the time of a removal that names no customer, when events of that customer follow', async () => {
+    const { client, ringfold } = await aStore(1, basket('added', 100));
+    await client.append('ana', { type: 'tagged', data: { tag: 'a' } });
+    await client.remove('ana');
+    const { stdout: removal } = await ringfold(['export']);
+    await client.append('ana', { type: 'tagged', data: { tag: 'b' } });
+    const { stdout: whole } = await ringfold(['export']);
+    const copy = await aStore(1, basket('added', 100));
+    const event = whole.trimEnd().split('\n').at(-1);
+    expect(await copy.ringfold(['import', '-'], `${removal}${event}\n`)).toMatchObject({ exitCode: 0 });
+    expect((await copy.ringfold(['export'])).stdout).toBe(whole);
+  });
+
   it('of one customer has all that is known of it, and nothing else', async () => {
     const { client, ringfold } = await aStore(4, basket('added', 100));
     for (const customerId of ['ana', 'bob']) {

@@ -47,8 +47,6 @@ export class HistoryWriter {
   #appends = 0;
   /** Of the last events in the batch. */
   #eventsHash: number | undefined;
-  /** Of the last removal in the batch. */
-  #removalHash: number | undefined;
 
   /** @param totals to add to */
   constructor(client: Client, callOptions: CallOptions, totals: RestoredTotals) {
@@ -71,17 +69,14 @@ export class HistoryWriter {
     const isFull =
       this.#appends + appends > BATCH_APPENDS_MAX || this.#sizeBytes + sizeBytes > BATCH_BYTES_MAX;
     // The histories of one request are stored side by side. An append id that says that its events were removed must come
-    // after these events, if a backup has both. Events that overtook a removal would take its place, without its time and actor.
-    const isNext =
-      (removedAppends.length > 0 && customerHash === this.#eventsHash) ||
-      (events.length > 0 && customerHash === this.#removalHash);
+    // after these events, if a backup has both.
+    const isNext = removedAppends.length > 0 && customerHash === this.#eventsHash;
     const isStored = isFull || isNext;
     if (isStored) await this.flush();
     this.#histories.push(history);
     this.#sizeBytes += sizeBytes;
     this.#appends += appends;
     if (events.length > 0) this.#eventsHash = customerHash;
-    if (history.removals.length > 0) this.#removalHash = customerHash;
     return isStored;
   }
 
@@ -89,8 +84,7 @@ export class HistoryWriter {
   async flush(): Promise<void> {
     let histories: readonly CustomerHistory[] = this.#histories;
     this.#histories = [];
-    [this.#sizeBytes, this.#appends] = [0, 0];
-    [this.#eventsHash, this.#removalHash] = [undefined, undefined];
+    [this.#sizeBytes, this.#appends, this.#eventsHash] = [0, 0, undefined];
     for (let attempt = 1; histories.length > 0; attempt++) {
       const outcomes = await this.#client.restore(histories, this.#callOptions);
       for (const outcome of outcomes) {
