@@ -4,8 +4,11 @@ import { readdirSync } from 'node:fs';
 import { rm, writeFile } from 'node:fs/promises';
 import { describe, expect, it } from 'vitest';
 import { type Client, connect, type RingfoldError } from '../../src/client/index.js';
+import { customersByPartition } from '../support/append-load.js';
+import { LocalCluster } from '../support/local-cluster.js';
+import { ON_LOOPBACK } from '../support/node-hosts.js';
 import { runRingfold, startRingfold } from '../support/ringfold-process.js';
-import { canMount, fillDisk, smallDisk } from '../support/small-disk.js';
+import { canMount, fillDisk, smallDisk, withSmallDisk } from '../support/small-disk.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 import { waitUntil } from '../support/wait-until.js';
 
@@ -41,6 +44,27 @@ const isAppended = (client: Client) =>
   );
 
 describe.skipIf(!canRun)('a node whose disk is full', () => {
+  it('forwards appends and lookups to the other nodes of its cluster', async () => {
+    const cluster = await LocalCluster.start(3, { hosts: withSmallDisk(ON_LOOPBACK, 2), partitionCount: 3 });
+    const { client, directory, process } = cluster.nodes.find(({ number }) => number === 2)!;
+    const tag = (customerId: string, tag: string) =>
+      client.append(customerId, { type: 'tagged', data: { tag } }, { deadlineMs: 30_000 });
+    fillDisk(directory);
+    // The last page of its log file may still have room.
+    await waitUntil(
+      async () => {
+        await tag('filler', 'more');
+        return process.log().includes('STORAGE_FULL');
+      },
+      'the node notices that its disk is full',
+      30_000,
+    );
+    for (const customerId of customersByPartition(3)) {
+      await tag(customerId, 'vip');
+      expect(await client.get(customerId)).toMatchObject({ revision: 0n, state: { tags: ['vip'] } });
+    }
+  });
+
   it('refuses appends clearly, goes on reading, recovers when there is room, and loses nothing', async () => {
     const disk = await smallDisk(48);
     const ballast = `${disk}/ballast`;

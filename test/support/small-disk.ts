@@ -4,6 +4,7 @@ import { mkdir } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
+import type { NodeHosts } from './node-hosts.js';
 import { temporaryDirectory } from './temporary-directory.js';
 
 /** Whether this process may mount file systems. */
@@ -35,4 +36,21 @@ export function fillDisk(directory: string): () => void {
   // Ends when there is no room, however much there was.
   spawnSync('dd', ['if=/dev/zero', `of=${ballast}`, 'bs=64k']);
   return () => rmSync(ballast);
+}
+
+const NODE_DISK_MIB = 512;
+
+/** As `hosts`, but the node of this number has a disk of its own, where one can be mounted. */
+export function withSmallDisk(hosts: NodeHosts, smallNumber: number): NodeHosts {
+  const mounted = new Set<string>();
+  return {
+    reach: (address) => hosts.reach(address),
+    place: async (number, directory) => {
+      if (number === smallNumber && canMount() && !mounted.has(directory)) {
+        await smallDisk(NODE_DISK_MIB, directory);
+        mounted.add(directory);
+      }
+      return await hosts.place(number, directory);
+    },
+  };
 }

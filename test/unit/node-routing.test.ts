@@ -159,6 +159,14 @@ describe('a request that fails here', () => {
     expect(await outcomes()).toEqual(all('here STORAGE_FAILED'));
   });
 
+  it('because the disk is full is passed on if it is safe to repeat and another node has taken over', async () => {
+    here = failing('STORAGE_FULL');
+    const refused = 'here STORAGE_FULL';
+    expect(await outcomes()).toEqual({ ...all('there'), append: refused, remove: refused });
+    owner = undefined;
+    expect(await outcomes()).toEqual(all(refused));
+  });
+
   it('of a caller who asks owners itself is passed on all the same when it is the replica here that is hurt', async () => {
     call = { ...anyCall, isForOwner: true };
     expect(await outcomes()).toEqual(all('here NOT_OWNER'));

@@ -49,13 +49,14 @@ export interface RoutedCustomerStoreOptions {
 
 /** Nothing was done. */
 const NOT_DONE_HERE: ReadonlySet<ErrorCode> = new Set(['NOT_OWNER']);
-/** Nothing will be done here. Something may have been: a replica can be found damaged while it applies an entry. */
-const NOT_SERVED_HERE: ReadonlySet<ErrorCode> = new Set(['NOT_OWNER', 'STORAGE_DAMAGED']);
+/** Nothing will be done here. Something may have been: damage or a full disk can be found while an entry is written. */
+const NOT_SERVED_HERE: ReadonlySet<ErrorCode> = new Set(['NOT_OWNER', 'STORAGE_DAMAGED', 'STORAGE_FULL']);
 /** A replica that is too far behind, has no leader or is hurt says nothing of what its owner has. */
 const NOT_READ_HERE: ReadonlySet<ErrorCode> = new Set([
   'NOT_OWNER',
   'STORAGE_DAMAGED',
   'STORAGE_FAILED',
+  'STORAGE_FULL',
   'UNAVAILABLE',
 ]);
 

@@ -1,10 +1,9 @@
 import { it } from 'vitest';
 import { connect } from '../../../src/client/index.js';
 import { LocalCluster } from '../../support/local-cluster.js';
-import type { NodeHosts } from '../../support/node-hosts.js';
 import { OrderedHosts } from '../../support/ordered-hosts.js';
 import { ProxiedHosts } from '../../support/proxied-hosts.js';
-import { canMount, smallDisk } from '../../support/small-disk.js';
+import { canMount, withSmallDisk } from '../../support/small-disk.js';
 import { isThorough } from '../../support/thorough.js';
 import { clockFaults } from './clock-faults.js';
 import { crashFaults } from './crash-faults.js';
@@ -19,7 +18,6 @@ const PARTITIONS = 8;
 const REMOVE_PROBABILITY = 0.005;
 const TIMEOUT_MS = 3_600_000;
 const SMALL_DISK_NODE = 2;
-const SMALL_DISK_MIB = 512;
 
 if (!canMount()) console.log('left out: a full disk, since this process may not mount one');
 
@@ -27,7 +25,7 @@ it(
   'nothing is lost, doubled or stale, whatever becomes of processes, disks, clocks and connections',
   async () => {
     const proxied = new ProxiedHosts();
-    const hosts = await OrderedHosts.open(withSmallDisk(proxied));
+    const hosts = await OrderedHosts.open(withSmallDisk(proxied, SMALL_DISK_NODE));
     const cluster = await LocalCluster.start(3, { hosts, partitionCount: PARTITIONS, args: ERASING });
     const addresses = cluster.nodes.map(({ process }) => hosts.reach(process.address));
     await using client = connect({ addresses });
@@ -47,17 +45,3 @@ it(
   },
   TIMEOUT_MS,
 );
-
-function withSmallDisk(hosts: NodeHosts): NodeHosts {
-  const mounted = new Set<string>();
-  return {
-    reach: (address) => hosts.reach(address),
-    place: async (number, directory) => {
-      if (number === SMALL_DISK_NODE && canMount() && !mounted.has(directory)) {
-        await smallDisk(SMALL_DISK_MIB, directory);
-        mounted.add(directory);
-      }
-      return await hosts.place(number, directory);
-    },
-  };
-}
