@@ -75,7 +75,7 @@ function compared({ scale, comparison }: Report): string[] {
     `Lookups use ${figure(customers)} customers with 20 events each, and appends as many others, unless a scenario's conditions differ.`,
     `Each caller waits for its answer and calls again. A run measures ${durationMs} ms after a warm-up of ${warmUpMs} ms; before the first run of lookups, every customer is looked up once.`,
     `Ringfold and the peer run alternately, ${scale.repetitions} times each. "Ringfold / peer" compares neighbouring runs. Figures are`,
-    'medians (with minimum and maximum).',
+    "medians (with minimum and maximum). Ringfold's own row has its runs beside all peers, so dividing two rows gives another ratio.",
     '',
     ...markdown(COMPARED, comparison.figures.map(comparedRow)),
     ...comparison.skipped.flatMap((why) => ['', why]),

@@ -105,8 +105,8 @@ async function overGrpc(node: RunningNode, scale: Scale): Promise<Measurement[]>
     async () => ((batches * 64) / (await closedLoop(4, batches, many))) * 1000,
   );
   return [
-    measurement('lookups over gRPC, one a call, 64 callers', '1/s', single),
-    measurement('lookups over gRPC, 64 a call, 4 callers', '1/s', batched),
+    measurement('lookups by the Node.js client, one a call, 64 callers', '1/s', single),
+    measurement('lookups by the Node.js client, 64 a call, 4 callers', '1/s', batched),
   ];
 }
 

@@ -3,7 +3,7 @@ import { EVENTS_PER_CUSTOMER } from '../customers.js';
 import { figure, type Scale, SEED, withDirectory } from '../harness.js';
 import { type LatencyFigure, openLoop, UNDER_WAY_MAX } from '../open-loop.js';
 import { PEERS_OF_ONE_NODE } from '../peers/index.js';
-import { type Contender, type Operation, type Peer, whyNotHere } from '../peers/peer.js';
+import { type Contender, eachOf, type Operation, type Peer, whyNotHere } from '../peers/peer.js';
 import { startRingfold } from '../ringfold-nodes.js';
 import type { Findings, Run, Scenario } from '../scenario.js';
 
@@ -56,8 +56,11 @@ async function measurePeer(peer: Peer, run: Run): Promise<LatencyFigure[]> {
 async function measureAll(system: string, contender: Contender, run: Run): Promise<LatencyFigure[]> {
   try {
     const figures: LatencyFigure[] = [];
-    for (const operation of contender.lookups)
+    for (const operation of contender.lookups) {
+      // First lookups fold the events, and would lower the throughput that the rates are shares of.
+      await eachOf(run.scale.comparison.customers, CALLERS_OF_THE_CLOSED_LOOP, operation.call);
       figures.push(...(await measure('lookups, one node', system, operation, run)));
+    }
     for (const operation of contender.appends)
       figures.push(...(await measure('durable appends, one node', system, operation, run)));
     await contender.check();
