@@ -162,4 +162,9 @@ export const KEPT_SEEDS: readonly KeptSeed[] = [
     seed: 1225013391,
     showed: 'nothing wrong, but a checker that expected events which were cut before the consumer began',
   },
+  {
+    seed: 1226000302,
+    showed:
+      'a learner that no leader ever wrote to refused writes for good, so that effects of a consumer waited',
+  },
 ];

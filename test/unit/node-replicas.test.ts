@@ -436,6 +436,12 @@ describe('a replica whose addition was undone, under an id that nobody was given
     expect(node.replica).toBe(replica);
   });
 
+  it('sends writes on to the owner, and does not make them wait for an election', async () => {
+    const { log } = await node.make(LEARNER);
+    expect(log?.raft.leader).toBe(0);
+    await expect(log?.propose('word', { deadlineMs: 1 })).rejects.toMatchObject({ code: 'NOT_OWNER' });
+  });
+
   it('is told what a leader has to tell, when it asks one', async () => {
     const replica = await node.make(LEARNER);
     const { slot, metadata } = await node.snapshot(3, LEARNER);

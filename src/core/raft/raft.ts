@@ -115,6 +115,10 @@ export class Raft<Payload> {
     return this.state.configurations.currentIndex > this.state.commit;
   }
 
+  get isVoter(): boolean {
+    return this.state.isVoter;
+  }
+
   /** All that is decided is decided by this replica alone. */
   get isOnlyVoter(): boolean {
     return this.state.configurations.isOnlyVoter(this.state.id);

@@ -486,8 +486,10 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
     return this.raft.role === 'leader' ? electionUnderWay() : this.whyNotLeader();
   }
 
+  /** A replica without a vote may never hear a leader, if its addition was undone. The node may know one all the same. */
   private whyNotLeader(): RingfoldError {
-    return this.raft.leader === 0 ? electionUnderWay() : this.options.host.notOwner(this.group);
+    const { leader, isVoter } = this.raft;
+    return leader === 0 && isVoter ? electionUnderWay() : this.options.host.notOwner(this.group);
   }
 
   private noteChanges(): void {
