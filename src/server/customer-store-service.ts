@@ -165,8 +165,9 @@ function answerIsFull(): RingfoldError {
 }
 
 /**
- * Hands over all histories at once, in their order, except those after a removal. Each names the append that comes before it, so that it waits for its
- * turn wherever one of them is held up. After one that fails, those of the same customer that had to follow it fail alike.
+ * Hands over all histories at once, in their order; only those after a removal wait until it is stored. Each names the
+ * append that comes before it, so that it waits for its turn wherever one of them is held up. After one that fails, those
+ * of the same customer that had to follow it fail alike.
  */
 export async function restoreAll(
   { store, logger }: Pick<ServiceEnvironment, 'store' | 'logger'>,
