@@ -1,5 +1,5 @@
 /**
- * The keys of all rows: `format version · kind · slot · rest`.
+ * The keys of all rows: `format version · kind · slot · rest`. `core/row-kinds.ts` says what happens to each kind.
  *
  * | kind | rest of the key | value |
  * | --- | --- | --- |
@@ -16,6 +16,8 @@
  * | mark | index | the mark of the term that began there |
  * | range | | which hashes the partition has, once it was split, or split off |
  * | splitCopy | | the slot with the part that is about to be split off |
+ * | restoration | | the restore that fills the partition, or has filled it |
+ * | valueVersions | | how far the versions of values are ahead of the log's indexes |
  * | commit | hash · space · customer · aggregate type · first revision | the events of one append |
  * | customer | hash · space · customer | its streams |
  * | foldedState | hash · space · customer · aggregate type | a state, now and then |
@@ -40,59 +42,19 @@
 import { HASH_SPACE_SIZE } from '../core/hash.js';
 import type { KeyRange } from '../core/key-range.js';
 import { APPEND_ID_BYTES } from '../core/limits.js';
+import {
+  HASHED_KINDS,
+  KEEPER_ROW_KINDS,
+  type KeeperRowKind,
+  ROW_KINDS,
+  type RowKind,
+} from '../core/row-kinds.js';
 import type { Digest } from '../ports/digest.js';
 import type { ByteRange } from '../ports/storage.js';
 
+export { HASHED_KINDS, KEEPER_ROW_KINDS, type KeeperRowKind, ROW_KINDS, type RowKind };
+
 export const FORMAT_VERSION = 1;
-
-export const ROW_KINDS = {
-  founding: 0x01,
-  batchSequence: 0x02,
-  quarantine: 0x03,
-  replica: 0x04,
-  slots: 0x05,
-  entry: 0x10,
-  replicaState: 0x11,
-  configuration: 0x12,
-  applied: 0x13,
-  record: 0x14,
-  mark: 0x15,
-  range: 0x16,
-  splitCopy: 0x17,
-  commit: 0x20,
-  customer: 0x21,
-  foldedState: 0x22,
-  appendId: 0x23,
-  tombstone: 0x24,
-  erasure: 0x25,
-  value: 0x26,
-  expiry: 0x27,
-  endedValues: 0x28,
-  cut: 0x29,
-  cutVersion: 0x2a,
-  keepers: 0x30,
-  posting: 0x31,
-  customerKeys: 0x32,
-  total: 0x33,
-} as const;
-
-export type RowKind = keyof typeof ROW_KINDS;
-
-/** Their keys begin with the hash of a customer, so that the rows of a range of hashes lie together. */
-export const HASHED_KINDS = [
-  'commit',
-  'customer',
-  'foldedState',
-  'appendId',
-  'tombstone',
-  'erasure',
-  'value',
-  'cut',
-] as const satisfies readonly RowKind[];
-
-/** Of indexes and projections: what customers are removed from with them. */
-export const KEEPER_ROW_KINDS = ['posting', 'customerKeys', 'total'] as const satisfies readonly RowKind[];
-export type KeeperRowKind = (typeof KEEPER_ROW_KINDS)[number];
 
 const PREFIX_BYTES = 6;
 const HASH_BYTES = 4;
@@ -181,6 +143,14 @@ export class SlotKeys {
 
   splitCopy(): Buffer {
     return this.key('splitCopy', 0);
+  }
+
+  restoration(): Buffer {
+    return this.key('restoration', 0);
+  }
+
+  valueVersions(): Buffer {
+    return this.key('valueVersions', 0);
   }
 
   /** The same key in another slot. */

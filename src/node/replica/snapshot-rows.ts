@@ -1,30 +1,8 @@
-import type { RowKind } from '../../partition/keys.js';
+import { kindsWhere } from '../../core/row-kinds.js';
 import type { Row } from '../../ports/storage.js';
 
-/**
- * What a snapshot consists of: everything that is replicated. Folded states are not; each replica makes its own. Log
- * and hard state are the replica's own as well.
- */
-export const SNAPSHOT_KINDS: readonly RowKind[] = [
-  'configuration',
-  'applied',
-  'record',
-  'mark',
-  'range',
-  'commit',
-  'customer',
-  'appendId',
-  'tombstone',
-  'erasure',
-  'value',
-  'expiry',
-  'cut',
-  'cutVersion',
-  'keepers',
-  'posting',
-  'customerKeys',
-  'total',
-];
+/** What a snapshot consists of. */
+export const SNAPSHOT_KINDS = kindsWhere('snapshot', 'sent');
 
 const LENGTHS_BYTES = 8;
 /** In a key: format version, kind and slot. */

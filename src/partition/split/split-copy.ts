@@ -1,18 +1,11 @@
 import { encodeSplitCopy, type SplitCopyRow } from '../../codec/replica-rows.js';
 import type { KeyRange } from '../../core/key-range.js';
+import { kindsWhere } from '../../core/row-kinds.js';
 import { asBuffer } from '../../lib/bytes.js';
 import type { BackgroundWrites } from '../../ports/background-writes.js';
 import type { Row, RowBatch, Storage } from '../../ports/storage.js';
 import type { KeeperRows } from '../keepers/keeper-rows.js';
-import {
-  HASHED_KINDS,
-  hashOf,
-  hashOfExpiry,
-  parseKeeperKey,
-  ROW_KINDS,
-  type RowKind,
-  SlotKeys,
-} from '../keys.js';
+import { HASHED_KINDS, hashOf, hashOfExpiry, parseKeeperKey, ROW_KINDS, SlotKeys } from '../keys.js';
 
 export interface SplitCopyOptions {
   storage: Storage;
@@ -28,17 +21,7 @@ const ROWS_PER_BATCH = 500;
  * Everything that the new partition begins with. Erasures come first: what they ask for is either done before the rows that
  * it concerns are copied, or done once more by the new partition. Folded states are not copied; they are made again.
  */
-const COPIED_KINDS: readonly RowKind[] = [
-  'erasure',
-  'endedValues',
-  ...HASHED_KINDS.filter((kind) => kind !== 'erasure' && kind !== 'foldedState'),
-  'expiry',
-  'cutVersion',
-  'customerKeys',
-  'posting',
-  'total',
-  'keepers',
-];
+const COPIED_KINDS = kindsWhere('split', 'copied', 'divided');
 const COPIED: ReadonlySet<number> = new Set(COPIED_KINDS.map((kind) => ROW_KINDS[kind]));
 const HASHED: ReadonlySet<number> = new Set(HASHED_KINDS.map((kind) => ROW_KINDS[kind]));
 
