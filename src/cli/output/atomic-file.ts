@@ -57,6 +57,11 @@ export class AtomicFile {
   }
 }
 
+/** Whether a name is that of an `AtomicFile` that is not complete. */
+export function isDraft(name: string): boolean {
+  return /\.\d+\.draft$/.test(name);
+}
+
 /** Replaces a small file in one step. */
 export async function replaceFile(path: string, text: string): Promise<void> {
   const file = await AtomicFile.create(path);
