@@ -22,6 +22,7 @@ export function encodeCommit(commit: Commit): Uint8Array {
     // What is empty is left out: it would cost as much to read as what is not.
     actor: commit.actor || undefined,
     isImported: commit.isImported || undefined,
+    originIndex: commit.originIndex,
     events: commit.events.map((event) => ({
       type: event.type,
       version: event.version,
@@ -49,6 +50,7 @@ export function decodeCommit(value: Uint8Array): Commit {
   const { index, appendId, actor } = message;
   const commit: Commit = { index, recordedAtMs, appendId, actor, events };
   if (message.isImported) commit.isImported = true;
+  if (message.originIndex > 0) commit.originIndex = message.originIndex;
   return commit;
 }
 

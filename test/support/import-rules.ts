@@ -52,6 +52,9 @@ export const COMPOSITION_ROOTS: readonly string[] = [
   'software-version.ts',
 ];
 
+/** A backup holds rows, so the code that reads and writes backups knows their formats. */
+const ROW_FORMATS = /^(codec\/|partition\/(backup\/|keys\.ts$))/;
+
 const NATIVE_PACKAGES = ['classic-level', '@node-rs/crc32'];
 
 const TIME_AND_CHANCE = [
@@ -172,6 +175,7 @@ function brokenByTarget(path: string, layer: string, specifier: string, target: 
   const rule = LAYER_RULES[layer];
   if (rule === undefined)
     return `src/${path} belongs to no layer; give it one in test/support/import-rules.ts`;
+  if (path.startsWith('cli/backup/') && ROW_FORMATS.test(target)) return undefined;
   const allowed = rule.layers.some((name) => name === targetLayer || `${name}.ts` === target);
   return allowed ? undefined : `${layer} may import from ${listed(rule.layers)} only`;
 }

@@ -1,7 +1,7 @@
 import { mkdir, readdir, rename, rm, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { BACKUP_FORMAT, backupsIn, type Manifest, manifestText } from '../../src/cli/backup/manifest.js';
+import { backupsIn, HISTORY_FORMAT, type Manifest, manifestText } from '../../src/cli/backup/manifest.js';
 import { deleteOld } from '../../src/cli/backup/regular-backups.js';
 import { EXIT } from '../../src/cli/exit-codes.js';
 import { parseHistoryLine } from '../../src/cli/histories/history-lines.js';
@@ -148,7 +148,7 @@ describe('regular backups', () => {
     const startedAt = new Date(Date.UTC(2026, 0, 1) + hour * HOUR_MS).toISOString();
     const path = join(directory, startedAt.replace(/:/g, '-'));
     const manifest: Manifest = {
-      ...{ format: BACKUP_FORMAT, id: `b${hour}`, clusterId: 'c', startedAt, finishedAt: startedAt },
+      ...{ format: HISTORY_FORMAT, id: `b${hour}`, clusterId: 'c', startedAt, finishedAt: startedAt },
       ...(since !== undefined && { since: { id: `b${since}`, directory: 'x' } }),
       parts: [
         {

@@ -8,7 +8,9 @@ import { counted } from '../../lib/printable.js';
 import { fileError } from '../input/text-file.js';
 import { damaged } from './records.js';
 
-export const BACKUP_FORMAT = 1;
+/** Format 1 holds customers' histories, and format 2 the rows of the store. */
+export const HISTORY_FORMAT = 1;
+export const ROW_FORMAT = 2;
 export const MANIFEST_FILE = 'manifest.json';
 
 const count = z.int().min(0);
@@ -26,10 +28,14 @@ const PART = z.object({
   ...{ sizeBytes: count, events: count, values: count, removals: count },
   /** Only what was new since this index of the earlier backup. */
   sinceIndex: count.optional(),
+  /** Format 2: every live row at the moment, also in an incremental part. */
+  digests: z.record(z.string(), z.object({ rows: count, checksum: count })).optional(),
+  /** Format 2: where the records of views and consumers begin in the file. */
+  keepersOffset: count.optional(),
 });
 
 const MANIFEST = z.object({
-  format: z.literal(BACKUP_FORMAT),
+  format: z.literal([HISTORY_FORMAT, ROW_FORMAT]),
   id: z.string(),
   clusterId: z.string(),
   ...{ startedAt: time, finishedAt: time },
@@ -62,10 +68,10 @@ export function parseManifest(text: string, name: string): Manifest {
     throw damaged(name);
   }
   const { checksum, ...manifest } = value;
-  if (typeof manifest.format === 'number' && manifest.format > BACKUP_FORMAT) {
+  if (typeof manifest.format === 'number' && manifest.format > ROW_FORMAT) {
     throw new RingfoldError(
       'INVALID_ARGUMENT',
-      `${name} is of format ${manifest.format}, and this version of Ringfold knows formats up to ${BACKUP_FORMAT}: ` +
+      `${name} is of format ${manifest.format}, and this version of Ringfold knows formats up to ${ROW_FORMAT}: ` +
         'use the version that made the backup',
     );
   }

@@ -28,10 +28,7 @@ export async function* mergedHistories(options: MergeOptions): AsyncGenerator<Cu
   const backups = chain.map((backup) => new HashCursor(historiesOf(backup, window)));
   const later = removals && new HashCursor(within(window, removals));
   const cursors = later === undefined ? backups : [...backups, later];
-  const valuesAt = Math.max(
-    0,
-    chain.findLastIndex(({ manifest }) => Date.parse(manifest.finishedAt) <= untilMs),
-  );
+  const valuesAt = valuesBackupAt(chain, untilMs);
   // Later ones have no event of before that time, but may have lost some that were not retained.
   const isLater = ({ manifest }: Backup) =>
     manifest.parts.every(({ takenAt }) => Date.parse(takenAt) > untilMs);
@@ -79,26 +76,34 @@ export async function* mergedHistories(options: MergeOptions): AsyncGenerator<Cu
   }
 }
 
+/** Values have no history. They come from the last backup before a time, or else from the first one. */
+export function valuesBackupAt(chain: readonly Backup[], untilMs: number): number {
+  return Math.max(
+    0,
+    chain.findLastIndex(({ manifest }) => Date.parse(manifest.finishedAt) <= untilMs),
+  );
+}
+
 async function* historiesOf(backup: Backup, window?: HashWindow): AsyncGenerator<CustomerHistory> {
   for (const part of backup.manifest.parts) {
     if (window !== undefined && (part.end <= window.first || part.start > window.last)) continue;
     for await (const histories of readPart(backup, part, window))
-      for (const history of histories) if (isWithin(window, history)) yield history;
+      for (const history of histories) if (isWithin(window, history.customerHash)) yield history;
   }
 }
 
-async function* within(
+export async function* within(
   window: HashWindow | undefined,
   histories: AsyncIterable<CustomerHistory>,
 ): AsyncGenerator<CustomerHistory> {
-  for await (const history of histories) if (isWithin(window, history)) yield history;
+  for await (const history of histories) if (isWithin(window, history.customerHash)) yield history;
 }
 
-function isWithin(window: HashWindow | undefined, { customerHash: hash }: CustomerHistory): boolean {
+export function isWithin(window: HashWindow | undefined, hash: number): boolean {
   return window === undefined || (hash >= window.first && hash <= window.last);
 }
 
-function partOf({ manifest }: Backup, hash: number): BackupPart {
+export function partOf({ manifest }: Backup, hash: number): BackupPart {
   return manifest.parts.find(({ end }) => hash < end)!;
 }
 
@@ -172,7 +177,7 @@ class RemovedCustomers {
 }
 
 /** Histories in the order of their hashes, taken hash by hash. */
-class HashCursor {
+export class HashCursor {
   readonly #histories: AsyncIterator<CustomerHistory>;
   #next: Promise<IteratorResult<CustomerHistory, undefined>> | undefined;
 

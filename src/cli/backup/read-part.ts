@@ -4,6 +4,7 @@ import { inflate } from 'node:zlib';
 import { decodeHistories } from '../../client/encoded-histories.js';
 import type { CustomerHistory } from '../../client/types.js';
 import { RingfoldError } from '../../core/errors.js';
+import { type BackupRow, unpackRows } from '../../partition/backup/backup-rows.js';
 import { FileSource } from './byte-sources.js';
 import type { Backup, BackupPart } from './manifest.js';
 import { CHUNK_HEADER_BYTES } from './part-writer.js';
@@ -30,25 +31,43 @@ interface Chunk extends HashWindow {
  *
  * @throws INVALID_ARGUMENT when the file is not the part that the manifest names, STORAGE_DAMAGED
  */
-export async function* readPart(
+export function readPart(
+  backup: Backup,
+  part: BackupPart,
+  window?: HashWindow,
+): AsyncGenerator<readonly CustomerHistory[]> {
+  return readChunks(backup, part, decodeHistories, window);
+}
+
+/** As `readPart`, for a backup of rows. A chunk at the edge of the window also has rows outside it. */
+export function readRows(
+  backup: Backup,
+  part: BackupPart,
+  window?: HashWindow,
+): AsyncGenerator<readonly BackupRow[]> {
+  return readChunks(backup, part, unpackRows, window);
+}
+
+async function* readChunks<Content>(
   { directory, manifest }: Backup,
   part: BackupPart,
+  decode: (bytes: Buffer) => Content,
   window: HashWindow = { first: 0, last: Number.POSITIVE_INFINITY },
-): AsyncGenerator<readonly CustomerHistory[]> {
+): AsyncGenerator<Content> {
   const source = await FileSource.open(join(directory, part.file));
   try {
     checkBegin(source.name, await readRecord(source), manifest.id, part);
-    const ahead: Promise<readonly CustomerHistory[]>[] = [];
+    const ahead: Promise<Content>[] = [];
     for await (const { packed, first, last } of chunksOf(source, part)) {
       if (last < window.first) continue;
       if (first > window.last) break;
-      const histories = unpack(source.name, packed);
+      const content = unpack(source.name, packed, decode);
       // It is awaited in its turn.
-      histories.catch(() => undefined);
-      ahead.push(histories);
+      content.catch(() => undefined);
+      ahead.push(content);
       if (ahead.length > CHUNKS_AHEAD) yield await ahead.shift()!;
     }
-    for (const histories of ahead) yield await histories;
+    for (const content of ahead) yield await content;
   } finally {
     await source.close();
   }
@@ -72,6 +91,7 @@ async function* chunksOf(source: FileSource, part: BackupPart): AsyncGenerator<C
       if (source.position === part.sizeBytes && (await source.read(1)).length === 0) return;
       throw damaged(source.name);
     }
+    if (record?.kind === 'keepers') continue;
     if (record?.kind !== 'chunk') throw incomplete(source.name);
     yield chunkOf(record);
   }
@@ -85,9 +105,13 @@ function chunkOf({ payload }: BackupRecord): Chunk {
   };
 }
 
-async function unpack(name: string, packed: Buffer): Promise<readonly CustomerHistory[]> {
+async function unpack<Content>(
+  name: string,
+  packed: Buffer,
+  decode: (bytes: Buffer) => Content,
+): Promise<Content> {
   try {
-    return decodeHistories(await decompress(packed));
+    return decode(await decompress(packed));
   } catch {
     throw damaged(name);
   }

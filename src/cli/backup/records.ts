@@ -14,7 +14,7 @@
 import { crc32 } from 'node:zlib';
 import { RingfoldError } from '../../core/errors.js';
 
-export const RECORD_KINDS = { begin: 1, chunk: 2, end: 3, forget: 4, manifest: 5 } as const;
+export const RECORD_KINDS = { begin: 1, chunk: 2, end: 3, forget: 4, manifest: 5, keepers: 6 } as const;
 
 export type RecordKind = keyof typeof RECORD_KINDS;
 

@@ -7,7 +7,7 @@ import { momentText } from '../../lib/moment.js';
 import type { BackupTarget } from './backup-target.js';
 import { beforeNextAttempt } from './before-next-attempt.js';
 import type { ByteRate } from './byte-rate.js';
-import { BACKUP_FORMAT, type Backup, type BackupPart, type Manifest, partFile } from './manifest.js';
+import { type Backup, type BackupPart, HISTORY_FORMAT, type Manifest, partFile } from './manifest.js';
 import { chunkRecords } from './part-writer.js';
 import { encodeRecord } from './records.js';
 
@@ -46,7 +46,7 @@ export async function takeBackup(options: BackupOptions): Promise<Manifest> {
       ),
     );
   const manifest: Manifest = {
-    ...{ format: BACKUP_FORMAT, id, clusterId, startedAt, finishedAt: momentText(Date.now()) },
+    ...{ format: HISTORY_FORMAT, id, clusterId, startedAt, finishedAt: momentText(Date.now()) },
     ...(since !== undefined && { since: since.reference }),
     parts,
   };
@@ -100,7 +100,7 @@ async function tryPart(
         moment = piece.moment;
         if (moment.start !== start)
           throw new RingfoldError('UNAVAILABLE', 'the partitions have just changed');
-        const begin = { format: BACKUP_FORMAT, backup: id, start, end: moment.end, index: moment.index };
+        const begin = { format: HISTORY_FORMAT, backup: id, start, end: moment.end, index: moment.index };
         await write(encodeRecord('begin', Buffer.from(JSON.stringify(begin))));
         continue;
       }

@@ -3671,6 +3671,9 @@ export namespace ringfold {
 
             /** Commit isImported */
             isImported?: (boolean|undefined);
+
+            /** Commit originIndex */
+            originIndex?: (number|undefined);
         }
 
         /** Represents a Commit. */
@@ -3705,6 +3708,9 @@ export namespace ringfold {
 
             /** Commit isImported. */
             public isImported: boolean;
+
+            /** Commit originIndex. */
+            public originIndex: number;
 
             /**
              * Encodes the specified Commit message. Does not implicitly {@link ringfold.internal.Commit.verify|verify} messages.

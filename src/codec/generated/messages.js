@@ -10257,6 +10257,7 @@ export const ringfold = $root.ringfold = (() => {
              * @property {number|undefined} [encoding] Commit encoding
              * @property {string|undefined} [keyReference] Commit keyReference
              * @property {boolean|undefined} [isImported] Commit isImported
+             * @property {number|undefined} [originIndex] Commit originIndex
              */
 
             /**
@@ -10340,6 +10341,14 @@ export const ringfold = $root.ringfold = (() => {
             Commit.prototype.isImported = false;
 
             /**
+             * Commit originIndex.
+             * @member {number} originIndex
+             * @memberof ringfold.internal.Commit
+             * @instance
+             */
+            Commit.prototype.originIndex = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
              * Encodes the specified Commit message. Does not implicitly {@link ringfold.internal.Commit.verify|verify} messages.
              * @function encode
              * @memberof ringfold.internal.Commit
@@ -10372,6 +10381,8 @@ export const ringfold = $root.ringfold = (() => {
                     writer.uint32(/* id 7, wireType 2 =*/58).string(message.keyReference);
                 if (message.isImported != null && Object.hasOwnProperty.call(message, "isImported"))
                     writer.uint32(/* id 8, wireType 0 =*/64).bool(message.isImported);
+                if (message.originIndex != null && Object.hasOwnProperty.call(message, "originIndex"))
+                    writer.uint32(/* id 9, wireType 0 =*/72).uint64(message.originIndex);
                 return writer;
             };
 
@@ -10441,6 +10452,10 @@ export const ringfold = $root.ringfold = (() => {
                         }
                     case 8: {
                             message.isImported = reader.bool();
+                            break;
+                        }
+                    case 9: {
+                            message.originIndex = reader.uint64();
                             break;
                         }
                     default:

@@ -10,6 +10,8 @@ export interface Commit {
   actor: string;
   /** An import appended it. */
   isImported?: boolean;
+  /** A restore wrote it: its place in the history that the backup was taken of. */
+  originIndex?: number;
 }
 
 /** A stream that has events. */

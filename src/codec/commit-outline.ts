@@ -1,0 +1,53 @@
+/** Reads and replaces the indexes of a stored commit without decoding its events: a backup passes millions of them. */
+import { Reader, Writer } from './protobuf-runtime.js';
+
+/** Field numbers of `Commit` in proto/ringfold/internal/storage.proto. */
+const INDEX_FIELD = 1;
+const EVENTS_FIELD = 4;
+const ORIGIN_INDEX_FIELD = 9;
+
+export interface CommitOutline {
+  index: number;
+  /** 0: no restore has written the commit. */
+  originIndex: number;
+  eventCount: number;
+  /** The encoded fields except the two indexes. A restore does not change them. */
+  content: Uint8Array;
+}
+
+/** @throws for bytes that are no message */
+export function outlineOfCommit(value: Uint8Array): CommitOutline {
+  const reader = Reader.create(value);
+  const runs: Uint8Array[] = [];
+  let [index, originIndex, eventCount, runStart] = [0, 0, 0, 0];
+  while (reader.pos < reader.len) {
+    const fieldStart = reader.pos;
+    const tag = reader.uint32();
+    const field = tag >>> 3;
+    if (field !== INDEX_FIELD && field !== ORIGIN_INDEX_FIELD) {
+      if (field === EVENTS_FIELD) eventCount++;
+      reader.skipType(tag & 7);
+      continue;
+    }
+    if (field === INDEX_FIELD) index = Number(reader.uint64());
+    else originIndex = Number(reader.uint64());
+    if (fieldStart > runStart) runs.push(value.subarray(runStart, fieldStart));
+    runStart = reader.pos;
+  }
+  if (runStart < value.length) runs.push(value.subarray(runStart));
+  return { index, originIndex, eventCount, content: runs.length === 1 ? runs[0]! : Buffer.concat(runs) };
+}
+
+/** The index comes first, where `indexOfCommit` expects it. */
+export function commitWithIndexes(content: Uint8Array, index: number, originIndex: number): Uint8Array {
+  const indexes = Writer.create()
+    .uint32(INDEX_FIELD << 3)
+    .uint64(index)
+    .uint32(ORIGIN_INDEX_FIELD << 3)
+    .uint64(originIndex)
+    .finish();
+  const value = Buffer.allocUnsafe(indexes.length + content.length);
+  value.set(indexes);
+  value.set(content, indexes.length);
+  return value;
+}

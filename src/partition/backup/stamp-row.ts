@@ -1,0 +1,55 @@
+import { commitWithIndexes, outlineOfCommit } from '../../codec/commit-outline.js';
+import {
+  decodeAppendRecord,
+  decodeCustomerRecord,
+  decodeStoredValue,
+  decodeTombstone,
+  encodeAppendRecord,
+  encodeCustomerRecord,
+  encodeStoredValue,
+  encodeTombstone,
+} from '../../codec/rows.js';
+import type { RemovedStream } from '../../core/stream/records.js';
+import type { BackupRow, BackupRowKind } from './backup-rows.js';
+
+type Stamp = (value: Uint8Array, index: number, sourceIndexBase: number) => Uint8Array;
+
+const STAMPS: Record<BackupRowKind, Stamp> = {
+  tombstone(value, index) {
+    const { streams, cuts, customerRemovedIndex } = decodeTombstone(value);
+    const stamped = (stream: RemovedStream) => ({ ...stream, index });
+    return encodeTombstone({
+      streams: streams.map(stamped),
+      ...(cuts && { cuts: cuts.map(stamped) }),
+      ...(customerRemovedIndex && { customerRemovedIndex: index }),
+    });
+  },
+  // It has no index. Releases differ in the defaults that they write out, and digests must not.
+  customer: (value) => encodeCustomerRecord(decodeCustomerRecord(value)),
+  cut: (value) => value,
+  value: (value) => encodeStoredValue(decodeStoredValue(value)),
+  commit(value, index, sourceIndexBase) {
+    const earlier = outlineOfCommit(value);
+    return commitWithIndexes(earlier.content, index, earlier.originIndex || earlier.index + sourceIndexBase);
+  },
+  appendId(value, index) {
+    const record = decodeAppendRecord(value);
+    // Index 0 marks an append whose events were removed elsewhere.
+    if (record.index > 0) record.index = index;
+    return encodeAppendRecord(record);
+  },
+};
+
+/**
+ * Returns the value that a restore stores for a row. Indexes of the old log mean nothing in the new one, so each becomes
+ * the index at which the restore began. A commit also keeps its old place, for the positions of consumers and subscribers.
+ *
+ * @throws for a value that does not decode
+ */
+export function stampRow(
+  { kind, value }: BackupRow,
+  restoredAtIndex: number,
+  sourceIndexBase: number,
+): Uint8Array {
+  return STAMPS[kind](value, restoredAtIndex, sourceIndexBase);
+}
