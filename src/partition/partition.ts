@@ -46,6 +46,7 @@ import { consumersOf, recordsOf } from './consumers/consumer-keepers.js';
 import { Consumption } from './consumers/consumption.js';
 import type { ConsumptionGroup, ConsumptionOptions } from './consumers/consumption-options.js';
 import { inventoryOf } from './consumers/inventory.js';
+import { type OutboxHold, OutboxHolds } from './consumers/outbox-holds.js';
 import { checkRestoredEventLevels } from './customer-event-levels.js';
 import { type CustomerRecordCache, CustomerRows } from './customer-rows.js';
 import { CustomerWrites } from './customer-writes.js';
@@ -147,6 +148,7 @@ export class Partition {
   private readonly environment: PartitionEnvironment;
   private readonly rows: CustomerRows;
   private readonly keepers: KeeperRows;
+  private readonly outboxHolds: OutboxHolds;
   /** Its indexes and projections. */
   readonly derived: DerivedData;
   private readonly foldCache: SlotFoldCache;
@@ -217,6 +219,7 @@ export class Partition {
     const wasSplit = () => !isSameRange(this.range, this.foundedRange);
     this.leftovers = new Leftovers({ storage, keys: this.keys }, writes, wasSplit);
     this.keepers = new KeeperRows(storage, this.keys);
+    this.outboxHolds = new OutboxHolds({ clock, range: () => this.range, isRetired: () => this.isRetired });
     this.derived = this.derivedData();
     this.splitting = new Splitting({
       ...{ storage, writes, keys: this.keys, keepers: this.keepers },
@@ -688,6 +691,7 @@ export class Partition {
       streamHead({ customerId, aggregateType })?.firstRevision;
     const options: ConsumptionOptions = {
       ...{ settings, digest, ...this.keeping(), ...group, firstRevisionOf, headOf: streamHead },
+      holds: this.outboxHolds,
       canChangeFilter: () => this.environment.featureLevel() >= FEATURE_LEVELS.consumerFilters,
       removedAtIndex: ({ customerId, aggregateType }) => {
         const address = customerAddress('', customerId, customerHash('', customerId));
@@ -718,6 +722,11 @@ export class Partition {
       for (const aggregateType of settings.aggregateTypes) model.aggregate(aggregateType);
     else this.checkFilter(settings);
     return new Consumption(options, start);
+  }
+
+  /** For a backup: pauses the writes of all consumers, including consumers that begin meanwhile. */
+  holdOutboxes(durationMs: number): OutboxHold {
+    return this.outboxHolds.hold(durationMs);
   }
 
   /** @throws UNKNOWN_AGGREGATE, UNKNOWN_EVENT unless the model has all that a consumer's filter names */

@@ -13,6 +13,7 @@ import type { SlotKeys } from '../keys.js';
 import type { Outcome } from '../outcome.js';
 import type { StreamName } from './consumed-streams.js';
 import type { Demand } from './demand.js';
+import type { OutboxHolds } from './outbox-holds.js';
 
 /** Those of one consumer that this node knows, for all its partitions. */
 export interface ConsumptionGroup {
@@ -30,6 +31,7 @@ export interface ConsumptionOptions extends ConsumptionGroup {
   storage: Storage;
   keys: SlotKeys;
   clock: Clock;
+  holds: Pick<OutboxHolds, 'released'>;
   /** What is durable. */
   keepers: () => Keepers;
   row: (key: Uint8Array) => Uint8Array | undefined;

@@ -16,7 +16,7 @@ const REFUSALS: ReadonlySet<ErrorCode> = new Set([
   ...(['INVALID_EVENT', 'REVISION_CONFLICT', 'STAGE_FAILED'] as const),
 ]);
 
-export interface OutboxOptions extends Pick<ConsumptionOptions, 'write' | 'clock'> {
+export interface OutboxOptions extends Pick<ConsumptionOptions, 'write' | 'clock' | 'holds'> {
   ledger: Ledger;
   troubles: Troubles;
   /** @throws why the partition is not served any more */
@@ -49,14 +49,18 @@ export class Outbox {
   }
 
   private async send(name: StreamName, write: WriteRequest): Promise<void> {
-    const { ledger, troubles, clock, checkServing } = this.options;
+    const { ledger, troubles, clock, holds, checkServing } = this.options;
     let isSkipped = false;
     let failure: HeldFailure | undefined;
     for (let attempts = 1; ; attempts++) {
+      // A write that began now could be in a backup without the event that has led to it.
+      while (holds.released !== undefined) await holds.released;
       checkServing();
       const error: RingfoldError | undefined = isSkipped
         ? undefined
         : await this.attemptAfter(failure, write);
+      // Nothing may be awaited between this and the change of the row.
+      while (holds.released !== undefined) await holds.released;
       checkServing();
       const stream = ledger.get(name);
       const [first] = stream.writes;
