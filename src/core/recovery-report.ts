@@ -43,6 +43,8 @@ export interface Losses {
   /** Append ids of events that are still there: a retry is recognised, but not whether it has the same events. */
   appendIds: number;
   values: number;
+  /** What a consumer remembered of a stream: its state, timers, parked events and pending writes. */
+  consumerStates: number;
   /** What was remembered of removed streams. */
   tombstones: number;
   /** Acknowledged batches. What else is counted is what the rows that are left tell of their contents. */

@@ -39,10 +39,10 @@ const TABLE = {
   foldedState:   [0x22, 'customer',  'hash',   'stream',  'stays',   'local', 'rebuilt',   'measured', { from: 'commit' }],
   expiry:        [0x27, 'customer',  'time',   'values',  'divided', 'sent',  'rebuilt',   'ignored',  { from: 'value' }],
 
-  customerKeys:  [0x32, 'keeper',    'keeper', 'keeper',  'copied',  'sent',  'recounted', 'ignored',  'keepers'],
-  posting:       [0x31, 'keeper',    'keeper', 'keeper',  'copied',  'sent',  'recounted', 'ignored',  { from: 'customerKeys' }],
-  total:         [0x33, 'keeper',    'keeper', 'keeper',  'divided', 'sent',  'recounted', 'ignored',  'keepers'],
-  keepers:       [0x30, 'keeper',    'other',  'stays',   'copied',  'sent',  'recounted', 'ignored',  'keepers'],
+  customerKeys:  [0x32, 'keeper',    'keeper', 'keeper',  'copied',  'sent',  'keepers',   'ignored',  'keepers'],
+  posting:       [0x31, 'keeper',    'keeper', 'keeper',  'copied',  'sent',  'keepers',   'ignored',  { from: 'customerKeys' }],
+  total:         [0x33, 'keeper',    'keeper', 'keeper',  'divided', 'sent',  'keepers',   'ignored',  'keepers'],
+  keepers:       [0x30, 'keeper',    'other',  'stays',   'copied',  'sent',  'keepers',   'ignored',  'keepers'],
 } as const satisfies Record<string, Line>;
 
 type Line = readonly [
@@ -119,8 +119,8 @@ type OnRecover =
   | 'kept'
   /** A damaged partition gets new rows, made from other rows. Nothing is lost. */
   | 'rebuilt'
-  /** A damaged partition's keepers begin again with the events that are left. */
-  | 'recounted';
+  /** A damaged partition keeps its consumers. Its indexes and projections are counted again. */
+  | 'keepers';
 
 type InBackup =
   /** The live rows, as they are. */

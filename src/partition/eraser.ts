@@ -1,19 +1,12 @@
 import { decodeErasure, decodeFoldedState } from '../codec/rows.js';
+import { cellOf, kindsWhere, type RowKind } from '../core/row-kinds.js';
 import type { BackgroundWrites } from '../ports/background-writes.js';
 import type { Clock } from '../ports/clock.js';
 import type { Digest } from '../ports/digest.js';
 import type { ByteRange, Row, RowBatch, Storage } from '../ports/storage.js';
 import { ERASED_VALUES } from './apply-append.js';
 import { FileClearing } from './file-clearing.js';
-import {
-  customerDigest,
-  hashOf,
-  KEEPER_ROW_KINDS,
-  parseDigestKey,
-  parseStreamKey,
-  type RowKind,
-  type SlotKeys,
-} from './keys.js';
+import { customerDigest, hashOf, parseDigestKey, parseStreamKey, type SlotKeys } from './keys.js';
 import type { SplitCopy } from './split/split-copy.js';
 
 /** Rows deleted in one batch. */
@@ -29,9 +22,10 @@ export const ERASURES_PER_RUN = 1000;
 const HASHES_APART_MAX = 4;
 
 /** Rows that are left of a removed stream. */
-const STREAM_ROW_KINDS = ['commit', 'foldedState', 'cut'] as const satisfies readonly RowKind[];
-const STREAM_KINDS: readonly RowKind[] = [...STREAM_ROW_KINDS, 'customer'];
-const VALUE_KINDS: readonly RowKind[] = ['value', 'expiry', 'customer'];
+const STREAM_ROW_KINDS = kindsWhere('removal', 'stream');
+/** What to compact after the removal of a stream, and after that of values. */
+const STREAM_KINDS = kindsWhere('removal', 'stream', 'updated');
+const VALUE_KINDS = kindsWhere('removal', 'values', 'updated');
 
 /** What a run has done. */
 export interface Erased {
@@ -115,7 +109,7 @@ export class Eraser {
       const copy = this.splitCopy()?.keys;
       const ofCustomers = [this.keys, ...(copy === undefined ? [] : [copy])];
       const ranges = [
-        this.keys.all('entry'),
+        ...kindsWhere('removal', 'log').map((kind) => this.keys.all(kind)),
         ...ofCustomers.flatMap((keys) => this.rangesOf(keys, erasures)),
       ];
       this.deleted = { erasures, files: new FileClearing(this.storage, ranges) };
@@ -147,12 +141,14 @@ export class Eraser {
   private rangesOf(keys: SlotKeys, erasures: readonly Erasure[]): ByteRange[] {
     const hashes = [...new Set(erasures.map((erasure) => erasure.hash))];
     const isOfAll = erasures.some(({ isOfPartition }) => isOfPartition);
-    const kinds = new Set(erasures.flatMap((erasure) => (isOfValues(erasure) ? VALUE_KINDS : STREAM_KINDS)));
+    const kinds = new Set(
+      erasures.flatMap<RowKind>((erasure) => (isOfValues(erasure) ? VALUE_KINDS : STREAM_KINDS)),
+    );
     // Removals delete what is kept under a customer's name, and that lies in the order of other keys.
     const isKept = this.storage.getSync(this.keys.keepers()) !== undefined;
-    const kept = isKept ? KEEPER_ROW_KINDS.map((kind) => keys.all(kind)) : [];
+    const kept = isKept ? kindsWhere('removal', 'keeper').map((kind) => keys.all(kind)) : [];
     const ofCustomers = [...kinds].flatMap((kind) =>
-      hashes.length > HASHES_APART_MAX || kind === 'expiry' || isOfAll
+      hashes.length > HASHES_APART_MAX || cellOf(kind, 'key') !== 'hash' || isOfAll
         ? [keys.all(kind)]
         : hashes.map((hash) => keys.ofHash(kind, hash)),
     );

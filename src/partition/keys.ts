@@ -42,17 +42,11 @@
 import { HASH_SPACE_SIZE } from '../core/hash.js';
 import type { KeyRange } from '../core/key-range.js';
 import { APPEND_ID_BYTES } from '../core/limits.js';
-import {
-  HASHED_KINDS,
-  KEEPER_ROW_KINDS,
-  type KeeperRowKind,
-  ROW_KINDS,
-  type RowKind,
-} from '../core/row-kinds.js';
+import { cellOf, type KeeperRowKind, ROW_KINDS, type RowKind } from '../core/row-kinds.js';
 import type { Digest } from '../ports/digest.js';
 import type { ByteRange } from '../ports/storage.js';
 
-export { HASHED_KINDS, KEEPER_ROW_KINDS, type KeeperRowKind, ROW_KINDS, type RowKind };
+export { type KeeperRowKind, ROW_KINDS, type RowKind };
 
 export const FORMAT_VERSION = 1;
 
@@ -274,7 +268,7 @@ export class SlotKeys {
 
   /** Those with such a hash where the kind's keys begin with one, else all of them. */
   ofHashes(kind: RowKind, { start, end }: KeyRange): ByteRange {
-    const isHashed = (HASHED_KINDS as readonly RowKind[]).includes(kind);
+    const isHashed = cellOf(kind, 'key') === 'hash';
     const at = (hash: number) => {
       const key = this.key(kind, HASH_BYTES);
       key.writeUInt32BE(hash, PREFIX_BYTES);

@@ -4,6 +4,7 @@ import { expect, it } from 'vitest';
 import { loadModel } from '../../src/adapters/model-file.js';
 import { type AppendItem, type Client, connect, RingfoldError } from '../../src/client/index.js';
 import type { ProjectedEvent, Projection } from '../../src/core/model/derived.js';
+import { KEEPER_ROW_KINDS } from '../../src/core/row-kinds.js';
 import { Prng } from '../../src/lib/prng.js';
 import { LocalCluster } from '../support/local-cluster.js';
 import { contentsOf } from '../support/replica-contents.js';
@@ -22,7 +23,6 @@ const SALES_BEFORE_REMOVAL = 10;
 const SALES_AFTER_REMOVAL = 3;
 const KILLS_APART_MS = times(3000, 10_000);
 const PATIENCE_MS = 60_000;
-const KEPT_KINDS = ['posting', 'customerKeys', 'total'] as const;
 
 interface Sale {
   readonly number: number;
@@ -74,7 +74,7 @@ it(`${EVENTS} events of ${CUSTOMERS} customers count once each while nodes are k
   const byGroup = new Map<string, string>();
   for (const contents of await Promise.all(cluster.nodes.map(contentsOf))) {
     for (const [group, kinds] of contents) {
-      for (const kind of KEPT_KINDS) {
+      for (const kind of KEEPER_ROW_KINDS) {
         const { digest } = kinds.get(kind)!;
         expect(digest, `${kind} of group ${group}`).toBe(byGroup.get(`${group} ${kind}`) ?? digest);
         byGroup.set(`${group} ${kind}`, digest);

@@ -9,6 +9,7 @@ import { decodeLogEntry, encodeLogEntry } from '../../src/codec/log-entry.js';
 import { decodeCustomerRecord } from '../../src/codec/rows.js';
 import { customerHash } from '../../src/core/hash.js';
 import { decodeKey, encodeKey } from '../../src/core/model/ordered-key.js';
+import { cellOf, kindsWhere } from '../../src/core/row-kinds.js';
 import type { LogEntry, SetEntry } from '../../src/core/stream/log-entry.js';
 import { headOf } from '../../src/core/stream/records.js';
 import { timedUuid } from '../../src/lib/uuid.js';
@@ -24,7 +25,6 @@ import {
   parseCustomerKey,
   parseKeeperKey,
   ROW_KINDS,
-  type RowKind,
   SlotKeys,
 } from '../../src/partition/keys.js';
 import type { Outcome } from '../../src/partition/outcome.js';
@@ -34,11 +34,8 @@ import type { Row } from '../../src/ports/storage.js';
 import { drain } from '../support/rows.js';
 import { appendIdOf } from '../support/store-requests.js';
 
-const KEEPER_KINDS: readonly RowKind[] = ['keepers', 'posting', 'customerKeys', 'total'];
-const KINDS: readonly RowKind[] = [
-  ...['commit', 'customer', 'appendId', 'tombstone', 'erasure', 'value', 'expiry', 'cut', 'cutVersion'],
-  ...KEEPER_KINDS,
-] as RowKind[];
+/** What entries write, and all replicas must agree on. */
+const KINDS = kindsWhere('snapshot', 'sent').filter((kind) => cellOf(kind, 'recover') !== 'layout');
 const SMALL_CACHE_BYTES = 200;
 
 const customerId = fc.constantFrom('ada', 'bob');

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { createModel, customer, defineIndex, defineProjection } from '../../src/core/model/index.js';
+import { kindsWhere } from '../../src/core/row-kinds.js';
 import { utf8Text } from '../../src/lib/bytes.js';
 import type { RingfoldNode } from '../../src/node/node.js';
 import { HurtStore, keysOf, verdictOf } from '../support/hurt-store.js';
@@ -37,7 +38,7 @@ const begin = async () => {
   return hurt;
 };
 
-it.each(['keepers', 'posting', 'customerKeys', 'total'] as const)(
+it.each(kindsWhere('owner', 'keeper'))(
   'a recovery counts indexes and projections again when one of their rows is damaged: %s',
   async (kind) => {
     const hurt = await begin();
@@ -45,7 +46,9 @@ it.each(['keepers', 'posting', 'customerKeys', 'total'] as const)(
     await hurt.damage(row!.key);
     const looked = await hurt.look();
     expect(verdictOf(looked)).toEqual({ healthy: false, lost: {} });
-    expect(looked.findings.map(({ severity }) => severity)).toEqual(['warning']);
+    expect(looked.findings.map(({ severity }) => severity)).toEqual([
+      kind === 'keepers' ? 'damage' : 'warning',
+    ]);
     await hurt.accept();
     expect(await hurt.use(ask)).toEqual(answer);
     expect(await hurt.look()).toMatchObject({ healthy: true, findings: [] });

@@ -15,8 +15,8 @@ import {
   encodeFounding,
   encodeQuarantine,
 } from '../../src/codec/rows.js';
+import { SLOT_KINDS } from '../../src/core/row-kinds.js';
 import type { LogEntry } from '../../src/core/stream/log-entry.js';
-import { SLOT_KINDS } from '../../src/node/replica/slot-registry.js';
 import { FOUNDING_KEY, replicaKey, SlotKeys } from '../../src/partition/keys.js';
 import { HurtStore, keysOf, verdictOf } from '../support/hurt-store.js';
 import { anyCall, testSettings } from '../support/open-node.js';

@@ -8,8 +8,8 @@ import {
   encodeReplicaState,
 } from '../../src/codec/replica-rows.js';
 import { decodeApplied, decodeFounding } from '../../src/codec/rows.js';
+import { SLOT_KINDS } from '../../src/core/row-kinds.js';
 import { CLUSTER_GROUP } from '../../src/node/partition-directory.js';
-import { SLOT_KINDS } from '../../src/node/replica/slot-registry.js';
 import {
   FOUNDING_KEY,
   kindAndSlotOf,

@@ -7,6 +7,7 @@ import {
   decodeTombstone,
   indexOfErasure,
 } from '../../codec/rows.js';
+import { kindsWhere } from '../../core/row-kinds.js';
 import type { AppendRecord, CustomerRecord, Tombstone, ValueHead } from '../../core/stream/records.js';
 import { hexText } from '../../lib/bytes.js';
 import {
@@ -24,7 +25,7 @@ import type { FoundRow } from '../../ports/recoverable-storage.js';
 import type { Recovery } from './recovery.js';
 
 /** The kinds that together say what is known of a customer. */
-const KINDS: readonly RowKind[] = ['commit', 'customer', 'appendId', 'tombstone', 'erasure', 'value'];
+const KINDS = kindsWhere('recover', 'judged');
 
 /** A commit row that was found intact, without its events. */
 export interface FoundCommit {

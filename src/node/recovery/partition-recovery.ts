@@ -3,30 +3,17 @@ import { decodeApplied, decodeQuarantine, decodeStoredValue, encodeApplied } fro
 import { HASH_SPACE_SIZE } from '../../core/hash.js';
 import type { KeyRange } from '../../core/key-range.js';
 import type { RecoveredPartition } from '../../core/recovery-report.js';
+import { cellOf, HASHED_KINDS, kindsWhere, type RowKind } from '../../core/row-kinds.js';
 import { NO_BYTES } from '../../lib/bytes.js';
-import {
-  customerAddress,
-  HASHED_KINDS,
-  KEEPER_ROW_KINDS,
-  parseStreamKey,
-  type RowKind,
-  SlotKeys,
-} from '../../partition/keys.js';
+import { customerAddress, parseStreamKey, SlotKeys } from '../../partition/keys.js';
 import { partitionOf } from '../partition-directory.js';
 import { type CustomerEvidence, customersOf } from './customer-evidence.js';
 import { describeCustomer } from './describe-customer.js';
 import { countEvents, judgeCustomer } from './judge-customer.js';
+import { KeeperRecovery } from './keeper-recovery.js';
 import { mendCustomer } from './mend-customer.js';
 import { type Recovery, understood } from './recovery.js';
 import type { FoundReplica } from './store-layout.js';
-
-/** What indexes and projections consist of: nothing but events is needed to count it again. */
-const DERIVED_KINDS: readonly RowKind[] = ['keepers', ...KEEPER_ROW_KINDS];
-/** What follows from other rows. */
-const KINDS_MADE_AGAIN: readonly RowKind[] = ['foldedState', 'expiry', ...DERIVED_KINDS];
-
-/** Of streams that retain their latest events: what came before those is in no other row. */
-const CUT_KINDS: readonly RowKind[] = ['cut', 'cutVersion'];
 
 /**
  * How far a recovered partition's log jumps ahead. Commits that are lost had indexes above those that are left, and
@@ -83,23 +70,23 @@ export class PartitionRecovery {
     for await (const customer of customersOf(recovery, keys, noteUseless))
       await this.recoverCustomer(customer);
     // Whoever meets a damaged one fails all the same.
-    for (const kind of [...KINDS_MADE_AGAIN, ...CUT_KINDS])
+    for (const kind of kindsWhere('recover', 'kept', 'rebuilt'))
       for await (const page of recovery.pages(keys.all(kind)))
         for (const { key, damaged } of page) if (damaged) noteUseless(kind, key);
+    const keepers = new KeeperRecovery(recovery, keys, this.where);
+    await keepers.check();
     await this.checkLeftovers();
     await this.checkApplied();
     this.countMissingEntries();
-    for (const [kind, count] of this.useless) {
+    for (const [kind, count] of [...this.useless].toSorted()) {
       const rows = count === 1 ? `a ${kind} row is damaged` : `${count} ${kind} rows are damaged`;
-      if (DERIVED_KINDS.includes(kind))
-        log.warning(this.where, `${rows}; its indexes and projections are counted again`);
-      else if (kind === 'cut')
-        log.damage(this.where, `${rows}; states are counted from the events that are left`);
-      else if (KINDS_MADE_AGAIN.includes(kind)) log.warning(this.where, `${rows}; nothing is lost with that`);
+      if (kind === 'cut') log.damage(this.where, `${rows}; states are counted from the events that are left`);
+      else if (cellOf(kind, 'recover') === 'rebuilt')
+        log.warning(this.where, `${rows}; nothing is lost with that`);
       else log.damage(this.where, rows);
     }
     const isDamaged = log.problems > before.problems;
-    if (isDamaged || isSuspect) await this.mend();
+    if (isDamaged || isSuspect) await this.mend(keepers);
     const mended = recovery.parts.acceptsLoss ? 'recovered' : 'damaged';
     return {
       partition,
@@ -196,10 +183,11 @@ export class PartitionRecovery {
     log.damage(this.where, `nothing but the place in the log is left of ${entries}`);
   }
 
-  private async mend(): Promise<void> {
+  private async mend(keepers: KeeperRecovery): Promise<void> {
     const { recovery, keys } = this;
+    await keepers.mend();
     // All of them: which ones were made from what is gone is not worth finding out.
-    for (const kind of KINDS_MADE_AGAIN)
+    for (const kind of kindsWhere('recover', 'rebuilt'))
       for await (const page of recovery.pages(keys.all(kind)))
         for (const { key } of page) recovery.delete(key);
     // Each value that ends has an expiry row.

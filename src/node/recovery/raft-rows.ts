@@ -15,12 +15,12 @@ import { decodeApplied, encodeApplied, type Founding } from '../../codec/rows.js
 import type { ClusterRecord } from '../../core/cluster/record.js';
 import { FEATURE_LEVEL } from '../../core/feature-levels.js';
 import { isSameRange, type KeyRange } from '../../core/key-range.js';
+import { SLOT_KINDS } from '../../core/row-kinds.js';
 import { indexOfEntryKey, REPLICA_KEYS, replicaKey, SLOTS_KEY, SlotKeys } from '../../partition/keys.js';
 import type { FoundRow } from '../../ports/recoverable-storage.js';
 import type { ByteRange } from '../../ports/storage.js';
 import { foundingRecord } from '../cluster/identity.js';
 import { CLUSTER_GROUP, partitionOf } from '../partition-directory.js';
-import { SLOT_KINDS } from '../replica/slot-registry.js';
 import { type Reading, type Recovery, understood } from './recovery.js';
 import type { FoundReplica, StoreLayout } from './store-layout.js';
 

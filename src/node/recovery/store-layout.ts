@@ -17,13 +17,13 @@ import type { ClusterRecord } from '../../core/cluster/record.js';
 import { equalKeyRanges, isSameRange, type KeyRange } from '../../core/key-range.js';
 import { LIMITS } from '../../core/limits.js';
 import type { Configuration, Position } from '../../core/raft/types.js';
+import { cellOf, SLOT_KINDS } from '../../core/row-kinds.js';
 import {
   FOUNDING_KEY,
   groupOfReplicaKey,
   kindAndSlotOf,
   leadingHash,
   REPLICA_KEYS,
-  type RowKind,
   replicaKey,
   SLOTS_KEY,
   SlotKeys,
@@ -31,12 +31,9 @@ import {
 import type { FoundRow } from '../../ports/recoverable-storage.js';
 import type { ByteRange } from '../../ports/storage.js';
 import { CLUSTER_GROUP, groupOf, partitionOf } from '../partition-directory.js';
-import { SLOT_KINDS } from '../replica/slot-registry.js';
 import { dividedHashes, type ToldRange } from './partition-ranges.js';
 import { type Reading, type Recovery, understood } from './recovery.js';
 
-/** Kinds whose keys have a hash. */
-const HASH_KINDS: readonly RowKind[] = ['commit', 'customer', 'appendId', 'tombstone'];
 const LAST_SLOT = 0xfffffffe;
 /** Of an edge, where only the first intact row counts. */
 const EDGE_ROWS_PER_PAGE = 8;
@@ -302,7 +299,7 @@ async function slotsInUse(recovery: Recovery): Promise<Map<number, SlotContents>
       const contents = slots.get(slot) ?? (await contentsOf(recovery, slot));
       slots.set(slot, contents);
       from = slot + 1;
-      if (!HASH_KINDS.includes(kind)) continue;
+      if (cellOf(kind, 'key') !== 'hash') continue;
       const last = await intactEdge(recovery, new SlotKeys(slot).all(kind), 'last');
       contents.hashes.push(leadingHash(first.key), leadingHash((last ?? first).key));
     }

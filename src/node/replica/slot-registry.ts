@@ -1,18 +1,14 @@
 import { decodeSlots, encodeSlots, type Slots } from '../../codec/replica-rows.js';
 import { RingfoldError } from '../../core/errors.js';
+import { SLOT_KINDS } from '../../core/row-kinds.js';
 import { FileClearing } from '../../partition/file-clearing.js';
-import { ROW_KINDS, type RowKind, SLOTS_KEY, SlotKeys } from '../../partition/keys.js';
+import { SLOTS_KEY, SlotKeys } from '../../partition/keys.js';
 import type { BackgroundWrites } from '../../ports/background-writes.js';
 import type { ByteRange, RowBatch, Storage } from '../../ports/storage.js';
 import { refusalToStart } from './essential-rows.js';
 
 /** Rows deleted in one batch. */
 const ROWS_PER_BATCH = 1000;
-
-/** Everything that is kept in a replica's slot. */
-export const SLOT_KINDS: readonly RowKind[] = (Object.keys(ROW_KINDS) as RowKind[]).filter(
-  (kind) => !['founding', 'batchSequence', 'replica', 'slots'].includes(kind),
-);
 
 /**
  * Which slots are free, and which are to be cleared. A new slot counts as one to be cleared until it is switched on,

@@ -5,7 +5,7 @@ import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { customerHash } from '../../core/hash.js';
 import type { KeyRange } from '../../core/key-range.js';
 import { LIMITS } from '../../core/limits.js';
-import type { RowKind } from '../../partition/keys.js';
+import { kindsWhere } from '../../core/row-kinds.js';
 import type { Partition } from '../../partition/partition.js';
 import type { Logger } from '../../ports/logger.js';
 import type { Membership } from '../../ports/membership.js';
@@ -31,8 +31,7 @@ export interface PartitionGrowthOptions {
   split: (partition: number) => Promise<unknown>;
 }
 
-/** Nearly all that is stored; the rest is not worth the look. */
-const MEASURED_KINDS: readonly RowKind[] = ['commit', 'foldedState', 'appendId', 'customer', 'value'];
+const MEASURED_KINDS = kindsWhere('size', 'measured');
 /**
  * Of the size, what each half must have at least. A split does not help against a single large customer, and would be
  * followed by others until that one has a partition of its own.

@@ -1,7 +1,8 @@
+import { KEEPER_ROW_KINDS, type KeeperRowKind } from '../../core/row-kinds.js';
 import type { Keepers } from '../../core/stream/keepers.js';
 import type { BackgroundWrites } from '../../ports/background-writes.js';
 import type { Storage } from '../../ports/storage.js';
-import { KEEPER_ROW_KINDS, type KeeperRowKind, parseKeeperKey, type SlotKeys } from '../keys.js';
+import { parseKeeperKey, type SlotKeys } from '../keys.js';
 
 export interface ClearDroppedOptions {
   storage: Storage;

@@ -1,11 +1,11 @@
 import { encodeSplitCopy, type SplitCopyRow } from '../../codec/replica-rows.js';
 import type { KeyRange } from '../../core/key-range.js';
-import { kindsWhere } from '../../core/row-kinds.js';
+import { cellOf, kindsWhere, ROW_KINDS } from '../../core/row-kinds.js';
 import { asBuffer } from '../../lib/bytes.js';
 import type { BackgroundWrites } from '../../ports/background-writes.js';
 import type { Row, RowBatch, Storage } from '../../ports/storage.js';
 import type { KeeperRows } from '../keepers/keeper-rows.js';
-import { HASHED_KINDS, hashOf, hashOfExpiry, parseKeeperKey, ROW_KINDS, SlotKeys } from '../keys.js';
+import { hashOf, hashOfExpiry, parseKeeperKey, SlotKeys } from '../keys.js';
 
 export interface SplitCopyOptions {
   storage: Storage;
@@ -22,8 +22,7 @@ const ROWS_PER_BATCH = 500;
  * it concerns are copied, or done once more by the new partition. Folded states are not copied; they are made again.
  */
 const COPIED_KINDS = kindsWhere('split', 'copied', 'divided');
-const COPIED: ReadonlySet<number> = new Set(COPIED_KINDS.map((kind) => ROW_KINDS[kind]));
-const HASHED: ReadonlySet<number> = new Set(HASHED_KINDS.map((kind) => ROW_KINDS[kind]));
+const COPIED_BY_CODE = new Map(COPIED_KINDS.map((kind) => [ROW_KINDS[kind] as number, kind]));
 
 /**
  * The part of a partition that is about to be split off, in a slot of its own. What is there is copied in the background;
@@ -124,11 +123,12 @@ export class SplitCopy {
    * not have. Of what projections say of other keys than customers, the old partition keeps the sums that there are.
    */
   private isCopied(key: Uint8Array): boolean {
-    const kind = key[1]!;
-    if (!COPIED.has(kind)) return false;
-    if (HASHED.has(kind)) return this.has(hashOf(key));
-    if (kind === ROW_KINDS.expiry) return this.has(hashOfExpiry(key));
-    if (kind !== ROW_KINDS.total) return true;
+    const kind = COPIED_BY_CODE.get(key[1]!);
+    if (kind === undefined) return false;
+    if (cellOf(kind, 'split') === 'copied') return true;
+    const keyStart = cellOf(kind, 'key');
+    if (keyStart === 'hash') return this.has(hashOf(key));
+    if (keyStart === 'time') return this.has(hashOfExpiry(key));
     const { keeper } = parseKeeperKey(asBuffer(key));
     const { keepers } = this.options.keepers.latest();
     return keepers.some(({ number, isByCustomer }) => number === keeper && isByCustomer);

@@ -9,6 +9,7 @@ import { customerHash, HASH_SPACE_SIZE } from '../../../src/core/hash.js';
 import type { KeyRange } from '../../../src/core/key-range.js';
 import { CUSTOMER_STATE_LIMITS } from '../../../src/core/model/customer-state.js';
 import { decodeKey } from '../../../src/core/model/ordered-key.js';
+import { kindsWhere } from '../../../src/core/row-kinds.js';
 import { asBuffer } from '../../../src/lib/bytes.js';
 import { customerPart } from '../../../src/partition/keepers/apply-set.js';
 import { kindAndSlotOf, parseKeeperKey, ROW_KINDS } from '../../../src/partition/keys.js';
@@ -36,9 +37,7 @@ export interface KeptRows {
 /** Of a partition that was founded, at least. */
 const WHOLE_RANGE = HASH_SPACE_SIZE / 2;
 
-const KEEPER_KINDS: readonly number[] = [
-  ...[ROW_KINDS.keepers, ROW_KINDS.posting, ROW_KINDS.customerKeys, ROW_KINDS.total],
-];
+const KEEPER_KINDS: readonly number[] = kindsWhere('owner', 'keeper').map((kind) => ROW_KINDS[kind]);
 const SLOT_START = 2;
 const SLOT_END = 6;
 
