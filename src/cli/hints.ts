@@ -66,8 +66,8 @@ export function hintOf(
   // Its message says what to ask for instead; nothing was to be appended.
   if (code === 'REQUEST_TOO_LARGE' && command === 'why') return '';
   if (code === 'REVISION_CONFLICT' && command === 'values') return '';
-  // It is not the store of a node; the message says what to do.
-  if (code.startsWith('STORAGE_') && details.backup !== undefined) return '';
+  // It is about a backup and not about a node; the message says what to do.
+  if (details.backup !== undefined) return '';
   // No bug, and other messages say what to do already.
   const failure = systemFailureOf(cause);
   if (failure !== undefined) return code === 'INTERNAL' ? `${failure.reason}: ${failure.remedy}` : '';

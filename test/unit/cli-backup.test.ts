@@ -1,8 +1,9 @@
 import { mkdir, readdir, rename, rm, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { backupsIn, HISTORY_FORMAT, type Manifest, manifestText } from '../../src/cli/backup/manifest.js';
+import { HISTORY_FORMAT, type Manifest, manifestText } from '../../src/cli/backup/manifest.js';
 import { deleteOld } from '../../src/cli/backup/regular-backups.js';
+import { readRepository } from '../../src/cli/backup/repository.js';
 import { EXIT } from '../../src/cli/exit-codes.js';
 import { parseHistoryLine } from '../../src/cli/histories/history-lines.js';
 import { CUSTOMER_STORE_SERVICE } from '../../src/codec/service.js';
@@ -13,6 +14,8 @@ import { NO_BYTES } from '../../src/lib/bytes.js';
 import { run } from '../support/command-line.js';
 import { FakeMembers } from '../support/fake-members.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
+
+const backupsIn = async (directory: string) => (await readRepository(directory)).backups;
 
 const histories = new Uint8Array(0);
 const nothing = { histories, firstHash: 0, lastHash: 0, events: 0, values: 0, removals: 0 };

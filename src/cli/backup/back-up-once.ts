@@ -5,7 +5,8 @@ import { startProgress } from '../output/progress.js';
 import type { Session } from '../session.js';
 import { DirectoryTarget, PipeTarget } from './backup-target.js';
 import type { ByteRate } from './byte-rate.js';
-import { type Backup, sinceOf } from './manifest.js';
+import type { Backup } from './manifest.js';
+import { sinceOf } from './repository.js';
 import { takeBackup } from './take-backup.js';
 import { contentsOf } from './verify-backup.js';
 
@@ -25,7 +26,7 @@ export async function backUpOnce({ session, admin, directory, base, rate }: Back
   const isPipe = directory === '-';
   const target = isPipe
     ? new PipeTarget(terminal.stdout, terminal.outputFailed)
-    : await DirectoryTarget.create(directory);
+    : await DirectoryTarget.create(directory, { signal: session.stopped, base });
   const progress = startProgress(session, 'backup', 100);
   const startMs = performance.now();
   try {

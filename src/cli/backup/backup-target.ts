@@ -1,11 +1,21 @@
-import { mkdir, readdir, rm, rmdir } from 'node:fs/promises';
-import { join } from 'node:path';
 import { RingfoldError } from '../../core/errors.js';
 import { isSystemEntry } from '../../lib/directories.js';
-import { fileError } from '../input/text-file.js';
-import { AtomicFile, replaceFile } from '../output/atomic-file.js';
 import type { OutputStream } from '../terminal.js';
-import { isPartFile, MANIFEST_FILE, type Manifest, manifestText, partFile } from './manifest.js';
+import { ChainBase } from './chain-base.js';
+import { checkFiles } from './check-chain.js';
+import {
+  createFile,
+  deleteDrafts,
+  deleteEmptyDirectory,
+  deleteFile,
+  type FileWriter,
+  join,
+  list,
+  makeDirectory,
+  writeText,
+} from './files.js';
+import { isLockFile, Lock } from './lock.js';
+import { type Backup, isPartFile, MANIFEST_FILE, type Manifest, manifestText, partFile } from './manifest.js';
 import { encodeRecord } from './records.js';
 
 /** Where a backup goes. One part at a time is written; it counts once it was kept. */
@@ -19,56 +29,70 @@ export interface BackupTarget {
   forget(): Promise<void>;
   /** The backup is complete from now on. */
   finish(manifest: Manifest): Promise<void>;
-  /** Leaves nothing behind that could be taken for a backup. After `finish` it does nothing. */
+  /** Leaves nothing behind that could be taken for a backup. After `finish` the backup stays. */
   discard(): Promise<void>;
 }
 
-/** A file for each part, and the manifest last. */
+export interface DirectoryTargetOptions {
+  signal?: AbortSignal;
+  /** The backup that the new one continues. */
+  base?: Backup | undefined;
+}
+
+/** A file for each part, and the manifest last. The directory is locked until `discard`. */
 export class DirectoryTarget implements BackupTarget {
   readonly #directory: string;
   /** It was made here, so it goes if nothing comes of it. */
-  readonly #isNew: boolean;
-  #draft: AtomicFile | undefined;
-  #isFinished = false;
+  #isNew = false;
+  #lock: Lock | undefined;
+  #base: ChainBase | undefined;
+  #draft: FileWriter | undefined;
+  /** Whether the files in the directory are those of this backup, and of no use so far. */
+  #isUnfinished = false;
 
-  private constructor(directory: string, isNew: boolean) {
+  private constructor(directory: string) {
     this.#directory = directory;
-    this.#isNew = isNew;
   }
 
-  /** @throws INVALID_ARGUMENT unless it is empty, or has only what is left of a backup that broke off */
-  static async create(directory: string): Promise<DirectoryTarget> {
+  /**
+   * @throws INVALID_ARGUMENT unless it is empty, or has only what is left of a backup that broke off; with
+   * `details.cannotContinue` if the chain of the base is broken
+   * @throws DATA_DIRECTORY_IN_USE if another process is writing there
+   */
+  static async create(directory: string, options: DirectoryTargetOptions = {}): Promise<DirectoryTarget> {
+    const target = new DirectoryTarget(directory);
     try {
-      const isNew = (await mkdir(directory, { recursive: true })) !== undefined;
-      const names = await readdir(directory);
-      if (names.includes(MANIFEST_FILE))
-        throw new RingfoldError(
-          'INVALID_ARGUMENT',
-          `${directory} has a backup already; choose another directory`,
-        );
-      if (!names.every(isLeftOver))
-        throw new RingfoldError('INVALID_ARGUMENT', `${directory} is not empty; choose another directory`);
-      for (const name of names.filter(isPartFile)) await rm(join(directory, name));
-      return new DirectoryTarget(directory, isNew);
+      await target.#open(options);
+      return target;
     } catch (thrown) {
-      throw fileError(directory, thrown);
+      await target.discard();
+      throw thrown;
     }
   }
 
+  async #open({ signal = new AbortController().signal, base }: DirectoryTargetOptions): Promise<void> {
+    const directory = this.#directory;
+    const isNew = await makeDirectory(directory);
+    // The first check keeps the lock file out of a directory that is refused anyway.
+    await checkEmpty(directory);
+    this.#lock = await Lock.take({ directory, kind: 'write', command: 'ringfold backup', signal });
+    this.#isNew = isNew;
+    await checkEmpty(directory);
+    if (base !== undefined) this.#base = await ChainBase.open(base, signal);
+    this.#isUnfinished = true;
+    await this.#deleteParts();
+  }
+
   async begin(start: number): Promise<void> {
-    this.#draft = await AtomicFile.create(join(this.#directory, partFile(start)));
-    // Whoever waits for the write is told.
-    this.#draft.stream.on('error', () => undefined);
+    this.#draft = await createFile(join(this.#directory, partFile(start)));
   }
 
   async write(record: Buffer): Promise<void> {
-    const { stream } = this.#draft!;
-    await new Promise<void>((resolve, reject) => {
-      stream.write(record, (error) => (error ? reject(fileError(this.#directory, error)) : resolve()));
-    });
+    await this.#draft!.write(record);
   }
 
   async keep(): Promise<void> {
+    await this.#lock!.check();
     await this.#draft?.commit();
     this.#draft = undefined;
   }
@@ -79,22 +103,56 @@ export class DirectoryTarget implements BackupTarget {
   }
 
   async finish(manifest: Manifest): Promise<void> {
-    await replaceFile(join(this.#directory, MANIFEST_FILE), manifestText(manifest));
-    this.#isFinished = true;
+    const directory = this.#directory;
+    if (manifest.since !== undefined) await this.#base?.checkStillThere();
+    await checkFiles({ directory, manifest });
+    await this.#lock!.check();
+    await writeText(join(directory, MANIFEST_FILE), manifestText(manifest));
+    this.#isUnfinished = false;
+    await this.#unlock();
   }
 
   async discard(): Promise<void> {
-    if (this.#isFinished) return;
     await this.forget();
     // It may be gone, or full: what is left has no manifest, and the next backup there clears it.
-    const names = await readdir(this.#directory).catch(() => []);
-    for (const name of names.filter(isPartFile)) await rm(join(this.#directory, name)).catch(() => undefined);
-    if (this.#isNew) await rmdir(this.#directory).catch(() => undefined);
+    if (this.#isUnfinished) await this.#clear().catch(() => undefined);
+    await this.#unlock();
+    if (this.#isNew) await deleteEmptyDirectory(this.#directory).catch(() => undefined);
+  }
+
+  async #clear(): Promise<void> {
+    // After a lost lock, the files may be those of another process.
+    await this.#lock!.check();
+    // A write of the manifest that was reported as failed may still have arrived.
+    await deleteFile(join(this.#directory, MANIFEST_FILE));
+    await this.#deleteParts();
+  }
+
+  async #deleteParts(): Promise<void> {
+    await deleteDrafts(this.#directory);
+    for (const { name } of await list(this.#directory))
+      if (isPartFile(name)) await deleteFile(join(this.#directory, name));
+  }
+
+  async #unlock(): Promise<void> {
+    await Promise.all([this.#lock?.release(), this.#base?.close()]);
+    [this.#lock, this.#base] = [undefined, undefined];
   }
 }
 
+async function checkEmpty(directory: string): Promise<void> {
+  const names = (await list(directory)).map(({ name }) => name);
+  if (names.includes(MANIFEST_FILE))
+    throw new RingfoldError(
+      'INVALID_ARGUMENT',
+      `${directory} has a backup already; choose another directory`,
+    );
+  if (!names.every(isLeftOver))
+    throw new RingfoldError('INVALID_ARGUMENT', `${directory} is not empty; choose another directory`);
+}
+
 function isLeftOver(name: string): boolean {
-  return isPartFile(name) || isSystemEntry(name) || name.startsWith(`${MANIFEST_FILE}.`);
+  return isPartFile(name) || isLockFile(name) || isSystemEntry(name) || name.startsWith(`${MANIFEST_FILE}.`);
 }
 
 /** One stream: the parts one after the other, and the manifest at its end. */

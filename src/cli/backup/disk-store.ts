@@ -38,11 +38,11 @@ export const diskStore: FileStore = {
 
   async deleteDrafts(directory) {
     for (const { name } of await this.list(directory))
-      if (isDraft(name)) await this.deleteFile(join(directory, name));
+      if (isDraft(name) && !name.startsWith('.')) await this.deleteFile(join(directory, name));
   },
 
   deleteEmptyDirectory: (directory) =>
-    rmdir(directory).catch(ignoring(directory, 'ENOENT', 'ENOTEMPTY', 'EEXIST')),
+    rmdir(directory).catch(ignoring(directory, 'ENOENT', 'ENOTEMPTY', 'EEXIST', 'ENOTDIR', 'EBUSY')),
 };
 
 /** Returns undefined for an entry that was just deleted, or a link that leads nowhere. */

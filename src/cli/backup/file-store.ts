@@ -44,7 +44,10 @@ export interface FileStore {
   deleteFile(file: string): Promise<void>;
   /** Also makes the directories above it. Returns whether it is new. */
   makeDirectory(directory: string): Promise<boolean>;
-  /** Deletes what writers that were killed have left in a directory. No other process may be writing there. */
+  /**
+   * Deletes what killed writers have left in a directory. No other process may be writing there, except to hidden files
+   * such as locks, whose drafts stay.
+   */
   deleteDrafts(directory: string): Promise<void>;
   /** Does nothing unless the directory is empty. */
   deleteEmptyDirectory(directory: string): Promise<void>;

@@ -9,7 +9,7 @@ import { hostname } from 'node:os';
 import { z } from 'zod';
 import { RingfoldError } from '../../core/errors.js';
 import { momentText } from '../../lib/moment.js';
-import { deleteFile, join, list, readText, writeText } from './files.js';
+import { deleteFile, join, kindOf, list, readText, writeText } from './files.js';
 import { pause } from './pause.js';
 
 /** Each kind of lock, and the kinds in the same directory that exclude it. */
@@ -120,9 +120,12 @@ export class Lock {
   /** Call it before each step that would harm another holder. @throws DATA_DIRECTORY_IN_USE if the lock is lost */
   async check(): Promise<void> {
     if ((await readText(this.#file)) !== undefined && this.#isFresh()) return;
-    throw new RingfoldError(
-      'DATA_DIRECTORY_IN_USE',
-      `${this.#request.directory}: the lock of this command was deleted or has expired, so another process may be ` +
+    const { directory } = this.#request;
+    if ((await kindOf(directory)) === undefined)
+      throw new RingfoldError('INVALID_ARGUMENT', `${directory}: there is no such directory any more`);
+    throw inUse(
+      directory,
+      `${directory}: the lock of this command was deleted or has expired, so another process may be ` +
         'writing there. Run the command again',
     );
   }
@@ -148,8 +151,7 @@ export class Lock {
       const isRunning = isHere(rival.holder) || firstSeen.get(rival.name) !== rival.modifiedAtMs;
       if (attempt >= ATTEMPTS_MIN) {
         const message = `${directory} is in use by ${holderText(rival.holder)}`;
-        if (onWait === undefined && isRunning)
-          throw new RingfoldError('DATA_DIRECTORY_IN_USE', `${message}. Wait until it has ended`);
+        if (onWait === undefined && isRunning) throw inUse(directory, `${message}. Wait until it has ended`);
         if (!hasReported) await onWait?.(`${message}: waiting for it`);
         hasReported = true;
       }
@@ -168,6 +170,7 @@ export class Lock {
       throw new RingfoldError(
         'STORAGE_FAILED',
         `${directory} does not list a file that was just written there. Backups need a store with consistent listings`,
+        { details: { backup: directory } },
       );
     const excluding: readonly string[] = EXCLUDED_BY[kind];
     for (const { name, modifiedAtMs } of files) {
@@ -209,6 +212,10 @@ export class Lock {
   #isFresh(): boolean {
     return Date.now() - this.#renewedAtMs < TRUSTED_MS;
   }
+}
+
+function inUse(directory: string, message: string): RingfoldError {
+  return new RingfoldError('DATA_DIRECTORY_IN_USE', message, { details: { backup: directory } });
 }
 
 function parseHolder(text: string): Holder | undefined {

@@ -1,11 +1,7 @@
-import { access, readdir, readFile } from 'node:fs/promises';
-import { basename, dirname, join, relative, resolve } from 'node:path';
 import { crc32 } from 'node:zlib';
 import { z } from 'zod';
 import { RingfoldError } from '../../core/errors.js';
 import { HASH_SPACE_SIZE } from '../../core/hash.js';
-import { counted } from '../../lib/printable.js';
-import { fileError } from '../input/text-file.js';
 import { damaged } from './records.js';
 
 /** Format 1 holds customers' histories, and format 2 the rows of the store. */
@@ -61,13 +57,13 @@ export function manifestText(manifest: Manifest): string {
 
 /** @param name for messages @throws INVALID_ARGUMENT when it is of a later version, STORAGE_DAMAGED */
 export function parseManifest(text: string, name: string): Manifest {
-  let value: { format?: unknown; checksum?: unknown };
+  let value: { format?: unknown; checksum?: unknown } | null;
   try {
     value = JSON.parse(text);
   } catch {
     throw damaged(name);
   }
-  const { checksum, ...manifest } = value;
+  const { checksum, ...manifest } = value ?? {};
   if (typeof manifest.format === 'number' && manifest.format > ROW_FORMAT) {
     throw new RingfoldError(
       'INVALID_ARGUMENT',
@@ -90,47 +86,6 @@ function coversAll(parts: readonly BackupPart[]): boolean {
   return parts.every(({ start }, at) => start === (ends[at - 1] ?? 0)) && ends.at(-1) === HASH_SPACE_SIZE;
 }
 
-/** @throws INVALID_ARGUMENT when there is no complete backup */
-export async function openBackup(directory: string): Promise<Backup> {
-  const backup = await readBackup(directory);
-  if (backup !== undefined) return backup;
-  throw new RingfoldError('INVALID_ARGUMENT', `${directory}: ${await reasonForNone(directory)}`);
-}
-
-/** Undefined when there is no manifest. */
-async function readBackup(directory: string): Promise<Backup | undefined> {
-  const path = join(directory, MANIFEST_FILE);
-  try {
-    return { directory, manifest: parseManifest(await readFile(path, 'utf8'), path) };
-  } catch (thrown) {
-    if ((thrown as NodeJS.ErrnoException).code === 'ENOENT') return undefined;
-    throw fileError(path, thrown);
-  }
-}
-
-async function reasonForNone(directory: string): Promise<string> {
-  const names = await readdir(directory).catch((thrown) => {
-    throw fileError(directory, thrown);
-  });
-  if (names.some(isPartFile))
-    return 'the backup there was not finished. Unless it is still running, back up again';
-  const backups = await backupsIn(directory);
-  const newest = backups.at(-1);
-  if (newest === undefined) return `it has no ${MANIFEST_FILE}, so it is no backup`;
-  return `it contains ${counted(backups.length, 'backup')}. Name the directory of one; the newest is ${newest.directory}`;
-}
-
-/** The complete backups in the subdirectories, in the order of their times. */
-export async function backupsIn(directory: string): Promise<Backup[]> {
-  const names = await readdir(directory).catch(() => []);
-  const found = await Promise.all(
-    names.map((name) => readBackup(join(directory, name)).catch(() => undefined)),
-  );
-  return found
-    .filter((backup) => backup !== undefined)
-    .sort((a, b) => Date.parse(a.manifest.startedAt) - Date.parse(b.manifest.startedAt));
-}
-
 /** The name of a part's file, and of one that is being written. */
 export function isPartFile(name: string): boolean {
   return /^range-[0-9a-f]{8}\.backup(\.\d+\.draft)?$/.test(name);
@@ -138,49 +93,4 @@ export function isPartFile(name: string): boolean {
 
 export function partFile(start: number): string {
   return `range-${start.toString(16).padStart(8, '0')}.backup`;
-}
-
-/** How a later backup finds the one that it continues. */
-export function sinceOf(base: Backup, directory: string): NonNullable<Manifest['since']> {
-  return { id: base.manifest.id, directory: relative(resolve(directory), resolve(base.directory)) };
-}
-
-/**
- * A backup and all that it continues, the oldest first. An earlier one is looked for where it was, and beside this one.
- * @throws INVALID_ARGUMENT
- */
-export async function openChain(directory: string): Promise<Backup[]> {
-  const chain = [await openBackup(directory)];
-  for (;;) {
-    const [first] = chain as [Backup];
-    const { since } = first.manifest;
-    if (since === undefined) return chain;
-    chain.unshift(await findEarlier(first, since));
-  }
-}
-
-async function findEarlier(
-  { directory }: Backup,
-  { id, directory: path }: NonNullable<Manifest['since']>,
-): Promise<Backup> {
-  const recorded = join(directory, path);
-  const beside = dirname(resolve(directory));
-  const names = await readdir(beside).catch(() => []);
-  for (const place of [recorded, join(beside, basename(path)), ...names.map((name) => join(beside, name))]) {
-    const backup = await readBackup(place).catch(() => undefined);
-    if (backup?.manifest.id === id) return backup;
-  }
-  const another = await access(recorded).then(
-    // Tells what is wrong there, if something is.
-    () => openBackup(recorded),
-    () => undefined,
-  );
-  const remedy =
-    another === undefined
-      ? `Put it at ${join(directory, '..', basename(path))}`
-      : `${recorded} is another one: put the missing one beside ${directory}, under any name`;
-  throw new RingfoldError(
-    'INVALID_ARGUMENT',
-    `${directory} continues the backup ${basename(path)}, which is missing. ${remedy}`,
-  );
 }

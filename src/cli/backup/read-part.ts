@@ -1,11 +1,10 @@
-import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { inflate } from 'node:zlib';
 import { decodeHistories } from '../../client/encoded-histories.js';
 import type { CustomerHistory } from '../../client/types.js';
 import { RingfoldError } from '../../core/errors.js';
 import { type BackupRow, unpackRows } from '../../partition/backup/backup-rows.js';
-import { FileSource } from './byte-sources.js';
+import { type FileReader, join, openFile } from './files.js';
 import type { Backup, BackupPart } from './manifest.js';
 import { CHUNK_HEADER_BYTES } from './part-writer.js';
 import { type BackupRecord, damaged, readRecord } from './records.js';
@@ -54,7 +53,7 @@ async function* readChunks<Content>(
   decode: (bytes: Buffer) => Content,
   window: HashWindow = { first: 0, last: Number.POSITIVE_INFINITY },
 ): AsyncGenerator<Content> {
-  const source = await FileSource.open(join(directory, part.file));
+  const source = await openFile(join(directory, part.file));
   try {
     checkBegin(source.name, await readRecord(source), manifest.id, part);
     const ahead: Promise<Content>[] = [];
@@ -75,7 +74,7 @@ async function* readChunks<Content>(
 
 /** Reads all records without a look at what they say: far quicker than to read the histories. @throws as `readPart` */
 export async function checkPart({ directory, manifest }: Backup, part: BackupPart): Promise<void> {
-  const source = await FileSource.open(join(directory, part.file));
+  const source = await openFile(join(directory, part.file));
   try {
     checkBegin(source.name, await readRecord(source), manifest.id, part);
     for await (const _ of chunksOf(source, part));
@@ -84,7 +83,7 @@ export async function checkPart({ directory, manifest }: Backup, part: BackupPar
   }
 }
 
-async function* chunksOf(source: FileSource, part: BackupPart): AsyncGenerator<Chunk> {
+async function* chunksOf(source: FileReader, part: BackupPart): AsyncGenerator<Chunk> {
   for (;;) {
     const record = await readRecord(source);
     if (record?.kind === 'end') {

@@ -9,7 +9,8 @@ import { EXIT, type ExitCode } from '../exit-codes.js';
 import type { Session } from '../session.js';
 import { backUpOnce } from './back-up-once.js';
 import type { ByteRate } from './byte-rate.js';
-import { type Backup, backupsIn, MANIFEST_FILE } from './manifest.js';
+import { type Backup, MANIFEST_FILE } from './manifest.js';
+import { readRepository } from './repository.js';
 
 export interface RegularBackupOptions {
   session: Session;
@@ -74,7 +75,7 @@ async function backUpNext(
 
 /** Other backups there are none of this command's business. */
 async function regularBackupsIn(directory: string): Promise<Backup[]> {
-  return (await backupsIn(directory)).filter((backup) => isTime(basename(backup.directory)));
+  return (await readRepository(directory)).backups.filter((backup) => isTime(basename(backup.directory)));
 }
 
 function isTime(name: string): boolean {

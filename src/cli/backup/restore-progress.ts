@@ -1,9 +1,6 @@
-import { readFile, rm } from 'node:fs/promises';
-import { join } from 'node:path';
 import { z } from 'zod';
 import { RingfoldError } from '../../core/errors.js';
-import { fileError } from '../input/text-file.js';
-import { replaceFile } from '../output/atomic-file.js';
+import { deleteFile, join, readText, writeText } from './files.js';
 
 /** What decides which events are restored: it must stay the same when a restore continues. */
 const SELECTION = z.object({
@@ -31,10 +28,7 @@ export class RestoreProgress {
    * nothing was begun. @throws INVALID_ARGUMENT
    */
   async read(): Promise<number[] | undefined> {
-    const text = await readFile(this.#path, 'utf8').catch((thrown: NodeJS.ErrnoException) => {
-      if (thrown.code === 'ENOENT') return undefined;
-      throw fileError(this.#path, thrown);
-    });
+    const text = await readText(this.#path);
     if (text === undefined) return undefined;
     const { nextHashes, untilMs, removalsDigest } = parsed(text, this.#path);
     if (untilMs !== this.#selection.untilMs)
@@ -50,11 +44,11 @@ export class RestoreProgress {
 
   /** @throws INVALID_ARGUMENT when the directory cannot be written to */
   async write(nextHashes: readonly number[]): Promise<void> {
-    await replaceFile(this.#path, `${JSON.stringify({ nextHashes, ...this.#selection })}\n`);
+    await writeText(this.#path, `${JSON.stringify({ nextHashes, ...this.#selection })}\n`);
   }
 
   async end(): Promise<void> {
-    await rm(this.#path, { force: true });
+    await deleteFile(this.#path);
   }
 }
 

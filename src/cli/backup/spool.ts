@@ -1,19 +1,18 @@
-import { mkdtemp, open, rm, stat, writeFile } from 'node:fs/promises';
+import { mkdtemp, open, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { RingfoldError } from '../../core/errors.js';
 import { openInput } from '../input/input-source.js';
 import { fileError } from '../input/text-file.js';
 import type { Session } from '../session.js';
-import { PipeSource } from './byte-sources.js';
+import { isInS3, kindOf, openFile } from './files.js';
 import { MANIFEST_FILE, parseManifest, partFile } from './manifest.js';
-import { damaged, encodeRecord, readRecord } from './records.js';
+import { PipeSource } from './pipe-source.js';
+import { type ByteSource, damaged, encodeRecord, readRecord } from './records.js';
 
 /** Whether a path names what `backup -` has written, and not the directory of a backup. */
 export async function isStreamed(path: string): Promise<boolean> {
-  if (path === '-') return true;
-  const status = await stat(path).catch(() => undefined);
-  return status !== undefined && !status.isDirectory();
+  return path === '-' || (await kindOf(path)) === 'file';
 }
 
 /**
@@ -25,12 +24,24 @@ export async function isStreamed(path: string): Promise<boolean> {
  * @throws STORAGE_DAMAGED when it is damaged or was cut short; then nothing is left
  */
 export async function spoolBackup(path: string, { terminal, stopped }: Session): Promise<string> {
-  const { name, input } = await openInput(path, terminal.stdin, stopped);
+  if (!isInS3(path)) {
+    const { name, input } = await openInput(path, terminal.stdin, stopped);
+    return await spool(new PipeSource(name, input), stopped);
+  }
+  const source = await openFile(path);
+  try {
+    return await spool(source, stopped);
+  } finally {
+    await source.close();
+  }
+}
+
+async function spool(source: ByteSource, stopped: AbortSignal): Promise<string> {
   const directory = await mkdtemp(join(tmpdir(), 'ringfold-restore-')).catch((thrown) => {
     throw fileError(tmpdir(), thrown);
   });
   try {
-    await spoolInto(directory, new PipeSource(name, input));
+    await spoolInto(directory, source);
     return directory;
   } catch (thrown) {
     await rm(directory, { recursive: true, force: true });
@@ -40,7 +51,7 @@ export async function spoolBackup(path: string, { terminal, stopped }: Session):
   }
 }
 
-async function spoolInto(directory: string, source: PipeSource): Promise<void> {
+async function spoolInto(directory: string, source: ByteSource): Promise<void> {
   for (;;) {
     const first = await readRecord(source);
     if (first?.kind === 'forget') continue;

@@ -117,7 +117,7 @@ async function backUp(
     const { backUpRegularly } = await import('../backup/regular-backups.js');
     return await backUpRegularly({ session, admin, directory, everyMs: every, keepMs: keep, rate });
   }
-  const { openBackup } = await import('../backup/manifest.js');
+  const { openBackup } = await import('../backup/repository.js');
   const { backUpOnce } = await import('../backup/back-up-once.js');
   const base = since === undefined ? undefined : await openBackup(since);
   await backUpOnce({ session, admin, directory, base, rate });
@@ -125,7 +125,7 @@ async function backUp(
 }
 
 async function verifyAll(session: Session, directory: string): Promise<ExitCode> {
-  const { openChain } = await import('../backup/manifest.js');
+  const { openChain } = await import('../backup/repository.js');
   const { isStreamed, spoolBackup } = await import('../backup/spool.js');
   if (!(await isStreamed(directory))) return await verifyChain(session, await openChain(directory));
   const spool = await spoolBackup(directory, session);

@@ -50,7 +50,7 @@ async function restore(
   options: RestoreCommandOptions,
   directory: string,
 ): Promise<ExitCode> {
-  const { openChain } = await import('../backup/manifest.js');
+  const { openChain } = await import('../backup/repository.js');
   const { isStreamed, spoolBackup } = await import('../backup/spool.js');
   if (!(await isStreamed(directory))) return await restoreChain(session, options, await openChain(directory));
   const spool = await spoolBackup(directory, session);
