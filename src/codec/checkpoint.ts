@@ -1,9 +1,11 @@
 import { RingfoldError } from '../core/errors.js';
-import type { Cursor } from '../core/stream/cursor.js';
+import type { Cursor, InheritedCursor } from '../core/stream/cursor.js';
 import { ringfold } from './generated/messages.js';
 import { seal } from './sealed-text.js';
 
 const messages = ringfold.internal;
+type CursorMessage = ringfold.internal.Cursor;
+
 const CHECKPOINT_FORMAT = 1;
 const checkpointSeal = seal('ringfold checkpoint');
 
@@ -21,10 +23,14 @@ export interface Checkpoint {
 
 /** See `Cursor` in proto/ringfold/internal/storage.proto. */
 export function encodeCursor(cursor: Cursor): Uint8Array {
-  const { fromIndex, sentEvents, scan, appliedIndexMin, mark, range } = cursor;
+  return messages.Cursor.encode(cursorToMessage(cursor)).finish();
+}
+
+function cursorToMessage(cursor: Cursor): ringfold.internal.ICursor {
+  const { fromIndex, sentEvents, scan, appliedIndexMin, mark, range, inherited } = cursor;
   const last = scan?.last;
   // Zeros need not be written, and a checkpoint holds a cursor for every partition.
-  const message = {
+  return {
     fromIndex: fromIndex || undefined,
     sentEvents: sentEvents || undefined,
     toIndex: scan?.toIndex,
@@ -37,20 +43,47 @@ export function encodeCursor(cursor: Cursor): Uint8Array {
     customerId: last?.customerId,
     aggregateType: last?.aggregateType,
     revision: last?.revision,
+    inherited: inherited?.map(inheritedToMessage),
   };
-  return messages.Cursor.encode(message).finish();
+}
+
+function inheritedToMessage(
+  cursor: InheritedCursor,
+  at: number,
+  all: readonly InheritedCursor[],
+): ringfold.internal.ICursor {
+  const { start } = cursor.range;
+  const message = cursorToMessage(cursor);
+  message.rangeStart = start === (all[at - 1]?.range.end ?? 0) ? undefined : start;
+  return message;
 }
 
 /** @throws INVALID_CHECKPOINT for bytes that are none */
 export function decodeCursor(bytes: Uint8Array): Cursor {
   const message = orInvalid(() => messages.Cursor.decode(bytes));
+  const cursor = cursorFromMessage(message);
+  if (message.inherited.length === 0) return cursor;
+  return { ...cursor, inherited: (message.inherited as CursorMessage[]).map(inheritedFromMessage) };
+}
+
+function inheritedFromMessage(
+  message: CursorMessage,
+  at: number,
+  all: readonly CursorMessage[],
+): InheritedCursor {
+  const { fromIndex, sentEvents, scan } = cursorFromMessage(message);
+  const range = { start: message.rangeStart ?? all[at - 1]?.rangeEnd ?? 0, end: message.rangeEnd };
+  return { range, fromIndex, sentEvents, ...(scan && { scan }) };
+}
+
+function cursorFromMessage(message: CursorMessage): Cursor {
   const { fromIndex, sentEvents, toIndex, customerId, aggregateType, revision, appliedIndexMin } = message;
   const { mark, rangeStart, rangeEnd } = message;
   const begun = {
     ...{ fromIndex, sentEvents },
     ...(appliedIndexMin > 0 && { appliedIndexMin }),
     ...(mark > 0 && { mark }),
-    ...(rangeEnd > 0 && { range: { start: rangeStart, end: rangeEnd } }),
+    ...(rangeEnd > 0 && { range: { start: rangeStart ?? 0, end: rangeEnd } }),
   };
   if (toIndex === 0) return begun;
   const last = customerId === '' ? undefined : { customerId, aggregateType, revision };

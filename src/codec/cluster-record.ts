@@ -12,6 +12,7 @@ import { RingfoldError } from '../core/errors.js';
 import { HASH_SPACE_SIZE } from '../core/hash.js';
 import type { KeyRange } from '../core/key-range.js';
 import { ringfold } from './generated/messages.js';
+import { originFromMessage, originToMessage } from './origin.js';
 import { Reader } from './protobuf-runtime.js';
 import { accessChangeFromWire, accessChangeToWire, accountsFromWire, accountsToWire } from './wire/access.js';
 
@@ -30,6 +31,7 @@ export function encodeClusterRecord(record: ClusterRecord): Uint8Array {
     splits: record.splits as PartitionSplit[],
     moves: record.moves as ReplicaMove[],
     ...accountsToWire(record.accounts),
+    origins: record.origins?.map(originToMessage),
     members: record.members.map((member) => ({
       profile: profileToMessage(member),
       status: NUMBER_OF_STATUS[member.status],
@@ -60,6 +62,7 @@ export function decodeClusterRecord(bytes: Uint8Array): ClusterRecord {
     moves: message.moves.map(moveFromMessage),
     members: message.members.map(memberFromMessage),
     accounts: accountsFromWire(message),
+    ...(message.origins.length > 0 && { origins: message.origins.map(originFromMessage) }),
   };
 }
 

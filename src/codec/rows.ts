@@ -130,6 +130,7 @@ function removedStream(stream: ringfold.internal.TombstoneRow.IStream): RemovedS
     lastRevision: stream.lastRevision ?? 0,
     lastRecordedAtMs: stream.lastRecordedAtMs ?? 0,
     index: stream.index ?? 0,
+    ...(stream.originIndex && { originIndex: stream.originIndex }),
     ...auditOf(stream),
   };
 }

@@ -11,6 +11,13 @@ export function isSameRange(one: KeyRange, other: KeyRange | undefined): boolean
   return one.start === other?.start && one.end === other.end;
 }
 
+/** Returns the hashes that both ranges have; undefined if there are none. */
+export function intersectionOf(one: KeyRange, other: KeyRange): KeyRange | undefined {
+  const start = Math.max(one.start, other.start);
+  const end = Math.min(one.end, other.end);
+  return start < end ? { start, end } : undefined;
+}
+
 /** A hash as people read and type it. */
 export function hashText(hash: number): string {
   return `0x${hash.toString(16).padStart(8, '0')}`;

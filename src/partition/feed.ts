@@ -5,6 +5,7 @@ import { asBuffer } from '../lib/bytes.js';
 import type { ByteRange, Row, Storage } from '../ports/storage.js';
 import { type FeedFilter, FeedStep, type FeedStepSource } from './feed-step.js';
 import { customerAddress, parseStreamKey, type SlotKeys } from './keys.js';
+import { PassedBeforeRestore } from './passed-events.js';
 import type { PlacedCommit } from './recorded-event.js';
 import {
   hasPassedAll,
@@ -47,13 +48,18 @@ const PASSED_PAGE_ROWS = 1024;
  * Of a removal a follower is told in its place. A scan tells first of all removals up to its fixed end, then sends what
  * is left: so a customer's removal comes after the events that it has removed, and before those appended since.
  *
+ * Restored rows share one index and are never in the tail. The scan leaves out what the inherited cursors had passed.
+ *
  * No iterator is held between steps, so a slow subscriber does not keep old data from being cleared. The tail is
  * held from the beginning of a scan until the feed has caught up, so that the scan usually ends where the tail begins.
  */
 export class Feed {
   private readonly source: FeedSource;
   private readonly filter: FeedFilter;
+  /** Without the inherited cursors. */
   private position: Cursor;
+  private readonly passedBefore: PassedBeforeRestore | undefined;
+  private readonly startIndex: number;
   /** The last row the scan has passed whole; known only to a feed that has read it itself. */
   private lastKey: Uint8Array | undefined;
   /** The last event that the scan has passed and whose customer the subscriber may know. */
@@ -65,16 +71,27 @@ export class Feed {
   private readonly beganAtIndex: number;
 
   constructor(source: FeedSource, filter: FeedFilter, cursor: Cursor) {
-    this.source = source;
+    const { inherited, ...own } = cursor;
+    const withRemovals = filter.removals === true;
+    this.passedBefore =
+      inherited &&
+      new PassedBeforeRestore(
+        source.keys,
+        inherited.map((one) => ({ ...startingAt(one, withRemovals), range: one.range })),
+      );
+    this.startIndex = cursor.fromIndex;
+    this.source = inherited
+      ? { ...source, encodeCursor: (position) => source.encodeCursor(this.withInherited(position)) }
+      : source;
     this.filter = filter;
     this.wantedNames = [...filter.eventTypes].map((name) => Buffer.from(name));
     this.beganAtIndex = source.appliedIndex();
-    this.position = startingAt(cursor, filter.removals === true);
+    this.position = startingAt(own, withRemovals);
     this.lastShown = this.position.scan?.last;
   }
 
   get cursor(): Cursor {
-    return this.position;
+    return this.withInherited(this.position);
   }
 
   /**
@@ -117,6 +134,12 @@ export class Feed {
   close(): void {
     this.releaseTail?.();
     this.releaseTail = undefined;
+  }
+
+  /** The first scan passes all restored rows, and only its end moves `fromIndex`. */
+  private withInherited(position: Cursor): Cursor {
+    const isNeeded = this.passedBefore !== undefined && position.fromIndex === this.startIndex;
+    return isNeeded ? { ...position, inherited: this.passedBefore.cursors } : position;
   }
 
   private stepTail(): FeedStep {
@@ -261,9 +284,11 @@ export class Feed {
     };
     const rows = await this.readRows(tombstonesAfter(this.source.keys, lastRemoval));
     for (const row of rows) {
-      for (const { removal, index, key } of removalsOf(row, lastRemoval)) {
+      for (const scanned of removalsOf(row, lastRemoval)) {
+        const { removal, index, key } = scanned;
         pass(key);
-        if (index > fromIndex && index <= toIndex) step.addRemoval(removal, this.position);
+        const isWanted = index > fromIndex && index <= toIndex && !this.passedBefore?.hasRemoval(scanned);
+        if (isWanted) step.addRemoval(removal, this.position);
       }
       pass(keyAfter(row));
       if (step.isFull) return step;
@@ -324,7 +349,8 @@ export class Feed {
     const last = scan?.last;
     const isLastStream = last?.customerId === customerId && last.aggregateType === aggregateType;
     const passedRevision = isLastStream ? last.revision : -1;
-    const alreadySent = commit.index === fromIndex + 1 ? sentEvents : 0;
+    const sentBeforeRestore = (this.passedBefore?.endOf(key, commit.originIndex) ?? 0) - firstRevision;
+    const alreadySent = Math.max(commit.index === fromIndex + 1 ? sentEvents : 0, sentBeforeRestore);
     const passUpTo = (revision: number) => {
       const passed = { customerId, aggregateType, revision };
       this.position = { fromIndex, sentEvents, scan: { ...scan, toIndex, last: passed } };

@@ -518,10 +518,17 @@ export class Partition {
 
   /** With what the cursor can be judged by. @param range that the cursor is of */
   encodeCursor(cursor: Cursor, range = this.range): Uint8Array {
-    const { fromIndex, sentEvents, scan, appliedIndexMin } = cursor;
+    const { fromIndex, sentEvents, scan, appliedIndexMin, inherited } = cursor;
     const mark = this.marks.at(reachedIndex(cursor));
     const named = { mark, range: this.namedRange(range) };
-    return this.environment.encodeCursor({ fromIndex, sentEvents, scan, appliedIndexMin, ...named });
+    return this.environment.encodeCursor({
+      fromIndex,
+      sentEvents,
+      scan,
+      appliedIndexMin,
+      inherited,
+      ...named,
+    });
   }
 
   /** Positions name a range that is not as the cluster was founded. */

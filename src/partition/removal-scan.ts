@@ -22,6 +22,7 @@ export interface ScannedRemoval {
   removal: StreamRemoval;
   /** Of the entry that removed the stream. */
   index: number;
+  originIndex: number | undefined;
   key: Uint8Array;
 }
 
@@ -46,9 +47,9 @@ export function tombstonesAfter(keys: SlotKeys, last: Uint8Array | undefined): B
 export function removalsOf(row: Row, last: Uint8Array | undefined): ScannedRemoval[] {
   const { hash: customerHash, customerDigest } = parseDigestKey(row.key);
   return decodeTombstone(row.value)
-    .streams.map(({ index, ...stream }) => {
+    .streams.map(({ index, originIndex, ...stream }) => {
       const removal = { customerId: '', customerHash, customerDigest, ...stream };
-      return { removal, index, key: removalKey(removal) };
+      return { removal, index, originIndex, key: removalKey(removal) };
     })
     .filter(({ key }) => last === undefined || Buffer.compare(key, last) > 0)
     .sort((a, b) => Buffer.compare(a.key, b.key));

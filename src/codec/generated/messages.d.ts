@@ -156,6 +156,9 @@ export namespace ringfold {
 
             /** ClusterRecordRow accounts */
             accounts?: (ringfold.v1.IAccount[]|undefined);
+
+            /** ClusterRecordRow origins */
+            origins?: (ringfold.internal.IOrigin[]|undefined);
         }
 
         /** Represents a ClusterRecordRow. */
@@ -199,6 +202,9 @@ export namespace ringfold {
 
             /** ClusterRecordRow accounts. */
             public accounts: ringfold.v1.Account[];
+
+            /** ClusterRecordRow origins. */
+            public origins: ringfold.internal.Origin[];
 
             /**
              * Encodes the specified ClusterRecordRow message. Does not implicitly {@link ringfold.internal.ClusterRecordRow.verify|verify} messages.
@@ -269,6 +275,189 @@ export namespace ringfold {
                  * @throws {$protobuf.util.ProtocolError} If required fields are missing
                  */
                 public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.internal.ClusterRecordRow.Member;
+            }
+        }
+
+        /** Properties of an Origin. */
+        interface IOrigin {
+
+            /** Origin clusterId */
+            clusterId?: (string|undefined);
+
+            /** Origin foundedPartitionCount */
+            foundedPartitionCount?: (number|undefined);
+
+            /** Origin indexBase */
+            indexBase?: (number|undefined);
+
+            /** Origin takenAtMs */
+            takenAtMs?: (number|undefined);
+
+            /** Origin untilMs */
+            untilMs?: (number|null|undefined);
+
+            /** Origin parts */
+            parts?: (ringfold.internal.Origin.IPart[]|undefined);
+        }
+
+        /** Represents an Origin. */
+        class Origin implements IOrigin {
+
+            /**
+             * Constructs a new Origin.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: ringfold.internal.IOrigin);
+
+            /** Origin clusterId. */
+            public clusterId: string;
+
+            /** Origin foundedPartitionCount. */
+            public foundedPartitionCount: number;
+
+            /** Origin indexBase. */
+            public indexBase: number;
+
+            /** Origin takenAtMs. */
+            public takenAtMs: number;
+
+            /** Origin untilMs. */
+            public untilMs: (number|null);
+
+            /** Origin parts. */
+            public parts: ringfold.internal.Origin.Part[];
+
+            /**
+             * Encodes the specified Origin message. Does not implicitly {@link ringfold.internal.Origin.verify|verify} messages.
+             * @param message Origin message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: ringfold.internal.IOrigin, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an Origin message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns Origin
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.internal.Origin;
+        }
+
+        namespace Origin {
+
+            /** Properties of a Mark. */
+            interface IMark {
+
+                /** Mark firstIndex */
+                firstIndex?: (number|undefined);
+
+                /** Mark mark */
+                mark?: (number|undefined);
+            }
+
+            /** Represents a Mark. */
+            class Mark implements IMark {
+
+                /**
+                 * Constructs a new Mark.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: ringfold.internal.Origin.IMark);
+
+                /** Mark firstIndex. */
+                public firstIndex: number;
+
+                /** Mark mark. */
+                public mark: number;
+
+                /**
+                 * Encodes the specified Mark message. Does not implicitly {@link ringfold.internal.Origin.Mark.verify|verify} messages.
+                 * @param message Mark message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: ringfold.internal.Origin.IMark, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a Mark message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns Mark
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.internal.Origin.Mark;
+            }
+
+            /** Properties of a Part. */
+            interface IPart {
+
+                /** Part partition */
+                partition?: (number|undefined);
+
+                /** Part start */
+                start?: (number|undefined);
+
+                /** Part end */
+                end?: (number|undefined);
+
+                /** Part index */
+                index?: (number|undefined);
+
+                /** Part restoredAtIndex */
+                restoredAtIndex?: (number|undefined);
+
+                /** Part marks */
+                marks?: (ringfold.internal.Origin.IMark[]|undefined);
+            }
+
+            /** Represents a Part. */
+            class Part implements IPart {
+
+                /**
+                 * Constructs a new Part.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: ringfold.internal.Origin.IPart);
+
+                /** Part partition. */
+                public partition: number;
+
+                /** Part start. */
+                public start: number;
+
+                /** Part end. */
+                public end: number;
+
+                /** Part index. */
+                public index: number;
+
+                /** Part restoredAtIndex. */
+                public restoredAtIndex: number;
+
+                /** Part marks. */
+                public marks: ringfold.internal.Origin.Mark[];
+
+                /**
+                 * Encodes the specified Part message. Does not implicitly {@link ringfold.internal.Origin.Part.verify|verify} messages.
+                 * @param message Part message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: ringfold.internal.Origin.IPart, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a Part message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns Part
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.internal.Origin.Part;
             }
         }
 
@@ -4525,6 +4714,9 @@ export namespace ringfold {
 
                 /** Stream audit */
                 audit?: (ringfold.v1.IRemovalAudit|undefined);
+
+                /** Stream originIndex */
+                originIndex?: (number|undefined);
             }
 
             /** Represents a Stream. */
@@ -4550,6 +4742,9 @@ export namespace ringfold {
 
                 /** Stream audit. */
                 public audit: ringfold.v1.RemovalAudit;
+
+                /** Stream originIndex. */
+                public originIndex: number;
 
                 /**
                  * Encodes the specified Stream message. Does not implicitly {@link ringfold.internal.TombstoneRow.Stream.verify|verify} messages.
@@ -5303,13 +5498,16 @@ export namespace ringfold {
             mark?: (number|undefined);
 
             /** Cursor rangeStart */
-            rangeStart?: (number|undefined);
+            rangeStart?: (number|null|undefined);
 
             /** Cursor rangeEnd */
             rangeEnd?: (number|undefined);
 
             /** Cursor removalKey */
             removalKey?: (Uint8Array|undefined);
+
+            /** Cursor inherited */
+            inherited?: (ringfold.internal.ICursor[]|undefined);
         }
 
         /** Represents a Cursor. */
@@ -5346,13 +5544,16 @@ export namespace ringfold {
             public mark: number;
 
             /** Cursor rangeStart. */
-            public rangeStart: number;
+            public rangeStart: (number|null);
 
             /** Cursor rangeEnd. */
             public rangeEnd: number;
 
             /** Cursor removalKey. */
             public removalKey: Uint8Array;
+
+            /** Cursor inherited. */
+            public inherited: ringfold.internal.Cursor[];
 
             /**
              * Encodes the specified Cursor message. Does not implicitly {@link ringfold.internal.Cursor.verify|verify} messages.
@@ -5549,6 +5750,15 @@ export namespace ringfold {
 
             /** CursorTable widthPlaces */
             widthPlaces?: (number[]|undefined);
+
+            /** CursorTable inheritedGaps */
+            inheritedGaps?: (number[]|undefined);
+
+            /** CursorTable inheritedWidths */
+            inheritedWidths?: (number[]|undefined);
+
+            /** CursorTable inheritedIndexes */
+            inheritedIndexes?: (number[]|undefined);
         }
 
         /** Represents a CursorTable. */
@@ -5574,6 +5784,15 @@ export namespace ringfold {
 
             /** CursorTable widthPlaces. */
             public widthPlaces: number[];
+
+            /** CursorTable inheritedGaps. */
+            public inheritedGaps: number[];
+
+            /** CursorTable inheritedWidths. */
+            public inheritedWidths: number[];
+
+            /** CursorTable inheritedIndexes. */
+            public inheritedIndexes: number[];
 
             /**
              * Encodes the specified CursorTable message. Does not implicitly {@link ringfold.internal.CursorTable.verify|verify} messages.

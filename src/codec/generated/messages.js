@@ -351,6 +351,7 @@ export const ringfold = $root.ringfold = (() => {
              * @property {Array.<ringfold.internal.IReplicaMove>|undefined} [moves] ClusterRecordRow moves
              * @property {number|undefined} [foundedPartitionCount] ClusterRecordRow foundedPartitionCount
              * @property {Array.<ringfold.v1.IAccount>|undefined} [accounts] ClusterRecordRow accounts
+             * @property {Array.<ringfold.internal.IOrigin>|undefined} [origins] ClusterRecordRow origins
              */
 
             /**
@@ -368,6 +369,7 @@ export const ringfold = $root.ringfold = (() => {
                 this.splits = [];
                 this.moves = [];
                 this.accounts = [];
+                this.origins = [];
                 if (properties)
                     for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -463,6 +465,14 @@ export const ringfold = $root.ringfold = (() => {
             ClusterRecordRow.prototype.accounts = $util.emptyArray;
 
             /**
+             * ClusterRecordRow origins.
+             * @member {Array.<ringfold.internal.Origin>} origins
+             * @memberof ringfold.internal.ClusterRecordRow
+             * @instance
+             */
+            ClusterRecordRow.prototype.origins = $util.emptyArray;
+
+            /**
              * Encodes the specified ClusterRecordRow message. Does not implicitly {@link ringfold.internal.ClusterRecordRow.verify|verify} messages.
              * @function encode
              * @memberof ringfold.internal.ClusterRecordRow
@@ -512,6 +522,9 @@ export const ringfold = $root.ringfold = (() => {
                 if (message.accounts != null && message.accounts.length)
                     for (let i = 0; i < message.accounts.length; ++i)
                         $root.ringfold.v1.Account.encode(message.accounts[i], writer.uint32(/* id 11, wireType 2 =*/90).fork(), q + 1).ldelim();
+                if (message.origins != null && message.origins.length)
+                    for (let i = 0; i < message.origins.length; ++i)
+                        $root.ringfold.internal.Origin.encode(message.origins[i], writer.uint32(/* id 12, wireType 2 =*/98).fork(), q + 1).ldelim();
                 return writer;
             };
 
@@ -625,6 +638,12 @@ export const ringfold = $root.ringfold = (() => {
                             if (!(message.accounts && message.accounts.length))
                                 message.accounts = [];
                             message.accounts.push($root.ringfold.v1.Account.decode(reader, reader.uint32(), undefined, long + 1));
+                            break;
+                        }
+                    case 12: {
+                            if (!(message.origins && message.origins.length))
+                                message.origins = [];
+                            message.origins.push($root.ringfold.internal.Origin.decode(reader, reader.uint32(), undefined, long + 1));
                             break;
                         }
                     default:
@@ -778,6 +797,509 @@ export const ringfold = $root.ringfold = (() => {
             })();
 
             return ClusterRecordRow;
+        })();
+
+        internal.Origin = (function() {
+
+            /**
+             * Properties of an Origin.
+             * @memberof ringfold.internal
+             * @interface IOrigin
+             * @property {string|undefined} [clusterId] Origin clusterId
+             * @property {number|undefined} [foundedPartitionCount] Origin foundedPartitionCount
+             * @property {number|undefined} [indexBase] Origin indexBase
+             * @property {number|undefined} [takenAtMs] Origin takenAtMs
+             * @property {number|null|undefined} [untilMs] Origin untilMs
+             * @property {Array.<ringfold.internal.Origin.IPart>|undefined} [parts] Origin parts
+             */
+
+            /**
+             * Constructs a new Origin.
+             * @memberof ringfold.internal
+             * @classdesc Represents an Origin.
+             * @implements IOrigin
+             * @constructor
+             * @param {ringfold.internal.IOrigin=} [properties] Properties to set
+             */
+            function Origin(properties) {
+                this.parts = [];
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * Origin clusterId.
+             * @member {string} clusterId
+             * @memberof ringfold.internal.Origin
+             * @instance
+             */
+            Origin.prototype.clusterId = "";
+
+            /**
+             * Origin foundedPartitionCount.
+             * @member {number} foundedPartitionCount
+             * @memberof ringfold.internal.Origin
+             * @instance
+             */
+            Origin.prototype.foundedPartitionCount = 0;
+
+            /**
+             * Origin indexBase.
+             * @member {number} indexBase
+             * @memberof ringfold.internal.Origin
+             * @instance
+             */
+            Origin.prototype.indexBase = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * Origin takenAtMs.
+             * @member {number} takenAtMs
+             * @memberof ringfold.internal.Origin
+             * @instance
+             */
+            Origin.prototype.takenAtMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+
+            /**
+             * Origin untilMs.
+             * @member {number|null} untilMs
+             * @memberof ringfold.internal.Origin
+             * @instance
+             */
+            Origin.prototype.untilMs = null;
+
+            /**
+             * Origin parts.
+             * @member {Array.<ringfold.internal.Origin.Part>} parts
+             * @memberof ringfold.internal.Origin
+             * @instance
+             */
+            Origin.prototype.parts = $util.emptyArray;
+
+            // OneOf field names bound to virtual getters and setters
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            Object.defineProperty(Origin.prototype, "_untilMs", {
+                get: $util.oneOfGetter($oneOfFields = ["untilMs"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            /**
+             * Encodes the specified Origin message. Does not implicitly {@link ringfold.internal.Origin.verify|verify} messages.
+             * @function encode
+             * @memberof ringfold.internal.Origin
+             * @static
+             * @param {ringfold.internal.IOrigin} message Origin message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            Origin.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.clusterId != null && Object.hasOwnProperty.call(message, "clusterId"))
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.clusterId);
+                if (message.foundedPartitionCount != null && Object.hasOwnProperty.call(message, "foundedPartitionCount"))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.foundedPartitionCount);
+                if (message.indexBase != null && Object.hasOwnProperty.call(message, "indexBase"))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.indexBase);
+                if (message.takenAtMs != null && Object.hasOwnProperty.call(message, "takenAtMs"))
+                    writer.uint32(/* id 4, wireType 0 =*/32).int64(message.takenAtMs);
+                if (message.untilMs != null && Object.hasOwnProperty.call(message, "untilMs"))
+                    writer.uint32(/* id 5, wireType 0 =*/40).int64(message.untilMs);
+                if (message.parts != null && message.parts.length)
+                    for (let i = 0; i < message.parts.length; ++i)
+                        $root.ringfold.internal.Origin.Part.encode(message.parts[i], writer.uint32(/* id 6, wireType 2 =*/50).fork(), q + 1).ldelim();
+                return writer;
+            };
+
+            /**
+             * Decodes an Origin message from the specified reader or buffer.
+             * @function decode
+             * @memberof ringfold.internal.Origin
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {ringfold.internal.Origin} Origin
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            Origin.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.ringfold.internal.Origin();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.clusterId = reader.string();
+                            break;
+                        }
+                    case 2: {
+                            message.foundedPartitionCount = reader.uint32();
+                            break;
+                        }
+                    case 3: {
+                            message.indexBase = reader.uint64();
+                            break;
+                        }
+                    case 4: {
+                            message.takenAtMs = reader.int64();
+                            break;
+                        }
+                    case 5: {
+                            message.untilMs = reader.int64();
+                            break;
+                        }
+                    case 6: {
+                            if (!(message.parts && message.parts.length))
+                                message.parts = [];
+                            message.parts.push($root.ringfold.internal.Origin.Part.decode(reader, reader.uint32(), undefined, long + 1));
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            Origin.Mark = (function() {
+
+                /**
+                 * Properties of a Mark.
+                 * @memberof ringfold.internal.Origin
+                 * @interface IMark
+                 * @property {number|undefined} [firstIndex] Mark firstIndex
+                 * @property {number|undefined} [mark] Mark mark
+                 */
+
+                /**
+                 * Constructs a new Mark.
+                 * @memberof ringfold.internal.Origin
+                 * @classdesc Represents a Mark.
+                 * @implements IMark
+                 * @constructor
+                 * @param {ringfold.internal.Origin.IMark=} [properties] Properties to set
+                 */
+                function Mark(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * Mark firstIndex.
+                 * @member {number} firstIndex
+                 * @memberof ringfold.internal.Origin.Mark
+                 * @instance
+                 */
+                Mark.prototype.firstIndex = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                /**
+                 * Mark mark.
+                 * @member {number} mark
+                 * @memberof ringfold.internal.Origin.Mark
+                 * @instance
+                 */
+                Mark.prototype.mark = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                /**
+                 * Encodes the specified Mark message. Does not implicitly {@link ringfold.internal.Origin.Mark.verify|verify} messages.
+                 * @function encode
+                 * @memberof ringfold.internal.Origin.Mark
+                 * @static
+                 * @param {ringfold.internal.Origin.IMark} message Mark message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                Mark.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.firstIndex != null && Object.hasOwnProperty.call(message, "firstIndex"))
+                        writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.firstIndex);
+                    if (message.mark != null && Object.hasOwnProperty.call(message, "mark"))
+                        writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.mark);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a Mark message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof ringfold.internal.Origin.Mark
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {ringfold.internal.Origin.Mark} Mark
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                Mark.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.ringfold.internal.Origin.Mark();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.firstIndex = reader.uint64();
+                                break;
+                            }
+                        case 2: {
+                                message.mark = reader.uint64();
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return Mark;
+            })();
+
+            Origin.Part = (function() {
+
+                /**
+                 * Properties of a Part.
+                 * @memberof ringfold.internal.Origin
+                 * @interface IPart
+                 * @property {number|undefined} [partition] Part partition
+                 * @property {number|undefined} [start] Part start
+                 * @property {number|undefined} [end] Part end
+                 * @property {number|undefined} [index] Part index
+                 * @property {number|undefined} [restoredAtIndex] Part restoredAtIndex
+                 * @property {Array.<ringfold.internal.Origin.IMark>|undefined} [marks] Part marks
+                 */
+
+                /**
+                 * Constructs a new Part.
+                 * @memberof ringfold.internal.Origin
+                 * @classdesc Represents a Part.
+                 * @implements IPart
+                 * @constructor
+                 * @param {ringfold.internal.Origin.IPart=} [properties] Properties to set
+                 */
+                function Part(properties) {
+                    this.marks = [];
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * Part partition.
+                 * @member {number} partition
+                 * @memberof ringfold.internal.Origin.Part
+                 * @instance
+                 */
+                Part.prototype.partition = 0;
+
+                /**
+                 * Part start.
+                 * @member {number} start
+                 * @memberof ringfold.internal.Origin.Part
+                 * @instance
+                 */
+                Part.prototype.start = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                /**
+                 * Part end.
+                 * @member {number} end
+                 * @memberof ringfold.internal.Origin.Part
+                 * @instance
+                 */
+                Part.prototype.end = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                /**
+                 * Part index.
+                 * @member {number} index
+                 * @memberof ringfold.internal.Origin.Part
+                 * @instance
+                 */
+                Part.prototype.index = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                /**
+                 * Part restoredAtIndex.
+                 * @member {number} restoredAtIndex
+                 * @memberof ringfold.internal.Origin.Part
+                 * @instance
+                 */
+                Part.prototype.restoredAtIndex = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                /**
+                 * Part marks.
+                 * @member {Array.<ringfold.internal.Origin.Mark>} marks
+                 * @memberof ringfold.internal.Origin.Part
+                 * @instance
+                 */
+                Part.prototype.marks = $util.emptyArray;
+
+                /**
+                 * Encodes the specified Part message. Does not implicitly {@link ringfold.internal.Origin.Part.verify|verify} messages.
+                 * @function encode
+                 * @memberof ringfold.internal.Origin.Part
+                 * @static
+                 * @param {ringfold.internal.Origin.IPart} message Part message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                Part.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.partition != null && Object.hasOwnProperty.call(message, "partition"))
+                        writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.partition);
+                    if (message.start != null && Object.hasOwnProperty.call(message, "start"))
+                        writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.start);
+                    if (message.end != null && Object.hasOwnProperty.call(message, "end"))
+                        writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.end);
+                    if (message.index != null && Object.hasOwnProperty.call(message, "index"))
+                        writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.index);
+                    if (message.restoredAtIndex != null && Object.hasOwnProperty.call(message, "restoredAtIndex"))
+                        writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.restoredAtIndex);
+                    if (message.marks != null && message.marks.length)
+                        for (let i = 0; i < message.marks.length; ++i)
+                            $root.ringfold.internal.Origin.Mark.encode(message.marks[i], writer.uint32(/* id 6, wireType 2 =*/50).fork(), q + 1).ldelim();
+                    return writer;
+                };
+
+                /**
+                 * Decodes a Part message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof ringfold.internal.Origin.Part
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {ringfold.internal.Origin.Part} Part
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                Part.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.ringfold.internal.Origin.Part();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.partition = reader.uint32();
+                                break;
+                            }
+                        case 2: {
+                                message.start = reader.uint64();
+                                break;
+                            }
+                        case 3: {
+                                message.end = reader.uint64();
+                                break;
+                            }
+                        case 4: {
+                                message.index = reader.uint64();
+                                break;
+                            }
+                        case 5: {
+                                message.restoredAtIndex = reader.uint64();
+                                break;
+                            }
+                        case 6: {
+                                if (!(message.marks && message.marks.length))
+                                    message.marks = [];
+                                message.marks.push($root.ringfold.internal.Origin.Mark.decode(reader, reader.uint32(), undefined, long + 1));
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return Part;
+            })();
+
+            return Origin;
         })();
 
         internal.PartitionSplit = (function() {
@@ -12609,6 +13131,7 @@ export const ringfold = $root.ringfold = (() => {
                  * @property {number|undefined} [lastRecordedAtMs] Stream lastRecordedAtMs
                  * @property {number|undefined} [index] Stream index
                  * @property {ringfold.v1.IRemovalAudit|undefined} [audit] Stream audit
+                 * @property {number|undefined} [originIndex] Stream originIndex
                  */
 
                 /**
@@ -12667,6 +13190,14 @@ export const ringfold = $root.ringfold = (() => {
                 Stream.prototype.audit = null;
 
                 /**
+                 * Stream originIndex.
+                 * @member {number} originIndex
+                 * @memberof ringfold.internal.TombstoneRow.Stream
+                 * @instance
+                 */
+                Stream.prototype.originIndex = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                /**
                  * Encodes the specified Stream message. Does not implicitly {@link ringfold.internal.TombstoneRow.Stream.verify|verify} messages.
                  * @function encode
                  * @memberof ringfold.internal.TombstoneRow.Stream
@@ -12692,6 +13223,8 @@ export const ringfold = $root.ringfold = (() => {
                         writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.index);
                     if (message.audit != null && Object.hasOwnProperty.call(message, "audit"))
                         $root.ringfold.v1.RemovalAudit.encode(message.audit, writer.uint32(/* id 5, wireType 2 =*/42).fork(), q + 1).ldelim();
+                    if (message.originIndex != null && Object.hasOwnProperty.call(message, "originIndex"))
+                        writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.originIndex);
                     return writer;
                 };
 
@@ -12747,6 +13280,10 @@ export const ringfold = $root.ringfold = (() => {
                             }
                         case 5: {
                                 message.audit = $root.ringfold.v1.RemovalAudit.decode(reader, reader.uint32(), undefined, long + 1);
+                                break;
+                            }
+                        case 6: {
+                                message.originIndex = reader.uint64();
                                 break;
                             }
                         default:
@@ -14710,9 +15247,10 @@ export const ringfold = $root.ringfold = (() => {
              * @property {number|undefined} [revision] Cursor revision
              * @property {number|undefined} [appliedIndexMin] Cursor appliedIndexMin
              * @property {number|undefined} [mark] Cursor mark
-             * @property {number|undefined} [rangeStart] Cursor rangeStart
+             * @property {number|null|undefined} [rangeStart] Cursor rangeStart
              * @property {number|undefined} [rangeEnd] Cursor rangeEnd
              * @property {Uint8Array|undefined} [removalKey] Cursor removalKey
+             * @property {Array.<ringfold.internal.ICursor>|undefined} [inherited] Cursor inherited
              */
 
             /**
@@ -14724,6 +15262,7 @@ export const ringfold = $root.ringfold = (() => {
              * @param {ringfold.internal.ICursor=} [properties] Properties to set
              */
             function Cursor(properties) {
+                this.inherited = [];
                 if (properties)
                     for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -14796,11 +15335,11 @@ export const ringfold = $root.ringfold = (() => {
 
             /**
              * Cursor rangeStart.
-             * @member {number} rangeStart
+             * @member {number|null} rangeStart
              * @memberof ringfold.internal.Cursor
              * @instance
              */
-            Cursor.prototype.rangeStart = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+            Cursor.prototype.rangeStart = null;
 
             /**
              * Cursor rangeEnd.
@@ -14817,6 +15356,23 @@ export const ringfold = $root.ringfold = (() => {
              * @instance
              */
             Cursor.prototype.removalKey = $util.newBuffer([]);
+
+            /**
+             * Cursor inherited.
+             * @member {Array.<ringfold.internal.Cursor>} inherited
+             * @memberof ringfold.internal.Cursor
+             * @instance
+             */
+            Cursor.prototype.inherited = $util.emptyArray;
+
+            // OneOf field names bound to virtual getters and setters
+            let $oneOfFields;
+
+            // Virtual OneOf for proto3 optional field
+            Object.defineProperty(Cursor.prototype, "_rangeStart", {
+                get: $util.oneOfGetter($oneOfFields = ["rangeStart"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
 
             /**
              * Encodes the specified Cursor message. Does not implicitly {@link ringfold.internal.Cursor.verify|verify} messages.
@@ -14856,6 +15412,9 @@ export const ringfold = $root.ringfold = (() => {
                     writer.uint32(/* id 10, wireType 0 =*/80).uint64(message.rangeEnd);
                 if (message.removalKey != null && Object.hasOwnProperty.call(message, "removalKey"))
                     writer.uint32(/* id 11, wireType 2 =*/90).bytes(message.removalKey);
+                if (message.inherited != null && message.inherited.length)
+                    for (let i = 0; i < message.inherited.length; ++i)
+                        $root.ringfold.internal.Cursor.encode(message.inherited[i], writer.uint32(/* id 12, wireType 2 =*/98).fork(), q + 1).ldelim();
                 return writer;
             };
 
@@ -14935,6 +15494,12 @@ export const ringfold = $root.ringfold = (() => {
                         }
                     case 11: {
                             message.removalKey = reader.bytes();
+                            break;
+                        }
+                    case 12: {
+                            if (!(message.inherited && message.inherited.length))
+                                message.inherited = [];
+                            message.inherited.push($root.ringfold.internal.Cursor.decode(reader, reader.uint32(), undefined, long + 1));
                             break;
                         }
                     default:
@@ -15403,6 +15968,9 @@ export const ringfold = $root.ringfold = (() => {
              * @property {Array.<number>|undefined} [offsets] CursorTable offsets
              * @property {Array.<number>|undefined} [widths] CursorTable widths
              * @property {Array.<number>|undefined} [widthPlaces] CursorTable widthPlaces
+             * @property {Array.<number>|undefined} [inheritedGaps] CursorTable inheritedGaps
+             * @property {Array.<number>|undefined} [inheritedWidths] CursorTable inheritedWidths
+             * @property {Array.<number>|undefined} [inheritedIndexes] CursorTable inheritedIndexes
              */
 
             /**
@@ -15417,6 +15985,9 @@ export const ringfold = $root.ringfold = (() => {
                 this.offsets = [];
                 this.widths = [];
                 this.widthPlaces = [];
+                this.inheritedGaps = [];
+                this.inheritedWidths = [];
+                this.inheritedIndexes = [];
                 if (properties)
                     for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -15464,6 +16035,30 @@ export const ringfold = $root.ringfold = (() => {
             CursorTable.prototype.widthPlaces = $util.emptyArray;
 
             /**
+             * CursorTable inheritedGaps.
+             * @member {Array.<number>} inheritedGaps
+             * @memberof ringfold.internal.CursorTable
+             * @instance
+             */
+            CursorTable.prototype.inheritedGaps = $util.emptyArray;
+
+            /**
+             * CursorTable inheritedWidths.
+             * @member {Array.<number>} inheritedWidths
+             * @memberof ringfold.internal.CursorTable
+             * @instance
+             */
+            CursorTable.prototype.inheritedWidths = $util.emptyArray;
+
+            /**
+             * CursorTable inheritedIndexes.
+             * @member {Array.<number>} inheritedIndexes
+             * @memberof ringfold.internal.CursorTable
+             * @instance
+             */
+            CursorTable.prototype.inheritedIndexes = $util.emptyArray;
+
+            /**
              * Encodes the specified CursorTable message. Does not implicitly {@link ringfold.internal.CursorTable.verify|verify} messages.
              * @function encode
              * @memberof ringfold.internal.CursorTable
@@ -15499,6 +16094,24 @@ export const ringfold = $root.ringfold = (() => {
                     writer.uint32(/* id 5, wireType 2 =*/42).fork();
                     for (let i = 0; i < message.widthPlaces.length; ++i)
                         writer.uint32(message.widthPlaces[i]);
+                    writer.ldelim();
+                }
+                if (message.inheritedGaps != null && message.inheritedGaps.length) {
+                    writer.uint32(/* id 6, wireType 2 =*/50).fork();
+                    for (let i = 0; i < message.inheritedGaps.length; ++i)
+                        writer.sint64(message.inheritedGaps[i]);
+                    writer.ldelim();
+                }
+                if (message.inheritedWidths != null && message.inheritedWidths.length) {
+                    writer.uint32(/* id 7, wireType 2 =*/58).fork();
+                    for (let i = 0; i < message.inheritedWidths.length; ++i)
+                        writer.uint64(message.inheritedWidths[i]);
+                    writer.ldelim();
+                }
+                if (message.inheritedIndexes != null && message.inheritedIndexes.length) {
+                    writer.uint32(/* id 8, wireType 2 =*/66).fork();
+                    for (let i = 0; i < message.inheritedIndexes.length; ++i)
+                        writer.sint64(message.inheritedIndexes[i]);
                     writer.ldelim();
                 }
                 return writer;
@@ -15595,6 +16208,57 @@ export const ringfold = $root.ringfold = (() => {
                                 reader.len = end;
                             } else
                                 message.widthPlaces.push(reader.uint32());
+                            break;
+                        }
+                    case 6: {
+                            if (!(message.inheritedGaps && message.inheritedGaps.length))
+                                message.inheritedGaps = [];
+                            if ((tag & 7) === 2) {
+                                let end2 = reader.uint32() + reader.pos;
+                                if (end2 > reader.len)
+                                    throw RangeError("index out of range");
+                                reader.len = end2;
+                                while (reader.pos < end2)
+                                    message.inheritedGaps.push(reader.sint64());
+                                if (reader.pos !== end2)
+                                    throw RangeError("index out of range");
+                                reader.len = end;
+                            } else
+                                message.inheritedGaps.push(reader.sint64());
+                            break;
+                        }
+                    case 7: {
+                            if (!(message.inheritedWidths && message.inheritedWidths.length))
+                                message.inheritedWidths = [];
+                            if ((tag & 7) === 2) {
+                                let end2 = reader.uint32() + reader.pos;
+                                if (end2 > reader.len)
+                                    throw RangeError("index out of range");
+                                reader.len = end2;
+                                while (reader.pos < end2)
+                                    message.inheritedWidths.push(reader.uint64());
+                                if (reader.pos !== end2)
+                                    throw RangeError("index out of range");
+                                reader.len = end;
+                            } else
+                                message.inheritedWidths.push(reader.uint64());
+                            break;
+                        }
+                    case 8: {
+                            if (!(message.inheritedIndexes && message.inheritedIndexes.length))
+                                message.inheritedIndexes = [];
+                            if ((tag & 7) === 2) {
+                                let end2 = reader.uint32() + reader.pos;
+                                if (end2 > reader.len)
+                                    throw RangeError("index out of range");
+                                reader.len = end2;
+                                while (reader.pos < end2)
+                                    message.inheritedIndexes.push(reader.sint64());
+                                if (reader.pos !== end2)
+                                    throw RangeError("index out of range");
+                                reader.len = end;
+                            } else
+                                message.inheritedIndexes.push(reader.sint64());
                             break;
                         }
                     default:

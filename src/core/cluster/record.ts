@@ -1,5 +1,6 @@
 import type { Account } from '../access/account.js';
 import type { KeyRange } from '../key-range.js';
+import type { Origin } from './origin.js';
 
 /**
  * active: may hold replicas. draining: holds what it has until that is elsewhere. dead: its replicas are to be
@@ -62,4 +63,6 @@ export interface ClusterRecord {
   readonly members: readonly Member[];
   /** In order of their names. None: access control is off. */
   readonly accounts: readonly Account[];
+  /** The clusters that this one was restored from, the newest first. Absent: it was never restored. */
+  readonly origins?: readonly Origin[];
 }

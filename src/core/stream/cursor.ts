@@ -17,6 +17,13 @@ export interface Cursor {
   mark?: number;
   /** Of the partition. Absent: as the cluster was founded. */
   range?: KeyRange;
+  /** What was passed before a restore. It counts until `fromIndex` has reached the index of the restored rows. */
+  inherited?: readonly InheritedCursor[];
+}
+
+/** A position from before a restore, for the customers of a range. Its indexes are origin indexes. */
+export interface InheritedCursor extends Pick<Cursor, 'fromIndex' | 'sentEvents' | 'scan'> {
+  range: KeyRange;
 }
 
 /** The highest index that the cursor speaks of. */

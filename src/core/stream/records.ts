@@ -57,6 +57,8 @@ export interface RemovedStream {
   lastRecordedAtMs: number;
   /** Of the removal in the partition's log. */
   index: number;
+  /** As a commit's. Absent also for a removal that a restore took from the ledger. */
+  originIndex?: number;
   audit?: RemovalAudit;
 }
 

@@ -1,7 +1,6 @@
 import { crc32 } from 'node:zlib';
-import { outlineOfCommit } from '../../codec/commit-outline.js';
 import type { BackupRow } from './backup-rows.js';
-import { stampRow } from './stamp-row.js';
+import { contentOfRow } from './stamp-row.js';
 
 export interface KindDigest {
   rows: number;
@@ -21,7 +20,7 @@ export class RowDigest {
   }
 
   add(row: BackupRow): void {
-    const content = row.kind === 'commit' ? outlineOfCommit(row.value).content : stampRow(row, 1, 0);
+    const content = contentOfRow(row);
     this.kinds[row.kind] ??= { rows: 0, checksum: 0 };
     const digest = this.kinds[row.kind]!;
     digest.rows++;

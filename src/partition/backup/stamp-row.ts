@@ -15,15 +15,13 @@ import type { BackupRow, BackupRowKind } from './backup-rows.js';
 type Stamp = (value: Uint8Array, index: number, sourceIndexBase: number) => Uint8Array;
 
 const STAMPS: Record<BackupRowKind, Stamp> = {
-  tombstone(value, index) {
-    const { streams, cuts, customerRemovedIndex } = decodeTombstone(value);
-    const stamped = (stream: RemovedStream) => ({ ...stream, index });
-    return encodeTombstone({
-      streams: streams.map(stamped),
-      ...(cuts && { cuts: cuts.map(stamped) }),
-      ...(customerRemovedIndex && { customerRemovedIndex: index }),
-    });
-  },
+  // Index 0 marks a removal from the ledger. It gets no origin index, so that every subscriber receives it.
+  tombstone: (value, index, sourceIndexBase) =>
+    stampTombstone(
+      value,
+      index,
+      (stream) => stream.originIndex ?? (stream.index > 0 ? stream.index + sourceIndexBase : undefined),
+    ),
   // It has no index. Releases differ in the defaults that they write out, and digests must not.
   customer: (value) => encodeCustomerRecord(decodeCustomerRecord(value)),
   cut: (value) => value,
@@ -42,7 +40,7 @@ const STAMPS: Record<BackupRowKind, Stamp> = {
 
 /**
  * Returns the value that a restore stores for a row. Indexes of the old log mean nothing in the new one, so each becomes
- * the index at which the restore began. A commit also keeps its old place, for the positions of consumers and subscribers.
+ * the index at which the restore began. Commits and removals keep their old places, for the positions of consumers and subscribers.
  *
  * @throws for a value that does not decode
  */
@@ -52,4 +50,23 @@ export function stampRow(
   sourceIndexBase: number,
 ): Uint8Array {
   return STAMPS[kind](value, restoredAtIndex, sourceIndexBase);
+}
+
+/** Returns what a restore leaves unchanged of a row. */
+export function contentOfRow({ kind, value }: BackupRow): Uint8Array {
+  if (kind === 'commit') return outlineOfCommit(value).content;
+  return kind === 'tombstone' ? stampTombstone(value, 1, () => undefined) : STAMPS[kind](value, 1, 0);
+}
+
+function stampTombstone(
+  value: Uint8Array,
+  index: number,
+  originIndexOf: (removal: RemovedStream) => number | undefined,
+): Uint8Array {
+  const { streams, cuts, customerRemovedIndex } = decodeTombstone(value);
+  return encodeTombstone({
+    streams: streams.map((stream) => ({ ...stream, index, originIndex: originIndexOf(stream) })),
+    ...(cuts && { cuts: cuts.map((cut) => ({ ...cut, index })) }),
+    ...(customerRemovedIndex && { customerRemovedIndex: index }),
+  });
 }

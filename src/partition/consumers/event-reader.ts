@@ -26,6 +26,8 @@ export class EventReader {
   private deliveredIndex: number;
   /** How far it had read when a process last ran. */
   private attendedIndex: number;
+  /** Reading anew from before the restored rows would repeat events without them. */
+  private readonly inherited: Cursor['inherited'];
 
   constructor(options: EventReaderOptions, filter: ConsumerFilter, cursor: Cursor) {
     this.options = options;
@@ -33,6 +35,7 @@ export class EventReader {
     this.cursor = cursor;
     this.deliveredIndex = reachedIndex(cursor);
     this.attendedIndex = cursor.fromIndex;
+    this.inherited = cursor.inherited;
     this.feed = this.openFeed();
   }
 
@@ -59,7 +62,8 @@ export class EventReader {
       .map(({ beganAtMs }) => Math.min(this.options.indexBefore(beganAtMs) ?? 0, this.attendedIndex));
     const fromIndex = Math.max(Math.min(...beginnings), this.deliveredIndex);
     const isRewound = this.cursor.scan === undefined && fromIndex < this.cursor.fromIndex;
-    this.restartAt(isRewound ? { fromIndex, sentEvents: 0 } : this.cursor);
+    const inherited = fromIndex === 0 ? this.inherited : undefined;
+    this.restartAt(isRewound ? { fromIndex, sentEvents: 0, ...(inherited && { inherited }) } : this.cursor);
   }
 
   /** Reads one step. @param deliver returns false to leave the event, and all after it, unread */

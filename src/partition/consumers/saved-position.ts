@@ -80,7 +80,7 @@ export class SavedPosition {
 
   /** Writes the position, the filter and the rows in one entry. @throws UNAVAILABLE when another replica has led meanwhile */
   async save(
-    { fromIndex, sentEvents, scan }: Cursor,
+    cursor: Cursor,
     filter: ConsumerFilter,
     totals: ReadonlyMap<string, TotalChange[]>,
     derivedAtIndex: number,
@@ -95,7 +95,7 @@ export class SavedPosition {
     ]);
     const outcome = await propose({
       ...{ kind: 'set', space: '', customerId: '', actor: '', stampedAtMs: clock.nowMs() },
-      ...{ derivedAtIndex, dropped: [], cursor: encodeCursor({ fromIndex, sentEvents, scan }) },
+      ...{ derivedAtIndex, dropped: [], cursor: encodeCursor(cursor) },
       ...(!areAlike(filter, this.filter) && { isRedefining: true }),
       keepers: [...aggregateTypes].map((aggregateType) => {
         const id = keeperIdOf(settings.name, aggregateType);

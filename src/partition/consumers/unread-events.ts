@@ -1,8 +1,9 @@
-import { indexOfCommit } from '../../codec/rows.js';
+import { decodeCommit, indexOfCommit } from '../../codec/rows.js';
 import { customerHash } from '../../core/hash.js';
 import type { Cursor } from '../../core/stream/cursor.js';
 import type { Storage } from '../../ports/storage.js';
 import { customerAddress, parseStreamKey, type SlotKeys } from '../keys.js';
+import { PassedBeforeRestore, passedEndOf } from '../passed-events.js';
 import type { StreamName } from './consumed-streams.js';
 
 /** The search usually ends at the stream's last commit. */
@@ -20,34 +21,22 @@ export async function firstUnreadRevision(
   stream: StreamName & { firstRevision: number; lastRevision: number },
   cursor: Cursor,
 ): Promise<number> {
-  const { fromIndex, sentEvents, scan } = cursor;
   const { customerId, aggregateType, firstRevision, lastRevision } = stream;
   const address = customerAddress('', customerId, customerHash('', customerId));
-  const scannedEnd = scannedEndOf(keys, stream, cursor);
+  const passedBefore = cursor.inherited && new PassedBeforeRestore(keys, cursor.inherited);
   let unread = lastRevision + 1;
   for (let limit = FIRST_PAGE_ROWS; unread > firstRevision; limit = Math.min(limit * 2, PAGE_ROWS_MAX)) {
     const page = storage.scan(keys.commits(address, aggregateType, 0, unread), { reverse: true, limit });
     const rows = await page.next(limit).finally(() => page.close());
     if (rows.length === 0) break;
     for (const { key, value } of rows) {
-      const index = indexOfCommit(value);
-      if (index <= fromIndex) return Math.max(unread, firstRevision);
       const start = parseStreamKey(key)!.firstRevision;
-      const sentEnd = start + (index === fromIndex + 1 ? sentEvents : 0);
-      const readEnd = scan !== undefined && index <= scan.toIndex ? Math.max(sentEnd, scannedEnd) : sentEnd;
+      const commit = { customerId, aggregateType, firstRevision: start, index: indexOfCommit(value) };
+      const readBeforeEnd = passedBefore?.endOf(commit, decodeCommit(value).originIndex) ?? 0;
+      const readEnd = Math.max(passedEndOf(keys, cursor, commit), readBeforeEnd);
       unread = Math.min(unread, readEnd);
       if (readEnd > start) return Math.max(unread, firstRevision);
     }
   }
   return Math.max(unread, firstRevision);
-}
-
-/** A scan goes in key order: it has passed the revisions of the stream below this one. */
-function scannedEndOf(keys: SlotKeys, stream: StreamName, { scan }: Cursor): number {
-  if (scan?.last === undefined) return 0;
-  const keyOf = ({ customerId, aggregateType }: StreamName) =>
-    keys.commit(customerAddress('', customerId, customerHash('', customerId)), aggregateType, 0);
-  const order = Buffer.compare(keyOf(stream), keyOf(scan.last));
-  if (order === 0) return scan.last.revision + 1;
-  return order < 0 ? Number.POSITIVE_INFINITY : 0;
 }

@@ -420,11 +420,11 @@ export class Deriver {
 
   private async save(track: Track, keepers: KeeperChange[], derivedAtIndex: number): Promise<void> {
     const { clock, propose, whenApplied } = this.options;
-    const { fromIndex, sentEvents, scan } = track.feed.cursor;
-    const dropped = scan === undefined ? this.outdated(track) : [];
+    const { cursor } = track.feed;
+    const dropped = cursor.scan === undefined ? this.outdated(track) : [];
     const outcome = await propose({
       ...{ kind: 'set', space: '', customerId: '', actor: '', stampedAtMs: clock.nowMs() },
-      ...{ keepers, derivedAtIndex, dropped, cursor: encodeCursor({ fromIndex, sentEvents, scan }) },
+      ...{ keepers, derivedAtIndex, dropped, cursor: encodeCursor(cursor) },
     });
     if (outcome.kind === 'refused') throw outcome.error;
     assert(outcome.kind === 'set', 'a set entry becomes a change of keepers');

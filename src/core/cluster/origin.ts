@@ -1,0 +1,58 @@
+import type { KeyRange } from '../key-range.js';
+import { FORGOTTEN_MARK, type HistoryMark } from '../stream/history-marks.js';
+
+/** A cluster that this one was restored from, directly or through others. Its checkpoints stay valid here. */
+export interface Origin {
+  readonly clusterId: string;
+  readonly foundedPartitionCount: number;
+  /** Turns its log indexes into origin indexes. */
+  readonly indexBase: number;
+  /** When its backup was taken. */
+  readonly takenAtMs: number;
+  /** The restore left out the events that were recorded after this time. */
+  readonly untilMs?: number;
+  /** Its partitions at the backup, in the order of their ranges. */
+  readonly parts: readonly OriginPart[];
+}
+
+export interface OriginPart extends KeyRange {
+  readonly partition: number;
+  /** The backup ends at this index of the partition's log. */
+  readonly index: number;
+  /** The index of the rows that the partition itself got from a restore; 0 if there are none. */
+  readonly restoredAtIndex: number;
+  /** See `recentMarks`. */
+  readonly marks: readonly HistoryMark[];
+}
+
+/** @limit cluster Restores in a row after which a checkpoint of the first cluster is refused. */
+export const ORIGINS_MAX = 8;
+
+/** @limit cluster Elections before a backup, over all partitions, from which checkpoints stay valid after a restore. */
+const ORIGIN_MARKS_MAX = 4096;
+/** However many partitions there are. */
+const PART_MARKS_MIN = 4;
+
+/**
+ * Returns the origins of a cluster that is restored from a backup of `source`, the newest first.
+ * @param earlier the origins of the source itself
+ */
+export function originsAfterRestore(source: Origin, earlier: readonly Origin[] = []): Origin[] {
+  const parts = source.parts.map(({ partition, start, end, index, restoredAtIndex, marks }) => {
+    const known = marks.filter(({ firstIndex }) => firstIndex <= index);
+    return { partition, start, end, index, restoredAtIndex, marks: recentMarks(known, source.parts.length) };
+  });
+  return [{ ...source, parts }, ...earlier].slice(0, ORIGINS_MAX);
+}
+
+/** Returns the index base of a cluster that is restored from the origin: all its origin indexes end there. */
+export function indexBaseAfter({ indexBase, parts }: Pick<Origin, 'indexBase' | 'parts'>): number {
+  return indexBase + parts.reduce((highest, { index }) => Math.max(highest, index), 0);
+}
+
+/** Returns the marks that an origin keeps for one partition: the first, which judges positions without one, and the newest. */
+export function recentMarks(marks: readonly HistoryMark[], partitionCount: number): HistoryMark[] {
+  const countMax = Math.max(PART_MARKS_MIN, Math.floor(ORIGIN_MARKS_MAX / partitionCount));
+  if (marks.length <= countMax + 2) return [...marks];
+  return [marks[0]!, { firstIndex: marks[1]!.firstIndex, mark: FORGOTTEN_MARK }, ...marks.slice(-countMax)];
+}
