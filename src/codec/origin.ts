@@ -14,6 +14,7 @@ export function originFromMessage(message: OriginMessage): Origin {
     foundedPartitionCount: message.foundedPartitionCount ?? 0,
     indexBase: message.indexBase ?? 0,
     takenAtMs: message.takenAtMs ?? 0,
+    restoredAtMs: message.restoredAtMs ?? 0,
     ...(message.untilMs != null && { untilMs: message.untilMs }),
     parts: (message.parts ?? []).map((part) => ({
       partition: part.partition ?? 0,

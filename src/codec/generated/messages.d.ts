@@ -298,6 +298,9 @@ export namespace ringfold {
 
             /** Origin parts */
             parts?: (ringfold.internal.Origin.IPart[]|undefined);
+
+            /** Origin restoredAtMs */
+            restoredAtMs?: (number|undefined);
         }
 
         /** Represents an Origin. */
@@ -326,6 +329,9 @@ export namespace ringfold {
 
             /** Origin parts. */
             public parts: ringfold.internal.Origin.Part[];
+
+            /** Origin restoredAtMs. */
+            public restoredAtMs: number;
 
             /**
              * Encodes the specified Origin message. Does not implicitly {@link ringfold.internal.Origin.verify|verify} messages.

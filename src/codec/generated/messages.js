@@ -811,6 +811,7 @@ export const ringfold = $root.ringfold = (() => {
              * @property {number|undefined} [takenAtMs] Origin takenAtMs
              * @property {number|null|undefined} [untilMs] Origin untilMs
              * @property {Array.<ringfold.internal.Origin.IPart>|undefined} [parts] Origin parts
+             * @property {number|undefined} [restoredAtMs] Origin restoredAtMs
              */
 
             /**
@@ -877,6 +878,14 @@ export const ringfold = $root.ringfold = (() => {
              */
             Origin.prototype.parts = $util.emptyArray;
 
+            /**
+             * Origin restoredAtMs.
+             * @member {number} restoredAtMs
+             * @memberof ringfold.internal.Origin
+             * @instance
+             */
+            Origin.prototype.restoredAtMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
@@ -915,6 +924,8 @@ export const ringfold = $root.ringfold = (() => {
                 if (message.parts != null && message.parts.length)
                     for (let i = 0; i < message.parts.length; ++i)
                         $root.ringfold.internal.Origin.Part.encode(message.parts[i], writer.uint32(/* id 6, wireType 2 =*/50).fork(), q + 1).ldelim();
+                if (message.restoredAtMs != null && Object.hasOwnProperty.call(message, "restoredAtMs"))
+                    writer.uint32(/* id 7, wireType 0 =*/56).int64(message.restoredAtMs);
                 return writer;
             };
 
@@ -976,6 +987,10 @@ export const ringfold = $root.ringfold = (() => {
                             if (!(message.parts && message.parts.length))
                                 message.parts = [];
                             message.parts.push($root.ringfold.internal.Origin.Part.decode(reader, reader.uint32(), undefined, long + 1));
+                            break;
+                        }
+                    case 7: {
+                            message.restoredAtMs = reader.int64();
                             break;
                         }
                     default:

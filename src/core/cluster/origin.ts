@@ -9,6 +9,8 @@ export interface Origin {
   readonly indexBase: number;
   /** When its backup was taken. */
   readonly takenAtMs: number;
+  /** When its backup was restored. */
+  readonly restoredAtMs: number;
   /** The restore left out the events that were recorded after this time. */
   readonly untilMs?: number;
   /** Its partitions at the backup, in the order of their ranges. */
