@@ -101,14 +101,23 @@ export function encodeStoredValue(value: StoredValue): Uint8Array {
 }
 
 export function decodeStoredValue(row: Uint8Array): StoredValue {
-  const { value, version, expiresAtMs } = messages.ValueRow.decode(row);
-  return { value, version, expiresAtMs };
+  const { value, version, expiresAtMs, index } = messages.ValueRow.decode(row);
+  return index === 0 ? { value, version, expiresAtMs } : { value, version, expiresAtMs, index };
+}
+
+export function encodeVersionOffset(offset: number): Uint8Array {
+  return messages.ValueVersionsRow.encode({ offset }).finish();
+}
+
+export function decodeVersionOffset(row: Uint8Array): number {
+  return messages.ValueVersionsRow.decode(row).offset;
 }
 
 export function encodeTombstone(tombstone: Tombstone): Uint8Array {
   return messages.TombstoneRow.encode({
     streams: tombstone.streams as Tombstone['streams'][number][],
     customerRemovedIndex: tombstone.customerRemovedIndex,
+    customerRemovedVersion: tombstone.customerRemovedVersion,
     cuts: tombstone.cuts as Tombstone['streams'][number][] | undefined,
   }).finish();
 }
@@ -116,10 +125,11 @@ export function encodeTombstone(tombstone: Tombstone): Uint8Array {
 export function decodeTombstone(value: Uint8Array): Tombstone {
   const message = messages.TombstoneRow.decode(value);
   const streams = message.streams.map(removedStream);
-  const { customerRemovedIndex, cuts } = message;
+  const { customerRemovedIndex, customerRemovedVersion, cuts } = message;
   return {
     streams,
     ...(customerRemovedIndex > 0 && { customerRemovedIndex }),
+    ...(customerRemovedVersion > 0 && { customerRemovedVersion }),
     ...(cuts.length > 0 && { cuts: cuts.map(removedStream) }),
   };
 }
@@ -145,6 +155,7 @@ export function decodeAppendRecord(value: Uint8Array): AppendRecord {
   const record: AppendRecord = { firstRevision, lastRevision, index, requestDigest };
   if (beganStream) record.beganStream = true;
   if (hasNoEvents) record.hasNoEvents = true;
+  if (message.valueVersion > 0) record.valueVersion = message.valueVersion;
   return record;
 }
 

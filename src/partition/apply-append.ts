@@ -10,6 +10,7 @@ import {
   headOf,
   type RemovedStream,
   type Tombstone,
+  valueVersionOf,
 } from '../core/stream/records.js';
 import type { RowBatch } from '../ports/storage.js';
 import type { CustomerRows } from './customer-rows.js';
@@ -81,7 +82,11 @@ export function applyAppend(
     const appendId = at === 0 ? entry.appendId : rows.furtherAppendId(entry.appendId, stream.aggregateType);
     return newCommit(entry, stream, index, appendId, customer, tombstone);
   });
-  const values = rows.putValues(batch, address, customer?.values ?? NO_VALUES, entry.values, index);
+  const version = entry.values.length === 0 ? index : rows.versions.at(index);
+  const values = rows.putValues(batch, address, customer?.values ?? NO_VALUES, entry.values, {
+    index,
+    version,
+  });
   rows.putRecord(batch, address, advance(customer, tombstone, commits, values));
   const { requestDigest } = entry;
   const streams = commits.map((commit): AppendedStream => {
@@ -94,9 +99,10 @@ export function applyAppend(
     // As the first release writes it, as long as some member may be of that.
     if (entry.isStamped && beganStream) record.beganStream = true;
     if (streams.length === 0) record.hasNoEvents = true;
+    if (version !== index) record.valueVersion = version;
     rows.putAppend(batch, appendKeys[at]!, record);
   }
-  const outcome: Outcome = { kind: 'appended', streams, index, repeated: false };
+  const outcome: Outcome = { kind: 'appended', streams, index, valueVersion: version, repeated: false };
   return { outcome, commits, expiresAtMs: firstExpiryMs(entry) };
 }
 
@@ -159,7 +165,7 @@ function answerAgain(
   const error = isOther ? reused(first) : streams.length < entry.streams.length ? notAllThere() : undefined;
   const outcome: Outcome =
     error === undefined
-      ? { kind: 'appended', streams, index: first.index, repeated: true }
+      ? { kind: 'appended', streams, index: first.index, valueVersion: valueVersionOf(first), repeated: true }
       : { kind: 'refused', error };
   return { outcome, commits: [], erasures };
 }

@@ -57,7 +57,11 @@ export function applyRemove(
   // Of a customer that never was, nothing is to be remembered.
   if (!isThere && (!entry.isOfCustomer || tombstone === undefined)) return { outcome, removed };
   const digest = rows.digestOf(address);
-  const ofCustomer = entry.isOfCustomer ? { customerRemovedIndex: index } : {};
+  const version = rows.versions.at(index);
+  const ofCustomer = entry.isOfCustomer && {
+    customerRemovedIndex: index,
+    customerRemovedVersion: version === index ? undefined : version,
+  };
   rows.putTombstone(batch, address, {
     ...withRemoved(tombstone, [...removed, ...lone], { index, ...audited }),
     ...ofCustomer,
@@ -72,7 +76,7 @@ export function applyRemove(
   const deletions = values.map(({ name }) => ({ ...DELETION, name }));
   rows.putRecord(batch, address, {
     streams: (customer?.streams ?? []).filter((head) => !isConcerned(head)),
-    values: rows.putValues(batch, address, customer?.values ?? [], deletions, index),
+    values: rows.putValues(batch, address, customer?.values ?? [], deletions, { index, version }),
     hasTombstone: true,
   });
   return { outcome, removed };

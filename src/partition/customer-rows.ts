@@ -18,6 +18,7 @@ import type { RowBatch, Storage } from '../ports/storage.js';
 import { AppendIdTimes } from './append-id-times.js';
 import type { ByteBoundedCache } from './byte-bounded-cache.js';
 import { type CustomerAddress, customerDigest, type SlotKeys } from './keys.js';
+import { ValueVersions } from './value-versions.js';
 
 /** What is known of a customer. */
 interface KnownCustomer {
@@ -68,6 +69,7 @@ class StagedRows {
  * generations of staged rows: those in the batch (`sealed`), and those for the next one.
  */
 export class CustomerRows {
+  readonly versions: ValueVersions;
   private readonly storage: Storage;
   private readonly keys: SlotKeys;
   private readonly digest: Digest;
@@ -81,6 +83,7 @@ export class CustomerRows {
     this.keys = keys;
     this.digest = digest;
     this.cache = cache;
+    this.versions = new ValueVersions(storage, keys);
   }
 
   /** The rows on disk are those of now. @param appendIdsUntilMs as it was written with them */
@@ -161,13 +164,13 @@ export class CustomerRows {
     this.putCustomer(batch, address, isEmpty ? null : record);
   }
 
-  /** Returns the customer's values after that. @param version of those that are put: the entry's index */
+  /** Returns the customer's values after the writes. @param version of the values that the entry at `index` puts */
   putValues(
     batch: RowBatch,
     address: CustomerAddress,
     before: readonly ValueHead[],
     writes: readonly ValueWrite[],
-    version: number,
+    { index, version }: { index: number; version: number },
   ): readonly ValueHead[] {
     if (writes.length === 0) return before;
     const values = new Map(before.map((head) => [head.name, head]));
@@ -177,11 +180,12 @@ export class CustomerRows {
       if (value === undefined) {
         if (!values.delete(name)) continue;
         batch.delete(this.keys.value(address, name));
-        batch.put(this.keys.endedValues(), encodeErasure(0, version));
+        batch.put(this.keys.endedValues(), encodeErasure(0, index));
         continue;
       }
       values.set(name, { name, version, expiresAtMs });
-      batch.put(this.keys.value(address, name), encodeStoredValue({ value, version, expiresAtMs }));
+      const stored = { value, version, expiresAtMs, index: index === version ? undefined : index };
+      batch.put(this.keys.value(address, name), encodeStoredValue(stored));
       if (expiresAtMs > 0) batch.put(this.keys.expiry(address, name, expiresAtMs), NO_BYTES);
     }
     return [...values.values()];
@@ -218,6 +222,7 @@ export class CustomerRows {
   discard(): void {
     this.staged.clear();
     this.sealed.clear();
+    this.versions.forget();
   }
 
   /** Slots are never used again: what a late reader of a replaced copy leaves is nobody's. */

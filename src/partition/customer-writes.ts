@@ -149,7 +149,7 @@ export class CustomerWrites {
     return {
       streams: answeredStreams(request, first.streams),
       repeated: true,
-      valueVersion: request.values.length === 0 ? 0 : first.index,
+      valueVersion: request.values.length === 0 ? 0 : first.valueVersion,
       sessionToken: tokenFor(hash, first.index),
     };
   }
@@ -235,9 +235,9 @@ export class CustomerWrites {
       if (!hasValueRoom(latest(), values)) await this.partition.log().readBarrier();
       if (!hasValueRoom(latest(), values)) throw tooManyValues(customerId);
     }
-    const { streams, repeated, index } = await this.proposeAppend(entry, hash, context);
+    const { streams, repeated, index, valueVersion } = await this.proposeAppend(entry, hash, context);
     const sessionToken = this.partition.tokenFor(hash, index);
-    return { streams, repeated, valueVersion: values.length === 0 ? 0 : index, sessionToken };
+    return { streams, repeated, valueVersion: values.length === 0 ? 0 : valueVersion, sessionToken };
   }
 
   private async proposeAppend(

@@ -15,8 +15,14 @@ export interface AppendedStream {
 
 /** What an entry became when it was applied. The same on every replica. */
 export type Outcome =
-  /** `index`: of the entry that wrote it, which is the version of its values. */
-  | { kind: 'appended'; streams: readonly AppendedStream[]; index: number; repeated: boolean }
+  /** `index`: of the entry that wrote it. `valueVersion` means nothing unless it had values. */
+  | {
+      kind: 'appended';
+      streams: readonly AppendedStream[];
+      index: number;
+      valueVersion: number;
+      repeated: boolean;
+    }
   /** `firstRevision`: of the commit, where it is now. */
   | { kind: 'restored'; commit: RestoredAs; firstRevision: number; removals: number; index: number }
   /** Of indexes and projections; not applied when somebody else has changed one of them since. */

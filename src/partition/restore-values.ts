@@ -48,7 +48,12 @@ export async function restoreValues(
       result.values++;
       continue;
     }
-    const deletion = { name: value.name, value: undefined, expectedVersion: outcome.index, expiresAtMs: 0 };
+    const deletion = {
+      name: value.name,
+      value: undefined,
+      expectedVersion: outcome.valueVersion,
+      expiresAtMs: 0,
+    };
     await propose({ ...entryOf(address, value, options), appendId: NO_BYTES, values: [deletion] });
     result.removedValues++;
   }

@@ -4096,6 +4096,9 @@ export namespace ringfold {
 
             /** ValueRow expiresAtMs */
             expiresAtMs?: (number|undefined);
+
+            /** ValueRow index */
+            index?: (number|undefined);
         }
 
         /** Represents a ValueRow. */
@@ -4116,6 +4119,9 @@ export namespace ringfold {
             /** ValueRow expiresAtMs. */
             public expiresAtMs: number;
 
+            /** ValueRow index. */
+            public index: number;
+
             /**
              * Encodes the specified ValueRow message. Does not implicitly {@link ringfold.internal.ValueRow.verify|verify} messages.
              * @param message ValueRow message or plain object to encode
@@ -4133,6 +4139,44 @@ export namespace ringfold {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.internal.ValueRow;
+        }
+
+        /** Properties of a ValueVersionsRow. */
+        interface IValueVersionsRow {
+
+            /** ValueVersionsRow offset */
+            offset?: (number|undefined);
+        }
+
+        /** Represents a ValueVersionsRow. */
+        class ValueVersionsRow implements IValueVersionsRow {
+
+            /**
+             * Constructs a new ValueVersionsRow.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: ringfold.internal.IValueVersionsRow);
+
+            /** ValueVersionsRow offset. */
+            public offset: number;
+
+            /**
+             * Encodes the specified ValueVersionsRow message. Does not implicitly {@link ringfold.internal.ValueVersionsRow.verify|verify} messages.
+             * @param message ValueVersionsRow message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: ringfold.internal.IValueVersionsRow, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ValueVersionsRow message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns ValueVersionsRow
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.internal.ValueVersionsRow;
         }
 
         /** Properties of a KeepersRow. */
@@ -4662,6 +4706,9 @@ export namespace ringfold {
 
             /** TombstoneRow cuts */
             cuts?: (ringfold.internal.TombstoneRow.IStream[]|undefined);
+
+            /** TombstoneRow customerRemovedVersion */
+            customerRemovedVersion?: (number|undefined);
         }
 
         /** Represents a TombstoneRow. */
@@ -4681,6 +4728,9 @@ export namespace ringfold {
 
             /** TombstoneRow cuts. */
             public cuts: ringfold.internal.TombstoneRow.Stream[];
+
+            /** TombstoneRow customerRemovedVersion. */
+            public customerRemovedVersion: number;
 
             /**
              * Encodes the specified TombstoneRow message. Does not implicitly {@link ringfold.internal.TombstoneRow.verify|verify} messages.
@@ -4792,6 +4842,9 @@ export namespace ringfold {
 
             /** AppendIdRow hasNoEvents */
             hasNoEvents?: (boolean|undefined);
+
+            /** AppendIdRow valueVersion */
+            valueVersion?: (number|undefined);
         }
 
         /** Represents an AppendIdRow. */
@@ -4820,6 +4873,9 @@ export namespace ringfold {
 
             /** AppendIdRow hasNoEvents. */
             public hasNoEvents: boolean;
+
+            /** AppendIdRow valueVersion. */
+            public valueVersion: number;
 
             /**
              * Encodes the specified AppendIdRow message. Does not implicitly {@link ringfold.internal.AppendIdRow.verify|verify} messages.
@@ -5594,6 +5650,9 @@ export namespace ringfold {
 
             /** ExportCursor value */
             value?: (Uint8Array|undefined);
+
+            /** ExportCursor appendId */
+            appendId?: (Uint8Array|undefined);
         }
 
         /** Represents an ExportCursor. */
@@ -5616,6 +5675,9 @@ export namespace ringfold {
 
             /** ExportCursor value. */
             public value: Uint8Array;
+
+            /** ExportCursor appendId. */
+            public appendId: Uint8Array;
 
             /**
              * Encodes the specified ExportCursor message. Does not implicitly {@link ringfold.internal.ExportCursor.verify|verify} messages.

@@ -11454,6 +11454,7 @@ export const ringfold = $root.ringfold = (() => {
              * @property {Uint8Array|undefined} [value] ValueRow value
              * @property {number|undefined} [version] ValueRow version
              * @property {number|undefined} [expiresAtMs] ValueRow expiresAtMs
+             * @property {number|undefined} [index] ValueRow index
              */
 
             /**
@@ -11496,6 +11497,14 @@ export const ringfold = $root.ringfold = (() => {
             ValueRow.prototype.expiresAtMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
 
             /**
+             * ValueRow index.
+             * @member {number} index
+             * @memberof ringfold.internal.ValueRow
+             * @instance
+             */
+            ValueRow.prototype.index = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
              * Encodes the specified ValueRow message. Does not implicitly {@link ringfold.internal.ValueRow.verify|verify} messages.
              * @function encode
              * @memberof ringfold.internal.ValueRow
@@ -11517,6 +11526,8 @@ export const ringfold = $root.ringfold = (() => {
                     writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.version);
                 if (message.expiresAtMs != null && Object.hasOwnProperty.call(message, "expiresAtMs"))
                     writer.uint32(/* id 3, wireType 0 =*/24).int64(message.expiresAtMs);
+                if (message.index != null && Object.hasOwnProperty.call(message, "index"))
+                    writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.index);
                 return writer;
             };
 
@@ -11566,6 +11577,10 @@ export const ringfold = $root.ringfold = (() => {
                             message.expiresAtMs = reader.int64();
                             break;
                         }
+                    case 4: {
+                            message.index = reader.uint64();
+                            break;
+                        }
                     default:
                         reader.skipType(tag & 7, long);
                         break;
@@ -11580,6 +11595,113 @@ export const ringfold = $root.ringfold = (() => {
             };
 
             return ValueRow;
+        })();
+
+        internal.ValueVersionsRow = (function() {
+
+            /**
+             * Properties of a ValueVersionsRow.
+             * @memberof ringfold.internal
+             * @interface IValueVersionsRow
+             * @property {number|undefined} [offset] ValueVersionsRow offset
+             */
+
+            /**
+             * Constructs a new ValueVersionsRow.
+             * @memberof ringfold.internal
+             * @classdesc Represents a ValueVersionsRow.
+             * @implements IValueVersionsRow
+             * @constructor
+             * @param {ringfold.internal.IValueVersionsRow=} [properties] Properties to set
+             */
+            function ValueVersionsRow(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * ValueVersionsRow offset.
+             * @member {number} offset
+             * @memberof ringfold.internal.ValueVersionsRow
+             * @instance
+             */
+            ValueVersionsRow.prototype.offset = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * Encodes the specified ValueVersionsRow message. Does not implicitly {@link ringfold.internal.ValueVersionsRow.verify|verify} messages.
+             * @function encode
+             * @memberof ringfold.internal.ValueVersionsRow
+             * @static
+             * @param {ringfold.internal.IValueVersionsRow} message ValueVersionsRow message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ValueVersionsRow.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.offset != null && Object.hasOwnProperty.call(message, "offset"))
+                    writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.offset);
+                return writer;
+            };
+
+            /**
+             * Decodes a ValueVersionsRow message from the specified reader or buffer.
+             * @function decode
+             * @memberof ringfold.internal.ValueVersionsRow
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {ringfold.internal.ValueVersionsRow} ValueVersionsRow
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ValueVersionsRow.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.ringfold.internal.ValueVersionsRow();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.offset = reader.uint64();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return ValueVersionsRow;
         })();
 
         internal.KeepersRow = (function() {
@@ -13002,6 +13124,7 @@ export const ringfold = $root.ringfold = (() => {
              * @property {Array.<ringfold.internal.TombstoneRow.IStream>|undefined} [streams] TombstoneRow streams
              * @property {number|undefined} [customerRemovedIndex] TombstoneRow customerRemovedIndex
              * @property {Array.<ringfold.internal.TombstoneRow.IStream>|undefined} [cuts] TombstoneRow cuts
+             * @property {number|undefined} [customerRemovedVersion] TombstoneRow customerRemovedVersion
              */
 
             /**
@@ -13046,6 +13169,14 @@ export const ringfold = $root.ringfold = (() => {
             TombstoneRow.prototype.cuts = $util.emptyArray;
 
             /**
+             * TombstoneRow customerRemovedVersion.
+             * @member {number} customerRemovedVersion
+             * @memberof ringfold.internal.TombstoneRow
+             * @instance
+             */
+            TombstoneRow.prototype.customerRemovedVersion = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
              * Encodes the specified TombstoneRow message. Does not implicitly {@link ringfold.internal.TombstoneRow.verify|verify} messages.
              * @function encode
              * @memberof ringfold.internal.TombstoneRow
@@ -13069,6 +13200,8 @@ export const ringfold = $root.ringfold = (() => {
                 if (message.cuts != null && message.cuts.length)
                     for (let i = 0; i < message.cuts.length; ++i)
                         $root.ringfold.internal.TombstoneRow.Stream.encode(message.cuts[i], writer.uint32(/* id 3, wireType 2 =*/26).fork(), q + 1).ldelim();
+                if (message.customerRemovedVersion != null && Object.hasOwnProperty.call(message, "customerRemovedVersion"))
+                    writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.customerRemovedVersion);
                 return writer;
             };
 
@@ -13120,6 +13253,10 @@ export const ringfold = $root.ringfold = (() => {
                             if (!(message.cuts && message.cuts.length))
                                 message.cuts = [];
                             message.cuts.push($root.ringfold.internal.TombstoneRow.Stream.decode(reader, reader.uint32(), undefined, long + 1));
+                            break;
+                        }
+                    case 4: {
+                            message.customerRemovedVersion = reader.uint64();
                             break;
                         }
                     default:
@@ -13332,6 +13469,7 @@ export const ringfold = $root.ringfold = (() => {
              * @property {Uint8Array|undefined} [requestDigest] AppendIdRow requestDigest
              * @property {boolean|undefined} [beganStream] AppendIdRow beganStream
              * @property {boolean|undefined} [hasNoEvents] AppendIdRow hasNoEvents
+             * @property {number|undefined} [valueVersion] AppendIdRow valueVersion
              */
 
             /**
@@ -13398,6 +13536,14 @@ export const ringfold = $root.ringfold = (() => {
             AppendIdRow.prototype.hasNoEvents = false;
 
             /**
+             * AppendIdRow valueVersion.
+             * @member {number} valueVersion
+             * @memberof ringfold.internal.AppendIdRow
+             * @instance
+             */
+            AppendIdRow.prototype.valueVersion = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
              * Encodes the specified AppendIdRow message. Does not implicitly {@link ringfold.internal.AppendIdRow.verify|verify} messages.
              * @function encode
              * @memberof ringfold.internal.AppendIdRow
@@ -13425,6 +13571,8 @@ export const ringfold = $root.ringfold = (() => {
                     writer.uint32(/* id 5, wireType 0 =*/40).bool(message.beganStream);
                 if (message.hasNoEvents != null && Object.hasOwnProperty.call(message, "hasNoEvents"))
                     writer.uint32(/* id 6, wireType 0 =*/48).bool(message.hasNoEvents);
+                if (message.valueVersion != null && Object.hasOwnProperty.call(message, "valueVersion"))
+                    writer.uint32(/* id 7, wireType 0 =*/56).uint64(message.valueVersion);
                 return writer;
             };
 
@@ -13484,6 +13632,10 @@ export const ringfold = $root.ringfold = (() => {
                         }
                     case 6: {
                             message.hasNoEvents = reader.bool();
+                            break;
+                        }
+                    case 7: {
+                            message.valueVersion = reader.uint64();
                             break;
                         }
                     default:
@@ -15543,6 +15695,7 @@ export const ringfold = $root.ringfold = (() => {
              * @property {Uint8Array|undefined} [commit] ExportCursor commit
              * @property {Uint8Array|undefined} [tombstone] ExportCursor tombstone
              * @property {Uint8Array|undefined} [value] ExportCursor value
+             * @property {Uint8Array|undefined} [appendId] ExportCursor appendId
              */
 
             /**
@@ -15593,6 +15746,14 @@ export const ringfold = $root.ringfold = (() => {
             ExportCursor.prototype.value = $util.newBuffer([]);
 
             /**
+             * ExportCursor appendId.
+             * @member {Uint8Array} appendId
+             * @memberof ringfold.internal.ExportCursor
+             * @instance
+             */
+            ExportCursor.prototype.appendId = $util.newBuffer([]);
+
+            /**
              * Encodes the specified ExportCursor message. Does not implicitly {@link ringfold.internal.ExportCursor.verify|verify} messages.
              * @function encode
              * @memberof ringfold.internal.ExportCursor
@@ -15616,6 +15777,8 @@ export const ringfold = $root.ringfold = (() => {
                     writer.uint32(/* id 3, wireType 2 =*/26).bytes(message.tombstone);
                 if (message.value != null && Object.hasOwnProperty.call(message, "value"))
                     writer.uint32(/* id 4, wireType 2 =*/34).bytes(message.value);
+                if (message.appendId != null && Object.hasOwnProperty.call(message, "appendId"))
+                    writer.uint32(/* id 5, wireType 2 =*/42).bytes(message.appendId);
                 return writer;
             };
 
@@ -15667,6 +15830,10 @@ export const ringfold = $root.ringfold = (() => {
                         }
                     case 4: {
                             message.value = reader.bytes();
+                            break;
+                        }
+                    case 5: {
+                            message.appendId = reader.bytes();
                             break;
                         }
                     default:

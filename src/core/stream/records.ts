@@ -26,7 +26,7 @@ export interface StreamHead {
 /** A value that the customer has. Its bytes are in a row of their own. */
 export interface ValueHead {
   name: string;
-  /** The index of the log entry that put it. */
+  /** Grows with every put. Compare it with other versions only, never with a log index. */
   version: number;
   /** 0: it stays. */
   expiresAtMs: number;
@@ -35,6 +35,13 @@ export interface ValueHead {
 /** What a value row holds. */
 export interface StoredValue extends Omit<ValueHead, 'name'> {
   value: Uint8Array;
+  /** Undefined: the same as `version`. Read it with `writtenAtIndex`. */
+  index?: number;
+}
+
+/** The index of the log entry that wrote a value. */
+export function writtenAtIndex({ index, version }: Pick<StoredValue, 'index' | 'version'>): number {
+  return index ?? version;
 }
 
 /** What is known of a customer besides the events. */
@@ -68,6 +75,28 @@ export interface Tombstone {
   cuts?: readonly RemovedStream[];
   /** Of the last removal of the whole customer in the partition's log; undefined when none is known. */
   customerRemovedIndex?: number;
+  /** Undefined: the same as `customerRemovedIndex`. Read it with `removedValueVersion`. */
+  customerRemovedVersion?: number;
+}
+
+/** The last removal of the whole customer took the values up to this version. 0: there was no such removal. */
+export function removedValueVersion(tombstone: Tombstone | undefined): number {
+  return tombstone?.customerRemovedVersion ?? tombstone?.customerRemovedIndex ?? 0;
+}
+
+/**
+ * Whether a removal has taken a value of a copy. A value that lives beside the removal's own tombstone was written after it,
+ * whatever its version: `restore --customer` brings values back at their old versions.
+ *
+ * @param removedVersion the `removedValueVersion` of the removal
+ * @param tombstone the customer's, in the copy that has the value
+ */
+export function isValueRemoved(
+  version: number,
+  removedVersion: number,
+  tombstone: Tombstone | undefined,
+): boolean {
+  return version <= removedVersion && removedValueVersion(tombstone) < removedVersion;
 }
 
 /** Up to where the events of a stream are gone, whether somebody removed them or they were not retained. */
@@ -90,6 +119,13 @@ export interface AppendRecord {
   beganStream?: boolean;
   /** Only values were written: the revisions mean nothing. */
   hasNoEvents?: boolean;
+  /** Undefined: the same as `index`. Read it with `valueVersionOf`. */
+  valueVersion?: number;
+}
+
+/** The version that an append gave to its values, if it had any. */
+export function valueVersionOf({ valueVersion, index }: AppendRecord): number {
+  return valueVersion ?? index;
 }
 
 /** A folded state as stored. */

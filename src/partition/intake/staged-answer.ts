@@ -1,6 +1,6 @@
 /** What a write is answered that has passed stages, the first time and at each retry. See ADR 23. */
 import type { WriteRequest, WriteResult } from '../../core/customer-store.js';
-import type { AppendRecord } from '../../core/stream/records.js';
+import { type AppendRecord, valueVersionOf } from '../../core/stream/records.js';
 import { utf8Bytes } from '../../lib/bytes.js';
 import type { Digest } from '../../ports/digest.js';
 import { reused } from '../apply-append.js';
@@ -30,7 +30,7 @@ export function firstAnswer(
   address: CustomerAddress,
   rows: CustomerRows,
   digest: Digest,
-): { streams: KeptStreams; index: number } | undefined {
+): { streams: KeptStreams; index: number; valueVersion: number } | undefined {
   const { appendId, streams } = request;
   const recordOf = (id: Uint8Array) => rows.latestAppend(rows.appendKey(address, id));
   const first = appendId.length === 0 ? undefined : recordOf(appendId);
@@ -40,6 +40,7 @@ export function firstAnswer(
   const answer = (records: readonly (AppendRecord | undefined)[]) => ({
     streams: records.map((record) => record && appendedStream(record)),
     index: first.index,
+    valueVersion: valueVersionOf(first),
   });
   // The row of the id itself is that of the first stream that kept events, if any did.
   const candidates = [...streams.map((_, at) => further.with(at, first)), further];
