@@ -9,7 +9,7 @@ import {
   encodeStoredValue,
   encodeTombstone,
 } from '../../codec/rows.js';
-import type { RemovedStream } from '../../core/stream/records.js';
+import { type RemovedStream, removedValueVersion, valueVersionOf } from '../../core/stream/records.js';
 import type { BackupRow, BackupRowKind } from './backup-rows.js';
 
 type Stamp = (value: Uint8Array, index: number, sourceIndexBase: number) => Uint8Array;
@@ -25,7 +25,7 @@ const STAMPS: Record<BackupRowKind, Stamp> = {
   // It has no index. Releases differ in the defaults that they write out, and digests must not.
   customer: (value) => encodeCustomerRecord(decodeCustomerRecord(value)),
   cut: (value) => value,
-  value: (value) => encodeStoredValue(decodeStoredValue(value)),
+  value: (value, index) => encodeStoredValue({ ...decodeStoredValue(value), index }),
   commit(value, index, sourceIndexBase) {
     const earlier = outlineOfCommit(value);
     return commitWithIndexes(earlier.content, index, earlier.originIndex || earlier.index + sourceIndexBase);
@@ -33,7 +33,7 @@ const STAMPS: Record<BackupRowKind, Stamp> = {
   appendId(value, index) {
     const record = decodeAppendRecord(value);
     // Index 0 marks an append whose events were removed elsewhere.
-    if (record.index > 0) record.index = index;
+    if (record.index > 0) [record.valueVersion, record.index] = [valueVersionOf(record), index];
     return encodeAppendRecord(record);
   },
 };
@@ -63,10 +63,14 @@ function stampTombstone(
   index: number,
   originIndexOf: (removal: RemovedStream) => number | undefined,
 ): Uint8Array {
-  const { streams, cuts, customerRemovedIndex } = decodeTombstone(value);
+  const tombstone = decodeTombstone(value);
+  const { streams, cuts, customerRemovedIndex } = tombstone;
   return encodeTombstone({
     streams: streams.map((stream) => ({ ...stream, index, originIndex: originIndexOf(stream) })),
     ...(cuts && { cuts: cuts.map((cut) => ({ ...cut, index })) }),
-    ...(customerRemovedIndex && { customerRemovedIndex: index }),
+    ...(customerRemovedIndex && {
+      customerRemovedIndex: index,
+      customerRemovedVersion: removedValueVersion(tombstone),
+    }),
   });
 }
