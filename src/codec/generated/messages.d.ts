@@ -949,6 +949,233 @@ export namespace ringfold {
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.internal.EncodedExchangeCall;
         }
 
+        /** Properties of a KeepersChunk. */
+        interface IKeepersChunk {
+
+            /** KeepersChunk keepers */
+            keepers?: (ringfold.internal.KeepersChunk.IKeeper[]|undefined);
+
+            /** KeepersChunk keeperId */
+            keeperId?: (string|undefined);
+
+            /** KeepersChunk customers */
+            customers?: (ringfold.internal.KeepersChunk.ICustomerKeys[]|undefined);
+
+            /** KeepersChunk totals */
+            totals?: (ringfold.internal.KeepersChunk.ITotal[]|undefined);
+
+            /** KeepersChunk totalsBefore */
+            totalsBefore?: (number|undefined);
+        }
+
+        /** Represents a KeepersChunk. */
+        class KeepersChunk implements IKeepersChunk {
+
+            /**
+             * Constructs a new KeepersChunk.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: ringfold.internal.IKeepersChunk);
+
+            /** KeepersChunk keepers. */
+            public keepers: ringfold.internal.KeepersChunk.Keeper[];
+
+            /** KeepersChunk keeperId. */
+            public keeperId: string;
+
+            /** KeepersChunk customers. */
+            public customers: ringfold.internal.KeepersChunk.CustomerKeys[];
+
+            /** KeepersChunk totals. */
+            public totals: ringfold.internal.KeepersChunk.Total[];
+
+            /** KeepersChunk totalsBefore. */
+            public totalsBefore: number;
+
+            /**
+             * Encodes the specified KeepersChunk message. Does not implicitly {@link ringfold.internal.KeepersChunk.verify|verify} messages.
+             * @param message KeepersChunk message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: ringfold.internal.IKeepersChunk, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a KeepersChunk message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns KeepersChunk
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.internal.KeepersChunk;
+        }
+
+        namespace KeepersChunk {
+
+            /** Properties of a Keeper. */
+            interface IKeeper {
+
+                /** Keeper id */
+                id?: (string|undefined);
+
+                /** Keeper aggregateType */
+                aggregateType?: (string|undefined);
+
+                /** Keeper isByCustomer */
+                isByCustomer?: (boolean|undefined);
+
+                /** Keeper fingerprint */
+                fingerprint?: (string|undefined);
+
+                /** Keeper cursor */
+                cursor?: (Uint8Array|undefined);
+
+                /** Keeper hasRows */
+                hasRows?: (boolean|undefined);
+            }
+
+            /** Represents a Keeper. */
+            class Keeper implements IKeeper {
+
+                /**
+                 * Constructs a new Keeper.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: ringfold.internal.KeepersChunk.IKeeper);
+
+                /** Keeper id. */
+                public id: string;
+
+                /** Keeper aggregateType. */
+                public aggregateType: string;
+
+                /** Keeper isByCustomer. */
+                public isByCustomer: boolean;
+
+                /** Keeper fingerprint. */
+                public fingerprint: string;
+
+                /** Keeper cursor. */
+                public cursor: Uint8Array;
+
+                /** Keeper hasRows. */
+                public hasRows: boolean;
+
+                /**
+                 * Encodes the specified Keeper message. Does not implicitly {@link ringfold.internal.KeepersChunk.Keeper.verify|verify} messages.
+                 * @param message Keeper message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: ringfold.internal.KeepersChunk.IKeeper, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a Keeper message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns Keeper
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.internal.KeepersChunk.Keeper;
+            }
+
+            /** Properties of a CustomerKeys. */
+            interface ICustomerKeys {
+
+                /** CustomerKeys customerId */
+                customerId?: (string|undefined);
+
+                /** CustomerKeys keys */
+                keys?: (Uint8Array[]|undefined);
+            }
+
+            /** Represents a CustomerKeys. */
+            class CustomerKeys implements ICustomerKeys {
+
+                /**
+                 * Constructs a new CustomerKeys.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: ringfold.internal.KeepersChunk.ICustomerKeys);
+
+                /** CustomerKeys customerId. */
+                public customerId: string;
+
+                /** CustomerKeys keys. */
+                public keys: Uint8Array[];
+
+                /**
+                 * Encodes the specified CustomerKeys message. Does not implicitly {@link ringfold.internal.KeepersChunk.CustomerKeys.verify|verify} messages.
+                 * @param message CustomerKeys message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: ringfold.internal.KeepersChunk.ICustomerKeys, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a CustomerKeys message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns CustomerKeys
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.internal.KeepersChunk.CustomerKeys;
+            }
+
+            /** Properties of a Total. */
+            interface ITotal {
+
+                /** Total key */
+                key?: (Uint8Array|undefined);
+
+                /** Total value */
+                value?: (Uint8Array|undefined);
+
+                /** Total expiresAtMs */
+                expiresAtMs?: (number|undefined);
+            }
+
+            /** Represents a Total. */
+            class Total implements ITotal {
+
+                /**
+                 * Constructs a new Total.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: ringfold.internal.KeepersChunk.ITotal);
+
+                /** Total key. */
+                public key: Uint8Array;
+
+                /** Total value. */
+                public value: Uint8Array;
+
+                /** Total expiresAtMs. */
+                public expiresAtMs: number;
+
+                /**
+                 * Encodes the specified Total message. Does not implicitly {@link ringfold.internal.KeepersChunk.Total.verify|verify} messages.
+                 * @param message Total message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: ringfold.internal.KeepersChunk.ITotal, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a Total message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns Total
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.internal.KeepersChunk.Total;
+            }
+        }
+
         /** Properties of a CustomerCommand. */
         interface ICustomerCommand {
 

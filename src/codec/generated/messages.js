@@ -2678,6 +2678,630 @@ export const ringfold = $root.ringfold = (() => {
             return EncodedExchangeCall;
         })();
 
+        internal.KeepersChunk = (function() {
+
+            /**
+             * Properties of a KeepersChunk.
+             * @memberof ringfold.internal
+             * @interface IKeepersChunk
+             * @property {Array.<ringfold.internal.KeepersChunk.IKeeper>|undefined} [keepers] KeepersChunk keepers
+             * @property {string|undefined} [keeperId] KeepersChunk keeperId
+             * @property {Array.<ringfold.internal.KeepersChunk.ICustomerKeys>|undefined} [customers] KeepersChunk customers
+             * @property {Array.<ringfold.internal.KeepersChunk.ITotal>|undefined} [totals] KeepersChunk totals
+             * @property {number|undefined} [totalsBefore] KeepersChunk totalsBefore
+             */
+
+            /**
+             * Constructs a new KeepersChunk.
+             * @memberof ringfold.internal
+             * @classdesc Represents a KeepersChunk.
+             * @implements IKeepersChunk
+             * @constructor
+             * @param {ringfold.internal.IKeepersChunk=} [properties] Properties to set
+             */
+            function KeepersChunk(properties) {
+                this.keepers = [];
+                this.customers = [];
+                this.totals = [];
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * KeepersChunk keepers.
+             * @member {Array.<ringfold.internal.KeepersChunk.Keeper>} keepers
+             * @memberof ringfold.internal.KeepersChunk
+             * @instance
+             */
+            KeepersChunk.prototype.keepers = $util.emptyArray;
+
+            /**
+             * KeepersChunk keeperId.
+             * @member {string} keeperId
+             * @memberof ringfold.internal.KeepersChunk
+             * @instance
+             */
+            KeepersChunk.prototype.keeperId = "";
+
+            /**
+             * KeepersChunk customers.
+             * @member {Array.<ringfold.internal.KeepersChunk.CustomerKeys>} customers
+             * @memberof ringfold.internal.KeepersChunk
+             * @instance
+             */
+            KeepersChunk.prototype.customers = $util.emptyArray;
+
+            /**
+             * KeepersChunk totals.
+             * @member {Array.<ringfold.internal.KeepersChunk.Total>} totals
+             * @memberof ringfold.internal.KeepersChunk
+             * @instance
+             */
+            KeepersChunk.prototype.totals = $util.emptyArray;
+
+            /**
+             * KeepersChunk totalsBefore.
+             * @member {number} totalsBefore
+             * @memberof ringfold.internal.KeepersChunk
+             * @instance
+             */
+            KeepersChunk.prototype.totalsBefore = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * Encodes the specified KeepersChunk message. Does not implicitly {@link ringfold.internal.KeepersChunk.verify|verify} messages.
+             * @function encode
+             * @memberof ringfold.internal.KeepersChunk
+             * @static
+             * @param {ringfold.internal.IKeepersChunk} message KeepersChunk message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            KeepersChunk.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.keepers != null && message.keepers.length)
+                    for (let i = 0; i < message.keepers.length; ++i)
+                        $root.ringfold.internal.KeepersChunk.Keeper.encode(message.keepers[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+                if (message.keeperId != null && Object.hasOwnProperty.call(message, "keeperId"))
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.keeperId);
+                if (message.customers != null && message.customers.length)
+                    for (let i = 0; i < message.customers.length; ++i)
+                        $root.ringfold.internal.KeepersChunk.CustomerKeys.encode(message.customers[i], writer.uint32(/* id 3, wireType 2 =*/26).fork(), q + 1).ldelim();
+                if (message.totals != null && message.totals.length)
+                    for (let i = 0; i < message.totals.length; ++i)
+                        $root.ringfold.internal.KeepersChunk.Total.encode(message.totals[i], writer.uint32(/* id 4, wireType 2 =*/34).fork(), q + 1).ldelim();
+                if (message.totalsBefore != null && Object.hasOwnProperty.call(message, "totalsBefore"))
+                    writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.totalsBefore);
+                return writer;
+            };
+
+            /**
+             * Decodes a KeepersChunk message from the specified reader or buffer.
+             * @function decode
+             * @memberof ringfold.internal.KeepersChunk
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {ringfold.internal.KeepersChunk} KeepersChunk
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            KeepersChunk.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.ringfold.internal.KeepersChunk();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            if (!(message.keepers && message.keepers.length))
+                                message.keepers = [];
+                            message.keepers.push($root.ringfold.internal.KeepersChunk.Keeper.decode(reader, reader.uint32(), undefined, long + 1));
+                            break;
+                        }
+                    case 2: {
+                            message.keeperId = reader.string();
+                            break;
+                        }
+                    case 3: {
+                            if (!(message.customers && message.customers.length))
+                                message.customers = [];
+                            message.customers.push($root.ringfold.internal.KeepersChunk.CustomerKeys.decode(reader, reader.uint32(), undefined, long + 1));
+                            break;
+                        }
+                    case 4: {
+                            if (!(message.totals && message.totals.length))
+                                message.totals = [];
+                            message.totals.push($root.ringfold.internal.KeepersChunk.Total.decode(reader, reader.uint32(), undefined, long + 1));
+                            break;
+                        }
+                    case 5: {
+                            message.totalsBefore = reader.uint64();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            KeepersChunk.Keeper = (function() {
+
+                /**
+                 * Properties of a Keeper.
+                 * @memberof ringfold.internal.KeepersChunk
+                 * @interface IKeeper
+                 * @property {string|undefined} [id] Keeper id
+                 * @property {string|undefined} [aggregateType] Keeper aggregateType
+                 * @property {boolean|undefined} [isByCustomer] Keeper isByCustomer
+                 * @property {string|undefined} [fingerprint] Keeper fingerprint
+                 * @property {Uint8Array|undefined} [cursor] Keeper cursor
+                 * @property {boolean|undefined} [hasRows] Keeper hasRows
+                 */
+
+                /**
+                 * Constructs a new Keeper.
+                 * @memberof ringfold.internal.KeepersChunk
+                 * @classdesc Represents a Keeper.
+                 * @implements IKeeper
+                 * @constructor
+                 * @param {ringfold.internal.KeepersChunk.IKeeper=} [properties] Properties to set
+                 */
+                function Keeper(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * Keeper id.
+                 * @member {string} id
+                 * @memberof ringfold.internal.KeepersChunk.Keeper
+                 * @instance
+                 */
+                Keeper.prototype.id = "";
+
+                /**
+                 * Keeper aggregateType.
+                 * @member {string} aggregateType
+                 * @memberof ringfold.internal.KeepersChunk.Keeper
+                 * @instance
+                 */
+                Keeper.prototype.aggregateType = "";
+
+                /**
+                 * Keeper isByCustomer.
+                 * @member {boolean} isByCustomer
+                 * @memberof ringfold.internal.KeepersChunk.Keeper
+                 * @instance
+                 */
+                Keeper.prototype.isByCustomer = false;
+
+                /**
+                 * Keeper fingerprint.
+                 * @member {string} fingerprint
+                 * @memberof ringfold.internal.KeepersChunk.Keeper
+                 * @instance
+                 */
+                Keeper.prototype.fingerprint = "";
+
+                /**
+                 * Keeper cursor.
+                 * @member {Uint8Array} cursor
+                 * @memberof ringfold.internal.KeepersChunk.Keeper
+                 * @instance
+                 */
+                Keeper.prototype.cursor = $util.newBuffer([]);
+
+                /**
+                 * Keeper hasRows.
+                 * @member {boolean} hasRows
+                 * @memberof ringfold.internal.KeepersChunk.Keeper
+                 * @instance
+                 */
+                Keeper.prototype.hasRows = false;
+
+                /**
+                 * Encodes the specified Keeper message. Does not implicitly {@link ringfold.internal.KeepersChunk.Keeper.verify|verify} messages.
+                 * @function encode
+                 * @memberof ringfold.internal.KeepersChunk.Keeper
+                 * @static
+                 * @param {ringfold.internal.KeepersChunk.IKeeper} message Keeper message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                Keeper.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.id != null && Object.hasOwnProperty.call(message, "id"))
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.id);
+                    if (message.aggregateType != null && Object.hasOwnProperty.call(message, "aggregateType"))
+                        writer.uint32(/* id 2, wireType 2 =*/18).string(message.aggregateType);
+                    if (message.isByCustomer != null && Object.hasOwnProperty.call(message, "isByCustomer"))
+                        writer.uint32(/* id 3, wireType 0 =*/24).bool(message.isByCustomer);
+                    if (message.fingerprint != null && Object.hasOwnProperty.call(message, "fingerprint"))
+                        writer.uint32(/* id 4, wireType 2 =*/34).string(message.fingerprint);
+                    if (message.cursor != null && Object.hasOwnProperty.call(message, "cursor"))
+                        writer.uint32(/* id 5, wireType 2 =*/42).bytes(message.cursor);
+                    if (message.hasRows != null && Object.hasOwnProperty.call(message, "hasRows"))
+                        writer.uint32(/* id 6, wireType 0 =*/48).bool(message.hasRows);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a Keeper message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof ringfold.internal.KeepersChunk.Keeper
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {ringfold.internal.KeepersChunk.Keeper} Keeper
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                Keeper.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.ringfold.internal.KeepersChunk.Keeper();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.id = reader.string();
+                                break;
+                            }
+                        case 2: {
+                                message.aggregateType = reader.string();
+                                break;
+                            }
+                        case 3: {
+                                message.isByCustomer = reader.bool();
+                                break;
+                            }
+                        case 4: {
+                                message.fingerprint = reader.string();
+                                break;
+                            }
+                        case 5: {
+                                message.cursor = reader.bytes();
+                                break;
+                            }
+                        case 6: {
+                                message.hasRows = reader.bool();
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return Keeper;
+            })();
+
+            KeepersChunk.CustomerKeys = (function() {
+
+                /**
+                 * Properties of a CustomerKeys.
+                 * @memberof ringfold.internal.KeepersChunk
+                 * @interface ICustomerKeys
+                 * @property {string|undefined} [customerId] CustomerKeys customerId
+                 * @property {Array.<Uint8Array>|undefined} [keys] CustomerKeys keys
+                 */
+
+                /**
+                 * Constructs a new CustomerKeys.
+                 * @memberof ringfold.internal.KeepersChunk
+                 * @classdesc Represents a CustomerKeys.
+                 * @implements ICustomerKeys
+                 * @constructor
+                 * @param {ringfold.internal.KeepersChunk.ICustomerKeys=} [properties] Properties to set
+                 */
+                function CustomerKeys(properties) {
+                    this.keys = [];
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * CustomerKeys customerId.
+                 * @member {string} customerId
+                 * @memberof ringfold.internal.KeepersChunk.CustomerKeys
+                 * @instance
+                 */
+                CustomerKeys.prototype.customerId = "";
+
+                /**
+                 * CustomerKeys keys.
+                 * @member {Array.<Uint8Array>} keys
+                 * @memberof ringfold.internal.KeepersChunk.CustomerKeys
+                 * @instance
+                 */
+                CustomerKeys.prototype.keys = $util.emptyArray;
+
+                /**
+                 * Encodes the specified CustomerKeys message. Does not implicitly {@link ringfold.internal.KeepersChunk.CustomerKeys.verify|verify} messages.
+                 * @function encode
+                 * @memberof ringfold.internal.KeepersChunk.CustomerKeys
+                 * @static
+                 * @param {ringfold.internal.KeepersChunk.ICustomerKeys} message CustomerKeys message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                CustomerKeys.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.customerId != null && Object.hasOwnProperty.call(message, "customerId"))
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.customerId);
+                    if (message.keys != null && message.keys.length)
+                        for (let i = 0; i < message.keys.length; ++i)
+                            writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.keys[i]);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a CustomerKeys message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof ringfold.internal.KeepersChunk.CustomerKeys
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {ringfold.internal.KeepersChunk.CustomerKeys} CustomerKeys
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                CustomerKeys.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.ringfold.internal.KeepersChunk.CustomerKeys();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.customerId = reader.string();
+                                break;
+                            }
+                        case 2: {
+                                if (!(message.keys && message.keys.length))
+                                    message.keys = [];
+                                message.keys.push(reader.bytes());
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return CustomerKeys;
+            })();
+
+            KeepersChunk.Total = (function() {
+
+                /**
+                 * Properties of a Total.
+                 * @memberof ringfold.internal.KeepersChunk
+                 * @interface ITotal
+                 * @property {Uint8Array|undefined} [key] Total key
+                 * @property {Uint8Array|undefined} [value] Total value
+                 * @property {number|undefined} [expiresAtMs] Total expiresAtMs
+                 */
+
+                /**
+                 * Constructs a new Total.
+                 * @memberof ringfold.internal.KeepersChunk
+                 * @classdesc Represents a Total.
+                 * @implements ITotal
+                 * @constructor
+                 * @param {ringfold.internal.KeepersChunk.ITotal=} [properties] Properties to set
+                 */
+                function Total(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * Total key.
+                 * @member {Uint8Array} key
+                 * @memberof ringfold.internal.KeepersChunk.Total
+                 * @instance
+                 */
+                Total.prototype.key = $util.newBuffer([]);
+
+                /**
+                 * Total value.
+                 * @member {Uint8Array} value
+                 * @memberof ringfold.internal.KeepersChunk.Total
+                 * @instance
+                 */
+                Total.prototype.value = $util.newBuffer([]);
+
+                /**
+                 * Total expiresAtMs.
+                 * @member {number} expiresAtMs
+                 * @memberof ringfold.internal.KeepersChunk.Total
+                 * @instance
+                 */
+                Total.prototype.expiresAtMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+
+                /**
+                 * Encodes the specified Total message. Does not implicitly {@link ringfold.internal.KeepersChunk.Total.verify|verify} messages.
+                 * @function encode
+                 * @memberof ringfold.internal.KeepersChunk.Total
+                 * @static
+                 * @param {ringfold.internal.KeepersChunk.ITotal} message Total message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                Total.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.key != null && Object.hasOwnProperty.call(message, "key"))
+                        writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.key);
+                    if (message.value != null && Object.hasOwnProperty.call(message, "value"))
+                        writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.value);
+                    if (message.expiresAtMs != null && Object.hasOwnProperty.call(message, "expiresAtMs"))
+                        writer.uint32(/* id 3, wireType 0 =*/24).int64(message.expiresAtMs);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a Total message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof ringfold.internal.KeepersChunk.Total
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {ringfold.internal.KeepersChunk.Total} Total
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                Total.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.ringfold.internal.KeepersChunk.Total();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.key = reader.bytes();
+                                break;
+                            }
+                        case 2: {
+                                message.value = reader.bytes();
+                                break;
+                            }
+                        case 3: {
+                                message.expiresAtMs = reader.int64();
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return Total;
+            })();
+
+            return KeepersChunk;
+        })();
+
         internal.CustomerCommand = (function() {
 
             /**

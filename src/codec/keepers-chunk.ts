@@ -1,0 +1,53 @@
+/** Views and consumers in a backup ↔ bytes: proto/ringfold/internal/keepers.proto. Decoding throws on other bytes. */
+import type { KeepersChunk } from '../core/stream/keepers-chunk.js';
+import { NO_BYTES } from '../lib/bytes.js';
+import { decodeCursor, encodeCursor } from './checkpoint.js';
+import { ringfold } from './generated/messages.js';
+
+const { KeepersChunk: Message } = ringfold.internal;
+
+export function encodeKeepersChunk(chunk: KeepersChunk): Uint8Array {
+  if (chunk.kind === 'list') {
+    const keepers = chunk.keepers.map((keeper) => ({ ...keeper, cursor: encodeCursor(keeper.cursor) }));
+    return Message.encode({ keepers }).finish();
+  }
+  const { keeperId, customers, totals, totalsBefore } = chunk;
+  return Message.encode({
+    keeperId,
+    customers: customers.map(({ customerId, keys }) => ({ customerId, keys: [...keys] })),
+    totals: totals.map(({ key, value, expiresAtMs }) => ({
+      key,
+      value,
+      expiresAtMs: expiresAtMs || undefined,
+    })),
+    totalsBefore,
+  }).finish();
+}
+
+export function decodeKeepersChunk(bytes: Uint8Array): KeepersChunk {
+  const { keepers, keeperId, customers, totals, totalsBefore } = Message.decode(bytes);
+  if (keeperId === '') {
+    return {
+      kind: 'list',
+      keepers: keepers.map((keeper) => ({
+        id: keeper.id ?? '',
+        aggregateType: keeper.aggregateType ?? '',
+        isByCustomer: keeper.isByCustomer ?? false,
+        fingerprint: keeper.fingerprint ?? '',
+        cursor: decodeCursor(keeper.cursor ?? NO_BYTES),
+        hasRows: keeper.hasRows ?? false,
+      })),
+    };
+  }
+  return {
+    kind: 'rows',
+    keeperId,
+    customers: customers.map(({ customerId, keys }) => ({ customerId: customerId ?? '', keys: keys ?? [] })),
+    totals: totals.map(({ key, value, expiresAtMs }) => ({
+      key: key ?? NO_BYTES,
+      value: value ?? NO_BYTES,
+      expiresAtMs: expiresAtMs ?? 0,
+    })),
+    ...(totalsBefore > 0 && { totalsBefore }),
+  };
+}

@@ -1,0 +1,54 @@
+/** Views and consumers as a backup holds them: see proto/ringfold/internal/keepers.proto. */
+import type { Cursor } from './cursor.js';
+import type { KeeperRecord, Total } from './keepers.js';
+
+export type KeeperDefinition = Pick<KeeperRecord, 'id' | 'aggregateType' | 'isByCustomer' | 'fingerprint'>;
+
+export interface BackedUpKeeper extends KeeperDefinition {
+  /** It has only inherited positions, so it does not depend on the log of any partition. */
+  readonly cursor: Cursor;
+  /** False: the view is rebuilt from the events, and its cursor is at the beginning. */
+  readonly hasRows: boolean;
+}
+
+export interface KeeperList {
+  readonly kind: 'list';
+  readonly keepers: readonly BackedUpKeeper[];
+}
+
+export interface KeeperRowsChunk {
+  readonly kind: 'rows';
+  readonly keeperId: string;
+  readonly customers: readonly CustomerKeys[];
+  /** A consumer's rows are totals by customer. */
+  readonly totals: readonly KeyedTotal[];
+  /** In a restore of totals that are not by customer: how many earlier steps have brought to the partition. */
+  readonly totalsBefore?: number;
+}
+
+export type KeepersChunk = KeeperList | KeeperRowsChunk;
+
+export interface CustomerKeys {
+  readonly customerId: string;
+  /** Encoded, oldest first. */
+  readonly keys: readonly Uint8Array[];
+}
+
+export interface KeyedTotal extends Total {
+  readonly key: Uint8Array;
+}
+
+/** A chunk ends with the row that passes this size. */
+export const KEEPERS_CHUNK_BYTES = 256 * 1024;
+
+const ROW_OVERHEAD_BYTES = 16;
+
+export function keeperRowBytes(row: CustomerKeys | KeyedTotal): number {
+  if ('value' in row) return ROW_OVERHEAD_BYTES + row.key.length + row.value.length;
+  return row.keys.reduce((sum, key) => sum + key.length, ROW_OVERHEAD_BYTES + row.customerId.length);
+}
+
+/** Totals that are not by customer include what removed customers have added, so events cannot rebuild them. */
+export function hasSharedTotals({ id, isByCustomer }: KeeperDefinition): boolean {
+  return id.startsWith('projection/') && !isByCustomer;
+}
