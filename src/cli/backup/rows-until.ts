@@ -1,5 +1,11 @@
 import { decodeAppendRecord, decodeCommit } from '../../codec/rows.js';
-import { goneOf, headOf, type RemovedStream, type StreamHead } from '../../core/stream/records.js';
+import {
+  goneOf,
+  headOf,
+  type RemovedStream,
+  removedValueVersion,
+  type StreamHead,
+} from '../../core/stream/records.js';
 import { hexText } from '../../lib/bytes.js';
 import { type BackupRow, storeKeyOf, streamOf } from '../../partition/backup/backup-rows.js';
 import { parseDigestKey } from '../../partition/keys.js';
@@ -60,11 +66,12 @@ class CustomerUntil {
     valuesOf: { heads: CustomerHeads; index: number },
     untilMs: number,
   ) {
-    // A retry of a value write from before a removal must not bring the value back, so its append id stays.
-    const removedAtIndex = newest.tombstone?.customerRemovedIndex ?? 0;
+    const isRemovedSince =
+      removedValueVersion(newest.tombstone) > removedValueVersion(valuesOf.heads.tombstone);
     this.#newest = newest;
-    this.#values = removedAtIndex > valuesOf.index ? NO_HEADS : valuesOf.heads;
-    this.#valuesIndex = Math.max(valuesOf.index, removedAtIndex);
+    this.#values = isRemovedSince ? NO_HEADS : valuesOf.heads;
+    // A retry of a write from before a removal must not bring the value back, so its append id stays.
+    this.#valuesIndex = Math.max(valuesOf.index, newest.tombstone?.customerRemovedIndex ?? 0);
     this.#untilMs = untilMs;
     for (const { aggregateType } of newest.record?.streams ?? [])
       this.#streams.set(aggregateType, this.#beginningOf(aggregateType, earlier));

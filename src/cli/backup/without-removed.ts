@@ -1,50 +1,8 @@
 /** Applies removals that happened after a backup to its rows. A removal always takes a whole stream. */
 import type { CustomerHistory, StreamRemoval } from '../../core/customer-store.js';
-import { headOf, type Tombstone } from '../../core/stream/records.js';
+import { headOf, removedValueVersion, type Tombstone } from '../../core/stream/records.js';
 import { hexText } from '../../lib/bytes.js';
-import type { BackupRow } from '../../partition/backup/backup-rows.js';
-import { type CustomerHeads, decodeHeads, encodeHeads, type HashHeads, NO_HEADS } from './customer-heads.js';
-import { HashRowCursor } from './hash-row-cursor.js';
-import { HashCursor } from './merged-histories.js';
-
-/**
- * Filters the rows of one part, full or incremental. Only a customer whose row is in the part gets a tombstone: in a
- * chain, a tombstone without that row means that the customer has nothing left.
- *
- * @param removals in the order of their hashes
- * @param partIndex the moment of the part
- */
-export async function* withoutRemoved(
-  pages: AsyncIterable<readonly BackupRow[]>,
-  removals: AsyncIterable<CustomerHistory>,
-  partIndex: number,
-): AsyncGenerator<readonly BackupRow[]> {
-  const rows = new HashRowCursor(pages);
-  const later = new HashCursor(removals);
-  try {
-    await rows.load();
-    while (rows.hash < Number.POSITIVE_INFINITY) {
-      const { hash } = rows;
-      const removed: CustomerHistory[] = [];
-      for (let next = await later.hash(); next <= hash; next = await later.hash())
-        for await (const history of later.restOf(next))
-          if (next === hash) removed.push({ ...history, removedAppends: [] });
-      if (removed.length === 0) {
-        yield await rows.takePage(hash);
-        continue;
-      }
-      const heads = decodeHeads(await rows.takeHeads(hash));
-      const present = removed.filter(
-        ({ customerDigest }) => heads.get(hexText(customerDigest))?.record !== undefined,
-      );
-      const left = encodeHeads(hash, headsWithout(heads, present, partIndex));
-      yield left.rows;
-      while (rows.hash === hash) yield (await rows.takePage(hash)).filter((row) => left.live.isLive(row));
-    }
-  } finally {
-    await Promise.all([rows.close(), later.close()]);
-  }
-}
+import { type CustomerHeads, type HashHeads, NO_HEADS } from './customer-heads.js';
 
 /** @param index the moment of the heads: they already reflect every removal up to it */
 export function headsWithout(
@@ -53,17 +11,18 @@ export function headsWithout(
   index: number,
 ): HashHeads {
   const left = new Map(heads);
-  for (const { customerDigest, removals, removedValueVersion = 0 } of removed) {
+  for (const { customerDigest, removals, removedValueVersion: version = 0 } of removed) {
     const digest = hexText(customerDigest);
     let customer = left.get(digest) ?? NO_HEADS;
-    for (const removal of removals) customer = withoutStream(customer, removal, index + 1);
-    if (removedValueVersion > index) customer = withoutValues(customer, removedValueVersion);
+    for (const removal of removals) customer = withoutStream(customer, removal);
+    if (version > removedValueVersion(customer.tombstone))
+      customer = withoutValues(customer, version, index + 1);
     left.set(digest, customer);
   }
   return left;
 }
 
-function withoutStream(customer: CustomerHeads, removal: StreamRemoval, index: number): CustomerHeads {
+function withoutStream(customer: CustomerHeads, removal: StreamRemoval): CustomerHeads {
   const { record, tombstone = { streams: [] } } = customer;
   const { aggregateType, lastRecordedAtMs, audit } = removal;
   const isOther = (stream: { aggregateType: string }) => stream.aggregateType !== aggregateType;
@@ -76,7 +35,8 @@ function withoutStream(customer: CustomerHeads, removal: StreamRemoval, index: n
   )
     return customer;
   const lastRevision = Math.max(removal.lastRevision, head?.lastRevision ?? 0);
-  const removedStream = { aggregateType, lastRevision, lastRecordedAtMs, index, ...(audit && { audit }) };
+  // Index 0: no subscriber's position has passed this removal.
+  const removedStream = { aggregateType, lastRevision, lastRecordedAtMs, index: 0, ...(audit && { audit }) };
   return withTombstone(
     { ...customer, record: record && { ...record, streams: record.streams.filter(isOther) } },
     {
@@ -87,11 +47,15 @@ function withoutStream(customer: CustomerHeads, removal: StreamRemoval, index: n
   );
 }
 
-function withoutValues(customer: CustomerHeads, customerRemovedIndex: number): CustomerHeads {
+function withoutValues(
+  customer: CustomerHeads,
+  customerRemovedVersion: number,
+  customerRemovedIndex: number,
+): CustomerHeads {
   const { record, tombstone } = customer;
   return withTombstone(
     { ...customer, record: record && { ...record, values: [] } },
-    { streams: [], ...tombstone, customerRemovedIndex },
+    { streams: [], ...tombstone, customerRemovedIndex, customerRemovedVersion },
   );
 }
 
