@@ -1,4 +1,5 @@
 import { CUSTOMER_STORE_SERVICE } from '../codec/service.js';
+import type { RestoreAnswer, RestoreStep } from '../core/backup-restore.js';
 import type { GetResult } from '../core/customer-store.js';
 import type { Aggregate } from '../core/model/aggregate.js';
 import type { Key } from '../core/model/derived.js';
@@ -280,6 +281,14 @@ export class RingfoldClient implements Client {
   async restore(histories: readonly CustomerHistory[], options: CallOptions = {}): Promise<RestoreOutcome[]> {
     const bounds = this.boundsOf(options, CALL_OPTIONS, () => checkArray(histories, 'histories'));
     return await restoreHistories(this.nodes, histories, bounds);
+  }
+
+  async restoreBackup(step: RestoreStep, options: CallOptions = {}): Promise<RestoreAnswer> {
+    const { nodes } = this;
+    const { restoreBackup } = CUSTOMER_STORE_SERVICE;
+    const bounds = this.boundsOf(options, CALL_OPTIONS);
+    const request = restoreBackup.requestSerialize(step);
+    return await withRetries(nodes, bounds, () => callAt(nodes, nodes.any(), restoreBackup, request, bounds));
   }
 
   async remove(customerId: string, options: RemoveOptions = {}): Promise<RemoveResult> {

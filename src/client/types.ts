@@ -1,6 +1,7 @@
 /// <reference lib="esnext.disposable" preserve="true" />
 // For `Symbol.asyncDispose`, which the target of who compiles against it may not have.
 /** The public types of the client: what users see. Revisions are bigint out, bigint or number in. */
+import type { RestoreAnswer, RestoreStep } from '../core/backup-restore.js';
 import type { CustomerHistory, RestoreResult } from '../core/customer-store.js';
 import type { ErrorCode } from '../core/errors.js';
 import type { Aggregate } from '../core/model/aggregate.js';
@@ -405,6 +406,8 @@ export interface Client extends CustomerQueries {
    * One outcome for each; a customer's histories must be given in their order. At most 3 MiB at a time.
    */
   restore(histories: readonly CustomerHistory[], options?: CallOptions): Promise<RestoreOutcome[]>;
+  /** One step of `ringfold restore`. Applications have no use for it, and its arguments may change. */
+  restoreBackup(step: RestoreStep, options?: CallOptions): Promise<RestoreAnswer>;
   /** The id of the cluster that answers, as `ringfold status` shows it. It never changes. */
   clusterId(options?: CallOptions): Promise<string>;
   /** The feature level that the cluster uses, which `ringfold upgrade` raises. 0: the node is too old to say. */

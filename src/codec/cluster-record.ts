@@ -14,6 +14,7 @@ import type { KeyRange } from '../core/key-range.js';
 import { ringfold } from './generated/messages.js';
 import { originFromMessage, originToMessage } from './origin.js';
 import { Reader } from './protobuf-runtime.js';
+import { finishedRestoreFromMessage } from './restore-step.js';
 import { accessChangeFromWire, accessChangeToWire, accountsFromWire, accountsToWire } from './wire/access.js';
 
 const { ClusterCommand: CommandMessage, ClusterRecordRow, MemberStatus: StatusNumber } = ringfold.internal;
@@ -32,6 +33,7 @@ export function encodeClusterRecord(record: ClusterRecord): Uint8Array {
     moves: record.moves as ReplicaMove[],
     ...accountsToWire(record.accounts),
     origins: record.origins?.map(originToMessage),
+    restore: record.restore,
     members: record.members.map((member) => ({
       profile: profileToMessage(member),
       status: NUMBER_OF_STATUS[member.status],
@@ -63,6 +65,7 @@ export function decodeClusterRecord(bytes: Uint8Array): ClusterRecord {
     members: message.members.map(memberFromMessage),
     accounts: accountsFromWire(message),
     ...(message.origins.length > 0 && { origins: message.origins.map(originFromMessage) }),
+    ...(message.restore != null && { restore: finishedRestoreFromMessage(message.restore) }),
   };
 }
 
@@ -108,6 +111,11 @@ function commandToMessage(command: ClusterCommand): ringfold.internal.IClusterCo
       return { beginSplit: { partition: command.partition, atHash: command.atHash } };
     case 'finish_split':
       return { finishSplit: command.child };
+    case 'finish_restore': {
+      const { restoreId, atMs, accounts } = command;
+      const origins = command.origins.map(originToMessage);
+      return { finishRestore: { restoreId, atMs, origins, ...accountsToWire(accounts) } };
+    }
     case 'change_access':
       return { changeAccess: { ...command, change: accessChangeToWire(command.change) } };
     case 'move_replica': {
@@ -147,6 +155,16 @@ function commandFromMessage(message: ringfold.internal.ClusterCommand): ClusterC
       return { kind: 'finish_split', child: message.finishSplit ?? 0 };
     case 'moveReplica':
       return { kind: 'move_replica', ...moveFromMessage(message.moveReplica ?? {}) };
+    case 'finishRestore': {
+      const { restoreId, atMs, accounts, origins } = message.finishRestore ?? {};
+      return {
+        kind: 'finish_restore',
+        restoreId: restoreId ?? '',
+        atMs: atMs ?? 0,
+        accounts: accountsFromWire({ accounts }),
+        origins: (origins ?? []).map(originFromMessage),
+      };
+    }
     case 'changeAccess': {
       const { change, by, atMs } = message.changeAccess ?? {};
       return {

@@ -15,6 +15,7 @@ import type {
   ValueWrite,
 } from '../core/stream/log-entry.js';
 import { ringfold } from './generated/messages.js';
+import { restorationFromMessage, restorationSizeBytes, restorationToMessage } from './restoration.js';
 import { decodeCommit, encodeCommit } from './rows.js';
 import { setFromMessage, setSizeBytes, setToMessage } from './set-entry.js';
 
@@ -50,6 +51,8 @@ function contentToMessage(entry: LogEntry): ringfold.internal.ICustomerCommand {
       return { cut: cutToMessage(entry) };
     case 'split':
       return { split: splitToMessage(entry) };
+    case 'restoration':
+      return { restoration: restorationToMessage(entry) };
   }
 }
 
@@ -86,6 +89,8 @@ export function decodeLogEntry(bytes: Uint8Array): LogEntry {
     const split = { child: child ?? 0, atHash: atHash ?? 0, ready: ready ?? [], leader: leader ?? 0 };
     return { space, customerId, stampedAtMs, actor, kind: 'split', ...split };
   }
+  if (message.restoration != null)
+    return { space, customerId, stampedAtMs, actor, ...restorationFromMessage(message.restoration) };
   const remove = message.removeCustomer ?? message.remove;
   if (remove != null) {
     const { aggregateType, expectedRevision } = remove;
@@ -111,6 +116,7 @@ export function logEntrySizeBytes(entry: LogEntry): number {
   let sizeBytes = OVERHEAD_BYTES + entry.customerId.length;
   if (entry.kind === 'remove' || entry.kind === 'split') return sizeBytes;
   if (entry.kind === 'set') return sizeBytes + setSizeBytes(entry);
+  if (entry.kind === 'restoration') return sizeBytes + restorationSizeBytes(entry);
   if (entry.kind === 'cut') return sizeBytes + entry.before.state.length;
   if (entry.kind === 'restore') sizeBytes += entry.removedAppends.length * REMOVED_APPEND_BYTES;
   if (entry.kind === 'append')

@@ -1,3 +1,4 @@
+import type { RestoreAnswer, RestoreStep } from '../core/backup-restore.js';
 import type {
   AppendRequest,
   AppendResult,
@@ -10,6 +11,12 @@ import { LIMITS } from '../core/limits.js';
 import { EXCHANGE } from './exchange.js';
 import { ringfold } from './generated/messages.js';
 import { type Coding, coding, methodsOf, type OrError } from './method.js';
+import {
+  decodeRestoreAnswer,
+  decodeRestoreStep,
+  encodeRestoreAnswer,
+  encodeRestoreStep,
+} from './restore-step.js';
 import { emptyFromWire, emptyToWire } from './wire/admin-requests.js';
 import * as append from './wire/append.js';
 import { batchOfEncoded, itemsFromWire, resultFromWire, resultToWire } from './wire/batch.js';
@@ -137,6 +144,17 @@ const restoreResponse: Coding<readonly OrError<RestoreResult>[]> = {
     ),
 };
 
+const restoreStep = coding(
+  v1.RestoreBackupRequest,
+  (step: RestoreStep) => ({ step: encodeRestoreStep(step) }),
+  ({ step }) => decodeRestoreStep(step),
+);
+const restoreAnswer = coding(
+  v1.RestoreBackupResponse,
+  (answer: RestoreAnswer) => ({ answer: encodeRestoreAnswer(answer) }),
+  ({ answer }) => decodeRestoreAnswer(answer),
+);
+
 const findRequest = coding(v1.FindRequest, find.findRequestToWire, find.findRequestFromWire);
 const findResponse = coding(v1.FindResponse, find.findPageToWire, find.findPageFromWire);
 const projectionRequest = coding(
@@ -204,6 +222,7 @@ export const CUSTOMER_STORE_SERVICE = {
   explain: unary('Explain', explainRequest, explainResponse),
   export: serverStream('Export', exportRequest, exportResponse),
   restore: unary('Restore', restoreRequest, restoreResponse, LIMITS.restoreBytesMax),
+  restoreBackup: unary('RestoreBackup', restoreStep, restoreAnswer, LIMITS.restoreBytesMax),
   find: unary('Find', findRequest, findResponse),
   readProjection: unary('ReadProjection', projectionRequest, projectionResponse),
   takeEvents: unary('TakeEvents', takeRequest, deliveries),

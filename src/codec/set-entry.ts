@@ -1,10 +1,10 @@
-import type { SetEntry } from '../core/stream/log-entry.js';
+import type { SetChanges } from '../core/stream/log-entry.js';
 import { NO_BYTES } from '../lib/bytes.js';
 import type { ringfold } from './generated/messages.js';
 
 const CHANGE_OVERHEAD_BYTES = 16;
 
-export function setToMessage(entry: SetEntry): ringfold.internal.ISetCommand {
+export function setToMessage(entry: SetChanges): ringfold.internal.ISetCommand {
   return {
     cursor: entry.cursor,
     derivedAtIndex: entry.derivedAtIndex,
@@ -29,9 +29,7 @@ export function setToMessage(entry: SetEntry): ringfold.internal.ISetCommand {
   };
 }
 
-export function setFromMessage(
-  message: ringfold.internal.ISetCommand,
-): Omit<SetEntry, 'space' | 'customerId' | 'stampedAtMs' | 'actor'> {
+export function setFromMessage(message: ringfold.internal.ISetCommand): SetChanges {
   return {
     kind: 'set',
     cursor: message.cursor ?? NO_BYTES,
@@ -58,7 +56,7 @@ export function setFromMessage(
 }
 
 /** About what it takes, without encoding it. */
-export function setSizeBytes({ keepers }: SetEntry): number {
+export function setSizeBytes({ keepers }: SetChanges): number {
   let sizeBytes = 0;
   for (const { customers, totals } of keepers) {
     for (const { customerId, keys } of customers) {

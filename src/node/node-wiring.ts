@@ -51,6 +51,8 @@ import { PartitionSubject } from './replica/partition-subject.js';
 import type { Replica } from './replica/replica.js';
 import { SlotRegistry } from './replica/slot-registry.js';
 import { type NodeNumbers, reportNode } from './report-node.js';
+import { NodeRestores } from './restore/node-restores.js';
+import { RestoreRouting } from './restore/restore-routing.js';
 import { CustomerCalls } from './serve/customer-calls.js';
 import { LocalPartitions } from './serve/local-partitions.js';
 import { NodeAdmin, statusOf } from './serve/node-admin.js';
@@ -96,6 +98,7 @@ export class NodeWiring {
   /** Questions that concern all customers. */
   readonly queries: KeyQueries;
   readonly consumers: Consumers;
+  readonly restores: NodeRestores;
   readonly peers: PeerTransport;
   readonly membership: Membership;
   readonly service: PeerService;
@@ -127,6 +130,7 @@ export class NodeWiring {
   /** As gossip says. */
   private failedNodes: ReadonlySet<string> = new Set();
   private clusterState: ClusterState | undefined;
+  private isRestorationNoted = false;
   private commitMeter: CommitMeter | undefined;
 
   constructor(parts: NodeParts, settings: NodeSettings, identity: Founding) {
@@ -305,6 +309,19 @@ export class NodeWiring {
       proposals: this.proposals,
       level: this.level,
     });
+    const restoreRouting = new RestoreRouting({
+      directory: this.local,
+      peers: this.peers,
+      ownerOf: (hash) => this.routes.ownerOf(hash),
+      watched: (...call) => this.ownerWatch.answer(...call),
+    });
+    this.restores = new NodeRestores({
+      ...parts,
+      ...{ routing: restoreRouting, level: this.level, proposals: this.proposals },
+      map: () => this.local.map,
+      finished: () => this.gate.restore,
+      led: () => this.local.all().filter(({ number }) => this.leads(groupOf(number))),
+    });
     const commands = new PartitionCommands({
       clock,
       groups: this.groups,
@@ -340,6 +357,8 @@ export class NodeWiring {
       customerCalls: remote,
       queries: this.queries,
       consumers: this.consumers,
+      restores: restoreRouting,
+      checkPassedOn: (principal) => this.gate.checkPassedOn(principal),
       onFrame: (nodeId, frame) => this.groups.receive(nodeId, frame),
       onDisconnected: (nodeId) => this.groups.replicas.noteGone(nodeId),
       splitCopyAnswer: (question) => this.splitter.answer(question),
@@ -432,7 +451,7 @@ export class NodeWiring {
       ...{ storage: this.storage, logger, splitSizeBytes: settings.splitSizeBytes },
       ...{ ownNodeId: identity.nodeId, membership: this.membership, table: this.groups.table },
       record: () => this.record,
-      partitions: () => this.local.all(),
+      partitions: () => this.served(),
       leads: (partition) => this.leads(groupOf(partition)),
       wantedOf: (partition) => this.placement.wantedOf(groupOf(partition)),
       split: (partition) => commands.split(partition, undefined),
@@ -448,6 +467,7 @@ export class NodeWiring {
       new Ticker(clock, WATCH_INTERVAL_MS, () => {
         this.checkCluster();
         this.dropOutdated();
+        this.restores.openFinished();
         this.gate.tick();
       }),
       new Ticker(clock, CONSUMERS_INTERVAL_MS, () => this.consumers.look()),
@@ -586,6 +606,8 @@ export class NodeWiring {
         putReplica: (...split) => this.splitter.putReplica(...split),
         open: (partition, child) => this.splitter.open(partition, child),
       },
+      finishedRestoreId: () => this.gate.restore?.restoreId,
+      onRestoration: () => this.noteRestoration(),
       onDerivedTrouble: (definition, error) => this.deriveSchedule.noteTrouble(definition, error),
     };
   }
@@ -610,9 +632,24 @@ export class NodeWiring {
     }
   }
 
-  /** Partitions. */
+  /** A restore closes and opens all partitions at about the same time, so consumers are looked after once for many. */
+  private noteRestoration(): void {
+    if (this.isRestorationNoted) return;
+    this.isRestorationNoted = true;
+    this.parts.clock.defer(() => {
+      this.isRestorationNoted = false;
+      this.consumers.look();
+    });
+  }
+
+  /** The partitions with a replica here, unless a restore has closed them. */
+  private served(): Partition[] {
+    return this.local.all().filter(({ restoration }) => !restoration.isClosed);
+  }
+
+  /** The partitions whose background work this node does. */
   private led(): Partition[] {
-    return this.local.all().filter(({ number }) => this.leads(groupOf(number)));
+    return this.served().filter(({ number }) => this.leads(groupOf(number)));
   }
 
   private leads(group: number): boolean {

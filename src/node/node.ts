@@ -1,5 +1,6 @@
 import type { Founding } from '../codec/rows.js';
 import type { AccessAdmin } from '../core/access/access-admin.js';
+import type { BackupRestores } from '../core/backup-restore.js';
 import type { ClusterRecord } from '../core/cluster/record.js';
 import type { EventConsumers } from '../core/consumers.js';
 import type { CustomerQueries } from '../core/customer-queries.js';
@@ -30,6 +31,7 @@ export class RingfoldNode {
   /** Questions that concern all customers. */
   readonly queries: CustomerQueries;
   readonly consumers: EventConsumers;
+  readonly restores: BackupRestores;
   readonly admin: NodeAdmin;
   readonly accounts: AccessAdmin;
   /** The members above check no rights: ports get them through the guards in `access`, which ask this. */
@@ -72,6 +74,7 @@ export class RingfoldNode {
       readProjection: (request, context) => wiring.queries.readProjection(request, context).catch(confirmed),
     };
     this.consumers = wiring.consumers;
+    this.restores = wiring.restores;
     this.admin = wiring.admin;
     this.accounts = wiring.accounts;
     this.gate = wiring.gate;

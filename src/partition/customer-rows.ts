@@ -9,7 +9,8 @@ import {
   encodeTombstone,
 } from '../codec/rows.js';
 import { APPEND_ID_BYTES } from '../core/limits.js';
-import type { ValueWrite } from '../core/stream/log-entry.js';
+import { ROW_KINDS } from '../core/row-kinds.js';
+import type { RestoredRow, ValueWrite } from '../core/stream/log-entry.js';
 import type { AppendRecord, CustomerRecord, Tombstone, ValueHead } from '../core/stream/records.js';
 import { assert } from '../lib/assert.js';
 import { latin1Text, NO_BYTES } from '../lib/bytes.js';
@@ -43,6 +44,24 @@ class StagedRows {
   /** Nearly all append ids are known to be new, so these are indexed only when one is looked for. */
   private appends: { key: Buffer; record: AppendRecord }[] = [];
   private readonly indexedAppends = new Map<string, AppendRecord>();
+  /** The rows of a restore. A replica that catches up may apply the first appends before these are durable. */
+  private restored: RestoredRow[] = [];
+  private readonly indexedRestored = new Map<string, Uint8Array>();
+
+  get hasRestored(): boolean {
+    return this.restored.length + this.indexedRestored.size > 0;
+  }
+
+  putRestored(row: RestoredRow): void {
+    this.restored.push(row);
+  }
+
+  restoredRow(key: Buffer): Uint8Array | undefined {
+    if (!this.hasRestored) return undefined;
+    for (const row of this.restored) this.indexedRestored.set(latin1Text(row.key), row.value);
+    this.restored = [];
+    return this.indexedRestored.get(latin1Text(key));
+  }
 
   putAppend(key: Buffer, record: AppendRecord): void {
     this.appends.push({ key, record });
@@ -57,8 +76,9 @@ class StagedRows {
 
   clear(): void {
     this.appends = [];
+    if (this.restored.length > 0) this.restored = [];
     // Clearing a map makes a new table, even if it is empty.
-    for (const rows of [this.customers, this.tombstones, this.indexedAppends])
+    for (const rows of [this.customers, this.tombstones, this.indexedAppends, this.indexedRestored])
       if (rows.size > 0) rows.clear();
   }
 }
@@ -111,7 +131,10 @@ export class CustomerRows {
   latest(address: CustomerAddress): CustomerRecord | undefined {
     const { customerId } = address;
     const known = this.staged.customers.get(customerId) ?? this.sealed.customers.get(customerId);
-    return known === undefined ? this.published(address) : recordOf(known, address);
+    if (known !== undefined) return recordOf(known, address);
+    if (!this.staged.hasRestored && !this.sealed.hasRestored) return this.published(address);
+    const row = this.latestRow(this.keys.customer(address));
+    return row === undefined ? undefined : decodeCustomerRecord(row);
   }
 
   tombstone(address: CustomerAddress): Tombstone | undefined {
@@ -122,7 +145,15 @@ export class CustomerRows {
 
   latestTombstone(address: CustomerAddress): Tombstone | undefined {
     const key = this.digestKey(address);
-    return this.staged.tombstones.get(key) ?? this.sealed.tombstones.get(key) ?? this.tombstone(address);
+    const known = this.staged.tombstones.get(key) ?? this.sealed.tombstones.get(key);
+    if (known !== undefined) return known;
+    const row = this.latestRow(this.keys.tombstone(address.hash, this.digestOf(address)));
+    return row === undefined ? undefined : decodeTombstone(row);
+  }
+
+  /** For a row that no staged decision has changed. */
+  private latestRow(key: Buffer): Uint8Array | undefined {
+    return this.staged.restoredRow(key) ?? this.sealed.restoredRow(key) ?? this.storage.getSync(key);
   }
 
   /** Of the row that remembers an append id: made once, to look and to write. */
@@ -146,7 +177,7 @@ export class CustomerRows {
     const text = latin1Text(key);
     const staged = this.staged.append(text) ?? this.sealed.append(text);
     if (staged !== undefined) return staged;
-    const row = this.storage.getSync(key);
+    const row = this.latestRow(key);
     return row === undefined ? undefined : decodeAppendRecord(row);
   }
 
@@ -202,6 +233,17 @@ export class CustomerRows {
     this.staged.putAppend(key, record);
   }
 
+  /** Puts the rows of a backup, which were checked before they were proposed. */
+  putRestored(batch: RowBatch, rows: readonly RestoredRow[]): void {
+    for (const row of rows) {
+      const key = this.keys.moved(row.key);
+      batch.put(key, row.value);
+      if (key[1] === ROW_KINDS.commit) continue;
+      if (key[1] === ROW_KINDS.appendId) this.appendIds.add(key, key.length - APPEND_ID_BYTES);
+      this.staged.putRestored({ key, value: row.value });
+    }
+  }
+
   /** What was put so far is in the batch that is written next. */
   seal(): void {
     assert(this.sealed.customers.size === 0, 'one batch at a time is on its way to the disk');
@@ -212,6 +254,8 @@ export class CustomerRows {
 
   /** The sealed rows are durable: readers see them from now on. */
   publish(): void {
+    // The cache may say of a restored customer that there is none. It is nearly empty during a restore.
+    if (this.sealed.hasRestored) this.cache.clear();
     for (const [customerId, known] of this.sealed.customers) {
       this.cache.set(this.cacheKeyOf(customerId), known, recordSizeBytes({ customerId }, known.record));
     }

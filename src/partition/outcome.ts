@@ -32,4 +32,6 @@ export type Outcome =
   | { kind: 'removed'; removedStreams: number; removedValues: number; index: number }
   /** Not applied when it was done before, or a replica is not ready. */
   | { kind: 'split'; isApplied: boolean; index: number }
+  /** The step of a restore is done, now or before. */
+  | { kind: 'restoration'; index: number }
   | { kind: 'refused'; error: RingfoldError };

@@ -1,5 +1,6 @@
 import { encodeCursor } from '../codec/checkpoint.js';
 import type { RangeRow, SplitOff } from '../codec/replica-rows.js';
+import type { PartitionRestoreStep, RestoredPartition } from '../core/backup-restore.js';
 import type { SnapshotPiece, SnapshotRequest } from '../core/cluster-admin.js';
 import type { ConsumerFilter } from '../core/consumer-filter.js';
 import type { ConsumerInventory, ConsumerSettings, ConsumerStart } from '../core/consumers.js';
@@ -72,6 +73,8 @@ import { type Found, Lookups } from './lookup.js';
 import { newestShape } from './newest-shape.js';
 import type { Outcome } from './outcome.js';
 import { Positions } from './positions.js';
+import { PartitionRestore } from './restore/partition-restore.js';
+import { beingRestored, Restoration } from './restore/restoration.js';
 import { checkFeatureLevel } from './restore-history.js';
 import { Retention } from './retention.js';
 import { Leftovers } from './split/leftovers.js';
@@ -126,6 +129,10 @@ export interface PartitionEnvironment {
   turns: SharedTurns;
   onDerivedTrouble: (definition: Derived, trouble: DerivedTrouble) => void;
   splits: PartitionSplits;
+  /** The last restore that this node knows to be finished. */
+  finishedRestoreId: () => string | undefined;
+  /** A restore has closed or opened a partition. */
+  onRestoration: () => void;
   /** A row of the partition is damaged: it has stopped serving. */
   onDamage: (partition: number, error: RingfoldError) => void;
 }
@@ -162,6 +169,7 @@ export class Partition {
   private readonly expiries: Expiries;
   private readonly retention: Retention;
   readonly splitting: Splitting;
+  readonly restoration: Restoration;
   private readonly newest: (event: RecordedEvent) => RecordedEvent;
   private log: PartitionLog<LogEntry, Outcome> | undefined;
   /** There may be something removed to be cleared from disk. */
@@ -232,6 +240,7 @@ export class Partition {
       },
     });
     this.retention = this.retentionOfStreams();
+    this.restoration = new Restoration({ ...environment, keys: this.keys });
     this.machine = new PartitionStateMachine({
       keys: this.keys,
       rows: this.rows,
@@ -253,6 +262,14 @@ export class Partition {
       onSplit: (child) => {
         this.leftovers.note();
         environment.splits.open(this, child);
+      },
+      restoration: this.restoration,
+      onRestoration: () => {
+        // All of them have seen an empty partition.
+        this.interests.close();
+        this.derived.close();
+        this.expiries.note(0);
+        environment.onRestoration();
       },
       retention: this.retention,
     });
@@ -280,6 +297,11 @@ export class Partition {
 
   /** @throws STORAGE_DAMAGED, UNAVAILABLE when this copy is not to be read */
   checkServing(): void {
+    this.checkIntact();
+    if (this.restoration.isClosed) throw beingRestored();
+  }
+
+  private checkIntact(): void {
     if (this.retired !== undefined) throw this.retired;
     this.guard.checkServing();
   }
@@ -473,6 +495,17 @@ export class Partition {
     return { ...counts, sessionToken: this.tokenFor(history.customerHash, index) };
   }
 
+  /** The leader's share of a step of the restore of a whole backup. */
+  restoreBackup(step: PartitionRestoreStep, context: CallContext): Promise<RestoredPartition> {
+    const restore = new PartitionRestore({
+      ...this.environment,
+      ...{ keys: this.keys, restoration: this.restoration },
+      log: () => this.attachedLog,
+      checkIntact: () => this.checkIntact(),
+    });
+    return this.guard.run(() => restore.take(step, context));
+  }
+
   /** A subscriber's way through this partition. `encodeCursor` errors aside, `step` may fail with STORAGE_DAMAGED. */
   feed(
     filter: FeedFilter,
@@ -482,6 +515,7 @@ export class Partition {
     this.checkServing();
     const { range } = this;
     const { storage } = this.environment;
+    const { restoredAtIndex } = this.restoration;
     const source = {
       partition: this.number,
       storage,
@@ -491,6 +525,9 @@ export class Partition {
       encodeCursor: (cursor: Cursor) => encodeCursor(cursor, range),
       checkRange: () => {
         if (this.range !== range) throw movedOn();
+        // A feed that passed the index of a restore before all its rows are there would miss them.
+        if (this.restoration.isClosed || this.restoration.restoredAtIndex !== restoredAtIndex)
+          throw beingRestored();
       },
       newest: this.newest,
       isTruncated: (aggregateType: string) => this.retention.appliesTo(aggregateType),

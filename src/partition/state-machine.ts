@@ -4,7 +4,13 @@ import type { StreamRemoval } from '../core/customer-store.js';
 import { RingfoldError } from '../core/errors.js';
 import { customerHash } from '../core/hash.js';
 import type { KeeperRecord } from '../core/stream/keepers.js';
-import type { LogEntry, RemoveEntry, SetEntry, SplitEntry } from '../core/stream/log-entry.js';
+import type {
+  LogEntry,
+  RemoveEntry,
+  RestorationEntry,
+  SetEntry,
+  SplitEntry,
+} from '../core/stream/log-entry.js';
 import type { RemovedStream, StreamHead } from '../core/stream/records.js';
 import type { StateMachine } from '../ports/partition-log.js';
 import type { RowBatch } from '../ports/storage.js';
@@ -20,6 +26,8 @@ import { applySet, keptOf } from './keepers/apply-set.js';
 import type { KeeperRows } from './keepers/keeper-rows.js';
 import { type CustomerAddress, customerAddress, type SlotKeys } from './keys.js';
 import type { Outcome } from './outcome.js';
+import { applyRestoration } from './restore/apply-restoration.js';
+import { beingRestored, type Restoration } from './restore/restoration.js';
 import type { Retention } from './retention.js';
 import { movedOn, type Splitting } from './split/splitting.js';
 import { Tail, type TailCommit, type TailRemoval } from './tail.js';
@@ -45,6 +53,9 @@ export interface StateMachineOptions {
   onForgotten: () => void;
   /** The partition was split, durably: its new one can be opened. */
   onSplit: (child: number) => void;
+  restoration: Restoration;
+  /** A restore has closed or opened the partition, durably. */
+  onRestoration: () => void;
   /** Looks after streams that keep only their latest events. */
   retention: Pick<Retention, 'isDue' | 'note'>;
 }
@@ -107,10 +118,12 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
   }
 
   apply(entry: LogEntry, index: number, own: RowBatch): Outcome {
-    const { splitting } = this.options;
+    const { splitting, restoration } = this.options;
     this.lastIndex = index;
     const batch = splitting.mirrored(own);
     try {
+      if (entry.kind === 'restoration') return applyRestoration(entry, index, this.options, batch);
+      if (restoration.latest.phase !== 'open') return { kind: 'refused', error: beingRestored() };
       if (entry.kind === 'split') return this.applySplit(entry, index, batch);
       if (entry.kind === 'set') {
         // To drop an index or projection, nothing needs to be derived.
@@ -119,6 +132,9 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
           this.applied.push({ kind: 'leftover' });
           return { kind: 'set', isApplied: false, index };
         }
+        // It was derived from the empty partition, for keepers that the restore has replaced.
+        if (entry.keepers.length > 0 && entry.derivedAtIndex < restoration.latest.restoredAtIndex)
+          return { kind: 'set', isApplied: false, index };
         const { rows: customers, keepers, keys } = this.options;
         const { outcome, gone } = applySet(entry, index, { customers, keepers, keys }, batch);
         for (const { address, removed } of gone.late) this.putErasure(removed, address, index, batch);
@@ -153,6 +169,7 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
   seal(): void {
     this.options.rows.seal();
     this.options.keepers.seal();
+    this.options.restoration.seal();
     this.sealed = this.applied;
     this.applied = [];
   }
@@ -163,6 +180,8 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
     // Readers look at the customer rows first, so these must be new before the caches say they are old.
     this.options.rows.publish();
     const changed = this.options.keepers.publish();
+    const hasRestoreMoved = this.options.restoration.publish();
+    if (hasRestoreMoved) this.skipRestoredRows();
     // On every replica, since any of them may lead next.
     if (changed !== undefined) this.newest.keepAfter(changed.keepers.map(indexInTail));
     for (const applied of sealed) {
@@ -175,7 +194,8 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
       else if (applied.kind === 'growth') this.options.retention.note(applied.address, applied.aggregateType);
       else this.options.onRemoval();
     }
-    if (sealed.length > 0) this.wakeFollowers();
+    if (hasRestoreMoved) this.options.onRestoration();
+    if (sealed.length > 0 || hasRestoreMoved) this.wakeFollowers();
   }
 
   discard(): void {
@@ -183,6 +203,13 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
     this.sealed = [];
     this.options.rows.discard();
     this.options.keepers.discard();
+    this.options.restoration.discard();
+  }
+
+  /** Restored commits never pass through the tail: feeds find them in the store. */
+  private skipRestoredRows(): void {
+    const { restoredAtIndex } = this.options.restoration;
+    if (restoredAtIndex >= this.newest.startIndex) this.newest = this.newTail(restoredAtIndex);
   }
 
   private applySplit(entry: SplitEntry, index: number, batch: RowBatch): Outcome {
@@ -311,7 +338,7 @@ function streamRemoval(
 }
 
 /** The hash is in the partition's keys; entries carry the names only. */
-function addressOf(entry: Exclude<LogEntry, SetEntry | SplitEntry>): CustomerAddress {
+function addressOf(entry: Exclude<LogEntry, SetEntry | SplitEntry | RestorationEntry>): CustomerAddress {
   if (entry.kind === 'restore') {
     const { space, customerId, customerHash: hash, customerDigest: digest } = entry;
     const address = customerAddress(space, customerId, hash);

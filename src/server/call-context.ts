@@ -58,6 +58,7 @@ const RIGHTS_BY_METHOD: Readonly<Record<string, (caller: Caller) => void>> = {
   BatchGet: (caller) => caller.needAny('read'),
   FinishEvents: (caller) => caller.needAny('consumers'),
   Restore: (caller) => caller.needOperate(),
+  RestoreBackup: (caller) => caller.needOperate(),
 };
 
 /** Before a large message is received. @throws UNAUTHENTICATED, PERMISSION_DENIED */

@@ -30,6 +30,7 @@ import { pageBuildBytes } from './answer-size.js';
 import { exchange } from './exchange.js';
 import { failureOf } from './failure.js';
 import { BUILD_BYTES } from './memory-budget.js';
+import { restoreHandler } from './restore-handler.js';
 import { serverStream } from './server-stream.js';
 import type { ServiceEnvironment } from './service-environment.js';
 import { unary } from './unary.js';
@@ -81,6 +82,7 @@ export function customerStoreHandlers(environment: ServiceEnvironment) {
     restore: unary(environment, (histories: CustomerHistory[], context) =>
       restoreAll(environment, histories, context),
     ),
+    restoreBackup: restoreHandler(environment),
     find: unary(environment, (request: FindRequest, context) => queries.find(request, context), PAGE),
     readProjection: unary(
       environment,

@@ -27,6 +27,7 @@ export interface GrpcServerOptions extends ListenOptions {
   queries?: CustomerQueries;
   /** Default: they are refused. */
   consumers?: EventConsumers;
+  restores?: ServiceEnvironment['restores'];
   /** Who owns what, for clients that ask owners themselves. Default: everything is here. */
   routes?: ServiceEnvironment['routes'];
   watches?: ServiceEnvironment['watches'];
@@ -43,6 +44,7 @@ export function startGrpcServer({
   store,
   queries = NO_QUERIES,
   consumers = NO_CONSUMERS,
+  restores,
   routes = nothingElsewhere,
   watches,
   clusterId = () => '',
@@ -54,7 +56,7 @@ export function startGrpcServer({
     service: CUSTOMER_STORE_SERVICE,
     handlers: (environment) =>
       guardCluster(
-        customerStoreHandlers({ store, queries, consumers, routes, watches, ...environment }),
+        customerStoreHandlers({ store, queries, consumers, restores, routes, watches, ...environment }),
         clusterId,
       ),
   } satisfies Plane;

@@ -28,6 +28,7 @@ import {
   SlotKeys,
 } from '../../src/partition/keys.js';
 import type { Outcome } from '../../src/partition/outcome.js';
+import { Restoration } from '../../src/partition/restore/restoration.js';
 import { Splitting } from '../../src/partition/split/splitting.js';
 import { PartitionStateMachine } from '../../src/partition/state-machine.js';
 import type { Row } from '../../src/ports/storage.js';
@@ -272,6 +273,8 @@ async function replicaOf(
     ...{ interests: new Interests(), tailSizeBytesMax: 1000, nowMs: () => 0, onRemoval: () => undefined },
     onExpiry: () => undefined,
     onForgotten: () => undefined,
+    restoration: new Restoration({ storage, keys, finishedRestoreId: () => undefined }),
+    onRestoration: () => undefined,
     retention: { isDue: () => false, note: () => undefined },
   });
   machine.startAt(0, knowsAppendIds ? 0 : undefined);

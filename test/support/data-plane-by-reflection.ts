@@ -35,6 +35,7 @@ export async function dataPlaneByReflection(address: string, { hasIndexes = fals
         'ReadProjection',
         'Remove',
         'Restore',
+        'RestoreBackup',
         'Subscribe',
         'TakeEvents',
         'WatchRoutes',

@@ -190,6 +190,10 @@ export class FakeClient implements Client {
     }
   }
 
+  async restoreBackup(): Promise<never> {
+    throw new Error('the fake client restores no backups');
+  }
+
   async featureLevel(): Promise<number> {
     return FEATURE_LEVEL;
   }

@@ -23,6 +23,13 @@ const commands: Record<ClusterCommand['kind'], ClusterCommand> = {
   begin_split: { kind: 'begin_split', partition: 3, atHash: 2 ** 31 },
   finish_split: { kind: 'finish_split', child: 0 },
   change_access: { kind: 'change_access', change: { kind: 'turn_off' }, by: 'ops', atMs: 1_800_000_000_000 },
+  finish_restore: {
+    kind: 'finish_restore',
+    restoreId: 'r',
+    atMs: 1_800_000_000_000,
+    accounts: [],
+    origins: [],
+  },
   move_replica: { kind: 'move_replica', partition: 0, fromNodeId: 'a', toNodeId: 'b' },
 };
 

@@ -46,6 +46,8 @@ beforeEach(async () => {
       featureLevel: () => 2,
       turns: new SharedTurns(new ManualClock()),
       onDerivedTrouble: () => undefined,
+      finishedRestoreId: () => undefined,
+      onRestoration: () => undefined,
       splits: { splitOffAt: () => undefined, putReplica: () => false, open: () => undefined },
     },
     mailboxRequestsMax: 10,

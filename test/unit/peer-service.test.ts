@@ -30,6 +30,8 @@ const service = new PeerService({
   featureLevel: () => 2,
   queries: undefined as never,
   consumers: undefined as never,
+  restores: undefined as never,
+  checkPassedOn: () => undefined,
   description: () => {
     throw ABSENT;
   },

@@ -159,6 +159,9 @@ export namespace ringfold {
 
             /** ClusterRecordRow origins */
             origins?: (ringfold.internal.IOrigin[]|undefined);
+
+            /** ClusterRecordRow restore */
+            restore?: (ringfold.internal.IFinishedRestore|undefined);
         }
 
         /** Represents a ClusterRecordRow. */
@@ -205,6 +208,9 @@ export namespace ringfold {
 
             /** ClusterRecordRow origins. */
             public origins: ringfold.internal.Origin[];
+
+            /** ClusterRecordRow restore. */
+            public restore: ringfold.internal.FinishedRestore;
 
             /**
              * Encodes the specified ClusterRecordRow message. Does not implicitly {@link ringfold.internal.ClusterRecordRow.verify|verify} messages.
@@ -611,6 +617,9 @@ export namespace ringfold {
 
             /** ClusterCommand changeAccess */
             changeAccess?: (ringfold.internal.ClusterCommand.IChangeAccess|null|undefined);
+
+            /** ClusterCommand finishRestore */
+            finishRestore?: (ringfold.internal.ClusterCommand.IFinishRestore|null|undefined);
         }
 
         /** Represents a ClusterCommand. */
@@ -664,8 +673,11 @@ export namespace ringfold {
             /** ClusterCommand changeAccess. */
             public changeAccess: (ringfold.internal.ClusterCommand.ChangeAccess|null);
 
+            /** ClusterCommand finishRestore. */
+            public finishRestore: (ringfold.internal.ClusterCommand.FinishRestore|null);
+
             /** ClusterCommand kind. */
-            public kind?: ("found"|"join"|"updateMember"|"drain"|"undrain"|"markDead"|"markAlive"|"remove"|"setReplicationFactor"|"raiseFeatureLevel"|"beginSplit"|"finishSplit"|"moveReplica"|"changeAccess");
+            public kind?: ("found"|"join"|"updateMember"|"drain"|"undrain"|"markDead"|"markAlive"|"remove"|"setReplicationFactor"|"raiseFeatureLevel"|"beginSplit"|"finishSplit"|"moveReplica"|"changeAccess"|"finishRestore");
 
             /**
              * Encodes the specified ClusterCommand message. Does not implicitly {@link ringfold.internal.ClusterCommand.verify|verify} messages.
@@ -799,6 +811,642 @@ export namespace ringfold {
                  */
                 public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.internal.ClusterCommand.ChangeAccess;
             }
+
+            /** Properties of a FinishRestore. */
+            interface IFinishRestore {
+
+                /** FinishRestore restoreId */
+                restoreId?: (string|undefined);
+
+                /** FinishRestore atMs */
+                atMs?: (number|undefined);
+
+                /** FinishRestore accounts */
+                accounts?: (ringfold.v1.IAccount[]|undefined);
+
+                /** FinishRestore origins */
+                origins?: (ringfold.internal.IOrigin[]|undefined);
+            }
+
+            /** Represents a FinishRestore. */
+            class FinishRestore implements IFinishRestore {
+
+                /**
+                 * Constructs a new FinishRestore.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: ringfold.internal.ClusterCommand.IFinishRestore);
+
+                /** FinishRestore restoreId. */
+                public restoreId: string;
+
+                /** FinishRestore atMs. */
+                public atMs: number;
+
+                /** FinishRestore accounts. */
+                public accounts: ringfold.v1.Account[];
+
+                /** FinishRestore origins. */
+                public origins: ringfold.internal.Origin[];
+
+                /**
+                 * Encodes the specified FinishRestore message. Does not implicitly {@link ringfold.internal.ClusterCommand.FinishRestore.verify|verify} messages.
+                 * @param message FinishRestore message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: ringfold.internal.ClusterCommand.IFinishRestore, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a FinishRestore message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns FinishRestore
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.internal.ClusterCommand.FinishRestore;
+            }
+        }
+
+        /** Properties of a RestoreStep. */
+        interface IRestoreStep {
+
+            /** RestoreStep restoreId */
+            restoreId?: (string|undefined);
+
+            /** RestoreStep hash */
+            hash?: (number|undefined);
+
+            /** RestoreStep check */
+            check?: (ringfold.internal.RestoreStep.ICheck|null|undefined);
+
+            /** RestoreStep begin */
+            begin?: (ringfold.internal.RestoreStep.IBegin|null|undefined);
+
+            /** RestoreStep rows */
+            rows?: (ringfold.internal.RestoreStep.IRows|null|undefined);
+
+            /** RestoreStep keepers */
+            keepers?: (Uint8Array|null|undefined);
+
+            /** RestoreStep finish */
+            finish?: (ringfold.internal.RestoreStep.IFinish|null|undefined);
+
+            /** RestoreStep partition */
+            partition?: (ringfold.internal.RestoreStep.IPartition|null|undefined);
+
+            /** RestoreStep beginPartition */
+            beginPartition?: (ringfold.internal.RestoreStep.IBegin|null|undefined);
+        }
+
+        /** Represents a RestoreStep. */
+        class RestoreStep implements IRestoreStep {
+
+            /**
+             * Constructs a new RestoreStep.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: ringfold.internal.IRestoreStep);
+
+            /** RestoreStep restoreId. */
+            public restoreId: string;
+
+            /** RestoreStep hash. */
+            public hash: number;
+
+            /** RestoreStep check. */
+            public check: (ringfold.internal.RestoreStep.Check|null);
+
+            /** RestoreStep begin. */
+            public begin: (ringfold.internal.RestoreStep.Begin|null);
+
+            /** RestoreStep rows. */
+            public rows: (ringfold.internal.RestoreStep.Rows|null);
+
+            /** RestoreStep keepers. */
+            public keepers: (Uint8Array|null);
+
+            /** RestoreStep finish. */
+            public finish: (ringfold.internal.RestoreStep.Finish|null);
+
+            /** RestoreStep partition. */
+            public partition: (ringfold.internal.RestoreStep.Partition|null);
+
+            /** RestoreStep beginPartition. */
+            public beginPartition: (ringfold.internal.RestoreStep.Begin|null);
+
+            /** RestoreStep kind. */
+            public kind?: ("check"|"begin"|"rows"|"keepers"|"finish"|"partition"|"beginPartition");
+
+            /**
+             * Encodes the specified RestoreStep message. Does not implicitly {@link ringfold.internal.RestoreStep.verify|verify} messages.
+             * @param message RestoreStep message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: ringfold.internal.IRestoreStep, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RestoreStep message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns RestoreStep
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.internal.RestoreStep;
+        }
+
+        namespace RestoreStep {
+
+            /** Properties of a Check. */
+            interface ICheck {
+
+                /** Check cutVersions */
+                cutVersions?: (ringfold.internal.RestoreStep.Check.ICutVersion[]|undefined);
+            }
+
+            /** Represents a Check. */
+            class Check implements ICheck {
+
+                /**
+                 * Constructs a new Check.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: ringfold.internal.RestoreStep.ICheck);
+
+                /** Check cutVersions. */
+                public cutVersions: ringfold.internal.RestoreStep.Check.CutVersion[];
+
+                /**
+                 * Encodes the specified Check message. Does not implicitly {@link ringfold.internal.RestoreStep.Check.verify|verify} messages.
+                 * @param message Check message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: ringfold.internal.RestoreStep.ICheck, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a Check message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns Check
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.internal.RestoreStep.Check;
+            }
+
+            namespace Check {
+
+                /** Properties of a CutVersion. */
+                interface ICutVersion {
+
+                    /** CutVersion aggregateType */
+                    aggregateType?: (string|undefined);
+
+                    /** CutVersion stateVersion */
+                    stateVersion?: (number|undefined);
+                }
+
+                /** Represents a CutVersion. */
+                class CutVersion implements ICutVersion {
+
+                    /**
+                     * Constructs a new CutVersion.
+                     * @param [properties] Properties to set
+                     */
+                    constructor(properties?: ringfold.internal.RestoreStep.Check.ICutVersion);
+
+                    /** CutVersion aggregateType. */
+                    public aggregateType: string;
+
+                    /** CutVersion stateVersion. */
+                    public stateVersion: number;
+
+                    /**
+                     * Encodes the specified CutVersion message. Does not implicitly {@link ringfold.internal.RestoreStep.Check.CutVersion.verify|verify} messages.
+                     * @param message CutVersion message or plain object to encode
+                     * @param [writer] Writer to encode to
+                     * @returns Writer
+                     */
+                    public static encode(message: ringfold.internal.RestoreStep.Check.ICutVersion, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                    /**
+                     * Decodes a CutVersion message from the specified reader or buffer.
+                     * @param reader Reader or buffer to decode from
+                     * @param [length] Message length if known beforehand
+                     * @returns CutVersion
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.internal.RestoreStep.Check.CutVersion;
+                }
+            }
+
+            /** Properties of a Begin. */
+            interface IBegin {
+
+                /** Begin indexBase */
+                indexBase?: (number|undefined);
+
+                /** Begin versionsUntil */
+                versionsUntil?: (number|undefined);
+            }
+
+            /** Represents a Begin. */
+            class Begin implements IBegin {
+
+                /**
+                 * Constructs a new Begin.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: ringfold.internal.RestoreStep.IBegin);
+
+                /** Begin indexBase. */
+                public indexBase: number;
+
+                /** Begin versionsUntil. */
+                public versionsUntil: number;
+
+                /**
+                 * Encodes the specified Begin message. Does not implicitly {@link ringfold.internal.RestoreStep.Begin.verify|verify} messages.
+                 * @param message Begin message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: ringfold.internal.RestoreStep.IBegin, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a Begin message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns Begin
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.internal.RestoreStep.Begin;
+            }
+
+            /** Properties of a Rows. */
+            interface IRows {
+
+                /** Rows rows */
+                rows?: (Uint8Array|undefined);
+
+                /** Rows sourceIndexBase */
+                sourceIndexBase?: (number|undefined);
+            }
+
+            /** Represents a Rows. */
+            class Rows implements IRows {
+
+                /**
+                 * Constructs a new Rows.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: ringfold.internal.RestoreStep.IRows);
+
+                /** Rows rows. */
+                public rows: Uint8Array;
+
+                /** Rows sourceIndexBase. */
+                public sourceIndexBase: number;
+
+                /**
+                 * Encodes the specified Rows message. Does not implicitly {@link ringfold.internal.RestoreStep.Rows.verify|verify} messages.
+                 * @param message Rows message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: ringfold.internal.RestoreStep.IRows, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a Rows message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns Rows
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.internal.RestoreStep.Rows;
+            }
+
+            /** Properties of a Finish. */
+            interface IFinish {
+
+                /** Finish accounts */
+                accounts?: (ringfold.v1.IAccount[]|undefined);
+
+                /** Finish origins */
+                origins?: (Uint8Array[]|undefined);
+            }
+
+            /** Represents a Finish. */
+            class Finish implements IFinish {
+
+                /**
+                 * Constructs a new Finish.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: ringfold.internal.RestoreStep.IFinish);
+
+                /** Finish accounts. */
+                public accounts: ringfold.v1.Account[];
+
+                /** Finish origins. */
+                public origins: Uint8Array[];
+
+                /**
+                 * Encodes the specified Finish message. Does not implicitly {@link ringfold.internal.RestoreStep.Finish.verify|verify} messages.
+                 * @param message Finish message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: ringfold.internal.RestoreStep.IFinish, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a Finish message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns Finish
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.internal.RestoreStep.Finish;
+            }
+
+            /** Properties of a Partition. */
+            interface IPartition {
+
+                /** Partition action */
+                action?: (ringfold.internal.RestoreStep.Partition.Action|undefined);
+            }
+
+            /** Represents a Partition. */
+            class Partition implements IPartition {
+
+                /**
+                 * Constructs a new Partition.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: ringfold.internal.RestoreStep.IPartition);
+
+                /** Partition action. */
+                public action: ringfold.internal.RestoreStep.Partition.Action;
+
+                /**
+                 * Encodes the specified Partition message. Does not implicitly {@link ringfold.internal.RestoreStep.Partition.verify|verify} messages.
+                 * @param message Partition message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: ringfold.internal.RestoreStep.IPartition, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a Partition message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns Partition
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.internal.RestoreStep.Partition;
+            }
+
+            namespace Partition {
+
+                /** Action enum. */
+                enum Action {
+                    ACTION_INSPECT = 0,
+                    ACTION_RESERVE = 1,
+                    ACTION_RELEASE = 2,
+                    ACTION_OPEN = 3
+                }
+            }
+        }
+
+        /** Properties of a RestoreAnswer. */
+        interface IRestoreAnswer {
+
+            /** RestoreAnswer partitions */
+            partitions?: (ringfold.internal.RestoreAnswer.IPartition[]|undefined);
+
+            /** RestoreAnswer model */
+            model?: (ringfold.v1.IAggregateModel[]|undefined);
+
+            /** RestoreAnswer finished */
+            finished?: (ringfold.internal.IFinishedRestore|undefined);
+
+            /** RestoreAnswer views */
+            views?: (Uint8Array|undefined);
+        }
+
+        /** Represents a RestoreAnswer. */
+        class RestoreAnswer implements IRestoreAnswer {
+
+            /**
+             * Constructs a new RestoreAnswer.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: ringfold.internal.IRestoreAnswer);
+
+            /** RestoreAnswer partitions. */
+            public partitions: ringfold.internal.RestoreAnswer.Partition[];
+
+            /** RestoreAnswer model. */
+            public model: ringfold.v1.AggregateModel[];
+
+            /** RestoreAnswer finished. */
+            public finished: ringfold.internal.FinishedRestore;
+
+            /** RestoreAnswer views. */
+            public views: Uint8Array;
+
+            /**
+             * Encodes the specified RestoreAnswer message. Does not implicitly {@link ringfold.internal.RestoreAnswer.verify|verify} messages.
+             * @param message RestoreAnswer message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: ringfold.internal.IRestoreAnswer, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RestoreAnswer message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns RestoreAnswer
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.internal.RestoreAnswer;
+        }
+
+        namespace RestoreAnswer {
+
+            /** Properties of a Partition. */
+            interface IPartition {
+
+                /** Partition start */
+                start?: (number|undefined);
+
+                /** Partition end */
+                end?: (number|undefined);
+
+                /** Partition restoredAtIndex */
+                restoredAtIndex?: (number|undefined);
+            }
+
+            /** Represents a Partition. */
+            class Partition implements IPartition {
+
+                /**
+                 * Constructs a new Partition.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: ringfold.internal.RestoreAnswer.IPartition);
+
+                /** Partition start. */
+                public start: number;
+
+                /** Partition end. */
+                public end: number;
+
+                /** Partition restoredAtIndex. */
+                public restoredAtIndex: number;
+
+                /**
+                 * Encodes the specified Partition message. Does not implicitly {@link ringfold.internal.RestoreAnswer.Partition.verify|verify} messages.
+                 * @param message Partition message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: ringfold.internal.RestoreAnswer.IPartition, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a Partition message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns Partition
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.internal.RestoreAnswer.Partition;
+            }
+        }
+
+        /** Properties of a FinishedRestore. */
+        interface IFinishedRestore {
+
+            /** FinishedRestore restoreId */
+            restoreId?: (string|undefined);
+
+            /** FinishedRestore atMs */
+            atMs?: (number|undefined);
+
+            /** FinishedRestore hasTakenAccounts */
+            hasTakenAccounts?: (boolean|undefined);
+        }
+
+        /** Represents a FinishedRestore. */
+        class FinishedRestore implements IFinishedRestore {
+
+            /**
+             * Constructs a new FinishedRestore.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: ringfold.internal.IFinishedRestore);
+
+            /** FinishedRestore restoreId. */
+            public restoreId: string;
+
+            /** FinishedRestore atMs. */
+            public atMs: number;
+
+            /** FinishedRestore hasTakenAccounts. */
+            public hasTakenAccounts: boolean;
+
+            /**
+             * Encodes the specified FinishedRestore message. Does not implicitly {@link ringfold.internal.FinishedRestore.verify|verify} messages.
+             * @param message FinishedRestore message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: ringfold.internal.IFinishedRestore, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a FinishedRestore message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns FinishedRestore
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.internal.FinishedRestore;
+        }
+
+        /** RestorePhase enum. */
+        enum RestorePhase {
+            RESTORE_PHASE_OPEN = 0,
+            RESTORE_PHASE_RESERVED = 1,
+            RESTORE_PHASE_FILLING = 2
+        }
+
+        /** Properties of a RestorationRow. */
+        interface IRestorationRow {
+
+            /** RestorationRow restoreId */
+            restoreId?: (string|undefined);
+
+            /** RestorationRow phase */
+            phase?: (ringfold.internal.RestorePhase|undefined);
+
+            /** RestorationRow restoredAtIndex */
+            restoredAtIndex?: (number|undefined);
+
+            /** RestorationRow indexBase */
+            indexBase?: (number|undefined);
+        }
+
+        /** Represents a RestorationRow. */
+        class RestorationRow implements IRestorationRow {
+
+            /**
+             * Constructs a new RestorationRow.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: ringfold.internal.IRestorationRow);
+
+            /** RestorationRow restoreId. */
+            public restoreId: string;
+
+            /** RestorationRow phase. */
+            public phase: ringfold.internal.RestorePhase;
+
+            /** RestorationRow restoredAtIndex. */
+            public restoredAtIndex: number;
+
+            /** RestorationRow indexBase. */
+            public indexBase: number;
+
+            /**
+             * Encodes the specified RestorationRow message. Does not implicitly {@link ringfold.internal.RestorationRow.verify|verify} messages.
+             * @param message RestorationRow message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: ringfold.internal.IRestorationRow, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RestorationRow message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns RestorationRow
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.internal.RestorationRow;
         }
 
         /** Properties of an EncodedExchangeRequest. */
@@ -1232,6 +1880,9 @@ export namespace ringfold {
 
             /** CustomerCommand redefine */
             redefine?: (ringfold.internal.ISetCommand|undefined);
+
+            /** CustomerCommand restoration */
+            restoration?: (ringfold.internal.IRestorationCommand|undefined);
         }
 
         /** Represents a CustomerCommand. */
@@ -1296,6 +1947,9 @@ export namespace ringfold {
 
             /** CustomerCommand redefine. */
             public redefine: ringfold.internal.SetCommand;
+
+            /** CustomerCommand restoration. */
+            public restoration: ringfold.internal.RestorationCommand;
 
             /**
              * Encodes the specified CustomerCommand message. Does not implicitly {@link ringfold.internal.CustomerCommand.verify|verify} messages.
@@ -2204,6 +2858,205 @@ export namespace ringfold {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.internal.SplitCommand;
+        }
+
+        /** Properties of a RestorationCommand. */
+        interface IRestorationCommand {
+
+            /** RestorationCommand restoreId */
+            restoreId?: (string|undefined);
+
+            /** RestorationCommand transition */
+            transition?: (ringfold.internal.RestorationCommand.Transition|undefined);
+
+            /** RestorationCommand begin */
+            begin?: (ringfold.internal.RestorationCommand.IBegin|undefined);
+
+            /** RestorationCommand rows */
+            rows?: (ringfold.internal.RestorationCommand.IRows|undefined);
+
+            /** RestorationCommand keepers */
+            keepers?: (ringfold.internal.ISetCommand|undefined);
+        }
+
+        /** Represents a RestorationCommand. */
+        class RestorationCommand implements IRestorationCommand {
+
+            /**
+             * Constructs a new RestorationCommand.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: ringfold.internal.IRestorationCommand);
+
+            /** RestorationCommand restoreId. */
+            public restoreId: string;
+
+            /** RestorationCommand transition. */
+            public transition: ringfold.internal.RestorationCommand.Transition;
+
+            /** RestorationCommand begin. */
+            public begin: ringfold.internal.RestorationCommand.Begin;
+
+            /** RestorationCommand rows. */
+            public rows: ringfold.internal.RestorationCommand.Rows;
+
+            /** RestorationCommand keepers. */
+            public keepers: ringfold.internal.SetCommand;
+
+            /**
+             * Encodes the specified RestorationCommand message. Does not implicitly {@link ringfold.internal.RestorationCommand.verify|verify} messages.
+             * @param message RestorationCommand message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: ringfold.internal.IRestorationCommand, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RestorationCommand message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns RestorationCommand
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.internal.RestorationCommand;
+        }
+
+        namespace RestorationCommand {
+
+            /** Transition enum. */
+            enum Transition {
+                TRANSITION_UNSPECIFIED = 0,
+                TRANSITION_RESERVE = 1,
+                TRANSITION_RELEASE = 2,
+                TRANSITION_OPEN = 3
+            }
+
+            /** Properties of a Begin. */
+            interface IBegin {
+
+                /** Begin indexBase */
+                indexBase?: (number|undefined);
+
+                /** Begin versionsUntil */
+                versionsUntil?: (number|undefined);
+            }
+
+            /** Represents a Begin. */
+            class Begin implements IBegin {
+
+                /**
+                 * Constructs a new Begin.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: ringfold.internal.RestorationCommand.IBegin);
+
+                /** Begin indexBase. */
+                public indexBase: number;
+
+                /** Begin versionsUntil. */
+                public versionsUntil: number;
+
+                /**
+                 * Encodes the specified Begin message. Does not implicitly {@link ringfold.internal.RestorationCommand.Begin.verify|verify} messages.
+                 * @param message Begin message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: ringfold.internal.RestorationCommand.IBegin, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a Begin message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns Begin
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.internal.RestorationCommand.Begin;
+            }
+
+            /** Properties of a Row. */
+            interface IRow {
+
+                /** Row key */
+                key?: (Uint8Array|undefined);
+
+                /** Row value */
+                value?: (Uint8Array|undefined);
+            }
+
+            /** Represents a Row. */
+            class Row implements IRow {
+
+                /**
+                 * Constructs a new Row.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: ringfold.internal.RestorationCommand.IRow);
+
+                /** Row key. */
+                public key: Uint8Array;
+
+                /** Row value. */
+                public value: Uint8Array;
+
+                /**
+                 * Encodes the specified Row message. Does not implicitly {@link ringfold.internal.RestorationCommand.Row.verify|verify} messages.
+                 * @param message Row message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: ringfold.internal.RestorationCommand.IRow, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a Row message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns Row
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.internal.RestorationCommand.Row;
+            }
+
+            /** Properties of a Rows. */
+            interface IRows {
+
+                /** Rows rows */
+                rows?: (ringfold.internal.RestorationCommand.IRow[]|undefined);
+            }
+
+            /** Represents a Rows. */
+            class Rows implements IRows {
+
+                /**
+                 * Constructs a new Rows.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: ringfold.internal.RestorationCommand.IRows);
+
+                /** Rows rows. */
+                public rows: ringfold.internal.RestorationCommand.Row[];
+
+                /**
+                 * Encodes the specified Rows message. Does not implicitly {@link ringfold.internal.RestorationCommand.Rows.verify|verify} messages.
+                 * @param message Rows message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: ringfold.internal.RestorationCommand.IRows, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a Rows message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns Rows
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.internal.RestorationCommand.Rows;
+            }
         }
 
         /** Properties of a LinkMessage. */
@@ -11596,6 +12449,82 @@ export namespace ringfold {
                  */
                 public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.v1.RestoreResponse.Result;
             }
+        }
+
+        /** Properties of a RestoreBackupRequest. */
+        interface IRestoreBackupRequest {
+
+            /** RestoreBackupRequest step */
+            step?: (Uint8Array|undefined);
+        }
+
+        /** Represents a RestoreBackupRequest. */
+        class RestoreBackupRequest implements IRestoreBackupRequest {
+
+            /**
+             * Constructs a new RestoreBackupRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: ringfold.v1.IRestoreBackupRequest);
+
+            /** RestoreBackupRequest step. */
+            public step: Uint8Array;
+
+            /**
+             * Encodes the specified RestoreBackupRequest message. Does not implicitly {@link ringfold.v1.RestoreBackupRequest.verify|verify} messages.
+             * @param message RestoreBackupRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: ringfold.v1.IRestoreBackupRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RestoreBackupRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns RestoreBackupRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.v1.RestoreBackupRequest;
+        }
+
+        /** Properties of a RestoreBackupResponse. */
+        interface IRestoreBackupResponse {
+
+            /** RestoreBackupResponse answer */
+            answer?: (Uint8Array|undefined);
+        }
+
+        /** Represents a RestoreBackupResponse. */
+        class RestoreBackupResponse implements IRestoreBackupResponse {
+
+            /**
+             * Constructs a new RestoreBackupResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: ringfold.v1.IRestoreBackupResponse);
+
+            /** RestoreBackupResponse answer. */
+            public answer: Uint8Array;
+
+            /**
+             * Encodes the specified RestoreBackupResponse message. Does not implicitly {@link ringfold.v1.RestoreBackupResponse.verify|verify} messages.
+             * @param message RestoreBackupResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: ringfold.v1.IRestoreBackupResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RestoreBackupResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns RestoreBackupResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.v1.RestoreBackupResponse;
         }
 
         /** Properties of a RestoredHistory. */

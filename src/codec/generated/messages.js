@@ -352,6 +352,7 @@ export const ringfold = $root.ringfold = (() => {
              * @property {number|undefined} [foundedPartitionCount] ClusterRecordRow foundedPartitionCount
              * @property {Array.<ringfold.v1.IAccount>|undefined} [accounts] ClusterRecordRow accounts
              * @property {Array.<ringfold.internal.IOrigin>|undefined} [origins] ClusterRecordRow origins
+             * @property {ringfold.internal.IFinishedRestore|undefined} [restore] ClusterRecordRow restore
              */
 
             /**
@@ -473,6 +474,14 @@ export const ringfold = $root.ringfold = (() => {
             ClusterRecordRow.prototype.origins = $util.emptyArray;
 
             /**
+             * ClusterRecordRow restore.
+             * @member {ringfold.internal.FinishedRestore} restore
+             * @memberof ringfold.internal.ClusterRecordRow
+             * @instance
+             */
+            ClusterRecordRow.prototype.restore = null;
+
+            /**
              * Encodes the specified ClusterRecordRow message. Does not implicitly {@link ringfold.internal.ClusterRecordRow.verify|verify} messages.
              * @function encode
              * @memberof ringfold.internal.ClusterRecordRow
@@ -525,6 +534,8 @@ export const ringfold = $root.ringfold = (() => {
                 if (message.origins != null && message.origins.length)
                     for (let i = 0; i < message.origins.length; ++i)
                         $root.ringfold.internal.Origin.encode(message.origins[i], writer.uint32(/* id 12, wireType 2 =*/98).fork(), q + 1).ldelim();
+                if (message.restore != null && Object.hasOwnProperty.call(message, "restore"))
+                    $root.ringfold.internal.FinishedRestore.encode(message.restore, writer.uint32(/* id 13, wireType 2 =*/106).fork(), q + 1).ldelim();
                 return writer;
             };
 
@@ -644,6 +655,10 @@ export const ringfold = $root.ringfold = (() => {
                             if (!(message.origins && message.origins.length))
                                 message.origins = [];
                             message.origins.push($root.ringfold.internal.Origin.decode(reader, reader.uint32(), undefined, long + 1));
+                            break;
+                        }
+                    case 13: {
+                            message.restore = $root.ringfold.internal.FinishedRestore.decode(reader, reader.uint32(), undefined, long + 1);
                             break;
                         }
                     default:
@@ -1611,6 +1626,7 @@ export const ringfold = $root.ringfold = (() => {
              * @property {number|null|undefined} [finishSplit] ClusterCommand finishSplit
              * @property {ringfold.internal.IReplicaMove|null|undefined} [moveReplica] ClusterCommand moveReplica
              * @property {ringfold.internal.ClusterCommand.IChangeAccess|null|undefined} [changeAccess] ClusterCommand changeAccess
+             * @property {ringfold.internal.ClusterCommand.IFinishRestore|null|undefined} [finishRestore] ClusterCommand finishRestore
              */
 
             /**
@@ -1740,17 +1756,25 @@ export const ringfold = $root.ringfold = (() => {
              */
             ClusterCommand.prototype.changeAccess = null;
 
+            /**
+             * ClusterCommand finishRestore.
+             * @member {ringfold.internal.ClusterCommand.FinishRestore|null} finishRestore
+             * @memberof ringfold.internal.ClusterCommand
+             * @instance
+             */
+            ClusterCommand.prototype.finishRestore = null;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
             /**
              * ClusterCommand kind.
-             * @member {"found"|"join"|"updateMember"|"drain"|"undrain"|"markDead"|"markAlive"|"remove"|"setReplicationFactor"|"raiseFeatureLevel"|"beginSplit"|"finishSplit"|"moveReplica"|"changeAccess"|undefined} kind
+             * @member {"found"|"join"|"updateMember"|"drain"|"undrain"|"markDead"|"markAlive"|"remove"|"setReplicationFactor"|"raiseFeatureLevel"|"beginSplit"|"finishSplit"|"moveReplica"|"changeAccess"|"finishRestore"|undefined} kind
              * @memberof ringfold.internal.ClusterCommand
              * @instance
              */
             Object.defineProperty(ClusterCommand.prototype, "kind", {
-                get: $util.oneOfGetter($oneOfFields = ["found", "join", "updateMember", "drain", "undrain", "markDead", "markAlive", "remove", "setReplicationFactor", "raiseFeatureLevel", "beginSplit", "finishSplit", "moveReplica", "changeAccess"]),
+                get: $util.oneOfGetter($oneOfFields = ["found", "join", "updateMember", "drain", "undrain", "markDead", "markAlive", "remove", "setReplicationFactor", "raiseFeatureLevel", "beginSplit", "finishSplit", "moveReplica", "changeAccess", "finishRestore"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -1798,6 +1822,8 @@ export const ringfold = $root.ringfold = (() => {
                     $root.ringfold.internal.ReplicaMove.encode(message.moveReplica, writer.uint32(/* id 13, wireType 2 =*/106).fork(), q + 1).ldelim();
                 if (message.changeAccess != null && Object.hasOwnProperty.call(message, "changeAccess"))
                     $root.ringfold.internal.ClusterCommand.ChangeAccess.encode(message.changeAccess, writer.uint32(/* id 14, wireType 2 =*/114).fork(), q + 1).ldelim();
+                if (message.finishRestore != null && Object.hasOwnProperty.call(message, "finishRestore"))
+                    $root.ringfold.internal.ClusterCommand.FinishRestore.encode(message.finishRestore, writer.uint32(/* id 15, wireType 2 =*/122).fork(), q + 1).ldelim();
                 return writer;
             };
 
@@ -1889,6 +1915,10 @@ export const ringfold = $root.ringfold = (() => {
                         }
                     case 14: {
                             message.changeAccess = $root.ringfold.internal.ClusterCommand.ChangeAccess.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    case 15: {
+                            message.finishRestore = $root.ringfold.internal.ClusterCommand.FinishRestore.decode(reader, reader.uint32(), undefined, long + 1);
                             break;
                         }
                     default:
@@ -2208,7 +2238,1742 @@ export const ringfold = $root.ringfold = (() => {
                 return ChangeAccess;
             })();
 
+            ClusterCommand.FinishRestore = (function() {
+
+                /**
+                 * Properties of a FinishRestore.
+                 * @memberof ringfold.internal.ClusterCommand
+                 * @interface IFinishRestore
+                 * @property {string|undefined} [restoreId] FinishRestore restoreId
+                 * @property {number|undefined} [atMs] FinishRestore atMs
+                 * @property {Array.<ringfold.v1.IAccount>|undefined} [accounts] FinishRestore accounts
+                 * @property {Array.<ringfold.internal.IOrigin>|undefined} [origins] FinishRestore origins
+                 */
+
+                /**
+                 * Constructs a new FinishRestore.
+                 * @memberof ringfold.internal.ClusterCommand
+                 * @classdesc Represents a FinishRestore.
+                 * @implements IFinishRestore
+                 * @constructor
+                 * @param {ringfold.internal.ClusterCommand.IFinishRestore=} [properties] Properties to set
+                 */
+                function FinishRestore(properties) {
+                    this.accounts = [];
+                    this.origins = [];
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * FinishRestore restoreId.
+                 * @member {string} restoreId
+                 * @memberof ringfold.internal.ClusterCommand.FinishRestore
+                 * @instance
+                 */
+                FinishRestore.prototype.restoreId = "";
+
+                /**
+                 * FinishRestore atMs.
+                 * @member {number} atMs
+                 * @memberof ringfold.internal.ClusterCommand.FinishRestore
+                 * @instance
+                 */
+                FinishRestore.prototype.atMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+
+                /**
+                 * FinishRestore accounts.
+                 * @member {Array.<ringfold.v1.Account>} accounts
+                 * @memberof ringfold.internal.ClusterCommand.FinishRestore
+                 * @instance
+                 */
+                FinishRestore.prototype.accounts = $util.emptyArray;
+
+                /**
+                 * FinishRestore origins.
+                 * @member {Array.<ringfold.internal.Origin>} origins
+                 * @memberof ringfold.internal.ClusterCommand.FinishRestore
+                 * @instance
+                 */
+                FinishRestore.prototype.origins = $util.emptyArray;
+
+                /**
+                 * Encodes the specified FinishRestore message. Does not implicitly {@link ringfold.internal.ClusterCommand.FinishRestore.verify|verify} messages.
+                 * @function encode
+                 * @memberof ringfold.internal.ClusterCommand.FinishRestore
+                 * @static
+                 * @param {ringfold.internal.ClusterCommand.IFinishRestore} message FinishRestore message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                FinishRestore.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.restoreId != null && Object.hasOwnProperty.call(message, "restoreId"))
+                        writer.uint32(/* id 1, wireType 2 =*/10).string(message.restoreId);
+                    if (message.atMs != null && Object.hasOwnProperty.call(message, "atMs"))
+                        writer.uint32(/* id 2, wireType 0 =*/16).int64(message.atMs);
+                    if (message.accounts != null && message.accounts.length)
+                        for (let i = 0; i < message.accounts.length; ++i)
+                            $root.ringfold.v1.Account.encode(message.accounts[i], writer.uint32(/* id 3, wireType 2 =*/26).fork(), q + 1).ldelim();
+                    if (message.origins != null && message.origins.length)
+                        for (let i = 0; i < message.origins.length; ++i)
+                            $root.ringfold.internal.Origin.encode(message.origins[i], writer.uint32(/* id 4, wireType 2 =*/34).fork(), q + 1).ldelim();
+                    return writer;
+                };
+
+                /**
+                 * Decodes a FinishRestore message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof ringfold.internal.ClusterCommand.FinishRestore
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {ringfold.internal.ClusterCommand.FinishRestore} FinishRestore
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                FinishRestore.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.ringfold.internal.ClusterCommand.FinishRestore();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.restoreId = reader.string();
+                                break;
+                            }
+                        case 2: {
+                                message.atMs = reader.int64();
+                                break;
+                            }
+                        case 3: {
+                                if (!(message.accounts && message.accounts.length))
+                                    message.accounts = [];
+                                message.accounts.push($root.ringfold.v1.Account.decode(reader, reader.uint32(), undefined, long + 1));
+                                break;
+                            }
+                        case 4: {
+                                if (!(message.origins && message.origins.length))
+                                    message.origins = [];
+                                message.origins.push($root.ringfold.internal.Origin.decode(reader, reader.uint32(), undefined, long + 1));
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return FinishRestore;
+            })();
+
             return ClusterCommand;
+        })();
+
+        internal.RestoreStep = (function() {
+
+            /**
+             * Properties of a RestoreStep.
+             * @memberof ringfold.internal
+             * @interface IRestoreStep
+             * @property {string|undefined} [restoreId] RestoreStep restoreId
+             * @property {number|undefined} [hash] RestoreStep hash
+             * @property {ringfold.internal.RestoreStep.ICheck|null|undefined} [check] RestoreStep check
+             * @property {ringfold.internal.RestoreStep.IBegin|null|undefined} [begin] RestoreStep begin
+             * @property {ringfold.internal.RestoreStep.IRows|null|undefined} [rows] RestoreStep rows
+             * @property {Uint8Array|null|undefined} [keepers] RestoreStep keepers
+             * @property {ringfold.internal.RestoreStep.IFinish|null|undefined} [finish] RestoreStep finish
+             * @property {ringfold.internal.RestoreStep.IPartition|null|undefined} [partition] RestoreStep partition
+             * @property {ringfold.internal.RestoreStep.IBegin|null|undefined} [beginPartition] RestoreStep beginPartition
+             */
+
+            /**
+             * Constructs a new RestoreStep.
+             * @memberof ringfold.internal
+             * @classdesc Represents a RestoreStep.
+             * @implements IRestoreStep
+             * @constructor
+             * @param {ringfold.internal.IRestoreStep=} [properties] Properties to set
+             */
+            function RestoreStep(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * RestoreStep restoreId.
+             * @member {string} restoreId
+             * @memberof ringfold.internal.RestoreStep
+             * @instance
+             */
+            RestoreStep.prototype.restoreId = "";
+
+            /**
+             * RestoreStep hash.
+             * @member {number} hash
+             * @memberof ringfold.internal.RestoreStep
+             * @instance
+             */
+            RestoreStep.prototype.hash = 0;
+
+            /**
+             * RestoreStep check.
+             * @member {ringfold.internal.RestoreStep.Check|null} check
+             * @memberof ringfold.internal.RestoreStep
+             * @instance
+             */
+            RestoreStep.prototype.check = null;
+
+            /**
+             * RestoreStep begin.
+             * @member {ringfold.internal.RestoreStep.Begin|null} begin
+             * @memberof ringfold.internal.RestoreStep
+             * @instance
+             */
+            RestoreStep.prototype.begin = null;
+
+            /**
+             * RestoreStep rows.
+             * @member {ringfold.internal.RestoreStep.Rows|null} rows
+             * @memberof ringfold.internal.RestoreStep
+             * @instance
+             */
+            RestoreStep.prototype.rows = null;
+
+            /**
+             * RestoreStep keepers.
+             * @member {Uint8Array|null} keepers
+             * @memberof ringfold.internal.RestoreStep
+             * @instance
+             */
+            RestoreStep.prototype.keepers = null;
+
+            /**
+             * RestoreStep finish.
+             * @member {ringfold.internal.RestoreStep.Finish|null} finish
+             * @memberof ringfold.internal.RestoreStep
+             * @instance
+             */
+            RestoreStep.prototype.finish = null;
+
+            /**
+             * RestoreStep partition.
+             * @member {ringfold.internal.RestoreStep.Partition|null} partition
+             * @memberof ringfold.internal.RestoreStep
+             * @instance
+             */
+            RestoreStep.prototype.partition = null;
+
+            /**
+             * RestoreStep beginPartition.
+             * @member {ringfold.internal.RestoreStep.Begin|null} beginPartition
+             * @memberof ringfold.internal.RestoreStep
+             * @instance
+             */
+            RestoreStep.prototype.beginPartition = null;
+
+            // OneOf field names bound to virtual getters and setters
+            let $oneOfFields;
+
+            /**
+             * RestoreStep kind.
+             * @member {"check"|"begin"|"rows"|"keepers"|"finish"|"partition"|"beginPartition"|undefined} kind
+             * @memberof ringfold.internal.RestoreStep
+             * @instance
+             */
+            Object.defineProperty(RestoreStep.prototype, "kind", {
+                get: $util.oneOfGetter($oneOfFields = ["check", "begin", "rows", "keepers", "finish", "partition", "beginPartition"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            /**
+             * Encodes the specified RestoreStep message. Does not implicitly {@link ringfold.internal.RestoreStep.verify|verify} messages.
+             * @function encode
+             * @memberof ringfold.internal.RestoreStep
+             * @static
+             * @param {ringfold.internal.IRestoreStep} message RestoreStep message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            RestoreStep.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.restoreId != null && Object.hasOwnProperty.call(message, "restoreId"))
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.restoreId);
+                if (message.hash != null && Object.hasOwnProperty.call(message, "hash"))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.hash);
+                if (message.check != null && Object.hasOwnProperty.call(message, "check"))
+                    $root.ringfold.internal.RestoreStep.Check.encode(message.check, writer.uint32(/* id 3, wireType 2 =*/26).fork(), q + 1).ldelim();
+                if (message.begin != null && Object.hasOwnProperty.call(message, "begin"))
+                    $root.ringfold.internal.RestoreStep.Begin.encode(message.begin, writer.uint32(/* id 4, wireType 2 =*/34).fork(), q + 1).ldelim();
+                if (message.rows != null && Object.hasOwnProperty.call(message, "rows"))
+                    $root.ringfold.internal.RestoreStep.Rows.encode(message.rows, writer.uint32(/* id 5, wireType 2 =*/42).fork(), q + 1).ldelim();
+                if (message.keepers != null && Object.hasOwnProperty.call(message, "keepers"))
+                    writer.uint32(/* id 6, wireType 2 =*/50).bytes(message.keepers);
+                if (message.finish != null && Object.hasOwnProperty.call(message, "finish"))
+                    $root.ringfold.internal.RestoreStep.Finish.encode(message.finish, writer.uint32(/* id 7, wireType 2 =*/58).fork(), q + 1).ldelim();
+                if (message.partition != null && Object.hasOwnProperty.call(message, "partition"))
+                    $root.ringfold.internal.RestoreStep.Partition.encode(message.partition, writer.uint32(/* id 8, wireType 2 =*/66).fork(), q + 1).ldelim();
+                if (message.beginPartition != null && Object.hasOwnProperty.call(message, "beginPartition"))
+                    $root.ringfold.internal.RestoreStep.Begin.encode(message.beginPartition, writer.uint32(/* id 9, wireType 2 =*/74).fork(), q + 1).ldelim();
+                return writer;
+            };
+
+            /**
+             * Decodes a RestoreStep message from the specified reader or buffer.
+             * @function decode
+             * @memberof ringfold.internal.RestoreStep
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {ringfold.internal.RestoreStep} RestoreStep
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            RestoreStep.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.ringfold.internal.RestoreStep();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.restoreId = reader.string();
+                            break;
+                        }
+                    case 2: {
+                            message.hash = reader.uint32();
+                            break;
+                        }
+                    case 3: {
+                            message.check = $root.ringfold.internal.RestoreStep.Check.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    case 4: {
+                            message.begin = $root.ringfold.internal.RestoreStep.Begin.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    case 5: {
+                            message.rows = $root.ringfold.internal.RestoreStep.Rows.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    case 6: {
+                            message.keepers = reader.bytes();
+                            break;
+                        }
+                    case 7: {
+                            message.finish = $root.ringfold.internal.RestoreStep.Finish.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    case 8: {
+                            message.partition = $root.ringfold.internal.RestoreStep.Partition.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    case 9: {
+                            message.beginPartition = $root.ringfold.internal.RestoreStep.Begin.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            RestoreStep.Check = (function() {
+
+                /**
+                 * Properties of a Check.
+                 * @memberof ringfold.internal.RestoreStep
+                 * @interface ICheck
+                 * @property {Array.<ringfold.internal.RestoreStep.Check.ICutVersion>|undefined} [cutVersions] Check cutVersions
+                 */
+
+                /**
+                 * Constructs a new Check.
+                 * @memberof ringfold.internal.RestoreStep
+                 * @classdesc Represents a Check.
+                 * @implements ICheck
+                 * @constructor
+                 * @param {ringfold.internal.RestoreStep.ICheck=} [properties] Properties to set
+                 */
+                function Check(properties) {
+                    this.cutVersions = [];
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * Check cutVersions.
+                 * @member {Array.<ringfold.internal.RestoreStep.Check.CutVersion>} cutVersions
+                 * @memberof ringfold.internal.RestoreStep.Check
+                 * @instance
+                 */
+                Check.prototype.cutVersions = $util.emptyArray;
+
+                /**
+                 * Encodes the specified Check message. Does not implicitly {@link ringfold.internal.RestoreStep.Check.verify|verify} messages.
+                 * @function encode
+                 * @memberof ringfold.internal.RestoreStep.Check
+                 * @static
+                 * @param {ringfold.internal.RestoreStep.ICheck} message Check message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                Check.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.cutVersions != null && message.cutVersions.length)
+                        for (let i = 0; i < message.cutVersions.length; ++i)
+                            $root.ringfold.internal.RestoreStep.Check.CutVersion.encode(message.cutVersions[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+                    return writer;
+                };
+
+                /**
+                 * Decodes a Check message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof ringfold.internal.RestoreStep.Check
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {ringfold.internal.RestoreStep.Check} Check
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                Check.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.ringfold.internal.RestoreStep.Check();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                if (!(message.cutVersions && message.cutVersions.length))
+                                    message.cutVersions = [];
+                                message.cutVersions.push($root.ringfold.internal.RestoreStep.Check.CutVersion.decode(reader, reader.uint32(), undefined, long + 1));
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                Check.CutVersion = (function() {
+
+                    /**
+                     * Properties of a CutVersion.
+                     * @memberof ringfold.internal.RestoreStep.Check
+                     * @interface ICutVersion
+                     * @property {string|undefined} [aggregateType] CutVersion aggregateType
+                     * @property {number|undefined} [stateVersion] CutVersion stateVersion
+                     */
+
+                    /**
+                     * Constructs a new CutVersion.
+                     * @memberof ringfold.internal.RestoreStep.Check
+                     * @classdesc Represents a CutVersion.
+                     * @implements ICutVersion
+                     * @constructor
+                     * @param {ringfold.internal.RestoreStep.Check.ICutVersion=} [properties] Properties to set
+                     */
+                    function CutVersion(properties) {
+                        if (properties)
+                            for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                                if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                    this[keys[i]] = properties[keys[i]];
+                    }
+
+                    /**
+                     * CutVersion aggregateType.
+                     * @member {string} aggregateType
+                     * @memberof ringfold.internal.RestoreStep.Check.CutVersion
+                     * @instance
+                     */
+                    CutVersion.prototype.aggregateType = "";
+
+                    /**
+                     * CutVersion stateVersion.
+                     * @member {number} stateVersion
+                     * @memberof ringfold.internal.RestoreStep.Check.CutVersion
+                     * @instance
+                     */
+                    CutVersion.prototype.stateVersion = 0;
+
+                    /**
+                     * Encodes the specified CutVersion message. Does not implicitly {@link ringfold.internal.RestoreStep.Check.CutVersion.verify|verify} messages.
+                     * @function encode
+                     * @memberof ringfold.internal.RestoreStep.Check.CutVersion
+                     * @static
+                     * @param {ringfold.internal.RestoreStep.Check.ICutVersion} message CutVersion message or plain object to encode
+                     * @param {$protobuf.Writer} [writer] Writer to encode to
+                     * @returns {$protobuf.Writer} Writer
+                     */
+                    CutVersion.encode = function encode(message, writer, q) {
+                        if (!writer)
+                            writer = $Writer.create();
+                        if (q === undefined)
+                            q = 0;
+                        if (q > $util.recursionLimit)
+                            throw Error("max depth exceeded");
+                        if (message.aggregateType != null && Object.hasOwnProperty.call(message, "aggregateType"))
+                            writer.uint32(/* id 1, wireType 2 =*/10).string(message.aggregateType);
+                        if (message.stateVersion != null && Object.hasOwnProperty.call(message, "stateVersion"))
+                            writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.stateVersion);
+                        return writer;
+                    };
+
+                    /**
+                     * Decodes a CutVersion message from the specified reader or buffer.
+                     * @function decode
+                     * @memberof ringfold.internal.RestoreStep.Check.CutVersion
+                     * @static
+                     * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                     * @param {number} [length] Message length if known beforehand
+                     * @returns {ringfold.internal.RestoreStep.Check.CutVersion} CutVersion
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    CutVersion.decode = function decode(reader, length, error, long) {
+                        if (!(reader instanceof $Reader))
+                            reader = $Reader.create(reader);
+                        if (long === undefined)
+                            long = 0;
+                        if (long > $Reader.recursionLimit)
+                            throw Error("maximum nesting depth exceeded");
+                        let end, message;
+                        if (length === undefined)
+                            end = reader.len;
+                        else {
+                            end = reader.pos + length;
+                            if (end > reader.len)
+                                throw RangeError("index out of range");
+                            length = reader.len;
+                            reader.len = end;
+                        }
+                        message = new $root.ringfold.internal.RestoreStep.Check.CutVersion();
+                        while (reader.pos < end) {
+                            let tag = reader.uint32();
+                            if (tag === error)
+                                break;
+                            switch (tag >>> 3) {
+                            case 1: {
+                                    message.aggregateType = reader.string();
+                                    break;
+                                }
+                            case 2: {
+                                    message.stateVersion = reader.uint32();
+                                    break;
+                                }
+                            default:
+                                reader.skipType(tag & 7, long);
+                                break;
+                            }
+                        }
+                        if (length !== undefined) {
+                            if (reader.pos !== end)
+                                throw RangeError("index out of range");
+                            reader.len = length;
+                        }
+                        return message;
+                    };
+
+                    return CutVersion;
+                })();
+
+                return Check;
+            })();
+
+            RestoreStep.Begin = (function() {
+
+                /**
+                 * Properties of a Begin.
+                 * @memberof ringfold.internal.RestoreStep
+                 * @interface IBegin
+                 * @property {number|undefined} [indexBase] Begin indexBase
+                 * @property {number|undefined} [versionsUntil] Begin versionsUntil
+                 */
+
+                /**
+                 * Constructs a new Begin.
+                 * @memberof ringfold.internal.RestoreStep
+                 * @classdesc Represents a Begin.
+                 * @implements IBegin
+                 * @constructor
+                 * @param {ringfold.internal.RestoreStep.IBegin=} [properties] Properties to set
+                 */
+                function Begin(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * Begin indexBase.
+                 * @member {number} indexBase
+                 * @memberof ringfold.internal.RestoreStep.Begin
+                 * @instance
+                 */
+                Begin.prototype.indexBase = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                /**
+                 * Begin versionsUntil.
+                 * @member {number} versionsUntil
+                 * @memberof ringfold.internal.RestoreStep.Begin
+                 * @instance
+                 */
+                Begin.prototype.versionsUntil = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                /**
+                 * Encodes the specified Begin message. Does not implicitly {@link ringfold.internal.RestoreStep.Begin.verify|verify} messages.
+                 * @function encode
+                 * @memberof ringfold.internal.RestoreStep.Begin
+                 * @static
+                 * @param {ringfold.internal.RestoreStep.IBegin} message Begin message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                Begin.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.indexBase != null && Object.hasOwnProperty.call(message, "indexBase"))
+                        writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.indexBase);
+                    if (message.versionsUntil != null && Object.hasOwnProperty.call(message, "versionsUntil"))
+                        writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.versionsUntil);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a Begin message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof ringfold.internal.RestoreStep.Begin
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {ringfold.internal.RestoreStep.Begin} Begin
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                Begin.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.ringfold.internal.RestoreStep.Begin();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.indexBase = reader.uint64();
+                                break;
+                            }
+                        case 2: {
+                                message.versionsUntil = reader.uint64();
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return Begin;
+            })();
+
+            RestoreStep.Rows = (function() {
+
+                /**
+                 * Properties of a Rows.
+                 * @memberof ringfold.internal.RestoreStep
+                 * @interface IRows
+                 * @property {Uint8Array|undefined} [rows] Rows rows
+                 * @property {number|undefined} [sourceIndexBase] Rows sourceIndexBase
+                 */
+
+                /**
+                 * Constructs a new Rows.
+                 * @memberof ringfold.internal.RestoreStep
+                 * @classdesc Represents a Rows.
+                 * @implements IRows
+                 * @constructor
+                 * @param {ringfold.internal.RestoreStep.IRows=} [properties] Properties to set
+                 */
+                function Rows(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * Rows rows.
+                 * @member {Uint8Array} rows
+                 * @memberof ringfold.internal.RestoreStep.Rows
+                 * @instance
+                 */
+                Rows.prototype.rows = $util.newBuffer([]);
+
+                /**
+                 * Rows sourceIndexBase.
+                 * @member {number} sourceIndexBase
+                 * @memberof ringfold.internal.RestoreStep.Rows
+                 * @instance
+                 */
+                Rows.prototype.sourceIndexBase = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                /**
+                 * Encodes the specified Rows message. Does not implicitly {@link ringfold.internal.RestoreStep.Rows.verify|verify} messages.
+                 * @function encode
+                 * @memberof ringfold.internal.RestoreStep.Rows
+                 * @static
+                 * @param {ringfold.internal.RestoreStep.IRows} message Rows message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                Rows.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.rows != null && Object.hasOwnProperty.call(message, "rows"))
+                        writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.rows);
+                    if (message.sourceIndexBase != null && Object.hasOwnProperty.call(message, "sourceIndexBase"))
+                        writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.sourceIndexBase);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a Rows message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof ringfold.internal.RestoreStep.Rows
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {ringfold.internal.RestoreStep.Rows} Rows
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                Rows.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.ringfold.internal.RestoreStep.Rows();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.rows = reader.bytes();
+                                break;
+                            }
+                        case 2: {
+                                message.sourceIndexBase = reader.uint64();
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return Rows;
+            })();
+
+            RestoreStep.Finish = (function() {
+
+                /**
+                 * Properties of a Finish.
+                 * @memberof ringfold.internal.RestoreStep
+                 * @interface IFinish
+                 * @property {Array.<ringfold.v1.IAccount>|undefined} [accounts] Finish accounts
+                 * @property {Array.<Uint8Array>|undefined} [origins] Finish origins
+                 */
+
+                /**
+                 * Constructs a new Finish.
+                 * @memberof ringfold.internal.RestoreStep
+                 * @classdesc Represents a Finish.
+                 * @implements IFinish
+                 * @constructor
+                 * @param {ringfold.internal.RestoreStep.IFinish=} [properties] Properties to set
+                 */
+                function Finish(properties) {
+                    this.accounts = [];
+                    this.origins = [];
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * Finish accounts.
+                 * @member {Array.<ringfold.v1.Account>} accounts
+                 * @memberof ringfold.internal.RestoreStep.Finish
+                 * @instance
+                 */
+                Finish.prototype.accounts = $util.emptyArray;
+
+                /**
+                 * Finish origins.
+                 * @member {Array.<Uint8Array>} origins
+                 * @memberof ringfold.internal.RestoreStep.Finish
+                 * @instance
+                 */
+                Finish.prototype.origins = $util.emptyArray;
+
+                /**
+                 * Encodes the specified Finish message. Does not implicitly {@link ringfold.internal.RestoreStep.Finish.verify|verify} messages.
+                 * @function encode
+                 * @memberof ringfold.internal.RestoreStep.Finish
+                 * @static
+                 * @param {ringfold.internal.RestoreStep.IFinish} message Finish message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                Finish.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.accounts != null && message.accounts.length)
+                        for (let i = 0; i < message.accounts.length; ++i)
+                            $root.ringfold.v1.Account.encode(message.accounts[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+                    if (message.origins != null && message.origins.length)
+                        for (let i = 0; i < message.origins.length; ++i)
+                            writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.origins[i]);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a Finish message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof ringfold.internal.RestoreStep.Finish
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {ringfold.internal.RestoreStep.Finish} Finish
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                Finish.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.ringfold.internal.RestoreStep.Finish();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                if (!(message.accounts && message.accounts.length))
+                                    message.accounts = [];
+                                message.accounts.push($root.ringfold.v1.Account.decode(reader, reader.uint32(), undefined, long + 1));
+                                break;
+                            }
+                        case 2: {
+                                if (!(message.origins && message.origins.length))
+                                    message.origins = [];
+                                message.origins.push(reader.bytes());
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return Finish;
+            })();
+
+            RestoreStep.Partition = (function() {
+
+                /**
+                 * Properties of a Partition.
+                 * @memberof ringfold.internal.RestoreStep
+                 * @interface IPartition
+                 * @property {ringfold.internal.RestoreStep.Partition.Action|undefined} [action] Partition action
+                 */
+
+                /**
+                 * Constructs a new Partition.
+                 * @memberof ringfold.internal.RestoreStep
+                 * @classdesc Represents a Partition.
+                 * @implements IPartition
+                 * @constructor
+                 * @param {ringfold.internal.RestoreStep.IPartition=} [properties] Properties to set
+                 */
+                function Partition(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * Partition action.
+                 * @member {ringfold.internal.RestoreStep.Partition.Action} action
+                 * @memberof ringfold.internal.RestoreStep.Partition
+                 * @instance
+                 */
+                Partition.prototype.action = 0;
+
+                /**
+                 * Encodes the specified Partition message. Does not implicitly {@link ringfold.internal.RestoreStep.Partition.verify|verify} messages.
+                 * @function encode
+                 * @memberof ringfold.internal.RestoreStep.Partition
+                 * @static
+                 * @param {ringfold.internal.RestoreStep.IPartition} message Partition message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                Partition.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.action != null && Object.hasOwnProperty.call(message, "action"))
+                        writer.uint32(/* id 1, wireType 0 =*/8).int32(message.action);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a Partition message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof ringfold.internal.RestoreStep.Partition
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {ringfold.internal.RestoreStep.Partition} Partition
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                Partition.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.ringfold.internal.RestoreStep.Partition();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.action = reader.int32();
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                /**
+                 * Action enum.
+                 * @name ringfold.internal.RestoreStep.Partition.Action
+                 * @enum {number}
+                 * @property {number} ACTION_INSPECT=0 ACTION_INSPECT value
+                 * @property {number} ACTION_RESERVE=1 ACTION_RESERVE value
+                 * @property {number} ACTION_RELEASE=2 ACTION_RELEASE value
+                 * @property {number} ACTION_OPEN=3 ACTION_OPEN value
+                 */
+                Partition.Action = (function() {
+                    const valuesById = {}, values = Object.create(valuesById);
+                    values[valuesById[0] = "ACTION_INSPECT"] = 0;
+                    values[valuesById[1] = "ACTION_RESERVE"] = 1;
+                    values[valuesById[2] = "ACTION_RELEASE"] = 2;
+                    values[valuesById[3] = "ACTION_OPEN"] = 3;
+                    return values;
+                })();
+
+                return Partition;
+            })();
+
+            return RestoreStep;
+        })();
+
+        internal.RestoreAnswer = (function() {
+
+            /**
+             * Properties of a RestoreAnswer.
+             * @memberof ringfold.internal
+             * @interface IRestoreAnswer
+             * @property {Array.<ringfold.internal.RestoreAnswer.IPartition>|undefined} [partitions] RestoreAnswer partitions
+             * @property {Array.<ringfold.v1.IAggregateModel>|undefined} [model] RestoreAnswer model
+             * @property {ringfold.internal.IFinishedRestore|undefined} [finished] RestoreAnswer finished
+             * @property {Uint8Array|undefined} [views] RestoreAnswer views
+             */
+
+            /**
+             * Constructs a new RestoreAnswer.
+             * @memberof ringfold.internal
+             * @classdesc Represents a RestoreAnswer.
+             * @implements IRestoreAnswer
+             * @constructor
+             * @param {ringfold.internal.IRestoreAnswer=} [properties] Properties to set
+             */
+            function RestoreAnswer(properties) {
+                this.partitions = [];
+                this.model = [];
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * RestoreAnswer partitions.
+             * @member {Array.<ringfold.internal.RestoreAnswer.Partition>} partitions
+             * @memberof ringfold.internal.RestoreAnswer
+             * @instance
+             */
+            RestoreAnswer.prototype.partitions = $util.emptyArray;
+
+            /**
+             * RestoreAnswer model.
+             * @member {Array.<ringfold.v1.AggregateModel>} model
+             * @memberof ringfold.internal.RestoreAnswer
+             * @instance
+             */
+            RestoreAnswer.prototype.model = $util.emptyArray;
+
+            /**
+             * RestoreAnswer finished.
+             * @member {ringfold.internal.FinishedRestore} finished
+             * @memberof ringfold.internal.RestoreAnswer
+             * @instance
+             */
+            RestoreAnswer.prototype.finished = null;
+
+            /**
+             * RestoreAnswer views.
+             * @member {Uint8Array} views
+             * @memberof ringfold.internal.RestoreAnswer
+             * @instance
+             */
+            RestoreAnswer.prototype.views = $util.newBuffer([]);
+
+            /**
+             * Encodes the specified RestoreAnswer message. Does not implicitly {@link ringfold.internal.RestoreAnswer.verify|verify} messages.
+             * @function encode
+             * @memberof ringfold.internal.RestoreAnswer
+             * @static
+             * @param {ringfold.internal.IRestoreAnswer} message RestoreAnswer message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            RestoreAnswer.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.partitions != null && message.partitions.length)
+                    for (let i = 0; i < message.partitions.length; ++i)
+                        $root.ringfold.internal.RestoreAnswer.Partition.encode(message.partitions[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+                if (message.model != null && message.model.length)
+                    for (let i = 0; i < message.model.length; ++i)
+                        $root.ringfold.v1.AggregateModel.encode(message.model[i], writer.uint32(/* id 2, wireType 2 =*/18).fork(), q + 1).ldelim();
+                if (message.finished != null && Object.hasOwnProperty.call(message, "finished"))
+                    $root.ringfold.internal.FinishedRestore.encode(message.finished, writer.uint32(/* id 3, wireType 2 =*/26).fork(), q + 1).ldelim();
+                if (message.views != null && Object.hasOwnProperty.call(message, "views"))
+                    writer.uint32(/* id 4, wireType 2 =*/34).bytes(message.views);
+                return writer;
+            };
+
+            /**
+             * Decodes a RestoreAnswer message from the specified reader or buffer.
+             * @function decode
+             * @memberof ringfold.internal.RestoreAnswer
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {ringfold.internal.RestoreAnswer} RestoreAnswer
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            RestoreAnswer.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.ringfold.internal.RestoreAnswer();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            if (!(message.partitions && message.partitions.length))
+                                message.partitions = [];
+                            message.partitions.push($root.ringfold.internal.RestoreAnswer.Partition.decode(reader, reader.uint32(), undefined, long + 1));
+                            break;
+                        }
+                    case 2: {
+                            if (!(message.model && message.model.length))
+                                message.model = [];
+                            message.model.push($root.ringfold.v1.AggregateModel.decode(reader, reader.uint32(), undefined, long + 1));
+                            break;
+                        }
+                    case 3: {
+                            message.finished = $root.ringfold.internal.FinishedRestore.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    case 4: {
+                            message.views = reader.bytes();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            RestoreAnswer.Partition = (function() {
+
+                /**
+                 * Properties of a Partition.
+                 * @memberof ringfold.internal.RestoreAnswer
+                 * @interface IPartition
+                 * @property {number|undefined} [start] Partition start
+                 * @property {number|undefined} [end] Partition end
+                 * @property {number|undefined} [restoredAtIndex] Partition restoredAtIndex
+                 */
+
+                /**
+                 * Constructs a new Partition.
+                 * @memberof ringfold.internal.RestoreAnswer
+                 * @classdesc Represents a Partition.
+                 * @implements IPartition
+                 * @constructor
+                 * @param {ringfold.internal.RestoreAnswer.IPartition=} [properties] Properties to set
+                 */
+                function Partition(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * Partition start.
+                 * @member {number} start
+                 * @memberof ringfold.internal.RestoreAnswer.Partition
+                 * @instance
+                 */
+                Partition.prototype.start = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                /**
+                 * Partition end.
+                 * @member {number} end
+                 * @memberof ringfold.internal.RestoreAnswer.Partition
+                 * @instance
+                 */
+                Partition.prototype.end = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                /**
+                 * Partition restoredAtIndex.
+                 * @member {number} restoredAtIndex
+                 * @memberof ringfold.internal.RestoreAnswer.Partition
+                 * @instance
+                 */
+                Partition.prototype.restoredAtIndex = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                /**
+                 * Encodes the specified Partition message. Does not implicitly {@link ringfold.internal.RestoreAnswer.Partition.verify|verify} messages.
+                 * @function encode
+                 * @memberof ringfold.internal.RestoreAnswer.Partition
+                 * @static
+                 * @param {ringfold.internal.RestoreAnswer.IPartition} message Partition message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                Partition.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.start != null && Object.hasOwnProperty.call(message, "start"))
+                        writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.start);
+                    if (message.end != null && Object.hasOwnProperty.call(message, "end"))
+                        writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.end);
+                    if (message.restoredAtIndex != null && Object.hasOwnProperty.call(message, "restoredAtIndex"))
+                        writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.restoredAtIndex);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a Partition message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof ringfold.internal.RestoreAnswer.Partition
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {ringfold.internal.RestoreAnswer.Partition} Partition
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                Partition.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.ringfold.internal.RestoreAnswer.Partition();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.start = reader.uint64();
+                                break;
+                            }
+                        case 2: {
+                                message.end = reader.uint64();
+                                break;
+                            }
+                        case 3: {
+                                message.restoredAtIndex = reader.uint64();
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return Partition;
+            })();
+
+            return RestoreAnswer;
+        })();
+
+        internal.FinishedRestore = (function() {
+
+            /**
+             * Properties of a FinishedRestore.
+             * @memberof ringfold.internal
+             * @interface IFinishedRestore
+             * @property {string|undefined} [restoreId] FinishedRestore restoreId
+             * @property {number|undefined} [atMs] FinishedRestore atMs
+             * @property {boolean|undefined} [hasTakenAccounts] FinishedRestore hasTakenAccounts
+             */
+
+            /**
+             * Constructs a new FinishedRestore.
+             * @memberof ringfold.internal
+             * @classdesc Represents a FinishedRestore.
+             * @implements IFinishedRestore
+             * @constructor
+             * @param {ringfold.internal.IFinishedRestore=} [properties] Properties to set
+             */
+            function FinishedRestore(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * FinishedRestore restoreId.
+             * @member {string} restoreId
+             * @memberof ringfold.internal.FinishedRestore
+             * @instance
+             */
+            FinishedRestore.prototype.restoreId = "";
+
+            /**
+             * FinishedRestore atMs.
+             * @member {number} atMs
+             * @memberof ringfold.internal.FinishedRestore
+             * @instance
+             */
+            FinishedRestore.prototype.atMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+
+            /**
+             * FinishedRestore hasTakenAccounts.
+             * @member {boolean} hasTakenAccounts
+             * @memberof ringfold.internal.FinishedRestore
+             * @instance
+             */
+            FinishedRestore.prototype.hasTakenAccounts = false;
+
+            /**
+             * Encodes the specified FinishedRestore message. Does not implicitly {@link ringfold.internal.FinishedRestore.verify|verify} messages.
+             * @function encode
+             * @memberof ringfold.internal.FinishedRestore
+             * @static
+             * @param {ringfold.internal.IFinishedRestore} message FinishedRestore message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            FinishedRestore.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.restoreId != null && Object.hasOwnProperty.call(message, "restoreId"))
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.restoreId);
+                if (message.atMs != null && Object.hasOwnProperty.call(message, "atMs"))
+                    writer.uint32(/* id 2, wireType 0 =*/16).int64(message.atMs);
+                if (message.hasTakenAccounts != null && Object.hasOwnProperty.call(message, "hasTakenAccounts"))
+                    writer.uint32(/* id 3, wireType 0 =*/24).bool(message.hasTakenAccounts);
+                return writer;
+            };
+
+            /**
+             * Decodes a FinishedRestore message from the specified reader or buffer.
+             * @function decode
+             * @memberof ringfold.internal.FinishedRestore
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {ringfold.internal.FinishedRestore} FinishedRestore
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            FinishedRestore.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.ringfold.internal.FinishedRestore();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.restoreId = reader.string();
+                            break;
+                        }
+                    case 2: {
+                            message.atMs = reader.int64();
+                            break;
+                        }
+                    case 3: {
+                            message.hasTakenAccounts = reader.bool();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return FinishedRestore;
+        })();
+
+        /**
+         * RestorePhase enum.
+         * @name ringfold.internal.RestorePhase
+         * @enum {number}
+         * @property {number} RESTORE_PHASE_OPEN=0 RESTORE_PHASE_OPEN value
+         * @property {number} RESTORE_PHASE_RESERVED=1 RESTORE_PHASE_RESERVED value
+         * @property {number} RESTORE_PHASE_FILLING=2 RESTORE_PHASE_FILLING value
+         */
+        internal.RestorePhase = (function() {
+            const valuesById = {}, values = Object.create(valuesById);
+            values[valuesById[0] = "RESTORE_PHASE_OPEN"] = 0;
+            values[valuesById[1] = "RESTORE_PHASE_RESERVED"] = 1;
+            values[valuesById[2] = "RESTORE_PHASE_FILLING"] = 2;
+            return values;
+        })();
+
+        internal.RestorationRow = (function() {
+
+            /**
+             * Properties of a RestorationRow.
+             * @memberof ringfold.internal
+             * @interface IRestorationRow
+             * @property {string|undefined} [restoreId] RestorationRow restoreId
+             * @property {ringfold.internal.RestorePhase|undefined} [phase] RestorationRow phase
+             * @property {number|undefined} [restoredAtIndex] RestorationRow restoredAtIndex
+             * @property {number|undefined} [indexBase] RestorationRow indexBase
+             */
+
+            /**
+             * Constructs a new RestorationRow.
+             * @memberof ringfold.internal
+             * @classdesc Represents a RestorationRow.
+             * @implements IRestorationRow
+             * @constructor
+             * @param {ringfold.internal.IRestorationRow=} [properties] Properties to set
+             */
+            function RestorationRow(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * RestorationRow restoreId.
+             * @member {string} restoreId
+             * @memberof ringfold.internal.RestorationRow
+             * @instance
+             */
+            RestorationRow.prototype.restoreId = "";
+
+            /**
+             * RestorationRow phase.
+             * @member {ringfold.internal.RestorePhase} phase
+             * @memberof ringfold.internal.RestorationRow
+             * @instance
+             */
+            RestorationRow.prototype.phase = 0;
+
+            /**
+             * RestorationRow restoredAtIndex.
+             * @member {number} restoredAtIndex
+             * @memberof ringfold.internal.RestorationRow
+             * @instance
+             */
+            RestorationRow.prototype.restoredAtIndex = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * RestorationRow indexBase.
+             * @member {number} indexBase
+             * @memberof ringfold.internal.RestorationRow
+             * @instance
+             */
+            RestorationRow.prototype.indexBase = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
+             * Encodes the specified RestorationRow message. Does not implicitly {@link ringfold.internal.RestorationRow.verify|verify} messages.
+             * @function encode
+             * @memberof ringfold.internal.RestorationRow
+             * @static
+             * @param {ringfold.internal.IRestorationRow} message RestorationRow message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            RestorationRow.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.restoreId != null && Object.hasOwnProperty.call(message, "restoreId"))
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.restoreId);
+                if (message.phase != null && Object.hasOwnProperty.call(message, "phase"))
+                    writer.uint32(/* id 2, wireType 0 =*/16).int32(message.phase);
+                if (message.restoredAtIndex != null && Object.hasOwnProperty.call(message, "restoredAtIndex"))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.restoredAtIndex);
+                if (message.indexBase != null && Object.hasOwnProperty.call(message, "indexBase"))
+                    writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.indexBase);
+                return writer;
+            };
+
+            /**
+             * Decodes a RestorationRow message from the specified reader or buffer.
+             * @function decode
+             * @memberof ringfold.internal.RestorationRow
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {ringfold.internal.RestorationRow} RestorationRow
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            RestorationRow.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.ringfold.internal.RestorationRow();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.restoreId = reader.string();
+                            break;
+                        }
+                    case 2: {
+                            message.phase = reader.int32();
+                            break;
+                        }
+                    case 3: {
+                            message.restoredAtIndex = reader.uint64();
+                            break;
+                        }
+                    case 4: {
+                            message.indexBase = reader.uint64();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return RestorationRow;
         })();
 
         internal.EncodedExchangeRequest = (function() {
@@ -3326,6 +5091,7 @@ export const ringfold = $root.ringfold = (() => {
              * @property {ringfold.internal.IAppendCommand|undefined} [importedAppend] CustomerCommand importedAppend
              * @property {ringfold.internal.IRestoreCommand|undefined} [importedRestore] CustomerCommand importedRestore
              * @property {ringfold.internal.ISetCommand|undefined} [redefine] CustomerCommand redefine
+             * @property {ringfold.internal.IRestorationCommand|undefined} [restoration] CustomerCommand restoration
              */
 
             /**
@@ -3488,6 +5254,14 @@ export const ringfold = $root.ringfold = (() => {
             CustomerCommand.prototype.redefine = null;
 
             /**
+             * CustomerCommand restoration.
+             * @member {ringfold.internal.RestorationCommand} restoration
+             * @memberof ringfold.internal.CustomerCommand
+             * @instance
+             */
+            CustomerCommand.prototype.restoration = null;
+
+            /**
              * Encodes the specified CustomerCommand message. Does not implicitly {@link ringfold.internal.CustomerCommand.verify|verify} messages.
              * @function encode
              * @memberof ringfold.internal.CustomerCommand
@@ -3539,6 +5313,8 @@ export const ringfold = $root.ringfold = (() => {
                     $root.ringfold.internal.RestoreCommand.encode(message.importedRestore, writer.uint32(/* id 27, wireType 2 =*/218).fork(), q + 1).ldelim();
                 if (message.redefine != null && Object.hasOwnProperty.call(message, "redefine"))
                     $root.ringfold.internal.SetCommand.encode(message.redefine, writer.uint32(/* id 28, wireType 2 =*/226).fork(), q + 1).ldelim();
+                if (message.restoration != null && Object.hasOwnProperty.call(message, "restoration"))
+                    $root.ringfold.internal.RestorationCommand.encode(message.restoration, writer.uint32(/* id 29, wireType 2 =*/234).fork(), q + 1).ldelim();
                 return writer;
             };
 
@@ -3646,6 +5422,10 @@ export const ringfold = $root.ringfold = (() => {
                         }
                     case 28: {
                             message.redefine = $root.ringfold.internal.SetCommand.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    case 29: {
+                            message.restoration = $root.ringfold.internal.RestorationCommand.decode(reader, reader.uint32(), undefined, long + 1);
                             break;
                         }
                     default:
@@ -6159,6 +7939,546 @@ export const ringfold = $root.ringfold = (() => {
             };
 
             return SplitCommand;
+        })();
+
+        internal.RestorationCommand = (function() {
+
+            /**
+             * Properties of a RestorationCommand.
+             * @memberof ringfold.internal
+             * @interface IRestorationCommand
+             * @property {string|undefined} [restoreId] RestorationCommand restoreId
+             * @property {ringfold.internal.RestorationCommand.Transition|undefined} [transition] RestorationCommand transition
+             * @property {ringfold.internal.RestorationCommand.IBegin|undefined} [begin] RestorationCommand begin
+             * @property {ringfold.internal.RestorationCommand.IRows|undefined} [rows] RestorationCommand rows
+             * @property {ringfold.internal.ISetCommand|undefined} [keepers] RestorationCommand keepers
+             */
+
+            /**
+             * Constructs a new RestorationCommand.
+             * @memberof ringfold.internal
+             * @classdesc Represents a RestorationCommand.
+             * @implements IRestorationCommand
+             * @constructor
+             * @param {ringfold.internal.IRestorationCommand=} [properties] Properties to set
+             */
+            function RestorationCommand(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * RestorationCommand restoreId.
+             * @member {string} restoreId
+             * @memberof ringfold.internal.RestorationCommand
+             * @instance
+             */
+            RestorationCommand.prototype.restoreId = "";
+
+            /**
+             * RestorationCommand transition.
+             * @member {ringfold.internal.RestorationCommand.Transition} transition
+             * @memberof ringfold.internal.RestorationCommand
+             * @instance
+             */
+            RestorationCommand.prototype.transition = 0;
+
+            /**
+             * RestorationCommand begin.
+             * @member {ringfold.internal.RestorationCommand.Begin} begin
+             * @memberof ringfold.internal.RestorationCommand
+             * @instance
+             */
+            RestorationCommand.prototype.begin = null;
+
+            /**
+             * RestorationCommand rows.
+             * @member {ringfold.internal.RestorationCommand.Rows} rows
+             * @memberof ringfold.internal.RestorationCommand
+             * @instance
+             */
+            RestorationCommand.prototype.rows = null;
+
+            /**
+             * RestorationCommand keepers.
+             * @member {ringfold.internal.SetCommand} keepers
+             * @memberof ringfold.internal.RestorationCommand
+             * @instance
+             */
+            RestorationCommand.prototype.keepers = null;
+
+            /**
+             * Encodes the specified RestorationCommand message. Does not implicitly {@link ringfold.internal.RestorationCommand.verify|verify} messages.
+             * @function encode
+             * @memberof ringfold.internal.RestorationCommand
+             * @static
+             * @param {ringfold.internal.IRestorationCommand} message RestorationCommand message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            RestorationCommand.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.restoreId != null && Object.hasOwnProperty.call(message, "restoreId"))
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.restoreId);
+                if (message.transition != null && Object.hasOwnProperty.call(message, "transition"))
+                    writer.uint32(/* id 2, wireType 0 =*/16).int32(message.transition);
+                if (message.begin != null && Object.hasOwnProperty.call(message, "begin"))
+                    $root.ringfold.internal.RestorationCommand.Begin.encode(message.begin, writer.uint32(/* id 3, wireType 2 =*/26).fork(), q + 1).ldelim();
+                if (message.rows != null && Object.hasOwnProperty.call(message, "rows"))
+                    $root.ringfold.internal.RestorationCommand.Rows.encode(message.rows, writer.uint32(/* id 4, wireType 2 =*/34).fork(), q + 1).ldelim();
+                if (message.keepers != null && Object.hasOwnProperty.call(message, "keepers"))
+                    $root.ringfold.internal.SetCommand.encode(message.keepers, writer.uint32(/* id 5, wireType 2 =*/42).fork(), q + 1).ldelim();
+                return writer;
+            };
+
+            /**
+             * Decodes a RestorationCommand message from the specified reader or buffer.
+             * @function decode
+             * @memberof ringfold.internal.RestorationCommand
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {ringfold.internal.RestorationCommand} RestorationCommand
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            RestorationCommand.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.ringfold.internal.RestorationCommand();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.restoreId = reader.string();
+                            break;
+                        }
+                    case 2: {
+                            message.transition = reader.int32();
+                            break;
+                        }
+                    case 3: {
+                            message.begin = $root.ringfold.internal.RestorationCommand.Begin.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    case 4: {
+                            message.rows = $root.ringfold.internal.RestorationCommand.Rows.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    case 5: {
+                            message.keepers = $root.ringfold.internal.SetCommand.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            /**
+             * Transition enum.
+             * @name ringfold.internal.RestorationCommand.Transition
+             * @enum {number}
+             * @property {number} TRANSITION_UNSPECIFIED=0 TRANSITION_UNSPECIFIED value
+             * @property {number} TRANSITION_RESERVE=1 TRANSITION_RESERVE value
+             * @property {number} TRANSITION_RELEASE=2 TRANSITION_RELEASE value
+             * @property {number} TRANSITION_OPEN=3 TRANSITION_OPEN value
+             */
+            RestorationCommand.Transition = (function() {
+                const valuesById = {}, values = Object.create(valuesById);
+                values[valuesById[0] = "TRANSITION_UNSPECIFIED"] = 0;
+                values[valuesById[1] = "TRANSITION_RESERVE"] = 1;
+                values[valuesById[2] = "TRANSITION_RELEASE"] = 2;
+                values[valuesById[3] = "TRANSITION_OPEN"] = 3;
+                return values;
+            })();
+
+            RestorationCommand.Begin = (function() {
+
+                /**
+                 * Properties of a Begin.
+                 * @memberof ringfold.internal.RestorationCommand
+                 * @interface IBegin
+                 * @property {number|undefined} [indexBase] Begin indexBase
+                 * @property {number|undefined} [versionsUntil] Begin versionsUntil
+                 */
+
+                /**
+                 * Constructs a new Begin.
+                 * @memberof ringfold.internal.RestorationCommand
+                 * @classdesc Represents a Begin.
+                 * @implements IBegin
+                 * @constructor
+                 * @param {ringfold.internal.RestorationCommand.IBegin=} [properties] Properties to set
+                 */
+                function Begin(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * Begin indexBase.
+                 * @member {number} indexBase
+                 * @memberof ringfold.internal.RestorationCommand.Begin
+                 * @instance
+                 */
+                Begin.prototype.indexBase = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                /**
+                 * Begin versionsUntil.
+                 * @member {number} versionsUntil
+                 * @memberof ringfold.internal.RestorationCommand.Begin
+                 * @instance
+                 */
+                Begin.prototype.versionsUntil = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                /**
+                 * Encodes the specified Begin message. Does not implicitly {@link ringfold.internal.RestorationCommand.Begin.verify|verify} messages.
+                 * @function encode
+                 * @memberof ringfold.internal.RestorationCommand.Begin
+                 * @static
+                 * @param {ringfold.internal.RestorationCommand.IBegin} message Begin message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                Begin.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.indexBase != null && Object.hasOwnProperty.call(message, "indexBase"))
+                        writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.indexBase);
+                    if (message.versionsUntil != null && Object.hasOwnProperty.call(message, "versionsUntil"))
+                        writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.versionsUntil);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a Begin message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof ringfold.internal.RestorationCommand.Begin
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {ringfold.internal.RestorationCommand.Begin} Begin
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                Begin.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.ringfold.internal.RestorationCommand.Begin();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.indexBase = reader.uint64();
+                                break;
+                            }
+                        case 2: {
+                                message.versionsUntil = reader.uint64();
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return Begin;
+            })();
+
+            RestorationCommand.Row = (function() {
+
+                /**
+                 * Properties of a Row.
+                 * @memberof ringfold.internal.RestorationCommand
+                 * @interface IRow
+                 * @property {Uint8Array|undefined} [key] Row key
+                 * @property {Uint8Array|undefined} [value] Row value
+                 */
+
+                /**
+                 * Constructs a new Row.
+                 * @memberof ringfold.internal.RestorationCommand
+                 * @classdesc Represents a Row.
+                 * @implements IRow
+                 * @constructor
+                 * @param {ringfold.internal.RestorationCommand.IRow=} [properties] Properties to set
+                 */
+                function Row(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * Row key.
+                 * @member {Uint8Array} key
+                 * @memberof ringfold.internal.RestorationCommand.Row
+                 * @instance
+                 */
+                Row.prototype.key = $util.newBuffer([]);
+
+                /**
+                 * Row value.
+                 * @member {Uint8Array} value
+                 * @memberof ringfold.internal.RestorationCommand.Row
+                 * @instance
+                 */
+                Row.prototype.value = $util.newBuffer([]);
+
+                /**
+                 * Encodes the specified Row message. Does not implicitly {@link ringfold.internal.RestorationCommand.Row.verify|verify} messages.
+                 * @function encode
+                 * @memberof ringfold.internal.RestorationCommand.Row
+                 * @static
+                 * @param {ringfold.internal.RestorationCommand.IRow} message Row message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                Row.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.key != null && Object.hasOwnProperty.call(message, "key"))
+                        writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.key);
+                    if (message.value != null && Object.hasOwnProperty.call(message, "value"))
+                        writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.value);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a Row message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof ringfold.internal.RestorationCommand.Row
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {ringfold.internal.RestorationCommand.Row} Row
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                Row.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.ringfold.internal.RestorationCommand.Row();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.key = reader.bytes();
+                                break;
+                            }
+                        case 2: {
+                                message.value = reader.bytes();
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return Row;
+            })();
+
+            RestorationCommand.Rows = (function() {
+
+                /**
+                 * Properties of a Rows.
+                 * @memberof ringfold.internal.RestorationCommand
+                 * @interface IRows
+                 * @property {Array.<ringfold.internal.RestorationCommand.IRow>|undefined} [rows] Rows rows
+                 */
+
+                /**
+                 * Constructs a new Rows.
+                 * @memberof ringfold.internal.RestorationCommand
+                 * @classdesc Represents a Rows.
+                 * @implements IRows
+                 * @constructor
+                 * @param {ringfold.internal.RestorationCommand.IRows=} [properties] Properties to set
+                 */
+                function Rows(properties) {
+                    this.rows = [];
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * Rows rows.
+                 * @member {Array.<ringfold.internal.RestorationCommand.Row>} rows
+                 * @memberof ringfold.internal.RestorationCommand.Rows
+                 * @instance
+                 */
+                Rows.prototype.rows = $util.emptyArray;
+
+                /**
+                 * Encodes the specified Rows message. Does not implicitly {@link ringfold.internal.RestorationCommand.Rows.verify|verify} messages.
+                 * @function encode
+                 * @memberof ringfold.internal.RestorationCommand.Rows
+                 * @static
+                 * @param {ringfold.internal.RestorationCommand.IRows} message Rows message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                Rows.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.rows != null && message.rows.length)
+                        for (let i = 0; i < message.rows.length; ++i)
+                            $root.ringfold.internal.RestorationCommand.Row.encode(message.rows[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+                    return writer;
+                };
+
+                /**
+                 * Decodes a Rows message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof ringfold.internal.RestorationCommand.Rows
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {ringfold.internal.RestorationCommand.Rows} Rows
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                Rows.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.ringfold.internal.RestorationCommand.Rows();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                if (!(message.rows && message.rows.length))
+                                    message.rows = [];
+                                message.rows.push($root.ringfold.internal.RestorationCommand.Row.decode(reader, reader.uint32(), undefined, long + 1));
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return Rows;
+            })();
+
+            return RestorationCommand;
         })();
 
         internal.LinkMessage = (function() {
@@ -32345,6 +34665,220 @@ export const ringfold = $root.ringfold = (() => {
             })();
 
             return RestoreResponse;
+        })();
+
+        v1.RestoreBackupRequest = (function() {
+
+            /**
+             * Properties of a RestoreBackupRequest.
+             * @memberof ringfold.v1
+             * @interface IRestoreBackupRequest
+             * @property {Uint8Array|undefined} [step] RestoreBackupRequest step
+             */
+
+            /**
+             * Constructs a new RestoreBackupRequest.
+             * @memberof ringfold.v1
+             * @classdesc Represents a RestoreBackupRequest.
+             * @implements IRestoreBackupRequest
+             * @constructor
+             * @param {ringfold.v1.IRestoreBackupRequest=} [properties] Properties to set
+             */
+            function RestoreBackupRequest(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * RestoreBackupRequest step.
+             * @member {Uint8Array} step
+             * @memberof ringfold.v1.RestoreBackupRequest
+             * @instance
+             */
+            RestoreBackupRequest.prototype.step = $util.newBuffer([]);
+
+            /**
+             * Encodes the specified RestoreBackupRequest message. Does not implicitly {@link ringfold.v1.RestoreBackupRequest.verify|verify} messages.
+             * @function encode
+             * @memberof ringfold.v1.RestoreBackupRequest
+             * @static
+             * @param {ringfold.v1.IRestoreBackupRequest} message RestoreBackupRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            RestoreBackupRequest.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.step != null && Object.hasOwnProperty.call(message, "step"))
+                    writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.step);
+                return writer;
+            };
+
+            /**
+             * Decodes a RestoreBackupRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof ringfold.v1.RestoreBackupRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {ringfold.v1.RestoreBackupRequest} RestoreBackupRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            RestoreBackupRequest.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.ringfold.v1.RestoreBackupRequest();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.step = reader.bytes();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return RestoreBackupRequest;
+        })();
+
+        v1.RestoreBackupResponse = (function() {
+
+            /**
+             * Properties of a RestoreBackupResponse.
+             * @memberof ringfold.v1
+             * @interface IRestoreBackupResponse
+             * @property {Uint8Array|undefined} [answer] RestoreBackupResponse answer
+             */
+
+            /**
+             * Constructs a new RestoreBackupResponse.
+             * @memberof ringfold.v1
+             * @classdesc Represents a RestoreBackupResponse.
+             * @implements IRestoreBackupResponse
+             * @constructor
+             * @param {ringfold.v1.IRestoreBackupResponse=} [properties] Properties to set
+             */
+            function RestoreBackupResponse(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * RestoreBackupResponse answer.
+             * @member {Uint8Array} answer
+             * @memberof ringfold.v1.RestoreBackupResponse
+             * @instance
+             */
+            RestoreBackupResponse.prototype.answer = $util.newBuffer([]);
+
+            /**
+             * Encodes the specified RestoreBackupResponse message. Does not implicitly {@link ringfold.v1.RestoreBackupResponse.verify|verify} messages.
+             * @function encode
+             * @memberof ringfold.v1.RestoreBackupResponse
+             * @static
+             * @param {ringfold.v1.IRestoreBackupResponse} message RestoreBackupResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            RestoreBackupResponse.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.answer != null && Object.hasOwnProperty.call(message, "answer"))
+                    writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.answer);
+                return writer;
+            };
+
+            /**
+             * Decodes a RestoreBackupResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof ringfold.v1.RestoreBackupResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {ringfold.v1.RestoreBackupResponse} RestoreBackupResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            RestoreBackupResponse.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.ringfold.v1.RestoreBackupResponse();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.answer = reader.bytes();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return RestoreBackupResponse;
         })();
 
         v1.RestoredHistory = (function() {

@@ -47,6 +47,24 @@ export function changedAccounts(accounts: readonly Account[], command: AccessCom
   );
 }
 
+/**
+ * Returns the accounts of a backup as a record keeps them.
+ * @throws INVALID_ARGUMENT unless changes could have led to them
+ */
+export function restoredAccounts(given: readonly Account[]): readonly Account[] {
+  const accounts: Account[] = [];
+  for (const account of given) {
+    checkName(account.name);
+    if (accounts.some(({ name }) => name === account.name))
+      throw invalid(`there are two accounts '${account.name}'`);
+    for (const { hash } of account.tokens) checkTokenHash(hash);
+    checkAccount(account, accounts);
+    accounts.push(account);
+  }
+  if (!accounts.some(({ rights }) => rights.operate)) throw invalid('none of the accounts has --operate');
+  return accounts.sort((a, b) => (a.name < b.name ? -1 : 1));
+}
+
 function changedAccount(
   before: Account | undefined,
   change: Change<'grant' | 'revoke' | 'rotate'>,
@@ -101,9 +119,13 @@ function rotated(before: Account, { token, graceMs }: Change<'rotate'>, atMs: nu
 }
 
 function stored({ hash, validMs }: NewToken, atMs: number): StoredToken {
+  checkTokenHash(hash);
+  return { hash, expiresAtMs: validMs === 0 ? 0 : timeAfter(atMs, validMs) };
+}
+
+function checkTokenHash(hash: string): void {
   if (!/^[0-9a-f]{32}$/.test(hash))
     throw invalid("a token's hash is the first 16 bytes of its SHA-256, in hex");
-  return { hash, expiresAtMs: validMs === 0 ? 0 : timeAfter(atMs, validMs) };
 }
 
 function timeAfter(atMs: number, durationMs: number): number {

@@ -1,5 +1,5 @@
 import type { AccessCommand } from '../access/access-admin.js';
-import { changedAccounts } from '../access/change-accounts.js';
+import { changedAccounts, restoredAccounts } from '../access/change-accounts.js';
 import { RingfoldError } from '../errors.js';
 import { equalKeyRanges } from '../key-range.js';
 import { withReplicaMoved, withSplitBegun, withSplitFinished } from './change-partitions.js';
@@ -58,6 +58,8 @@ function changeOf(record: ClusterRecord | undefined, command: ClusterCommand, in
       return withSplitFinished(record, command, index);
     case 'move_replica':
       return withReplicaMoved(record, command, index);
+    case 'finish_restore':
+      return withRestore(record, command, index);
     case 'change_access':
       return withAccess(record, command, index);
     default:
@@ -122,6 +124,22 @@ function withFeatureLevel(record: ClusterRecord, featureLevel: number, index: nu
 function withAccess(record: ClusterRecord, command: AccessCommand, index: number): Change {
   try {
     return { ...record, index, accounts: changedAccounts(record.accounts, command) };
+  } catch (thrown) {
+    if (thrown instanceof RingfoldError) return thrown;
+    throw thrown;
+  }
+}
+
+function withRestore(
+  record: ClusterRecord,
+  { restoreId, atMs, origins, accounts: given }: Extract<ClusterCommand, { kind: 'finish_restore' }>,
+  index: number,
+): Change {
+  if (record.restore?.restoreId === restoreId) return record;
+  const hasTakenAccounts = record.accounts.length === 0 && given.length > 0;
+  try {
+    const accounts = hasTakenAccounts ? restoredAccounts(given) : record.accounts;
+    return { ...record, index, accounts, origins, restore: { restoreId, atMs, hasTakenAccounts } };
   } catch (thrown) {
     if (thrown instanceof RingfoldError) return thrown;
     throw thrown;

@@ -3,6 +3,7 @@ import { RingfoldError } from '../errors.js';
 import { HASH_SPACE_SIZE } from '../hash.js';
 import { LIMITS } from '../limits.js';
 import { CLUSTER_LIMITS, type ClusterCommand, type MemberProfile } from './commands.js';
+import { ORIGINS_MAX, type Origin } from './origin.js';
 
 /** Letters, digits, dots, underscores and dashes: ids stand in logs, file names and the ring's keys. */
 const NODE_ID = /^[A-Za-z0-9][A-Za-z0-9._-]*$/;
@@ -47,11 +48,25 @@ function wrongIn(command: ClusterCommand): string | undefined {
       return (
         wrongPartition(command.partition) ?? wrongNodeId(command.fromNodeId) ?? wrongNodeId(command.toNodeId)
       );
+    case 'finish_restore':
+      return wrongOrigins(command.origins);
     case 'change_access':
       return undefined;
     default:
       return wrongNodeId(command.nodeId);
   }
+}
+
+function wrongOrigins(origins: readonly Origin[]): string | undefined {
+  const { partitionCountMax } = LIMITS;
+  const wrongOrigin = ({ clusterId, foundedPartitionCount, parts }: Origin) =>
+    wrongText('a cluster id', clusterId, CLUSTER_LIMITS.clusterIdBytesMax) ??
+    wrongInteger('the number of partitions', foundedPartitionCount, 1, partitionCountMax) ??
+    wrongInteger('the number of partitions', parts.length, 1, partitionCountMax);
+  return (
+    wrongInteger('the number of earlier clusters', origins.length, 0, ORIGINS_MAX) ??
+    origins.map(wrongOrigin).find((wrong) => wrong !== undefined)
+  );
 }
 
 function wrongProfile({ nodeId, addresses, zone, featureLevelMax }: MemberProfile): string | undefined {

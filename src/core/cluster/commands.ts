@@ -1,4 +1,6 @@
 import type { AccessCommand } from '../access/access-admin.js';
+import type { Account } from '../access/account.js';
+import type { Origin } from './origin.js';
 import type { MemberAddresses, ReplicaMove } from './record.js';
 
 /** Bounds of what a cluster agrees on; past them a command is refused. */
@@ -60,4 +62,12 @@ export type ClusterCommand =
   /** The new partition has a leader, and takes what its range says. */
   | { readonly kind: 'finish_split'; readonly child: number }
   | ({ readonly kind: 'move_replica' } & ReplicaMove)
+  /** All partitions have the rows of a backup. The accounts are taken unless the cluster has its own. */
+  | {
+      readonly kind: 'finish_restore';
+      readonly restoreId: string;
+      readonly atMs: number;
+      readonly accounts: readonly Account[];
+      readonly origins: readonly Origin[];
+    }
   | ({ readonly kind: 'change_access' } & AccessCommand);

@@ -42,6 +42,13 @@ export interface ReplicaMove {
   readonly toNodeId: string;
 }
 
+export interface FinishedRestore {
+  readonly restoreId: string;
+  readonly atMs: number;
+  /** The cluster had no accounts, and took those of the backup. */
+  readonly hasTakenAccounts: boolean;
+}
+
 /** What the cluster has agreed on: the state of the cluster group. Gossip only proposes changes to it. */
 export interface ClusterRecord {
   readonly clusterId: string;
@@ -65,4 +72,6 @@ export interface ClusterRecord {
   readonly accounts: readonly Account[];
   /** The clusters that this one was restored from, the newest first. Absent: it was never restored. */
   readonly origins?: readonly Origin[];
+  /** The restore that has filled the cluster. */
+  readonly restore?: FinishedRestore;
 }

@@ -5,7 +5,14 @@ import type { Commit, FoldedState } from './records.js';
  * An entry of a partition's log: the changes asked of one customer, validated, but not decided. What becomes of
  * it is decided when it is applied.
  */
-export type LogEntry = AppendEntry | RemoveEntry | RestoreEntry | SetEntry | CutEntry | SplitEntry;
+export type LogEntry =
+  | AppendEntry
+  | RemoveEntry
+  | RestoreEntry
+  | SetEntry
+  | CutEntry
+  | SplitEntry
+  | RestorationEntry;
 
 export interface EntryBase {
   space: string;
@@ -144,6 +151,30 @@ export interface SplitEntry extends EntryBase {
   ready: readonly number[];
   /** The one of them that leads the new partition first. */
   leader: number;
+}
+
+/** A step of the restore of a whole backup: of no customer (`customerId` is empty). From feature level 7 on. */
+export interface RestorationEntry extends EntryBase {
+  kind: 'restoration';
+  restoreId: string;
+  step: RestorationStep;
+}
+
+export type RestorationStep =
+  /** reserve: closes the partition. release: opens a reserved one again. open: opens a filled one. */
+  | { kind: 'reserve' | 'release' | 'open' }
+  /** Lets a reserved partition take rows, and drops its keepers. */
+  | { kind: 'begin'; indexBase: number; versionsUntil: number }
+  | { kind: 'rows'; rows: readonly RestoredRow[] }
+  /** The counters of the set are ignored. */
+  | { kind: 'keepers'; set: SetChanges };
+
+export type SetChanges = Omit<SetEntry, keyof EntryBase>;
+
+export interface RestoredRow {
+  /** As in slot 0. */
+  key: Uint8Array;
+  value: Uint8Array;
 }
 
 export interface KeeperChange {

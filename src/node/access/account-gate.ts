@@ -1,6 +1,6 @@
 import { type Account, isExpired, type Rights } from '../../core/access/account.js';
 import { ANONYMOUS, type Credentials, type Gate } from '../../core/access/gate.js';
-import type { ClusterRecord } from '../../core/cluster/record.js';
+import type { ClusterRecord, FinishedRestore } from '../../core/cluster/record.js';
 import { RingfoldError } from '../../core/errors.js';
 import { hexText, utf8Bytes } from '../../lib/bytes.js';
 import type { Clock } from '../../ports/clock.js';
@@ -51,6 +51,24 @@ export class AccountGate implements Gate {
 
   get accounts(): readonly Account[] {
     return this.record?.accounts ?? [];
+  }
+
+  /** The restore that has filled the cluster. Its accounts are in force on this node. */
+  get restore(): FinishedRestore | undefined {
+    return this.record?.restore;
+  }
+
+  /**
+   * For a call that another node has passed on. That node may not have the accounts of a restore yet, and must not get at
+   * the restored data until it has.
+   * @throws UNAVAILABLE
+   */
+  checkPassedOn(principal: string): void {
+    if (principal === ANONYMOUS && this.callers.size > 0 && this.restore?.hasTakenAccounts === true)
+      throw new RingfoldError(
+        'UNAVAILABLE',
+        "this node has not yet learned of the cluster's accounts; try again",
+      );
   }
 
   /** A copy of the record that catches up passes through old states. Those must not open the gate. */

@@ -97,7 +97,7 @@ export class ClusterProposals {
     const outcome = await log.propose(command, { deadlineMs });
     if (outcome.kind === 'refused') throw outcome.error;
     // A leader answers before it has written the record. Whoever changes accounts goes on to read them.
-    if (command.kind === 'change_access') await log.readBarrier();
+    if (command.kind === 'change_access' || command.kind === 'finish_restore') await log.readBarrier();
     return this.options.record()?.index ?? 0;
   }
 }

@@ -82,7 +82,7 @@ export class LocalPartitions implements PartitionDirectory {
       onDamage: (_, error) => this.rememberDamage(partition, error),
     });
     this.quarantineIfMarked(partition);
-    this.loadRange(partition);
+    this.load(partition);
     return new PartitionSubject(partition, mailboxRequestsMax);
   }
 
@@ -92,9 +92,10 @@ export class LocalPartitions implements PartitionDirectory {
     else this.partitions.set(number, partition);
   }
 
-  private loadRange(partition: Partition): void {
+  private load(partition: Partition): void {
     try {
       partition.splitting.load();
+      partition.restoration.load();
     } catch (error) {
       if (partition.noteDamage(error).code !== 'STORAGE_DAMAGED') throw error;
     }

@@ -4,6 +4,7 @@ import {
   encodeClusterProposalAnswer,
   encodeIdentityAnswer,
   type IdentityAnswer,
+  type PeerRequest,
 } from '../../codec/peer-request.js';
 import type { NodeView } from '../../core/cluster-admin.js';
 import type { CallContext } from '../../core/customer-store.js';
@@ -13,6 +14,7 @@ import type { ClusterProposals } from '../cluster/cluster-proposals.js';
 import { SOFTWARE_QUESTION, softwareAnswer } from '../cluster/software-levels.js';
 import { type Consumers, isConsumerMethod } from '../consume/consumers.js';
 import { KEY_QUESTION, type KeyQueries } from '../derive/key-queries.js';
+import { RESTORE_QUESTION, type RestoreRouting } from '../restore/restore-routing.js';
 import { COPY_QUESTION } from '../split/partition-splitter.js';
 import type { CustomerCalls } from './customer-calls.js';
 import { DESCRIPTION_QUESTION, SNAPSHOT_QUESTION } from './node-admin.js';
@@ -26,6 +28,9 @@ export interface PeerServiceOptions {
   customerCalls: CustomerCalls;
   queries: KeyQueries;
   consumers: Consumers;
+  restores: RestoreRouting;
+  /** @throws UNAVAILABLE when the asking node has admitted a caller that it no longer may */
+  checkPassedOn: (principal: string) => void;
   splitCopyAnswer: (question: Uint8Array) => Uint8Array;
   onFrame: (fromNodeId: string, frame: Uint8Array) => void;
   onDisconnected: (nodeId: string) => void;
@@ -55,8 +60,20 @@ export class PeerService implements PeerHandlers {
   }
 
   async onCall(bytes: Uint8Array, context: PeerCallContext): Promise<Uint8Array> {
-    const { identity, proposals, customerCalls, transferLeader } = this.options;
     const request = decodeRequest(bytes);
+    this.checkCaller(request);
+    const answer = await this.answer(request, context);
+    // The call may have waited while a restore ended.
+    this.checkCaller(request);
+    return answer;
+  }
+
+  private checkCaller(request: PeerRequest): void {
+    if (request.kind === 'customer_call') this.options.checkPassedOn(request.principal);
+  }
+
+  private async answer(request: PeerRequest, context: PeerCallContext): Promise<Uint8Array> {
+    const { identity, proposals, customerCalls, transferLeader } = this.options;
     switch (request.kind) {
       case 'identity':
         return encodeIdentityAnswer(identity(context.fromNodeId));
@@ -78,6 +95,8 @@ export class PeerService implements PeerHandlers {
             ...context,
             principal: request.principal,
           });
+        if (request.method === RESTORE_QUESTION)
+          return await this.options.restores.serve(request.request, { ...context, principal: '' });
         if (request.method === COPY_QUESTION) return this.options.splitCopyAnswer(request.request);
         return await customerCalls.serve(request, context);
       case 'transfer':
@@ -90,6 +109,7 @@ export class PeerService implements PeerHandlers {
 
   async *onStream(bytes: Uint8Array, context: PeerCallContext): AsyncIterable<Uint8Array> {
     const request = decodeRequest(bytes);
+    this.checkCaller(request);
     if (request.kind === 'snapshot') yield* this.options.snapshotOf(request.group);
     else if (request.kind === 'customer_call' && request.method === SNAPSHOT_QUESTION)
       yield* this.options.partitionSnapshot(request.request, context);

@@ -356,6 +356,14 @@ class RestoreResponse(_Message):
     results: Sequence[RestoreResponse.Result]
     def __init__(self, *, results: Sequence[RestoreResponse.Result] | None = ...) -> None: ...
 
+class RestoreBackupRequest(_Message):
+    step: bytes
+    def __init__(self, *, step: bytes | None = ...) -> None: ...
+
+class RestoreBackupResponse(_Message):
+    answer: bytes
+    def __init__(self, *, answer: bytes | None = ...) -> None: ...
+
 class RestoredHistory(_Message):
     events: int
     repeated_events: int

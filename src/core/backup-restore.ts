@@ -1,0 +1,72 @@
+/** The restore of a whole backup into an empty cluster (docs/adr/0036). */
+import type { Account } from './access/account.js';
+import type { Origin } from './cluster/origin.js';
+import type { FinishedRestore } from './cluster/record.js';
+import type { CallContext } from './customer-store.js';
+import type { KeyRange } from './key-range.js';
+import type { ModelSummary } from './model/model-summary.js';
+
+export interface BackupRestores {
+  /**
+   * Takes one step: `check`, `begin`, all `rows`, all `keepers`, then `finish`. Every step may be repeated. Once the
+   * restore is complete, a step changes nothing and its answer says so.
+   * @throws INVALID_ARGUMENT when the cluster has data, or another restore is under way
+   */
+  restoreBackup(step: RestoreStep, context: CallContext): Promise<RestoreAnswer>;
+  isFinished(restoreId: string): boolean;
+}
+
+export type RestoreStep = ClusterRestoreStep | PartitionRestoreStep;
+
+interface StepBase {
+  /** The same for every attempt at the same backup with the same options. */
+  readonly restoreId: string;
+}
+
+export type ClusterRestoreStep = StepBase &
+  (
+    | { readonly kind: 'check'; readonly cutVersions: readonly CutVersion[] }
+    | ({ readonly kind: 'begin' } & RestoreBases)
+    | { readonly kind: 'finish'; readonly accounts: readonly Account[]; readonly origins: readonly Origin[] }
+  );
+
+/** For the partition that has `hash`. Callers send `rows` and `keepers`; nodes send each other the rest. */
+export type PartitionRestoreStep = StepBase & { readonly hash: number } & (
+    | { readonly kind: 'rows'; readonly rows: Uint8Array; readonly sourceIndexBase: number }
+    | { readonly kind: 'keepers'; readonly content: Uint8Array }
+    | { readonly kind: PartitionAction }
+    | ({ readonly kind: 'begin_partition' } & RestoreBases)
+  );
+
+export const PARTITION_ACTIONS = ['inspect', 'reserve', 'release', 'open'] as const;
+export type PartitionAction = (typeof PARTITION_ACTIONS)[number];
+
+/** The numbers that the target continues from. */
+export interface RestoreBases {
+  /** No restored commit has a higher origin index. */
+  readonly indexBase: number;
+  /** No value in the source had a higher version. */
+  readonly versionsUntil: number;
+}
+
+/** The backup has truncated streams of this aggregate whose states are of this version. */
+export interface CutVersion {
+  readonly aggregateType: string;
+  readonly stateVersion: number;
+}
+
+export interface RestoreAnswer {
+  /** The partitions that the step concerned, in the order of their ranges. */
+  readonly partitions: readonly RestoredPartition[];
+  /** The answering node's model; empty except for `check`. */
+  readonly model: ModelSummary;
+  /** Its indexes and projections, encoded; likewise. */
+  readonly views?: Uint8Array;
+  /** Undefined: the restore is not complete. */
+  readonly finished: FinishedRestore | undefined;
+}
+
+export interface RestoredPartition extends KeyRange {
+  /** The log index that all restored rows get. 0: this restore has not begun there. */
+  readonly restoredAtIndex: number;
+}

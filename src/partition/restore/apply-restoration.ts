@@ -1,0 +1,94 @@
+import { RingfoldError } from '../../core/errors.js';
+import type { RestorationEntry, SetChanges, SetEntry } from '../../core/stream/log-entry.js';
+import type { RowBatch } from '../../ports/storage.js';
+import type { CustomerRows } from '../customer-rows.js';
+import { applySet } from '../keepers/apply-set.js';
+import type { KeeperRows } from '../keepers/keeper-rows.js';
+import type { SlotKeys } from '../keys.js';
+import type { Outcome } from '../outcome.js';
+import type { Restoration } from './restoration.js';
+
+export interface RestorationTarget {
+  keys: SlotKeys;
+  rows: CustomerRows;
+  keepers: KeeperRows;
+  restoration: Restoration;
+}
+
+/** Decides a step of a restore. A step that is repeated, or comes late, changes nothing. */
+export function applyRestoration(
+  entry: RestorationEntry,
+  index: number,
+  target: RestorationTarget,
+  batch: RowBatch,
+): Outcome {
+  const { restoreId, step } = entry;
+  const { restoration, rows, keepers, keys } = target;
+  const before = restoration.latest;
+  const phase = before.restoreId === restoreId ? before.phase : undefined;
+  switch (step.kind) {
+    case 'reserve':
+      if (phase !== undefined) break;
+      if (before.phase !== 'open') return { kind: 'refused', error: otherRestore() };
+      restoration.put(batch, { ...before, restoreId, phase: 'reserved' });
+      break;
+    case 'release':
+      if (phase === 'reserved') restoration.put(batch, { ...before, restoreId: '', phase: 'open' });
+      break;
+    case 'begin': {
+      if (phase === undefined) return { kind: 'refused', error: notBegun() };
+      if (phase !== 'reserved') break;
+      // Workers and searches may have begun keepers in the empty cluster. Those of the backup replace them.
+      const known = keepers.latest();
+      rows.versions.raise(batch, index, step.versionsUntil);
+      keepers.putKeepers(batch, { ...known, keepers: [] });
+      restoration.put(batch, {
+        restoreId,
+        phase: 'filling',
+        restoredAtIndex: index,
+        indexBase: step.indexBase,
+      });
+      break;
+    }
+    case 'rows':
+      if (phase !== 'filling') return { kind: 'refused', error: notBegun() };
+      rows.putRestored(batch, step.rows);
+      break;
+    case 'keepers':
+      if (phase !== 'filling') return { kind: 'refused', error: notBegun() };
+      applySet(setOf(entry, step.set, index, keepers), index, { customers: rows, keepers, keys }, batch);
+      break;
+    case 'open':
+      if (phase === 'filling') restoration.put(batch, { ...before, phase: 'open' });
+      break;
+  }
+  return { kind: 'restoration', index };
+}
+
+/** Nobody else changes keepers while the partition is closed, so the counters need no check. */
+function setOf(
+  { space, customerId, stampedAtMs, actor }: RestorationEntry,
+  set: SetChanges,
+  index: number,
+  rows: KeeperRows,
+): SetEntry {
+  const counters = new Map(rows.latest().keepers.map(({ id, counter }) => [id, counter]));
+  const keepers = set.keepers.map((change) => ({ ...change, counter: counters.get(change.id) ?? 0 }));
+  const base = { space, customerId, stampedAtMs, actor };
+  return { ...base, ...set, keepers, derivedAtIndex: index };
+}
+
+export function otherRestore(): RingfoldError {
+  return new RingfoldError(
+    'INVALID_ARGUMENT',
+    'another restore into this cluster has begun and is not finished: its backup, --until or removals differ. ' +
+      'Continue it in the same way, or start over with a new cluster',
+  );
+}
+
+export function notBegun(): RingfoldError {
+  return new RingfoldError(
+    'INVALID_ARGUMENT',
+    'this restore is not under way in the cluster: run `ringfold restore` again',
+  );
+}

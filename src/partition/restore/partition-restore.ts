@@ -1,0 +1,131 @@
+import type { PartitionRestoreStep, RestoredPartition } from '../../core/backup-restore.js';
+import type { CallContext } from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
+import type { Model } from '../../core/model/model.js';
+import { BACKUP_ROW_KINDS } from '../../core/row-kinds.js';
+import type { LogEntry, RestorationStep } from '../../core/stream/log-entry.js';
+import { assert } from '../../lib/assert.js';
+import type { Clock } from '../../ports/clock.js';
+import type { PartitionLog } from '../../ports/partition-log.js';
+import type { Storage } from '../../ports/storage.js';
+import type { SlotKeys } from '../keys.js';
+import type { Outcome } from '../outcome.js';
+import { movedOn } from '../split/splitting.js';
+import { notBegun, otherRestore } from './apply-restoration.js';
+import type { Restoration } from './restoration.js';
+import { restoredRows } from './restored-rows.js';
+
+export interface PartitionRestoreOptions {
+  storage: Storage;
+  keys: SlotKeys;
+  model: Model;
+  clock: Clock;
+  restoration: Restoration;
+  log: () => PartitionLog<LogEntry, Outcome>;
+  /** @throws UNAVAILABLE, STORAGE_DAMAGED when this copy is not to be read */
+  checkIntact: () => void;
+  finishedRestoreId: () => string | undefined;
+}
+
+/** The steps of a restore that a partition's leader takes. */
+export class PartitionRestore {
+  private readonly options: PartitionRestoreOptions;
+
+  constructor(options: PartitionRestoreOptions) {
+    this.options = options;
+  }
+
+  /** @throws INVALID_ARGUMENT, NOT_OWNER, UNAVAILABLE, and what proposing fails with */
+  async take(step: PartitionRestoreStep, context: CallContext): Promise<RestoredPartition> {
+    const { keys, restoration, log, checkIntact } = this.options;
+    checkIntact();
+    // A new leader may not have applied the beginning of the restore yet.
+    await log().readBarrier();
+    checkIntact();
+    if (!keys.has(step.hash)) throw movedOn();
+    await this.run(step, context);
+    const { restoreId, phase, restoredAtIndex } = restoration.published;
+    const hasBegun = restoreId === step.restoreId && phase !== 'reserved';
+    return { ...keys.range, restoredAtIndex: hasBegun ? restoredAtIndex : 0 };
+  }
+
+  private async run(step: PartitionRestoreStep, context: CallContext): Promise<void> {
+    const { keys, model, restoration, finishedRestoreId } = this.options;
+    const { restoreId } = step;
+    const propose = (logged: RestorationStep) => this.propose(restoreId, logged, context);
+    const { restoredAtIndex } = restoration.published;
+    switch (step.kind) {
+      case 'inspect':
+        return await this.checkFree(restoreId);
+      case 'reserve':
+        await propose({ kind: 'reserve' });
+        // An append may have come since the inspection. From now on none can.
+        return await this.checkFree(restoreId);
+      case 'release':
+        return await propose({ kind: 'release' });
+      case 'begin_partition':
+        return await propose({ kind: 'begin', indexBase: step.indexBase, versionsUntil: step.versionsUntil });
+      case 'rows': {
+        this.checkFilling(restoreId);
+        const options = { range: keys.range, model, restoredAtIndex, sourceIndexBase: step.sourceIndexBase };
+        return await propose({ kind: 'rows', rows: restoredRows(step.rows, options) });
+      }
+      case 'keepers':
+        this.checkFilling(restoreId);
+        throw new RingfoldError('INVALID_ARGUMENT', 'this node cannot restore indexes and consumers');
+      case 'open':
+        if (finishedRestoreId() !== restoreId) throw notKnownAsFinished();
+        if (restoration.published.phase === 'filling') await propose({ kind: 'open' });
+    }
+  }
+
+  private checkFilling(restoreId: string): void {
+    const { published } = this.options.restoration;
+    if (published.restoreId !== restoreId || published.phase !== 'filling') throw notBegun();
+  }
+
+  /** The partition is empty, or has only what this restore has written. */
+  private async checkFree(restoreId: string): Promise<void> {
+    const { restoration, checkIntact } = this.options;
+    const hasRows = await this.hasRows();
+    checkIntact();
+    // After the scan: another attempt at this restore may have begun meanwhile.
+    const { restoreId: knownId, phase } = restoration.latest;
+    if (knownId !== restoreId && phase !== 'open') throw otherRestore();
+    if (hasRows && (knownId !== restoreId || phase === 'reserved')) throw hasData();
+  }
+
+  private async hasRows(): Promise<boolean> {
+    const { storage, keys } = this.options;
+    for (const kind of BACKUP_ROW_KINDS) {
+      const scan = storage.scan(keys.all(kind), { limit: 1 });
+      const rows = await scan.next(1).finally(() => scan.close());
+      if (rows.length > 0) return true;
+    }
+    return false;
+  }
+
+  private async propose(restoreId: string, step: RestorationStep, context: CallContext): Promise<void> {
+    const { log, clock } = this.options;
+    const base = { space: '', customerId: '', actor: '', stampedAtMs: clock.nowMs() };
+    const outcome = await log().propose({ ...base, kind: 'restoration', restoreId, step }, context);
+    if (outcome.kind === 'refused') throw outcome.error;
+    assert(outcome.kind === 'restoration', 'a restoration entry becomes a step of a restore');
+    // Rows are safe once a majority has the entry. The other steps are followed by reads.
+    if (step.kind !== 'rows') await log().whenApplied(outcome.index);
+  }
+}
+
+export function hasData(): RingfoldError {
+  return new RingfoldError(
+    'INVALID_ARGUMENT',
+    'the cluster has data already. Restore into a new cluster, or only one customer with --customer',
+  );
+}
+
+function notKnownAsFinished(): RingfoldError {
+  return new RingfoldError(
+    'UNAVAILABLE',
+    'a node has not yet learned that the restore is finished; try again',
+  );
+}
