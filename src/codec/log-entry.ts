@@ -1,6 +1,6 @@
 /** Entries of a partition's log ↔ bytes: proto/ringfold/internal/log.proto. */
 import { auditOf } from '../core/access/actor.js';
-import type { ExpectedRevision, RemovedAppend } from '../core/customer-store.js';
+import type { ExpectedRevision, KnownAppend, RemovedAppend } from '../core/customer-store.js';
 import { RingfoldError } from '../core/errors.js';
 import type {
   AppendEntry,
@@ -18,6 +18,7 @@ import { ringfold } from './generated/messages.js';
 import { restorationFromMessage, restorationSizeBytes, restorationToMessage } from './restoration.js';
 import { decodeCommit, encodeCommit } from './rows.js';
 import { setFromMessage, setSizeBytes, setToMessage } from './set-entry.js';
+import { knownAppendFromWire } from './wire/history.js';
 
 const { CustomerCommand, ExpectedKind } = ringfold.internal;
 
@@ -42,6 +43,7 @@ function contentToMessage(entry: LogEntry): ringfold.internal.ICustomerCommand {
         ? { removeCustomer: removeToMessage(entry) }
         : { remove: removeToMessage(entry) };
     case 'restore':
+      if (entry.knownAppends !== undefined) return { restoreAppends: restoreToMessage(entry) };
       return entry.commit?.commit.isImported
         ? { importedRestore: restoreToMessage(entry) }
         : { restore: restoreToMessage(entry) };
@@ -60,7 +62,8 @@ function contentToMessage(entry: LogEntry): ringfold.internal.ICustomerCommand {
 export function decodeLogEntry(bytes: Uint8Array): LogEntry {
   const message = CustomerCommand.decode(bytes);
   const { space, customerId, stampedAtMs, actor } = message;
-  const append = message.stampedAppend ?? message.append ?? message.write?.append ?? message.importedAppend;
+  const write = message.write ?? message.restoredWrite;
+  const append = message.stampedAppend ?? message.append ?? write?.append ?? message.importedAppend;
   if (append != null) {
     const { appendId, requestDigest, streams } = append;
     const entry: AppendEntry = {
@@ -72,10 +75,11 @@ export function decodeLogEntry(bytes: Uint8Array): LogEntry {
       appendId: appendId ?? NO_BYTES,
       requestDigest: requestDigest ?? NO_BYTES,
       streams: (streams ?? []).map(streamFromMessage),
-      values: (message.write?.values ?? []).map(valueFromMessage),
+      values: (write?.values ?? []).map(valueFromMessage),
       isStamped: message.append == null,
     };
     if (message.importedAppend != null) entry.isImported = true;
+    if (write?.restoredVersion) entry.restoredVersion = write.restoredVersion;
     return entry;
   }
   if (message.set != null) return { space, customerId, stampedAtMs, actor, ...setFromMessage(message.set) };
@@ -83,6 +87,17 @@ export function decodeLogEntry(bytes: Uint8Array): LogEntry {
     return { space, customerId, stampedAtMs, actor, ...setFromMessage(message.redefine), isRedefining: true };
   const restore = message.restore ?? message.importedRestore;
   if (restore != null) return { space, customerId, stampedAtMs, actor, ...restoreFromMessage(restore) };
+  if (message.restoreAppends != null) {
+    const knownAppends = (message.restoreAppends.knownAppends ?? []).map(knownAppendFromWire);
+    return {
+      space,
+      customerId,
+      stampedAtMs,
+      actor,
+      knownAppends,
+      ...restoreFromMessage(message.restoreAppends),
+    };
+  }
   if (message.cut != null) return { space, customerId, stampedAtMs, actor, ...cutFromMessage(message.cut) };
   if (message.split != null) {
     const { child, atHash, ready, leader } = message.split;
@@ -118,7 +133,8 @@ export function logEntrySizeBytes(entry: LogEntry): number {
   if (entry.kind === 'set') return sizeBytes + setSizeBytes(entry);
   if (entry.kind === 'restoration') return sizeBytes + restorationSizeBytes(entry);
   if (entry.kind === 'cut') return sizeBytes + entry.before.state.length;
-  if (entry.kind === 'restore') sizeBytes += entry.removedAppends.length * REMOVED_APPEND_BYTES;
+  if (entry.kind === 'restore')
+    sizeBytes += (entry.removedAppends.length + (entry.knownAppends?.length ?? 0)) * REMOVED_APPEND_BYTES;
   if (entry.kind === 'append')
     for (const { name, value } of entry.values)
       sizeBytes += EVENT_OVERHEAD_BYTES + name.length + (value?.length ?? 0);
@@ -139,6 +155,9 @@ const NO_BYTES = new Uint8Array(0);
 /** Older versions know what has one stream and no values. */
 function appendToMessage(entry: AppendEntry): ringfold.internal.ICustomerCommand {
   const append = eventsToMessage(entry);
+  const { restoredVersion } = entry;
+  if (restoredVersion)
+    return { restoredWrite: { append, values: entry.values as ValueWrite[], restoredVersion } };
   if (entry.values.length > 0 || entry.streams.length !== 1)
     return { write: { append, values: entry.values as ValueWrite[] } };
   if (entry.isImported) return { importedAppend: append };
@@ -186,6 +205,7 @@ function restoreToMessage(entry: RestoreEntry) {
     afterAppendId: commit?.afterAppendId.length ? commit.afterAppendId : undefined,
     removals: removals as RestoredRemoval[],
     removedAppends: removedAppends as RemovedAppend[],
+    knownAppends: entry.knownAppends as KnownAppend[] | undefined,
     customerHash,
     customerDigest,
   };

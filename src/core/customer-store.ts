@@ -347,6 +347,20 @@ export interface CustomerHistory {
   removedValueVersion?: number;
   /** Of streams whose oldest events were not retained. Absent: none. */
   earlierStates?: readonly EarlierState[];
+  /** They follow the customer's events. Absent: none. */
+  knownAppends?: readonly KnownAppend[];
+  /** Also store values that were deleted or removed here. From feature level 7 on. */
+  revivesValues?: boolean;
+}
+
+/** What answers a retry of a write, where its events cannot: the write changed values, or passed stages. */
+export interface KnownAppend {
+  appendId: Uint8Array;
+  requestDigest: Uint8Array;
+  /** The version that it gave to its values, if it had any. */
+  valueVersion: number;
+  /** It had only values, or filters dropped all its events. */
+  hasNoEvents: boolean;
 }
 
 /** What the events of a stream led to that were not retained. */

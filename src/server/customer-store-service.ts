@@ -194,7 +194,7 @@ function answerIsFull(): RingfoldError {
 }
 
 /**
- * Hands over all histories at once, in their order; only those after a removal wait until it is stored. Each names the
+ * Hands over all histories at once, in their order; only those after a removal, and append ids, wait for those before. Each names the
  * append that comes before it, so that it waits for its turn wherever one of them is held up. After one that fails, those
  * of the same customer that had to follow it fail alike.
  */
@@ -208,7 +208,7 @@ export async function restoreAll(
   const ofOneHash = async (own: readonly number[]) => {
     const outcomes: OrError<RestoreResult>[] = [];
     let failure: RingfoldError | undefined;
-    for (const run of splitAfterRemovals(inOrder(own.map((at) => histories[at]!)))) {
+    for (const run of splitIntoRuns(inOrder(own.map((at) => histories[at]!)))) {
       outcomes.push(...(await Promise.all(run.map((piece) => failure ?? restoreOne(piece)))));
       failure ??= outcomes.find((outcome) => outcome instanceof RingfoldError);
     }
@@ -221,10 +221,14 @@ export async function restoreAll(
   return results;
 }
 
-/** Events cannot name a removal to wait for. If they overtook it, it would be stored without its time and actor. */
-function splitAfterRemovals(pieces: readonly CustomerHistory[]): CustomerHistory[][] {
+/**
+ * Events cannot name a removal to wait for. If they overtook it, it would be stored without its time and actor. Known
+ * appends that overtook their events would be ignored.
+ */
+function splitIntoRuns(pieces: readonly CustomerHistory[]): CustomerHistory[][] {
   const runs: CustomerHistory[][] = [[]];
   for (const piece of pieces) {
+    if (piece.knownAppends !== undefined) runs.push([]);
     runs.at(-1)!.push(piece);
     if (piece.removals.length > 0) runs.push([]);
   }

@@ -1881,6 +1881,12 @@ export namespace ringfold {
             /** CustomerCommand redefine */
             redefine?: (ringfold.internal.ISetCommand|undefined);
 
+            /** CustomerCommand restoreAppends */
+            restoreAppends?: (ringfold.internal.IRestoreCommand|undefined);
+
+            /** CustomerCommand restoredWrite */
+            restoredWrite?: (ringfold.internal.IWriteCommand|undefined);
+
             /** CustomerCommand restoration */
             restoration?: (ringfold.internal.IRestorationCommand|undefined);
         }
@@ -1947,6 +1953,12 @@ export namespace ringfold {
 
             /** CustomerCommand redefine. */
             public redefine: ringfold.internal.SetCommand;
+
+            /** CustomerCommand restoreAppends. */
+            public restoreAppends: ringfold.internal.RestoreCommand;
+
+            /** CustomerCommand restoredWrite. */
+            public restoredWrite: ringfold.internal.WriteCommand;
 
             /** CustomerCommand restoration. */
             public restoration: ringfold.internal.RestorationCommand;
@@ -2211,6 +2223,9 @@ export namespace ringfold {
 
             /** WriteCommand values */
             values?: (ringfold.internal.WriteCommand.IValue[]|undefined);
+
+            /** WriteCommand restoredVersion */
+            restoredVersion?: (number|undefined);
         }
 
         /** Represents a WriteCommand. */
@@ -2227,6 +2242,9 @@ export namespace ringfold {
 
             /** WriteCommand values. */
             public values: ringfold.internal.WriteCommand.Value[];
+
+            /** WriteCommand restoredVersion. */
+            public restoredVersion: number;
 
             /**
              * Encodes the specified WriteCommand message. Does not implicitly {@link ringfold.internal.WriteCommand.verify|verify} messages.
@@ -2635,6 +2653,9 @@ export namespace ringfold {
 
             /** RestoreCommand afterAppendId */
             afterAppendId?: (Uint8Array|undefined);
+
+            /** RestoreCommand knownAppends */
+            knownAppends?: (ringfold.v1.CustomerHistory.IKnownAppend[]|undefined);
         }
 
         /** Represents a RestoreCommand. */
@@ -2669,6 +2690,9 @@ export namespace ringfold {
 
             /** RestoreCommand afterAppendId. */
             public afterAppendId: Uint8Array;
+
+            /** RestoreCommand knownAppends. */
+            public knownAppends: ringfold.v1.CustomerHistory.KnownAppend[];
 
             /**
              * Encodes the specified RestoreCommand message. Does not implicitly {@link ringfold.internal.RestoreCommand.verify|verify} messages.
@@ -12088,6 +12112,12 @@ export namespace ringfold {
 
             /** CustomerHistory earlierStates */
             earlierStates?: (ringfold.v1.CustomerHistory.IEarlierState[]|undefined);
+
+            /** CustomerHistory knownAppends */
+            knownAppends?: (ringfold.v1.CustomerHistory.IKnownAppend[]|undefined);
+
+            /** CustomerHistory revivesValues */
+            revivesValues?: (boolean|undefined);
         }
 
         /** Represents a CustomerHistory. */
@@ -12128,6 +12158,12 @@ export namespace ringfold {
 
             /** CustomerHistory earlierStates. */
             public earlierStates: ringfold.v1.CustomerHistory.EarlierState[];
+
+            /** CustomerHistory knownAppends. */
+            public knownAppends: ringfold.v1.CustomerHistory.KnownAppend[];
+
+            /** CustomerHistory revivesValues. */
+            public revivesValues: boolean;
 
             /**
              * Encodes the specified CustomerHistory message. Does not implicitly {@link ringfold.v1.CustomerHistory.verify|verify} messages.
@@ -12204,6 +12240,62 @@ export namespace ringfold {
                  * @throws {$protobuf.util.ProtocolError} If required fields are missing
                  */
                 public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.v1.CustomerHistory.RemovedAppend;
+            }
+
+            /** Properties of a KnownAppend. */
+            interface IKnownAppend {
+
+                /** KnownAppend appendId */
+                appendId?: (Uint8Array|undefined);
+
+                /** KnownAppend requestDigest */
+                requestDigest?: (Uint8Array|undefined);
+
+                /** KnownAppend valueVersion */
+                valueVersion?: (number|undefined);
+
+                /** KnownAppend hasNoEvents */
+                hasNoEvents?: (boolean|undefined);
+            }
+
+            /** Represents a KnownAppend. */
+            class KnownAppend implements IKnownAppend {
+
+                /**
+                 * Constructs a new KnownAppend.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: ringfold.v1.CustomerHistory.IKnownAppend);
+
+                /** KnownAppend appendId. */
+                public appendId: Uint8Array;
+
+                /** KnownAppend requestDigest. */
+                public requestDigest: Uint8Array;
+
+                /** KnownAppend valueVersion. */
+                public valueVersion: number;
+
+                /** KnownAppend hasNoEvents. */
+                public hasNoEvents: boolean;
+
+                /**
+                 * Encodes the specified KnownAppend message. Does not implicitly {@link ringfold.v1.CustomerHistory.KnownAppend.verify|verify} messages.
+                 * @param message KnownAppend message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: ringfold.v1.CustomerHistory.IKnownAppend, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a KnownAppend message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns KnownAppend
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.v1.CustomerHistory.KnownAppend;
             }
 
             /** Properties of an EarlierState. */

@@ -5091,6 +5091,8 @@ export const ringfold = $root.ringfold = (() => {
              * @property {ringfold.internal.IAppendCommand|undefined} [importedAppend] CustomerCommand importedAppend
              * @property {ringfold.internal.IRestoreCommand|undefined} [importedRestore] CustomerCommand importedRestore
              * @property {ringfold.internal.ISetCommand|undefined} [redefine] CustomerCommand redefine
+             * @property {ringfold.internal.IRestoreCommand|undefined} [restoreAppends] CustomerCommand restoreAppends
+             * @property {ringfold.internal.IWriteCommand|undefined} [restoredWrite] CustomerCommand restoredWrite
              * @property {ringfold.internal.IRestorationCommand|undefined} [restoration] CustomerCommand restoration
              */
 
@@ -5254,6 +5256,22 @@ export const ringfold = $root.ringfold = (() => {
             CustomerCommand.prototype.redefine = null;
 
             /**
+             * CustomerCommand restoreAppends.
+             * @member {ringfold.internal.RestoreCommand} restoreAppends
+             * @memberof ringfold.internal.CustomerCommand
+             * @instance
+             */
+            CustomerCommand.prototype.restoreAppends = null;
+
+            /**
+             * CustomerCommand restoredWrite.
+             * @member {ringfold.internal.WriteCommand} restoredWrite
+             * @memberof ringfold.internal.CustomerCommand
+             * @instance
+             */
+            CustomerCommand.prototype.restoredWrite = null;
+
+            /**
              * CustomerCommand restoration.
              * @member {ringfold.internal.RestorationCommand} restoration
              * @memberof ringfold.internal.CustomerCommand
@@ -5315,6 +5333,10 @@ export const ringfold = $root.ringfold = (() => {
                     $root.ringfold.internal.SetCommand.encode(message.redefine, writer.uint32(/* id 28, wireType 2 =*/226).fork(), q + 1).ldelim();
                 if (message.restoration != null && Object.hasOwnProperty.call(message, "restoration"))
                     $root.ringfold.internal.RestorationCommand.encode(message.restoration, writer.uint32(/* id 29, wireType 2 =*/234).fork(), q + 1).ldelim();
+                if (message.restoreAppends != null && Object.hasOwnProperty.call(message, "restoreAppends"))
+                    $root.ringfold.internal.RestoreCommand.encode(message.restoreAppends, writer.uint32(/* id 30, wireType 2 =*/242).fork(), q + 1).ldelim();
+                if (message.restoredWrite != null && Object.hasOwnProperty.call(message, "restoredWrite"))
+                    $root.ringfold.internal.WriteCommand.encode(message.restoredWrite, writer.uint32(/* id 31, wireType 2 =*/250).fork(), q + 1).ldelim();
                 return writer;
             };
 
@@ -5422,6 +5444,14 @@ export const ringfold = $root.ringfold = (() => {
                         }
                     case 28: {
                             message.redefine = $root.ringfold.internal.SetCommand.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    case 30: {
+                            message.restoreAppends = $root.ringfold.internal.RestoreCommand.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    case 31: {
+                            message.restoredWrite = $root.ringfold.internal.WriteCommand.decode(reader, reader.uint32(), undefined, long + 1);
                             break;
                         }
                     case 29: {
@@ -6104,6 +6134,7 @@ export const ringfold = $root.ringfold = (() => {
              * @interface IWriteCommand
              * @property {ringfold.internal.IAppendCommand|undefined} [append] WriteCommand append
              * @property {Array.<ringfold.internal.WriteCommand.IValue>|undefined} [values] WriteCommand values
+             * @property {number|undefined} [restoredVersion] WriteCommand restoredVersion
              */
 
             /**
@@ -6139,6 +6170,14 @@ export const ringfold = $root.ringfold = (() => {
             WriteCommand.prototype.values = $util.emptyArray;
 
             /**
+             * WriteCommand restoredVersion.
+             * @member {number} restoredVersion
+             * @memberof ringfold.internal.WriteCommand
+             * @instance
+             */
+            WriteCommand.prototype.restoredVersion = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
              * Encodes the specified WriteCommand message. Does not implicitly {@link ringfold.internal.WriteCommand.verify|verify} messages.
              * @function encode
              * @memberof ringfold.internal.WriteCommand
@@ -6159,6 +6198,8 @@ export const ringfold = $root.ringfold = (() => {
                 if (message.values != null && message.values.length)
                     for (let i = 0; i < message.values.length; ++i)
                         $root.ringfold.internal.WriteCommand.Value.encode(message.values[i], writer.uint32(/* id 2, wireType 2 =*/18).fork(), q + 1).ldelim();
+                if (message.restoredVersion != null && Object.hasOwnProperty.call(message, "restoredVersion"))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.restoredVersion);
                 return writer;
             };
 
@@ -6204,6 +6245,10 @@ export const ringfold = $root.ringfold = (() => {
                             if (!(message.values && message.values.length))
                                 message.values = [];
                             message.values.push($root.ringfold.internal.WriteCommand.Value.decode(reader, reader.uint32(), undefined, long + 1));
+                            break;
+                        }
+                    case 3: {
+                            message.restoredVersion = reader.uint64();
                             break;
                         }
                     default:
@@ -7252,6 +7297,7 @@ export const ringfold = $root.ringfold = (() => {
              * @property {number|undefined} [customerHash] RestoreCommand customerHash
              * @property {Uint8Array|undefined} [customerDigest] RestoreCommand customerDigest
              * @property {Uint8Array|undefined} [afterAppendId] RestoreCommand afterAppendId
+             * @property {Array.<ringfold.v1.CustomerHistory.IKnownAppend>|undefined} [knownAppends] RestoreCommand knownAppends
              */
 
             /**
@@ -7265,6 +7311,7 @@ export const ringfold = $root.ringfold = (() => {
             function RestoreCommand(properties) {
                 this.removals = [];
                 this.removedAppends = [];
+                this.knownAppends = [];
                 if (properties)
                     for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -7335,6 +7382,14 @@ export const ringfold = $root.ringfold = (() => {
              */
             RestoreCommand.prototype.afterAppendId = $util.newBuffer([]);
 
+            /**
+             * RestoreCommand knownAppends.
+             * @member {Array.<ringfold.v1.CustomerHistory.KnownAppend>} knownAppends
+             * @memberof ringfold.internal.RestoreCommand
+             * @instance
+             */
+            RestoreCommand.prototype.knownAppends = $util.emptyArray;
+
             // OneOf field names bound to virtual getters and setters
             let $oneOfFields;
 
@@ -7378,6 +7433,9 @@ export const ringfold = $root.ringfold = (() => {
                     writer.uint32(/* id 7, wireType 2 =*/58).bytes(message.customerDigest);
                 if (message.afterAppendId != null && Object.hasOwnProperty.call(message, "afterAppendId"))
                     writer.uint32(/* id 8, wireType 2 =*/66).bytes(message.afterAppendId);
+                if (message.knownAppends != null && message.knownAppends.length)
+                    for (let i = 0; i < message.knownAppends.length; ++i)
+                        $root.ringfold.v1.CustomerHistory.KnownAppend.encode(message.knownAppends[i], writer.uint32(/* id 9, wireType 2 =*/74).fork(), q + 1).ldelim();
                 return writer;
             };
 
@@ -7449,6 +7507,12 @@ export const ringfold = $root.ringfold = (() => {
                         }
                     case 8: {
                             message.afterAppendId = reader.bytes();
+                            break;
+                        }
+                    case 9: {
+                            if (!(message.knownAppends && message.knownAppends.length))
+                                message.knownAppends = [];
+                            message.knownAppends.push($root.ringfold.v1.CustomerHistory.KnownAppend.decode(reader, reader.uint32(), undefined, long + 1));
                             break;
                         }
                     default:
@@ -33592,6 +33656,8 @@ export const ringfold = $root.ringfold = (() => {
              * @property {Array.<ringfold.v1.CustomerHistory.IValue>|undefined} [values] CustomerHistory values
              * @property {number|undefined} [removedValueVersion] CustomerHistory removedValueVersion
              * @property {Array.<ringfold.v1.CustomerHistory.IEarlierState>|undefined} [earlierStates] CustomerHistory earlierStates
+             * @property {Array.<ringfold.v1.CustomerHistory.IKnownAppend>|undefined} [knownAppends] CustomerHistory knownAppends
+             * @property {boolean|undefined} [revivesValues] CustomerHistory revivesValues
              */
 
             /**
@@ -33608,6 +33674,7 @@ export const ringfold = $root.ringfold = (() => {
                 this.events = [];
                 this.values = [];
                 this.earlierStates = [];
+                this.knownAppends = [];
                 if (properties)
                     for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
                         if (properties[keys[i]] != null && keys[i] !== "__proto__")
@@ -33695,6 +33762,22 @@ export const ringfold = $root.ringfold = (() => {
             CustomerHistory.prototype.earlierStates = $util.emptyArray;
 
             /**
+             * CustomerHistory knownAppends.
+             * @member {Array.<ringfold.v1.CustomerHistory.KnownAppend>} knownAppends
+             * @memberof ringfold.v1.CustomerHistory
+             * @instance
+             */
+            CustomerHistory.prototype.knownAppends = $util.emptyArray;
+
+            /**
+             * CustomerHistory revivesValues.
+             * @member {boolean} revivesValues
+             * @memberof ringfold.v1.CustomerHistory
+             * @instance
+             */
+            CustomerHistory.prototype.revivesValues = false;
+
+            /**
              * Encodes the specified CustomerHistory message. Does not implicitly {@link ringfold.v1.CustomerHistory.verify|verify} messages.
              * @function encode
              * @memberof ringfold.v1.CustomerHistory
@@ -33735,6 +33818,11 @@ export const ringfold = $root.ringfold = (() => {
                 if (message.earlierStates != null && message.earlierStates.length)
                     for (let i = 0; i < message.earlierStates.length; ++i)
                         $root.ringfold.v1.CustomerHistory.EarlierState.encode(message.earlierStates[i], writer.uint32(/* id 10, wireType 2 =*/82).fork(), q + 1).ldelim();
+                if (message.knownAppends != null && message.knownAppends.length)
+                    for (let i = 0; i < message.knownAppends.length; ++i)
+                        $root.ringfold.v1.CustomerHistory.KnownAppend.encode(message.knownAppends[i], writer.uint32(/* id 11, wireType 2 =*/90).fork(), q + 1).ldelim();
+                if (message.revivesValues != null && Object.hasOwnProperty.call(message, "revivesValues"))
+                    writer.uint32(/* id 12, wireType 0 =*/96).bool(message.revivesValues);
                 return writer;
             };
 
@@ -33820,6 +33908,16 @@ export const ringfold = $root.ringfold = (() => {
                             if (!(message.earlierStates && message.earlierStates.length))
                                 message.earlierStates = [];
                             message.earlierStates.push($root.ringfold.v1.CustomerHistory.EarlierState.decode(reader, reader.uint32(), undefined, long + 1));
+                            break;
+                        }
+                    case 11: {
+                            if (!(message.knownAppends && message.knownAppends.length))
+                                message.knownAppends = [];
+                            message.knownAppends.push($root.ringfold.v1.CustomerHistory.KnownAppend.decode(reader, reader.uint32(), undefined, long + 1));
+                            break;
+                        }
+                    case 12: {
+                            message.revivesValues = reader.bool();
                             break;
                         }
                     default:
@@ -33985,6 +34083,158 @@ export const ringfold = $root.ringfold = (() => {
                 };
 
                 return RemovedAppend;
+            })();
+
+            CustomerHistory.KnownAppend = (function() {
+
+                /**
+                 * Properties of a KnownAppend.
+                 * @memberof ringfold.v1.CustomerHistory
+                 * @interface IKnownAppend
+                 * @property {Uint8Array|undefined} [appendId] KnownAppend appendId
+                 * @property {Uint8Array|undefined} [requestDigest] KnownAppend requestDigest
+                 * @property {number|undefined} [valueVersion] KnownAppend valueVersion
+                 * @property {boolean|undefined} [hasNoEvents] KnownAppend hasNoEvents
+                 */
+
+                /**
+                 * Constructs a new KnownAppend.
+                 * @memberof ringfold.v1.CustomerHistory
+                 * @classdesc Represents a KnownAppend.
+                 * @implements IKnownAppend
+                 * @constructor
+                 * @param {ringfold.v1.CustomerHistory.IKnownAppend=} [properties] Properties to set
+                 */
+                function KnownAppend(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * KnownAppend appendId.
+                 * @member {Uint8Array} appendId
+                 * @memberof ringfold.v1.CustomerHistory.KnownAppend
+                 * @instance
+                 */
+                KnownAppend.prototype.appendId = $util.newBuffer([]);
+
+                /**
+                 * KnownAppend requestDigest.
+                 * @member {Uint8Array} requestDigest
+                 * @memberof ringfold.v1.CustomerHistory.KnownAppend
+                 * @instance
+                 */
+                KnownAppend.prototype.requestDigest = $util.newBuffer([]);
+
+                /**
+                 * KnownAppend valueVersion.
+                 * @member {number} valueVersion
+                 * @memberof ringfold.v1.CustomerHistory.KnownAppend
+                 * @instance
+                 */
+                KnownAppend.prototype.valueVersion = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                /**
+                 * KnownAppend hasNoEvents.
+                 * @member {boolean} hasNoEvents
+                 * @memberof ringfold.v1.CustomerHistory.KnownAppend
+                 * @instance
+                 */
+                KnownAppend.prototype.hasNoEvents = false;
+
+                /**
+                 * Encodes the specified KnownAppend message. Does not implicitly {@link ringfold.v1.CustomerHistory.KnownAppend.verify|verify} messages.
+                 * @function encode
+                 * @memberof ringfold.v1.CustomerHistory.KnownAppend
+                 * @static
+                 * @param {ringfold.v1.CustomerHistory.IKnownAppend} message KnownAppend message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                KnownAppend.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.appendId != null && Object.hasOwnProperty.call(message, "appendId"))
+                        writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.appendId);
+                    if (message.requestDigest != null && Object.hasOwnProperty.call(message, "requestDigest"))
+                        writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.requestDigest);
+                    if (message.valueVersion != null && Object.hasOwnProperty.call(message, "valueVersion"))
+                        writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.valueVersion);
+                    if (message.hasNoEvents != null && Object.hasOwnProperty.call(message, "hasNoEvents"))
+                        writer.uint32(/* id 4, wireType 0 =*/32).bool(message.hasNoEvents);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a KnownAppend message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof ringfold.v1.CustomerHistory.KnownAppend
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {ringfold.v1.CustomerHistory.KnownAppend} KnownAppend
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                KnownAppend.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.ringfold.v1.CustomerHistory.KnownAppend();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.appendId = reader.bytes();
+                                break;
+                            }
+                        case 2: {
+                                message.requestDigest = reader.bytes();
+                                break;
+                            }
+                        case 3: {
+                                message.valueVersion = reader.uint64();
+                                break;
+                            }
+                        case 4: {
+                                message.hasNoEvents = reader.bool();
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return KnownAppend;
             })();
 
             CustomerHistory.EarlierState = (function() {

@@ -6,6 +6,7 @@ import type {
   EarlierState,
   ExportPiece,
   ExportRequest,
+  KnownAppend,
   RemovedAppend,
   RestoreResult,
   StreamRemoval,
@@ -67,6 +68,8 @@ export function historyToWire(history: CustomerHistory): ringfold.v1.ICustomerHi
     values: values as CustomerValue[] | undefined,
     removedValueVersion,
     earlierStates: earlierStates as EarlierState[] | undefined,
+    knownAppends: history.knownAppends as KnownAppend[] | undefined,
+    revivesValues: history.revivesValues,
   };
 }
 
@@ -85,7 +88,15 @@ export function historyFromWire(message: ringfold.v1.CustomerHistory): CustomerH
       earlierStates: message.earlierStates.map(earlierStateFromWire),
     }),
     ...(message.removedValueVersion > 0 && { removedValueVersion: message.removedValueVersion }),
+    ...(message.knownAppends.length > 0 && { knownAppends: message.knownAppends.map(knownAppendFromWire) }),
+    ...(message.revivesValues && { revivesValues: true }),
   };
+}
+
+export function knownAppendFromWire(message: ringfold.v1.CustomerHistory.IKnownAppend): KnownAppend {
+  const { appendId, requestDigest, valueVersion, hasNoEvents } =
+    message as ringfold.v1.CustomerHistory.KnownAppend;
+  return { appendId, requestDigest, valueVersion, hasNoEvents };
 }
 
 function earlierStateFromWire(message: ringfold.v1.CustomerHistory.IEarlierState): EarlierState {

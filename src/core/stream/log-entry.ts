@@ -1,4 +1,4 @@
-import type { ExpectedRevision, RemovalAudit, RemovedAppend } from '../customer-store.js';
+import type { ExpectedRevision, KnownAppend, RemovalAudit, RemovedAppend } from '../customer-store.js';
 import type { Commit, FoldedState } from './records.js';
 
 /**
@@ -40,6 +40,8 @@ export interface AppendEntry extends EntryBase {
   isStamped: boolean;
   /** Only for a stamped append to one stream without values, from feature level 7 on. */
   isImported?: boolean;
+  /** The version that its values had elsewhere, and keep. From feature level 7 on. */
+  restoredVersion?: number;
 }
 
 export interface StreamAppend {
@@ -109,6 +111,8 @@ export interface RestoreEntry extends EntryBase {
   commit: RestoredCommit | undefined;
   removals: readonly RestoredRemoval[];
   removedAppends: readonly RemovedAppend[];
+  /** From feature level 7 on, and never with a commit. If present, the ids count even if the customer has nothing else. */
+  knownAppends?: readonly KnownAppend[];
 }
 
 export interface RestoredCommit {

@@ -319,6 +319,12 @@ class CustomerHistory(_Message):
         last_revision: int
         request_digest: bytes
         def __init__(self, *, append_id: bytes | None = ..., first_revision: int | None = ..., last_revision: int | None = ..., request_digest: bytes | None = ...) -> None: ...
+    class KnownAppend(_Message):
+        append_id: bytes
+        request_digest: bytes
+        value_version: int
+        has_no_events: bool
+        def __init__(self, *, append_id: bytes | None = ..., request_digest: bytes | None = ..., value_version: int | None = ..., has_no_events: bool | None = ...) -> None: ...
     class EarlierState(_Message):
         aggregate_type: str
         revision: int
@@ -342,7 +348,9 @@ class CustomerHistory(_Message):
     values: Sequence[CustomerHistory.Value]
     removed_value_version: int
     earlier_states: Sequence[CustomerHistory.EarlierState]
-    def __init__(self, *, customer_id: str | None = ..., customer_hash: int | None = ..., customer_digest: bytes | None = ..., removals: Sequence[StreamRemoval] | None = ..., removed_appends: Sequence[CustomerHistory.RemovedAppend] | None = ..., events: Sequence[RecordedEvent] | None = ..., after_append_id: bytes | None = ..., values: Sequence[CustomerHistory.Value] | None = ..., removed_value_version: int | None = ..., earlier_states: Sequence[CustomerHistory.EarlierState] | None = ...) -> None: ...
+    known_appends: Sequence[CustomerHistory.KnownAppend]
+    revives_values: bool
+    def __init__(self, *, customer_id: str | None = ..., customer_hash: int | None = ..., customer_digest: bytes | None = ..., removals: Sequence[StreamRemoval] | None = ..., removed_appends: Sequence[CustomerHistory.RemovedAppend] | None = ..., events: Sequence[RecordedEvent] | None = ..., after_append_id: bytes | None = ..., values: Sequence[CustomerHistory.Value] | None = ..., removed_value_version: int | None = ..., earlier_states: Sequence[CustomerHistory.EarlierState] | None = ..., known_appends: Sequence[CustomerHistory.KnownAppend] | None = ..., revives_values: bool | None = ...) -> None: ...
 
 class RestoreRequest(_Message):
     customers: Sequence[CustomerHistory]
