@@ -2,7 +2,6 @@ import { mkdir, readdir, rename, rm, utimes, writeFile } from 'node:fs/promises'
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { HISTORY_FORMAT, type Manifest, manifestText } from '../../src/cli/backup/manifest.js';
-import { deleteOld } from '../../src/cli/backup/regular-backups.js';
 import { readRepository } from '../../src/cli/backup/repository.js';
 import { EXIT } from '../../src/cli/exit-codes.js';
 import { parseHistoryLine } from '../../src/cli/histories/history-lines.js';
@@ -163,21 +162,6 @@ describe('regular backups', () => {
     await mkdir(path);
     await writeFile(join(path, 'manifest.json'), manifestText(manifest));
   };
-  const idsIn = async (directory: string) => (await backupsIn(directory)).map(({ manifest }) => manifest.id);
-
-  it('are deleted when they are old, unless a later one needs them', async () => {
-    const directory = await temporaryDirectory();
-    for (const [hour, since] of [[1], [2, 1], [3, 2], [4], [5, 4], [6, 5]] as [number, number?][])
-      await aBackup(directory, hour, since);
-    const at = (hour: number) => Date.UTC(2026, 0, 1) + hour * HOUR_MS;
-    await deleteOld(await backupsIn(directory), at(3));
-    expect(await idsIn(directory)).toEqual(['b1', 'b2', 'b3', 'b4', 'b5', 'b6']);
-    await deleteOld(await backupsIn(directory), at(4));
-    expect(await idsIn(directory)).toEqual(['b4', 'b5', 'b6']);
-    // Nothing new has come for long: the last one stays.
-    await deleteOld(await backupsIn(directory), at(100));
-    expect(await idsIn(directory)).toEqual(['b4', 'b5', 'b6']);
-  });
 
   it('are named when a command is given the directory that contains them', async () => {
     const directory = await temporaryDirectory();

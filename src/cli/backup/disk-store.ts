@@ -43,6 +43,8 @@ export const diskStore: FileStore = {
 
   deleteEmptyDirectory: (directory) =>
     rmdir(directory).catch(ignoring(directory, 'ENOENT', 'ENOTEMPTY', 'EEXIST', 'ENOTDIR', 'EBUSY')),
+
+  keepsOldVersions: async () => false,
 };
 
 /** Returns undefined for an entry that was just deleted, or a link that leads nowhere. */

@@ -51,4 +51,6 @@ export interface FileStore {
   deleteDrafts(directory: string): Promise<void>;
   /** Does nothing unless the directory is empty. */
   deleteEmptyDirectory(directory: string): Promise<void>;
+  /** Whether replaced and deleted files stay as old versions. Returns undefined if the store does not say. */
+  keepsOldVersions(location: string): Promise<boolean | undefined>;
 }

@@ -2,55 +2,44 @@
  * The files of backups. A location is a path or `s3://bucket/prefix`, and code that handles backups uses this module in
  * place of `node:fs` and `node:path`. `FileStore` describes the operations.
  */
-import path from 'node:path';
+import { setMaxListeners } from 'node:events';
+import { RingfoldError } from '../../core/errors.js';
 import { diskStore } from './disk-store.js';
 import type { DirectoryEntry, FileReader, FileStore, FileWriter } from './file-store.js';
+import { isInS3 } from './locations.js';
 
+export { absolute, isInS3, join, nameOf, parentOf, relative, resolve } from './locations.js';
 export type { DirectoryEntry, FileReader, FileWriter };
 
-const S3_SCHEME = 's3://';
+let stopped = new AbortController().signal;
+let s3Store: Promise<FileStore> | undefined;
 
-export function isInS3(location: string): boolean {
-  return location.startsWith(S3_SCHEME);
+/** Called at the start of a command. When the signal aborts, requests to S3 end, and later ones get little time. */
+export function stopRequestsOn(signal: AbortSignal): void {
+  // Each request under way listens to it.
+  setMaxListeners(0, signal);
+  [stopped, s3Store] = [signal, undefined];
 }
 
-/** Joins and normalises. In S3, `..` never leaves the bucket. */
-export function join(location: string, ...names: string[]): string {
-  if (!isInS3(location)) return path.join(location, ...names);
-  const [bucket, ...prefix] = location.slice(S3_SCHEME.length).split('/');
-  return `${S3_SCHEME}${bucket}${path.posix.join('/', ...prefix, ...names).replace(/\/$/, '')}`;
+async function storeOf(location: string): Promise<FileStore> {
+  if (!isInS3(location)) {
+    // As a path, this would quietly put the backup into a local directory named `gs:`.
+    const [, scheme] = /^([a-z][a-z0-9+]+(?=:\/\/)|s3(?=:\/))/i.exec(location) ?? [];
+    if (scheme === undefined) return diskStore;
+    throw new RingfoldError(
+      'INVALID_ARGUMENT',
+      `a backup cannot be at "${scheme}:…". Name a directory or s3://bucket/prefix; AWS_ENDPOINT_URL names any server that is compatible with S3`,
+    );
+  }
+  s3Store ??= openS3(stopped);
+  return await s3Store;
 }
 
-/** The parent of a bucket or of the root directory is itself. */
-export function parentOf(location: string): string {
-  return join(location, '..');
-}
-
-/** Returns the last segment. */
-export function nameOf(location: string): string {
-  return path.basename(absolute(location));
-}
-
-/** Returns one spelling for each location, apart from symbolic links. */
-export function absolute(location: string): string {
-  return isInS3(location) ? join(location) : path.resolve(location);
-}
-
-/** Returns the way from a directory to a location. Between two stores or buckets, that is the absolute location. */
-export function relative(directory: string, location: string): string {
-  const [from, to] = [absolute(directory), absolute(location)];
-  if (!isInS3(from) && !isInS3(to)) return path.relative(from, to);
-  const rootOf = (one: string) => one.split('/', 3).join('/');
-  return rootOf(from) === rootOf(to) ? path.posix.relative(`/${from}`, `/${to}`) : to;
-}
-
-/** The inverse of `relative`. */
-export function resolve(directory: string, way: string): string {
-  return isInS3(way) || path.isAbsolute(way) ? way : join(directory, way);
-}
-
-async function storeOf(_location: string): Promise<FileStore> {
-  return diskStore;
+/** The SDK takes longer to load than most commands take to run. */
+async function openS3(signal: AbortSignal): Promise<FileStore> {
+  const { S3Connection } = await import('./s3/s3-connection.js');
+  const { S3Store } = await import('./s3/s3-store.js');
+  return new S3Store(await S3Connection.open(signal));
 }
 
 /** Returns the entries by name; none if the directory is missing. */
@@ -107,4 +96,9 @@ export async function deleteDrafts(directory: string): Promise<void> {
 /** Does nothing unless the directory is empty. */
 export async function deleteEmptyDirectory(directory: string): Promise<void> {
   await (await storeOf(directory)).deleteEmptyDirectory(directory);
+}
+
+/** Whether replaced and deleted files stay as old versions. Returns undefined if the store does not say. */
+export async function keepsOldVersions(location: string): Promise<boolean | undefined> {
+  return await (await storeOf(location)).keepsOldVersions(location);
 }

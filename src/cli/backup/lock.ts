@@ -67,8 +67,8 @@ interface Rival {
 }
 
 /** Also true for the draft of a lock file. */
-export function isLockFile(name: string): boolean {
-  return name.startsWith('.lock-');
+export function isLockFile(name: string, kind?: LockKind): boolean {
+  return name.startsWith(`.lock-${kind ?? ''}`);
 }
 
 /** Runs `work` under a lock. @throws DATA_DIRECTORY_IN_USE if another process holds it and there is no `onWait` */
@@ -85,8 +85,9 @@ export async function withLock<Result>(
 }
 
 export class Lock {
+  /** The name of its file. */
+  readonly name: string;
   readonly #request: LockRequest;
-  readonly #name: string;
   readonly #file: string;
   readonly #text: string;
   #renewedAtMs = 0;
@@ -95,8 +96,8 @@ export class Lock {
 
   private constructor(request: LockRequest) {
     this.#request = request;
-    this.#name = `.lock-${request.kind}-${randomUUID()}`;
-    this.#file = join(request.directory, this.#name);
+    this.name = `.lock-${request.kind}-${randomUUID()}`;
+    this.#file = join(request.directory, this.name);
     const holder: Holder = {
       ...{ command: request.command, host: hostname(), pid: process.pid },
       ...{ pidSpace: pidSpace(), since: momentText(Date.now()) },
@@ -165,7 +166,7 @@ export class Lock {
     const { directory, kind } = this.#request;
     const files = (await list(directory)).filter((entry) => entry.kind === 'file');
     // Both times come from the store, so the clocks of the machines do not matter.
-    const nowMs = files.find(({ name }) => name === this.#name)?.modifiedAtMs;
+    const nowMs = files.find(({ name }) => name === this.name)?.modifiedAtMs;
     if (nowMs === undefined)
       throw new RingfoldError(
         'STORAGE_FAILED',
@@ -174,7 +175,7 @@ export class Lock {
       );
     const excluding: readonly string[] = EXCLUDED_BY[kind];
     for (const { name, modifiedAtMs } of files) {
-      if (name === this.#name || !excluding.includes(LOCK_FILE.exec(name)?.[1] ?? '')) continue;
+      if (name === this.name || !excluding.includes(LOCK_FILE.exec(name)?.[1] ?? '')) continue;
       const text = await readText(join(directory, name));
       if (text === undefined) continue;
       const holder = parseHolder(text);

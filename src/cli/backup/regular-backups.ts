@@ -1,6 +1,3 @@
-import { readdir, rm, stat } from 'node:fs/promises';
-import { basename, join } from 'node:path';
-import { setTimeout as sleep } from 'node:timers/promises';
 import type { AdminClient } from '../../client/admin-types.js';
 import { RingfoldError } from '../../core/errors.js';
 import { momentText } from '../../lib/moment.js';
@@ -9,8 +6,14 @@ import { EXIT, type ExitCode } from '../exit-codes.js';
 import type { Session } from '../session.js';
 import { backUpOnce } from './back-up-once.js';
 import type { ByteRate } from './byte-rate.js';
-import { type Backup, MANIFEST_FILE } from './manifest.js';
-import { readRepository } from './repository.js';
+import { faultOf } from './check-chain.js';
+import { deleteOld, deleteUnfinished } from './delete-old.js';
+import { join, list, makeDirectory } from './files.js';
+import { type Lock, withLock } from './lock.js';
+import type { Backup } from './manifest.js';
+import { pause } from './pause.js';
+import { isRegular, regularName } from './regular-name.js';
+import { chainIn, readRepository, startOf } from './repository.js';
 
 export interface RegularBackupOptions {
   session: Session;
@@ -26,96 +29,141 @@ export interface RegularBackupOptions {
 /** @limit command Backups that `backup --every` makes until it starts again with a full one. */
 const CHAIN_LENGTH_MAX = 24;
 
-/** A part of a running backup takes less. */
-const UNFINISHED_MS_MIN = 24 * 60 * 60 * 1000;
-
 /** Makes a backup in each interval until the command is stopped. One that fails is made again in the next interval. */
 export async function backUpRegularly(options: RegularBackupOptions): Promise<ExitCode> {
-  const { session, directory, everyMs, keepMs } = options;
-  const { stopped, notes } = session;
-  for (;;) {
-    const backups = await regularBackupsIn(directory);
-    const newest = backups.at(-1);
-    const dueAtMs = newest === undefined ? 0 : Date.parse(newest.manifest.startedAt) + everyMs;
-    await pause(Math.min(everyMs, dueAtMs - Date.now()), stopped);
+  const { session, directory, everyMs } = options;
+  await checkLocation(directory);
+  const schedule = new Schedule(options);
+  while (!session.stopped.aborted) {
+    const dueAtMs = await schedule.runRound();
+    await pause(
+      Math.min(everyMs, dueAtMs - Date.now()),
+      session.stopped,
+      'stopped while waiting for the next backup',
+    );
+  }
+  return EXIT.interrupted;
+}
+
+/** A wrong location or missing credentials end the command at its start. An outage of the store does not. */
+async function checkLocation(directory: string): Promise<void> {
+  try {
+    await makeDirectory(directory);
+    await list(directory);
+  } catch (thrown) {
+    if (!RingfoldError.from(thrown).code.startsWith('STORAGE_')) throw thrown;
+  }
+}
+
+class Schedule {
+  readonly #options: RegularBackupOptions;
+  /** The last backup that this process has made or waited for. */
+  #previous: Backup | undefined;
+  readonly #reportedUnreadable = new Set<string>();
+
+  constructor(options: RegularBackupOptions) {
+    this.#options = options;
+  }
+
+  /** Makes a backup if one is due, and deletes old ones. Returns when the next one is due. */
+  async runRound(): Promise<number> {
+    const { session, directory, everyMs } = this.#options;
     const startedAtMs = Date.now();
+    const dueAtMs = await this.#reportingFailure('no backup', async () => {
+      await makeDirectory(directory);
+      const onWait = (message: string) => this.#note(message);
+      return await withLock(
+        {
+          directory,
+          kind: 'repository',
+          command: 'ringfold backup --every',
+          signal: session.stopped,
+          onWait,
+        },
+        (lock) => this.#runLocked(lock),
+      );
+    });
+    return dueAtMs ?? startedAtMs + everyMs;
+  }
+
+  async #runLocked(lock: Lock): Promise<number> {
+    const { session, admin, directory, everyMs } = this.#options;
+    const { clusterId } = await admin.listPartitions(session.callOptions);
+    const repository = await readRepository(directory);
+    for (const { directory, error } of repository.unreadable) {
+      if (isRegular(directory) && !this.#reportedUnreadable.has(directory)) await this.#note(error.message);
+      this.#reportedUnreadable.add(directory);
+    }
+    const regular = repository.backups.filter((backup) => isRegular(backup.directory));
+    const newest = regular.findLast(({ manifest }) => manifest.clusterId === clusterId);
+    await this.#reportOtherCluster(this.#previous ?? regular.at(-1), clusterId);
+    if (newest !== undefined && (await this.#isRecent(newest))) return startOf(newest) + everyMs;
+    // Continuing a chain checks it, and reports what is wrong with it.
+    const chain = newest && (await chainIn(repository, newest).catch((thrown) => void faultOf(thrown)));
+    const made = await this.#backUp((chain?.length ?? 0) < CHAIN_LENGTH_MAX ? newest : undefined);
+    this.#previous = made;
+    await this.#reportingFailure('old backups stay', () => this.#cleanUp(made, lock));
+    return startOf(made) + everyMs;
+  }
+
+  /** Whether an earlier run or another process has made the backup of this interval. */
+  async #isRecent(newest: Backup): Promise<boolean> {
+    const ageMs = Date.now() - startOf(newest);
+    const previous = this.#previous;
+    if (ageMs < 0 || ageMs >= this.#options.everyMs || newest.manifest.id === previous?.manifest.id)
+      return false;
+    this.#previous = newest;
+    if (previous !== undefined)
+      await this.#note(`no backup: another process has just made ${newest.directory}. One process is enough`);
+    return true;
+  }
+
+  async #reportOtherCluster(previous: Backup | undefined, clusterId: string): Promise<void> {
+    if (previous === undefined || previous.manifest.clusterId === clusterId) return;
+    await this.#note(
+      `WARNING: the cluster is another one than before: ${clusterId}, and ${previous.directory} is a backup of ` +
+        `${previous.manifest.clusterId}. If a node has lost its data, restore that backup into a new cluster. ` +
+        '--keep never deletes the last chain of a cluster',
+    );
+  }
+
+  async #backUp(base: Backup | undefined): Promise<Backup> {
+    const { session, admin, rate } = this.#options;
+    const directory = join(this.#options.directory, regularName(Date.now()));
     try {
-      await backUpNext(options, backups, startedAtMs);
-      await deleteUnfinished(directory);
-      if (keepMs !== undefined) await deleteOld(await regularBackupsIn(directory), Date.now() - keepMs);
+      return await backUpOnce({ session, admin, directory, base, rate });
+    } catch (thrown) {
+      const { message, details } = RingfoldError.from(thrown);
+      if (base === undefined || details.cannotContinue === undefined) throw thrown;
+      await this.#note(`${message.replace(/[.;] make a full backup.*$/i, '')}. Making a full backup`);
+      return await backUpOnce({ session, admin, directory, base: undefined, rate });
+    }
+  }
+
+  async #cleanUp(made: Backup, lock: Lock): Promise<void> {
+    const { session, directory, keepMs } = this.#options;
+    const repository = await readRepository(directory);
+    const context = { repository, lock, signal: session.stopped, note: (line: string) => this.#note(line) };
+    await deleteUnfinished(context);
+    if (keepMs !== undefined) await deleteOld(context, Math.min(Date.now() - keepMs, startOf(made)));
+  }
+
+  /** Returns undefined after a failure. */
+  async #reportingFailure<Result>(
+    consequence: string,
+    work: () => Promise<Result>,
+  ): Promise<Result | undefined> {
+    try {
+      return await work();
     } catch (thrown) {
       const error = RingfoldError.from(thrown);
       if (error.code === 'CANCELLED') throw error;
-      await notes.line(`${momentText(startedAtMs)} no backup: ${printable(error.message)} (${error.code})`);
-      await pause(startedAtMs + everyMs - Date.now(), stopped);
+      await this.#note(`${consequence}: ${error.message} (${error.code})`);
+      return undefined;
     }
-    if (stopped.aborted) return EXIT.interrupted;
   }
-}
 
-/** Continues the newest one, unless it is time for a full one or the data has another history since. */
-async function backUpNext(
-  { session, admin, directory, rate }: RegularBackupOptions,
-  backups: readonly Backup[],
-  nowMs: number,
-): Promise<void> {
-  const into = join(directory, momentText(nowMs).replace(/:/g, '-'));
-  const newest = backups.at(-1);
-  const base =
-    newest !== undefined && chainOf(newest, backups).length < CHAIN_LENGTH_MAX ? newest : undefined;
-  try {
-    await backUpOnce({ session, admin, directory: into, base, rate });
-  } catch (thrown) {
-    const error = RingfoldError.from(thrown);
-    if (base === undefined || error.details.cannotContinue === undefined) throw error;
-    await session.notes.line(printable(error.message));
-    await backUpOnce({ session, admin, directory: into, base: undefined, rate });
+  async #note(line: string): Promise<void> {
+    await this.#options.session.notes.line(`${momentText(Date.now())} ${printable(line)}`);
   }
-}
-
-/** Other backups there are none of this command's business. */
-async function regularBackupsIn(directory: string): Promise<Backup[]> {
-  return (await readRepository(directory)).backups.filter((backup) => isTime(basename(backup.directory)));
-}
-
-function isTime(name: string): boolean {
-  return /^\d{4}-\d\d-\d\dT\d\d-\d\d-\d\d\.\d{3}Z$/.test(name);
-}
-
-/** A backup and all that it needs. */
-function chainOf(backup: Backup, backups: readonly Backup[]): Backup[] {
-  const { since } = backup.manifest;
-  const before = since && backups.find(({ manifest }) => manifest.id === since.id);
-  return before === undefined ? [backup] : [backup, ...chainOf(before, backups)];
-}
-
-/** Deletes those from before a time that no later one needs, and never the newest. */
-export async function deleteOld(backups: readonly Backup[], beforeMs: number): Promise<void> {
-  const kept = backups.filter(
-    ({ manifest }, at) => at === backups.length - 1 || Date.parse(manifest.startedAt) >= beforeMs,
-  );
-  const needed = new Set(kept.flatMap((backup) => chainOf(backup, backups)));
-  for (const backup of backups) {
-    if (needed.has(backup)) continue;
-    // What is left if this breaks off is no backup any more.
-    await rm(join(backup.directory, MANIFEST_FILE));
-    await rm(backup.directory, { recursive: true });
-  }
-}
-
-/** Of a process that was killed. Another one may be writing to what has just changed. */
-async function deleteUnfinished(directory: string): Promise<void> {
-  for (const name of (await readdir(directory)).filter(isTime)) {
-    const path = join(directory, name);
-    const { mtimeMs } = await stat(path);
-    if (Date.now() - mtimeMs < UNFINISHED_MS_MIN || (await readdir(path)).includes(MANIFEST_FILE)) continue;
-    await rm(path, { recursive: true });
-  }
-}
-
-async function pause(durationMs: number, signal: AbortSignal): Promise<void> {
-  if (durationMs <= 0) return;
-  await sleep(durationMs, undefined, { signal }).catch((cause: unknown) => {
-    throw new RingfoldError('CANCELLED', 'stopped while waiting for the next backup', { cause });
-  });
 }

@@ -10,6 +10,7 @@ import { damaged } from './records.js';
 type Since = NonNullable<Manifest['since']>;
 
 export interface Repository {
+  readonly location: string;
   /** The backups with a valid manifest, the oldest first. Their other files are not checked. */
   readonly backups: readonly Backup[];
   /** Directories whose manifest is damaged, is of a later format, or could not be read. */
@@ -22,9 +23,7 @@ const READS_AT_ONCE_MAX = 16;
 
 /** A directory that is missing is an empty repository. @throws if it cannot be listed */
 export async function readRepository(location: string): Promise<Repository> {
-  const directories = (await list(location))
-    .filter(({ kind, name }) => kind === 'directory' && !isSystemEntry(name))
-    .map(({ name }) => join(location, name));
+  const directories = await subdirectoriesOf(location);
   const backups: Backup[] = [];
   const unreadable: { directory: string; error: RingfoldError }[] = [];
   const others: string[] = [];
@@ -42,12 +41,23 @@ export async function readRepository(location: string): Promise<Repository> {
   };
   for (let at = 0; at < directories.length; at += READS_AT_ONCE_MAX)
     await Promise.all(directories.slice(at, at + READS_AT_ONCE_MAX).map(read));
-  const startOf = ({ manifest }: Backup) => Date.parse(manifest.startedAt);
   return {
+    location,
     backups: backups.sort((a, b) => startOf(a) - startOf(b) || (a.directory < b.directory ? -1 : 1)),
     unreadable: unreadable.sort((a, b) => (a.directory < b.directory ? -1 : 1)),
     others: others.sort(),
   };
+}
+
+/** Returns the directories that may be backups. */
+export async function subdirectoriesOf(location: string): Promise<string[]> {
+  return (await list(location))
+    .filter(({ kind, name }) => kind === 'directory' && !isSystemEntry(name))
+    .map(({ name }) => join(location, name));
+}
+
+export function startOf({ manifest }: Backup): number {
+  return Date.parse(manifest.startedAt);
 }
 
 /** Returns undefined if there is no manifest. @throws STORAGE_DAMAGED, or the failure of the store */
@@ -81,11 +91,15 @@ export function sinceOf(base: Backup, directory: string): Since {
 
 /**
  * Returns a backup and all that it continues, the oldest first. A base is looked for where it was, and beside the backup.
- * @param known backups that are already read
  * @throws INVALID_ARGUMENT if one is missing
  */
-export async function openChain(last: string | Backup, known: readonly Backup[] = []): Promise<Backup[]> {
-  const chain = [typeof last === 'string' ? await openBackup(last) : last];
+export async function openChain(last: string | Backup): Promise<Backup[]> {
+  return await chainIn(undefined, typeof last === 'string' ? await openBackup(last) : last);
+}
+
+/** As `openChain`, without reading the manifests of the repository again. */
+export async function chainIn(known: Repository | undefined, last: Backup): Promise<Backup[]> {
+  const chain = [last];
   for (;;) {
     const [first] = chain as [Backup];
     const { since } = first.manifest;
@@ -96,10 +110,12 @@ export async function openChain(last: string | Backup, known: readonly Backup[] 
   }
 }
 
-async function findBase({ directory }: Backup, since: Since, known: readonly Backup[]): Promise<Backup> {
+async function findBase({ directory }: Backup, since: Since, known: Repository | undefined): Promise<Backup> {
   const isBase = (backup: Backup | undefined) => backup?.manifest.id === since.id;
   const recorded = resolve(directory, since.directory);
-  const read = known.find((backup) => isBase(backup) && absolute(backup.directory) === absolute(recorded));
+  const read = known?.backups.find(
+    (backup) => isBase(backup) && absolute(backup.directory) === absolute(recorded),
+  );
   if (read !== undefined) return read;
   let failure: unknown;
   const there = await readBackup(recorded).catch((thrown) => {
@@ -107,11 +123,13 @@ async function findBase({ directory }: Backup, since: Since, known: readonly Bac
     return undefined;
   });
   if (there !== undefined && isBase(there)) return there;
-  const beside = await readRepository(parentOf(directory));
+  const parent = parentOf(directory);
+  const beside =
+    known && absolute(known.location) === absolute(parent) ? known : await readRepository(parent);
   const moved = beside.backups.find(isBase);
   if (moved !== undefined) return moved;
   const name = nameOf(recorded);
-  const expected = join(parentOf(directory), name);
+  const expected = join(parent, name);
   failure ??= beside.unreadable.find((entry) => entry.directory === expected)?.error;
   if (failure !== undefined) throw failure;
   const remedy =

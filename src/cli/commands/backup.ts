@@ -11,6 +11,7 @@ import { EXIT, type ExitCode } from '../exit-codes.js';
 import { startProgress } from '../output/progress.js';
 import type { ProgramParts } from '../program-parts.js';
 import { type Session, setAction } from '../session.js';
+import { addListCommand } from './backup-list.js';
 
 interface BackupCommandOptions extends ControlOptions {
   since?: string;
@@ -19,12 +20,13 @@ interface BackupCommandOptions extends ControlOptions {
   rate?: number;
 }
 
-/** `backup`, and `verify` below it. */
+/** `backup`, and the commands below it. */
 export function addBackupCommand(program: Command, parts: ProgramParts): void {
   const backup = program
     .command('backup')
-    .description('Back up a running cluster, or check a backup.')
-    .argument('<directory>', 'new directory for the backup, or - for stdout');
+    .description('Back up a running cluster, or list and check backups.')
+    .argument('<directory>', 'new directory, s3://bucket/prefix, or - for stdout');
+  stopsRequestsWhenInterrupted(backup, parts);
   addControlOption(backup)
     .option('--since <directory>', 'back up only what is new since this backup')
     .option(
@@ -41,12 +43,22 @@ export function addBackupCommand(program: Command, parts: ProgramParts): void {
     return withAdmin(session, parts, options, (admin) => backUp(session, options, admin, directory));
   });
 
+  addListCommand(backup, parts);
+
   const verify = backup
     .command('verify')
     .description('Read a backup, and check that it is complete.')
-    .argument('<directory>', 'directory or file of the backup, or - for stdin')
+    .argument('<directory>', 'directory, file, s3://bucket/prefix, or - for stdin')
     .addHelpText('after', VERIFY_EXAMPLES);
   setAction<object, [string]>(verify, parts, (session, _, directory) => verifyAll(session, directory));
+}
+
+/** For a command that reads or writes backups, and the commands below it. */
+export function stopsRequestsWhenInterrupted(command: Command, { terminal }: ProgramParts): void {
+  command.hook('preAction', async () => {
+    const { stopRequestsOn } = await import('../backup/files.js');
+    stopRequestsOn(terminal.interrupted);
+  });
 }
 
 const EXAMPLES = `
@@ -54,8 +66,15 @@ Examples:
   $ ringfold backup monday
   $ ringfold backup tuesday --since monday
   $ ringfold backup /backups --every 1h --keep 7d
+  $ ringfold backup s3://backups/shop --every 1h --keep 7d
   $ ringfold backup - | ssh storage 'cat > ringfold.backup'
+  $ ringfold backup list /backups
   $ ringfold backup verify tuesday
+
+For S3, set AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_REGION, or
+AWS_PROFILE. AWS_ENDPOINT_URL names a server other than AWS.
+
+If a directory is named like a command, write ./list.
 
 The cluster serves requests all the time. A backup that continues another one
 needs it for a restore. docs/operations.md describes backups.`;

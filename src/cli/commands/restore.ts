@@ -9,7 +9,7 @@ import { parseTime } from '../input/arguments.js';
 import { startProgress } from '../output/progress.js';
 import type { ProgramParts } from '../program-parts.js';
 import { type Session, setAction } from '../session.js';
-import { parseRate } from './backup.js';
+import { parseRate, stopsRequestsWhenInterrupted } from './backup.js';
 
 interface RestoreCommandOptions {
   until?: Date;
@@ -22,7 +22,7 @@ export function addRestoreCommand(program: Command, parts: ProgramParts): void {
   const command = program
     .command('restore')
     .description('Restore a backup into a new cluster, or one customer into any.')
-    .argument('<directory>', 'directory or file of the backup, or - for stdin')
+    .argument('<directory>', 'directory, file, s3://bucket/prefix, or - for stdin')
     .option('--until <time>', 'leave out events that were recorded later', parseTime)
     .option('--customer <customerId>', 'only this customer; the cluster may have data')
     .addOption(
@@ -30,6 +30,7 @@ export function addRestoreCommand(program: Command, parts: ProgramParts): void {
     )
     .option('--rate <size>', 'write at most this much per second, like 20MiB', parseRate)
     .addHelpText('after', EXAMPLES);
+  stopsRequestsWhenInterrupted(command, parts);
   setAction<RestoreCommandOptions, [string]>(command, parts, restore);
 }
 

@@ -1,0 +1,143 @@
+import { createHash, randomUUID } from 'node:crypto';
+import {
+  AbortMultipartUploadCommand,
+  type CompletedPart,
+  CompleteMultipartUploadCommand,
+  CreateMultipartUploadCommand,
+  HeadObjectCommand,
+  PutObjectCommand,
+  UploadPartCommand,
+} from '@aws-sdk/client-s3';
+import type { FileWriter } from '../file-store.js';
+import { addressOf, type S3Address } from './s3-address.js';
+import type { S3Connection } from './s3-connection.js';
+import { storeError } from './s3-failure.js';
+
+const MIB = 1024 * 1024;
+
+/** S3 takes 10,000 parts, and a file's size is unknown until its end. So parts grow once a file has passed 31 GiB. */
+const PART_SIZES = [
+  { lastPart: 4000, sizeBytes: 8 * MIB },
+  { lastPart: 7000, sizeBytes: 64 * MIB },
+  { lastPart: 9500, sizeBytes: 256 * MIB },
+  { lastPart: 10_000, sizeBytes: 1024 * MIB },
+];
+
+/** So many parts are uploaded while the next one fills. */
+const UPLOADS_AT_ONCE_MAX = 2;
+
+/** Uploads a small file with one request, and a large one in parts as it is written. */
+export class S3Writer implements FileWriter {
+  readonly #connection: S3Connection;
+  readonly #location: string;
+  readonly #address: S3Address;
+  /** Stored with the object, to recognise it after an answer was lost. */
+  readonly #writeId = randomUUID();
+  #chunks: Uint8Array[] = [];
+  #bufferedBytes = 0;
+  #uploadId: string | undefined;
+  readonly #parts: Promise<CompletedPart>[] = [];
+
+  constructor(connection: S3Connection, location: string) {
+    this.#connection = connection;
+    this.#location = location;
+    this.#address = addressOf(location);
+  }
+
+  async write(bytes: Uint8Array): Promise<void> {
+    // Some stores want all parts but the last to have the same size.
+    for (let rest = bytes; rest.length > 0; ) {
+      const partBytes = this.#nextPartBytes();
+      const chunk = rest.subarray(0, partBytes - this.#bufferedBytes);
+      rest = rest.subarray(chunk.length);
+      this.#chunks.push(chunk);
+      this.#bufferedBytes += chunk.length;
+      if (this.#bufferedBytes === partBytes) await this.#startPart();
+    }
+  }
+
+  async commit(): Promise<void> {
+    if (this.#uploadId === undefined) {
+      const input = { ...this.#address, ...this.#takeBody() };
+      await this.#connection.send(this.#location, (client, options) =>
+        client.send(new PutObjectCommand(input), options),
+      );
+      return;
+    }
+    if (this.#bufferedBytes > 0) await this.#startPart();
+    await this.#complete(await Promise.all(this.#parts));
+    this.#uploadId = undefined;
+  }
+
+  async discard(): Promise<void> {
+    const uploadId = this.#uploadId;
+    this.#uploadId = undefined;
+    this.#chunks = [];
+    if (uploadId === undefined) return;
+    // A part that arrives after the abort would be stored.
+    await Promise.allSettled(this.#parts);
+    await abortUpload(this.#connection, this.#location, uploadId).catch(() => undefined);
+  }
+
+  #nextPartBytes(): number {
+    const size = PART_SIZES.find(({ lastPart }) => this.#parts.length < lastPart);
+    if (size !== undefined) return size.sizeBytes;
+    throw storeError('STORAGE_FULL', this.#location, 'a file in S3 can have 1.3 TiB. Split the partition');
+  }
+
+  #takeBody(): { Body: Buffer; ContentMD5: string } {
+    const Body = Buffer.concat(this.#chunks);
+    [this.#chunks, this.#bufferedBytes] = [[], 0];
+    return { Body, ContentMD5: createHash('md5').update(Body).digest('base64') };
+  }
+
+  async #startPart(): Promise<void> {
+    this.#uploadId ??= await this.#begin();
+    await this.#parts.at(-UPLOADS_AT_ONCE_MAX);
+    const PartNumber = this.#parts.length + 1;
+    const input = { ...this.#address, UploadId: this.#uploadId, PartNumber, ...this.#takeBody() };
+    const part = this.#connection
+      .send(this.#location, (client, options) => client.send(new UploadPartCommand(input), options))
+      .then(({ ETag }) => ({ PartNumber, ETag }));
+    // It is awaited in its turn.
+    part.catch(() => undefined);
+    this.#parts.push(part);
+  }
+
+  async #begin(): Promise<string> {
+    const input = { ...this.#address, Metadata: { 'write-id': this.#writeId } };
+    const { UploadId } = await this.#connection.send(this.#location, (client, options) =>
+      client.send(new CreateMultipartUploadCommand(input), options),
+    );
+    return UploadId!;
+  }
+
+  async #complete(Parts: CompletedPart[]): Promise<void> {
+    const input = { ...this.#address, UploadId: this.#uploadId, MultipartUpload: { Parts } };
+    await this.#connection.send(this.#location, async (client, options) => {
+      try {
+        await client.send(new CompleteMultipartUploadCommand(input), options);
+      } catch (thrown) {
+        if ((thrown as Error).name !== 'NoSuchUpload') throw thrown;
+        // An earlier attempt may have succeeded.
+        const { Metadata } = await client.send(new HeadObjectCommand(this.#address), options);
+        if (Metadata?.['write-id'] !== this.#writeId) throw thrown;
+      }
+    });
+  }
+}
+
+/** Deletes the parts of an upload. An unknown upload is no error. */
+export async function abortUpload(
+  connection: S3Connection,
+  location: string,
+  UploadId: string,
+): Promise<void> {
+  await connection.send(location, async (client, options) => {
+    try {
+      await client.send(new AbortMultipartUploadCommand({ ...addressOf(location), UploadId }), options);
+    } catch (thrown) {
+      if ((thrown as Error).name !== 'NoSuchUpload') throw thrown;
+    }
+  });
+}

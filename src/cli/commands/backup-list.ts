@@ -1,0 +1,67 @@
+import type { Command } from 'commander';
+import { printable } from '../../lib/printable.js';
+import { sizeText } from '../../lib/size.js';
+import type { ListedBackup } from '../backup/list-backups.js';
+import { nameOf } from '../backup/locations.js';
+import { EXIT, type ExitCode } from '../exit-codes.js';
+import { type Column, renderTable } from '../output/table.js';
+import type { ProgramParts } from '../program-parts.js';
+import { type Session, setAction } from '../session.js';
+
+export function addListCommand(backup: Command, parts: ProgramParts): void {
+  const command = backup
+    .command('list')
+    .description('List the backups in a directory, and whether each is whole.')
+    .argument('<directory>', 'directory or s3://bucket/prefix that holds backups')
+    .addHelpText('after', EXAMPLES);
+  setAction<object, [string]>(command, parts, (session, _, directory) => list(session, directory));
+}
+
+const EXAMPLES = `
+Examples:
+  $ ringfold backup list /backups
+  $ ringfold backup list s3://backups/shop --json
+
+A backup is whole if its files, and those of the backups that it continues, are
+there with their sizes. \`ringfold backup verify\` also reads them.`;
+
+const COLUMNS: readonly Column[] = [
+  { head: 'backup' },
+  { head: 'started' },
+  { head: 'cluster' },
+  { head: 'continues' },
+  { head: 'events', align: 'right' },
+  { head: 'size', align: 'right' },
+  { head: 'state' },
+];
+
+/** Enough to tell clusters apart. */
+const CLUSTER_ID_LENGTH = 8;
+
+async function list({ settings, out, notes, colours }: Session, directory: string): Promise<ExitCode> {
+  const { listBackups } = await import('../backup/list-backups.js');
+  const backups = await listBackups(directory);
+  if (settings.json) for (const backup of backups) await out.line(JSON.stringify(backup));
+  else if (backups.length === 0) await notes.line(`${printable(directory)} has no backups`);
+  else {
+    await out.line(renderTable(COLUMNS, backups.map(rowOf), { colours }));
+    // The backups of a broken chain often have the same problem.
+    for (const problem of new Set(backups.map(({ problem }) => problem)))
+      if (problem !== undefined) await notes.line(printable(problem));
+  }
+  return EXIT.ok;
+}
+
+function rowOf(backup: ListedBackup): string[] {
+  const { directory, startedAt, clusterId, incremental, continues, events, sizeBytes, state } = backup;
+  const cells = [
+    nameOf(directory),
+    startedAt?.replace(/\.\d+Z$/, 'Z'),
+    clusterId?.slice(0, CLUSTER_ID_LENGTH),
+    incremental === false ? '(full)' : continues,
+    events?.toLocaleString('en-US'),
+    sizeBytes === undefined ? undefined : sizeText(sizeBytes),
+    state,
+  ];
+  return cells.map((cell) => printable(cell ?? '-'));
+}
