@@ -11,7 +11,7 @@ export function encodeKeepersChunk(chunk: KeepersChunk): Uint8Array {
     const keepers = chunk.keepers.map((keeper) => ({ ...keeper, cursor: encodeCursor(keeper.cursor) }));
     return Message.encode({ keepers }).finish();
   }
-  const { keeperId, customers, totals, totalsBefore } = chunk;
+  const { keeperId, customers, totals, totalsBefore, asOfIndex } = chunk;
   return Message.encode({
     keeperId,
     customers: customers.map(({ customerId, keys }) => ({ customerId, keys: [...keys] })),
@@ -21,11 +21,12 @@ export function encodeKeepersChunk(chunk: KeepersChunk): Uint8Array {
       expiresAtMs: expiresAtMs || undefined,
     })),
     totalsBefore,
+    asOfIndex,
   }).finish();
 }
 
 export function decodeKeepersChunk(bytes: Uint8Array): KeepersChunk {
-  const { keepers, keeperId, customers, totals, totalsBefore } = Message.decode(bytes);
+  const { keepers, keeperId, customers, totals, totalsBefore, asOfIndex } = Message.decode(bytes);
   if (keeperId === '') {
     return {
       kind: 'list',
@@ -49,5 +50,6 @@ export function decodeKeepersChunk(bytes: Uint8Array): KeepersChunk {
       expiresAtMs: expiresAtMs ?? 0,
     })),
     ...(totalsBefore > 0 && { totalsBefore }),
+    ...(asOfIndex > 0 && { asOfIndex }),
   };
 }

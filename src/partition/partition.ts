@@ -75,6 +75,7 @@ import type { Outcome } from './outcome.js';
 import { Positions } from './positions.js';
 import { PartitionRestore } from './restore/partition-restore.js';
 import { beingRestored, Restoration } from './restore/restoration.js';
+import { RestoredKeepers } from './restore/restored-keepers.js';
 import { checkFeatureLevel } from './restore-history.js';
 import { Retention } from './retention.js';
 import { Leftovers } from './split/leftovers.js';
@@ -156,6 +157,7 @@ export class Partition {
   private readonly rows: CustomerRows;
   private readonly keepers: KeeperRows;
   private readonly outboxHolds: OutboxHolds;
+  private readonly restoredKeepers: RestoredKeepers;
   /** Its indexes and projections. */
   readonly derived: DerivedData;
   private readonly foldCache: SlotFoldCache;
@@ -241,6 +243,11 @@ export class Partition {
     });
     this.retention = this.retentionOfStreams();
     this.restoration = new Restoration({ ...environment, keys: this.keys });
+    this.restoredKeepers = new RestoredKeepers({
+      ...{ model: environment.model, clock, keys: this.keys, rows: this.rows, keepers: this.keepers },
+      restoration: this.restoration,
+      readBarrier: () => this.attachedLog.readBarrier(),
+    });
     this.machine = new PartitionStateMachine({
       keys: this.keys,
       rows: this.rows,
@@ -499,7 +506,7 @@ export class Partition {
   restoreBackup(step: PartitionRestoreStep, context: CallContext): Promise<RestoredPartition> {
     const restore = new PartitionRestore({
       ...this.environment,
-      ...{ keys: this.keys, restoration: this.restoration },
+      ...{ keys: this.keys, restoration: this.restoration, restoredKeepers: this.restoredKeepers },
       log: () => this.attachedLog,
       checkIntact: () => this.checkIntact(),
     });

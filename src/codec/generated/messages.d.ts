@@ -1614,6 +1614,9 @@ export namespace ringfold {
 
             /** KeepersChunk totalsBefore */
             totalsBefore?: (number|undefined);
+
+            /** KeepersChunk asOfIndex */
+            asOfIndex?: (number|undefined);
         }
 
         /** Represents a KeepersChunk. */
@@ -1639,6 +1642,9 @@ export namespace ringfold {
 
             /** KeepersChunk totalsBefore. */
             public totalsBefore: number;
+
+            /** KeepersChunk asOfIndex. */
+            public asOfIndex: number;
 
             /**
              * Encodes the specified KeepersChunk message. Does not implicitly {@link ringfold.internal.KeepersChunk.verify|verify} messages.

@@ -4454,6 +4454,7 @@ export const ringfold = $root.ringfold = (() => {
              * @property {Array.<ringfold.internal.KeepersChunk.ICustomerKeys>|undefined} [customers] KeepersChunk customers
              * @property {Array.<ringfold.internal.KeepersChunk.ITotal>|undefined} [totals] KeepersChunk totals
              * @property {number|undefined} [totalsBefore] KeepersChunk totalsBefore
+             * @property {number|undefined} [asOfIndex] KeepersChunk asOfIndex
              */
 
             /**
@@ -4515,6 +4516,14 @@ export const ringfold = $root.ringfold = (() => {
             KeepersChunk.prototype.totalsBefore = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             /**
+             * KeepersChunk asOfIndex.
+             * @member {number} asOfIndex
+             * @memberof ringfold.internal.KeepersChunk
+             * @instance
+             */
+            KeepersChunk.prototype.asOfIndex = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
              * Encodes the specified KeepersChunk message. Does not implicitly {@link ringfold.internal.KeepersChunk.verify|verify} messages.
              * @function encode
              * @memberof ringfold.internal.KeepersChunk
@@ -4543,6 +4552,8 @@ export const ringfold = $root.ringfold = (() => {
                         $root.ringfold.internal.KeepersChunk.Total.encode(message.totals[i], writer.uint32(/* id 4, wireType 2 =*/34).fork(), q + 1).ldelim();
                 if (message.totalsBefore != null && Object.hasOwnProperty.call(message, "totalsBefore"))
                     writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.totalsBefore);
+                if (message.asOfIndex != null && Object.hasOwnProperty.call(message, "asOfIndex"))
+                    writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.asOfIndex);
                 return writer;
             };
 
@@ -4604,6 +4615,10 @@ export const ringfold = $root.ringfold = (() => {
                         }
                     case 5: {
                             message.totalsBefore = reader.uint64();
+                            break;
+                        }
+                    case 6: {
+                            message.asOfIndex = reader.uint64();
                             break;
                         }
                     default:

@@ -24,6 +24,8 @@ export interface KeeperRowsChunk {
   readonly totals: readonly KeyedTotal[];
   /** In a restore of totals that are not by customer: how many earlier steps have brought to the partition. */
   readonly totalsBefore?: number;
+  /** In a restore of rows from an earlier backup of the chain: its moment, as an origin index. */
+  readonly asOfIndex?: number;
 }
 
 export type KeepersChunk = KeeperList | KeeperRowsChunk;

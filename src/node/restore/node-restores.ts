@@ -16,6 +16,7 @@ import type { Model } from '../../core/model/model.js';
 import { summaryOf } from '../../core/model/model-summary.js';
 import type { PartitionMap } from '../../core/partition-map.js';
 import { Semaphore } from '../../lib/semaphore.js';
+import { encodedViewsOf } from '../../partition/backup/keepers-plan.js';
 import type { Partition } from '../../partition/partition.js';
 import { notBegun } from '../../partition/restore/apply-restoration.js';
 import { checkCutVersion, RESTORED_NUMBER_MAX } from '../../partition/restore/restored-rows.js';
@@ -107,7 +108,7 @@ export class NodeRestores implements BackupRestores {
     const partitions = await this.reserving(restoreId, context, () =>
       this.atAll('inspect', restoreId, context),
     );
-    return { ...answerOf(partitions), model: summaryOf(model) };
+    return { ...answerOf(partitions), model: summaryOf(model), views: encodedViewsOf(model) };
   }
 
   /** No partition takes rows before all are closed and known to be empty. */

@@ -43,7 +43,7 @@ export function fingerprintOf(
   });
 }
 
-export function settingsOf({ fingerprint }: KeeperRecord): ConsumerFilter & Beginning {
+export function settingsOf({ fingerprint }: Pick<KeeperRecord, 'fingerprint'>): ConsumerFilter & Beginning {
   const { aggregates: aggregateTypes, ...others } = JSON.parse(fingerprint);
   return { aggregateTypes, ...others };
 }

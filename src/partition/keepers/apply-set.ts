@@ -19,6 +19,12 @@ import { type CustomerAddress, customerAddress, type SlotKeys } from '../keys.js
 import type { Outcome } from '../outcome.js';
 import type { KeeperRows } from './keeper-rows.js';
 
+interface SetRows {
+  customers: CustomerRows;
+  keepers: KeeperRows;
+  keys: SlotKeys;
+}
+
 /** A removed stream of which the log has something once more. */
 export interface LateStream {
   readonly address: CustomerAddress;
@@ -32,7 +38,7 @@ export interface LateStream {
 export function applySet(
   entry: SetEntry,
   index: number,
-  rows: { customers: CustomerRows; keepers: KeeperRows; keys: SlotKeys },
+  rows: SetRows,
   batch: RowBatch,
 ): { outcome: Outcome; gone: Pick<GoneCustomers, 'late' | 'hasLeavers'> } {
   const known = rows.keepers.latest();
@@ -40,8 +46,17 @@ export function applySet(
   const counterOf = (id: string) => known.keepers.find((keeper) => keeper.id === id)?.counter ?? 0;
   if (entry.keepers.some(({ id, counter }) => counterOf(id) !== counter))
     return { outcome: { kind: 'set', isApplied: false, index }, gone };
+  putSet(entry, index, gone, rows, batch);
+  return { outcome: { kind: 'set', isApplied: true, index }, gone };
+}
 
-  const next = advance(known, entry, index);
+/** As `applySet`, for a restore. The partition is closed, so nobody else changes its keepers, and counters are not checked. */
+export function applyRestoredSet(entry: SetEntry, index: number, rows: SetRows, batch: RowBatch): void {
+  putSet(entry, index, new GoneCustomers(entry, rows.customers, rows.keys), rows, batch);
+}
+
+function putSet(entry: SetEntry, index: number, gone: GoneCustomers, rows: SetRows, batch: RowBatch): void {
+  const next = advance(rows.keepers.latest(), entry, index);
   const changes = new KeeperChanges(rows.keepers, rows.keys);
   for (const change of entry.keepers) {
     const keeper = next.keepers.find(({ id }) => id === change.id)!;
@@ -64,7 +79,6 @@ export function applySet(
   }
   rows.keepers.putKeepers(batch, next);
   changes.writeTo(batch);
-  return { outcome: { kind: 'set', isApplied: true, index }, gone };
 }
 
 /** Everything that is kept under a customer's name. Reads now, and puts when the removal is decided. */

@@ -54,7 +54,11 @@ export class ExpiringTotals {
     const counted = known ?? this.stored(encoded, event.recordedAtMs);
     const runs = this.withEvent(counted.runs, event, encoded);
     const hasGrown = runs.length > counted.runs.length;
-    counted.runs = !counted.keepsRuns ? runs.slice(-1) : hasGrown ? this.bounded(runs, encoded) : runs;
+    counted.runs = !counted.keepsRuns
+      ? runs.slice(-1)
+      : hasGrown
+        ? boundedRuns(runs, this.definition, encoded)
+        : runs;
     if (known === undefined) this.sizeBytes += encoded.length + sizeOf(counted.runs);
     else if (hasGrown) this.sizeBytes += sizeOf(runs.slice(-1));
     this.counted.set(name, counted);
@@ -84,13 +88,6 @@ export class ExpiringTotals {
     return [...before, { ...run, total }, ...after];
   }
 
-  private bounded(runs: readonly Run[], key: Uint8Array): readonly Run[] {
-    let left = runs;
-    while (left.length > EXPIRING_RUNS_MAX || (left.length > 2 && sizeOf(left) > 2 * LIMITS.totalBytesMax))
-      left = [joinRuns(left.slice(0, 2), mergeFor(this.definition, key)), ...left.slice(2)];
-    return left;
-  }
-
   private stored(key: Uint8Array, nowMs: number): Counted {
     const row = this.totalRowOf(key);
     if (row === undefined) return { key, runs: [], keepsRuns: this.keepsRuns };
@@ -102,6 +99,14 @@ export class ExpiringTotals {
     // A plain total does not say when it began, so it takes all earlier events.
     return { key, runs: [{ ...runs[0]!, firstMs: Number.NEGATIVE_INFINITY }], keepsRuns: false };
   }
+}
+
+/** Joins the oldest runs of a key until a partition may keep the rest. @throws FOLD_FAILED */
+export function boundedRuns(runs: readonly Run[], projection: Projection, key: Uint8Array): readonly Run[] {
+  let left = runs;
+  while (left.length > EXPIRING_RUNS_MAX || (left.length > 2 && sizeOf(left) > 2 * LIMITS.totalBytesMax))
+    left = [joinRuns(left.slice(0, 2), mergeFor(projection, key)), ...left.slice(2)];
+  return left;
 }
 
 function sizeOf(runs: readonly Run[]): number {

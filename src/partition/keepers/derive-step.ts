@@ -7,6 +7,7 @@ import type { Index, ProjectedEvent, Projection } from '../../core/model/derived
 import { encodeKey } from '../../core/model/ordered-key.js';
 import { projectedEvent } from '../../core/model/projected-event.js';
 import type { KeeperRecord } from '../../core/stream/keepers.js';
+import type { KeeperDefinition } from '../../core/stream/keepers-chunk.js';
 import type { CustomerKeysChange, KeeperChange } from '../../core/stream/log-entry.js';
 import { asBuffer, utf8Text } from '../../lib/bytes.js';
 import type { Clock } from '../../ports/clock.js';
@@ -151,10 +152,7 @@ export class DeriveStep {
       ...this.counters.map(({ definition, counter }) => [definition, counter.changes()] as const),
     ]);
     return [...this.kept].map(([definition, record]) => ({
-      ...{ id: idOf(definition), counter: record?.counter ?? 0, customers: [], totals: [] },
-      aggregateType: definition.aggregateType,
-      isByCustomer: definition.kind === 'projection' && definition.isByCustomer,
-      fingerprint: definition.fingerprint,
+      ...{ ...definitionOf(definition), counter: record?.counter ?? 0, customers: [], totals: [] },
       ...changes.get(definition),
     }));
   }
@@ -313,6 +311,16 @@ const NO_METADATA = Object.freeze({});
 function takes(definition: Derived, aggregateType: string, eventType: string): boolean {
   const { eventTypes } = definition;
   return definition.aggregateType === aggregateType && (eventTypes.size === 0 || eventTypes.has(eventType));
+}
+
+export function definitionOf(view: Derived): KeeperDefinition {
+  const { aggregateType, fingerprint } = view;
+  return {
+    id: idOf(view),
+    aggregateType,
+    isByCustomer: view.kind === 'projection' && view.isByCustomer,
+    fingerprint,
+  };
 }
 
 export function idOf({ kind, name, version }: Derived): string {

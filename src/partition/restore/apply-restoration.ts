@@ -1,8 +1,8 @@
 import { RingfoldError } from '../../core/errors.js';
-import type { RestorationEntry, SetChanges, SetEntry } from '../../core/stream/log-entry.js';
+import type { RestorationEntry } from '../../core/stream/log-entry.js';
 import type { RowBatch } from '../../ports/storage.js';
 import type { CustomerRows } from '../customer-rows.js';
-import { applySet } from '../keepers/apply-set.js';
+import { applyRestoredSet } from '../keepers/apply-set.js';
 import type { KeeperRows } from '../keepers/keeper-rows.js';
 import type { SlotKeys } from '../keys.js';
 import type { Outcome } from '../outcome.js';
@@ -56,26 +56,18 @@ export function applyRestoration(
       break;
     case 'keepers':
       if (phase !== 'filling') return { kind: 'refused', error: notBegun() };
-      applySet(setOf(entry, step.set, index, keepers), index, { customers: rows, keepers, keys }, batch);
+      applyRestoredSet(
+        { ...entry, ...step.set, derivedAtIndex: index },
+        index,
+        { customers: rows, keepers, keys },
+        batch,
+      );
       break;
     case 'open':
       if (phase === 'filling') restoration.put(batch, { ...before, phase: 'open' });
       break;
   }
   return { kind: 'restoration', index };
-}
-
-/** Nobody else changes keepers while the partition is closed, so the counters need no check. */
-function setOf(
-  { space, customerId, stampedAtMs, actor }: RestorationEntry,
-  set: SetChanges,
-  index: number,
-  rows: KeeperRows,
-): SetEntry {
-  const counters = new Map(rows.latest().keepers.map(({ id, counter }) => [id, counter]));
-  const keepers = set.keepers.map((change) => ({ ...change, counter: counters.get(change.id) ?? 0 }));
-  const base = { space, customerId, stampedAtMs, actor };
-  return { ...base, ...set, keepers, derivedAtIndex: index };
 }
 
 export function otherRestore(): RingfoldError {

@@ -13,6 +13,7 @@ import type { Outcome } from '../outcome.js';
 import { movedOn } from '../split/splitting.js';
 import { notBegun, otherRestore } from './apply-restoration.js';
 import type { Restoration } from './restoration.js';
+import type { RestoredKeepers } from './restored-keepers.js';
 import { restoredRows } from './restored-rows.js';
 
 export interface PartitionRestoreOptions {
@@ -21,6 +22,7 @@ export interface PartitionRestoreOptions {
   model: Model;
   clock: Clock;
   restoration: Restoration;
+  restoredKeepers: RestoredKeepers;
   log: () => PartitionLog<LogEntry, Outcome>;
   /** @throws UNAVAILABLE, STORAGE_DAMAGED when this copy is not to be read */
   checkIntact: () => void;
@@ -72,7 +74,10 @@ export class PartitionRestore {
       }
       case 'keepers':
         this.checkFilling(restoreId);
-        throw new RingfoldError('INVALID_ARGUMENT', 'this node cannot restore indexes and consumers');
+        return await this.options.restoredKeepers.take(step.content, (changes) => {
+          const set = { kind: 'set', derivedAtIndex: restoredAtIndex, ...changes } as const;
+          return this.propose(restoreId, { kind: 'keepers', set }, { deadlineMs: Number.POSITIVE_INFINITY });
+        });
       case 'open':
         if (finishedRestoreId() !== restoreId) throw notKnownAsFinished();
         if (restoration.published.phase === 'filling') await propose({ kind: 'open' });
@@ -105,7 +110,11 @@ export class PartitionRestore {
     return false;
   }
 
-  private async propose(restoreId: string, step: RestorationStep, context: CallContext): Promise<void> {
+  private async propose(
+    restoreId: string,
+    step: RestorationStep,
+    context: Pick<CallContext, 'deadlineMs' | 'signal'>,
+  ): Promise<void> {
     const { log, clock } = this.options;
     const base = { space: '', customerId: '', actor: '', stampedAtMs: clock.nowMs() };
     const outcome = await log().propose({ ...base, kind: 'restoration', restoreId, step }, context);

@@ -1,0 +1,191 @@
+/** Decides what a restore makes of the views and consumers that the parts of a backup list. */
+import { encodeKeepersChunk } from '../../codec/keepers-chunk.js';
+import { joinFilters } from '../../core/consumer-filter.js';
+import { FEATURE_LEVELS } from '../../core/feature-levels.js';
+import { intersectionOf, type KeyRange } from '../../core/key-range.js';
+import { BUILT_IN_STATE_VERSIONS_FROM, isInUse } from '../../core/model/built-in-versions.js';
+import type { Model } from '../../core/model/model.js';
+import type { Cursor, InheritedCursor } from '../../core/stream/cursor.js';
+import { narrowedCursor, PASSED_ALL } from '../../core/stream/inherited-cursor.js';
+import type { BackedUpKeeper, KeeperDefinition } from '../../core/stream/keepers-chunk.js';
+import { groupBy } from '../../lib/group-by.js';
+import { consumerOf, fingerprintOf, keeperIdOf, settingsOf } from '../consumers/consumer-keepers.js';
+import { definitionOf } from '../keepers/derive-step.js';
+
+/** One part of a backup, and the list that its section begins with. */
+export interface ListedPart extends KeyRange {
+  readonly takenAtMs: number;
+  /** The moment, as an origin index. */
+  readonly originIndex: number;
+  readonly keepers: readonly BackedUpKeeper[];
+}
+
+export interface KeepersPlanOptions {
+  /** The parts of the backup that is restored. */
+  readonly parts: readonly ListedPart[];
+  /**
+   * If the restore leaves out later events: the parts of the last backup before them, or none. Views come from there, since
+   * they cannot be turned back.
+   */
+  readonly earlierParts?: readonly ListedPart[] | undefined;
+  /** The views of the target's model. `all` keeps every view, whatever the model. */
+  readonly views: readonly KeeperDefinition[] | 'all';
+}
+
+/** What becomes of a view whose rows are in the backup. */
+export type ViewFate = 'restored' | 'redefined' | 'rebuilt' | 'missing' | 'fromEarlier' | 'notTurnedBack';
+
+/** A consumer that started so shortly before a part's moment may not have reached that partition yet. */
+const STARTING_MS_MAX = 300_000;
+
+export class KeepersPlan {
+  private readonly options: KeepersPlanOptions;
+  private readonly targetViews: ReadonlyMap<string, KeeperDefinition>;
+  /** The target's definitions of the views that the backup lists. */
+  private readonly views: readonly KeeperDefinition[];
+  /** For each consumer, the parts that have it. */
+  private readonly consumerParts: ReadonlyMap<string, readonly ListedPart[]>;
+
+  constructor(options: KeepersPlanOptions) {
+    const { parts, views } = options;
+    const listed = parts.flatMap(({ keepers }) => keepers.filter(isView));
+    this.options = options;
+    this.targetViews = new Map((views === 'all' ? listed : views).map((view) => [view.id, view]));
+    this.views = [...new Set(listed.map(({ id }) => id))].flatMap((id) => this.targetViews.get(id) ?? []);
+    const named = parts.flatMap((part) => [...consumersIn(part).keys()].map((name) => ({ name, part })));
+    this.consumerParts = new Map(
+      [...groupBy(named, ({ name }) => name)].map(([name, all]) => [name, all.map(({ part }) => part)]),
+    );
+  }
+
+  get consumers(): string[] {
+    return [...this.consumerParts.keys()].sort();
+  }
+
+  /** They were being started or forgotten while the backup was taken. */
+  get partialConsumers(): string[] {
+    return this.consumers.filter((name) => this.consumerParts.get(name)!.length < this.options.parts.length);
+  }
+
+  /** By the views' ids. */
+  get viewFates(): Map<string, ViewFate> {
+    const held = this.options.parts.flatMap(({ keepers }) =>
+      keepers.filter((one) => isView(one) && one.hasRows),
+    );
+    return new Map([...groupBy(held, ({ id }) => id)].map(([id, all]) => [id, this.fateOf(all)]));
+  }
+
+  /** Whether the rows that a part has of a view or consumer are restored. */
+  takesRows(keeper: BackedUpKeeper, part: ListedPart): boolean {
+    const { parts, earlierParts = parts } = this.options;
+    if (!isView(keeper)) return parts.includes(part);
+    return earlierParts.includes(part) && this.views.some((view) => fits(keeper, view));
+  }
+
+  /** The views and consumers of a target partition. */
+  keepersOf(range: KeyRange): BackedUpKeeper[] {
+    const { parts, earlierParts = parts } = this.options;
+    const within = (all: readonly ListedPart[]) => all.filter((part) => intersectionOf(part, range));
+    const [viewSources, consumerSources] = [within(earlierParts), within(parts)];
+    return [
+      ...this.views.map((view) => this.viewOf(view, viewSources, range)),
+      ...this.consumers.flatMap((name) => this.recordsOf(name, consumerSources, range)),
+    ];
+  }
+
+  private fateOf(held: readonly BackedUpKeeper[]): ViewFate {
+    const { id } = held[0]!;
+    const view = this.targetViews.get(id);
+    if (view === undefined) {
+      const withoutVersion = id.slice(0, id.lastIndexOf('/') + 1);
+      return [...this.targetViews.keys()].some((one) => one.startsWith(withoutVersion))
+        ? 'rebuilt'
+        : 'missing';
+    }
+    if (!held.every((keeper) => fits(keeper, view))) return 'rebuilt';
+    const { earlierParts } = this.options;
+    if (earlierParts !== undefined) {
+      const isThere = earlierParts.some(({ keepers }) => keepers.some((keeper) => fits(keeper, view)));
+      return isThere ? 'fromEarlier' : 'notTurnedBack';
+    }
+    const isBuiltIn = Number(id.slice(id.lastIndexOf('/') + 1)) >= BUILT_IN_STATE_VERSIONS_FROM;
+    const isSame = isBuiltIn || held.every(({ fingerprint }) => fingerprint === view.fingerprint);
+    return isSame ? 'restored' : 'redefined';
+  }
+
+  /** The range of a part without rows is counted from the beginning. */
+  private viewOf(view: KeeperDefinition, sources: readonly ListedPart[], range: KeyRange): BackedUpKeeper {
+    const isEarlier = this.options.earlierParts !== undefined;
+    const inherited: InheritedCursor[] = [];
+    let { fingerprint } = view;
+    let hasRows = false;
+    for (const part of sources) {
+      const keeper = part.keepers.find((one) => fits(one, view));
+      if (keeper === undefined) continue;
+      hasRows = true;
+      // So `ringfold status` reports a changed definition, as it does after a restart.
+      if (keeper.fingerprint !== view.fingerprint) ({ fingerprint } = keeper);
+      for (const one of keeper.cursor.inherited ?? [])
+        inherited.push(isEarlier ? { ...one, fromIndex: Math.min(one.fromIndex, part.originIndex) } : one);
+    }
+    return { ...view, fingerprint, hasRows, cursor: cursorOf(inherited, range) };
+  }
+
+  private recordsOf(name: string, sources: readonly ListedPart[], range: KeyRange): BackedUpKeeper[] {
+    const own = sources.flatMap((part) => consumersIn(part).get(name) ?? []);
+    const known = own.length > 0 ? own : consumersIn(this.consumerParts.get(name)![0]!).get(name)!;
+    const settings = known.map(settingsOf);
+    const recordedFromMs = Math.min(...settings.map((one) => one.recordedFromMs));
+    const beganNow = settings.every(({ beganAtIndex }) => beganAtIndex !== undefined);
+    let hasPastAhead = settings.some(({ beganAtIndex }) => beganAtIndex !== 0);
+    const inherited = sources.flatMap((part): readonly InheritedCursor[] => {
+      const [record] = consumersIn(part).get(name) ?? [];
+      if (record !== undefined) return record.cursor.inherited ?? [];
+      // It was forgotten there. Its next process would begin `now` again, and get none of the part's events.
+      if (beganNow && recordedFromMs < part.takenAtMs - STARTING_MS_MAX)
+        return [{ range: { start: part.start, end: part.end }, fromIndex: PASSED_ALL, sentEvents: 0 }];
+      hasPastAhead = true;
+      return [];
+    });
+    const beganAtIndex = beganNow ? Number(hasPastAhead) : undefined;
+    const fingerprint = fingerprintOf(joinFilters(settings), { recordedFromMs, beganAtIndex });
+    const common = { isByCustomer: true, fingerprint, cursor: cursorOf(inherited, range), hasRows: true };
+    return [...new Set(known.map(({ aggregateType }) => aggregateType))].map((aggregateType) => ({
+      ...{ id: keeperIdOf(name, aggregateType), aggregateType, ...common },
+    }));
+  }
+}
+
+/** The indexes and projections that a node keeps, as a list of keepers without rows. */
+export function encodedViewsOf({ indexes, projections }: Model): Uint8Array {
+  const keepers = [...indexes, ...projections]
+    .filter((view) => isInUse(view, FEATURE_LEVELS.rowBackups))
+    .map((view) => ({ ...definitionOf(view), cursor: { fromIndex: 0, sentEvents: 0 }, hasRows: false }));
+  return encodeKeepersChunk({ kind: 'list', keepers });
+}
+
+function isView(keeper: KeeperDefinition): boolean {
+  return consumerOf(keeper) === undefined;
+}
+
+/** Whether a part has rows that the target's view can go on with. */
+function fits(keeper: BackedUpKeeper, view: KeeperDefinition): boolean {
+  const { id, aggregateType, isByCustomer } = view;
+  return (
+    keeper.hasRows &&
+    keeper.id === id &&
+    keeper.aggregateType === aggregateType &&
+    keeper.isByCustomer === isByCustomer
+  );
+}
+
+function consumersIn({ keepers }: ListedPart): Map<string, BackedUpKeeper[]> {
+  return groupBy(
+    keepers.filter((keeper) => !isView(keeper)),
+    (keeper) => consumerOf(keeper)!,
+  );
+}
+
+function cursorOf(inherited: readonly InheritedCursor[], range: KeyRange): Cursor {
+  return narrowedCursor({ fromIndex: 0, sentEvents: 0, inherited }, range);
+}
