@@ -2,6 +2,13 @@
 // For `Symbol.asyncDispose`, which the target of who compiles against it may not have.
 /** The public types of the control plane's client. Log indexes and terms are plain numbers. */
 import type {
+  BackupItem,
+  BackupMoment,
+  BeginBackupRequest,
+  OpenMoment,
+  ReadBackupRequest,
+} from '../core/backup-admin.js';
+import type {
   MemberEvent,
   MemberList,
   MoveRequest,
@@ -49,12 +56,25 @@ export type {
   UpgradeView,
 } from '../core/cluster-admin.js';
 
+/** The calls of `ringfold backup`. They carry rows in the format of the store; other programs should use `snapshot`. */
+export interface BackupCalls {
+  /** Fixes one moment of all partitions. The nodes keep it open until the backup has been silent for a minute. */
+  begin(request: BeginBackupRequest, options?: CallOptions): Promise<BackupMoment>;
+  /** Reads one part, which is possible once. */
+  read(request: ReadBackupRequest, options?: CallOptions): AsyncIterable<BackupItem>;
+  /** Keeps the unread parts open for another minute. */
+  keep(moment: OpenMoment, options?: CallOptions): Promise<void>;
+  /** Closes the unread parts. */
+  end(moment: OpenMoment, options?: CallOptions): Promise<void>;
+}
+
 /**
  * A connection to the control plane of one node, which answers what it knows. Every method fails with RingfoldError
  * and nothing else, and is repeated within its deadline when the node cannot answer now.
  */
 export interface AdminClient {
   readonly access: AccessControl;
+  readonly backups: BackupCalls;
   /** Everybody who belongs to the cluster, or did. */
   listMembers(options?: CallOptions): Promise<MemberList>;
   /** Every partition: its range, its leader, its replicas. */

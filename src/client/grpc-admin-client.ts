@@ -17,6 +17,7 @@ import { HASH_SPACE_SIZE } from '../core/hash.js';
 import { accessControl } from './access-control.js';
 import type {
   AdminClient,
+  BackupCalls,
   DescribeNodeOptions,
   MovePartitionOptions,
   SnapshotOptions,
@@ -28,7 +29,7 @@ import { changeAccess } from './change-access.js';
 import { checkedArguments, checkOptionNames, checkText, invalid, shown } from './check-arguments.js';
 import type { Connection } from './connection.js';
 import { CALL_OPTIONS, type PreparedCall, prepareCall } from './prepared-call.js';
-import { withRetries } from './retry.js';
+import { isTransient, withRetries } from './retry.js';
 import { StreamBreaks } from './stream-breaks.js';
 import type { CallOptions } from './types.js';
 import { unlessSilent } from './unless-silent.js';
@@ -47,6 +48,19 @@ export class GrpcAdminClient implements AdminClient {
     list: (options) => this.call(CLUSTER_ADMIN_SERVICE.listAccounts, options, () => NOTHING),
     change: (...call) => this.changeAccounts(...call),
   });
+  readonly backups: BackupCalls = {
+    begin: async (request, options = {}) =>
+      this.call(CLUSTER_ADMIN_SERVICE.beginBackup, options, () => request),
+    // After any other failure, the part is lost.
+    read: (request, options = {}) =>
+      this.stream(CLUSTER_ADMIN_SERVICE.readBackup, options, () => request, CALL_OPTIONS, isBusy),
+    keep: async (moment, options = {}) => {
+      await this.call(CLUSTER_ADMIN_SERVICE.keepBackup, options, () => moment);
+    },
+    end: async (moment, options = {}) => {
+      await this.call(CLUSTER_ADMIN_SERVICE.endBackup, options, () => moment);
+    },
+  };
   private readonly connect: (token?: string) => Connection;
   private readonly connection: Connection;
   private readonly deadlineMs: number;
@@ -126,31 +140,13 @@ export class GrpcAdminClient implements AdminClient {
     await this.call(CLUSTER_ADMIN_SERVICE.movePartition, options, request, MOVE_OPTIONS);
   }
 
-  async *snapshot(options: SnapshotOptions): AsyncGenerator<SnapshotPiece, void, undefined> {
-    const { connection, deadlineMs } = this;
-    const method = CLUSTER_ADMIN_SERVICE.snapshot;
-    const { bounds, request } = checkedArguments(() => {
-      checkOptionNames(options, SNAPSHOT_OPTIONS);
+  snapshot(options: SnapshotOptions): AsyncGenerator<SnapshotPiece, void, undefined> {
+    const request = () => {
       const { partition, since, removalsOnly } = options;
       checkPartition(partition);
-      const request = method.requestSerialize({ partition, since, removalsOnly });
-      return { request, bounds: callBounds(options, Number.POSITIVE_INFINITY) };
-    });
-    const breaks = new StreamBreaks(connection, bounds);
-    for (let hasBegun = false; ; ) {
-      try {
-        const pieces = connection.serverStream(method, request, bounds);
-        for await (const piece of unlessSilent(pieces, connection.address, () => deadlineMs)) {
-          hasBegun = true;
-          yield piece;
-        }
-        return;
-      } catch (thrown) {
-        const error = RingfoldError.from(thrown);
-        if (hasBegun) throw error;
-        await breaks.wait(error, deadlineMs);
-      }
-    }
+      return { partition, since, removalsOnly };
+    };
+    return this.stream(CLUSTER_ADMIN_SERVICE.snapshot, options, request, SNAPSHOT_OPTIONS, isTransient);
   }
 
   async close(): Promise<void> {
@@ -170,6 +166,37 @@ export class GrpcAdminClient implements AdminClient {
   ): Promise<Response> {
     const { bounds, attempt } = this.prepare(method, options, request, known);
     return withRetries(this.connection, bounds, attempt);
+  }
+
+  /** A stream of stored data. It is asked for again only before its first item. */
+  private async *stream<Request, Item>(
+    method: Method<Request, unknown, Item>,
+    options: CallOptions,
+    request: () => Request,
+    known: readonly string[],
+    mayRepeat: (error: RingfoldError) => boolean,
+  ): AsyncGenerator<Item, void, undefined> {
+    const { connection, deadlineMs } = this;
+    const { bounds, encoded } = checkedArguments(() => {
+      checkOptionNames(options, known);
+      const encoded = method.requestSerialize(request());
+      return { encoded, bounds: callBounds(options, Number.POSITIVE_INFINITY) };
+    });
+    const breaks = new StreamBreaks(connection, bounds);
+    for (let hasBegun = false; ; ) {
+      try {
+        const items = connection.serverStream(method, encoded, bounds);
+        for await (const item of unlessSilent(items, connection.address, () => deadlineMs)) {
+          hasBegun = true;
+          yield item;
+        }
+        return;
+      } catch (thrown) {
+        const error = RingfoldError.from(thrown);
+        if (hasBegun || !mayRepeat(error)) throw error;
+        await breaks.wait(error, deadlineMs);
+      }
+    }
   }
 
   private prepare<Request, Response>(
@@ -218,6 +245,10 @@ export class GrpcAdminClient implements AdminClient {
     });
     return watch(this.connection, method, bounds, this.deadlineMs);
   }
+}
+
+function isBusy({ code }: RingfoldError): boolean {
+  return code === 'RESOURCE_EXHAUSTED';
 }
 
 function nodeRequest(nodeId: string): { nodeId: string } {

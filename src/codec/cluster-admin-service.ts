@@ -2,6 +2,7 @@ import { ringfold } from './generated/messages.js';
 import { coding, methodsOf } from './method.js';
 import * as access from './wire/access.js';
 import * as requests from './wire/admin-requests.js';
+import * as backups from './wire/backup.js';
 import * as views from './wire/cluster-views.js';
 import { nodeViewFromWire, nodeViewToWire } from './wire/node-view.js';
 import * as snapshots from './wire/snapshot.js';
@@ -57,6 +58,19 @@ const snapshotPiece = coding(
   snapshots.snapshotPieceToWire,
   snapshots.snapshotPieceFromWire,
 );
+const beginBackup = coding(
+  v1.BeginBackupRequest,
+  backups.beginBackupRequestToWire,
+  backups.beginBackupRequestFromWire,
+);
+const backupMoment = coding(v1.BeginBackupResponse, backups.backupMomentToWire, backups.backupMomentFromWire);
+const readBackup = coding(
+  v1.ReadBackupRequest,
+  backups.readBackupRequestToWire,
+  backups.readBackupRequestFromWire,
+);
+const backupItem = coding(v1.ReadBackupResponse, backups.backupItemToWire, backups.backupItemFromWire);
+const openMoment = coding(v1.OpenMoment, backups.openMomentToWire, backups.openMomentFromWire);
 const memberEvent = coding(v1.WatchMembersResponse, views.memberEventToWire, views.memberEventFromWire);
 const accessChange = coding(v1.ChangeAccessRequest, access.accessChangeToWire, access.accessChangeFromWire);
 const accountList = coding(v1.AccountList, access.accountsToWire, access.accountsFromWire);
@@ -77,6 +91,10 @@ export const CLUSTER_ADMIN_SERVICE = {
   splitPartition: unary('SplitPartition', splitRequest, splitView),
   movePartition: unary('MovePartition', moveRequest, empty),
   snapshot: serverStream('Snapshot', snapshotRequest, snapshotPiece),
+  beginBackup: unary('BeginBackup', beginBackup, backupMoment),
+  readBackup: serverStream('ReadBackup', readBackup, backupItem),
+  keepBackup: unary('KeepBackup', openMoment, empty),
+  endBackup: unary('EndBackup', openMoment, empty),
   listAccounts: unary('ListAccounts', empty, accountList),
   changeAccess: unary('ChangeAccess', accessChange, accountList),
 };

@@ -3,6 +3,7 @@ import { Reader, Writer } from './protobuf-runtime.js';
 
 /** Field numbers of `Commit` in proto/ringfold/internal/storage.proto. */
 const INDEX_FIELD = 1;
+const RECORDED_AT_FIELD = 2;
 const EVENTS_FIELD = 4;
 const ORIGIN_INDEX_FIELD = 9;
 
@@ -10,6 +11,7 @@ export interface CommitOutline {
   index: number;
   /** 0: no restore has written the commit. */
   originIndex: number;
+  recordedAtMs: number;
   eventCount: number;
   /** The encoded fields except the two indexes. A restore does not change them. */
   content: Uint8Array;
@@ -19,14 +21,15 @@ export interface CommitOutline {
 export function outlineOfCommit(value: Uint8Array): CommitOutline {
   const reader = Reader.create(value);
   const runs: Uint8Array[] = [];
-  let [index, originIndex, eventCount, runStart] = [0, 0, 0, 0];
+  let [index, originIndex, recordedAtMs, eventCount, runStart] = [0, 0, 0, 0, 0];
   while (reader.pos < reader.len) {
     const fieldStart = reader.pos;
     const tag = reader.uint32();
     const field = tag >>> 3;
     if (field !== INDEX_FIELD && field !== ORIGIN_INDEX_FIELD) {
       if (field === EVENTS_FIELD) eventCount++;
-      reader.skipType(tag & 7);
+      if (field === RECORDED_AT_FIELD) recordedAtMs = Number(reader.int64());
+      else reader.skipType(tag & 7);
       continue;
     }
     if (field === INDEX_FIELD) index = Number(reader.uint64());
@@ -35,7 +38,13 @@ export function outlineOfCommit(value: Uint8Array): CommitOutline {
     runStart = reader.pos;
   }
   if (runStart < value.length) runs.push(value.subarray(runStart));
-  return { index, originIndex, eventCount, content: runs.length === 1 ? runs[0]! : Buffer.concat(runs) };
+  return {
+    index,
+    originIndex,
+    recordedAtMs,
+    eventCount,
+    content: runs.length === 1 ? runs[0]! : Buffer.concat(runs),
+  };
 }
 
 /** The index comes first, where `indexOfCommit` expects it. */

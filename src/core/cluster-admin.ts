@@ -1,5 +1,6 @@
 /** What a cluster tells its operators and smart clients: the control plane in the words of the domain. */
 
+import type { BackupAdmin } from './backup-admin.js';
 import type { MemberAddresses, MemberStatus } from './cluster/record.js';
 import type { CallContext } from './customer-store.js';
 import type { ModelSummary } from './model/model-summary.js';
@@ -215,6 +216,7 @@ export interface SnapshotPiece {
 
 /** All methods fail with RingfoldError and nothing else. */
 export interface ClusterAdmin {
+  readonly backups: BackupAdmin;
   describeCluster(context: CallContext): Promise<ClusterView>;
   /** About the asked node, or another one that it asks. */
   describeNode(context: CallContext, nodeId?: string): Promise<NodeView>;

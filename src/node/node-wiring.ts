@@ -8,7 +8,7 @@ import type { CustomerStore } from '../core/customer-store.js';
 import { RingfoldError } from '../core/errors.js';
 import { FEATURE_LEVELS } from '../core/feature-levels.js';
 import { isSameRange, type KeyRange } from '../core/key-range.js';
-import { summaryOf } from '../core/model/model-summary.js';
+import { type ModelSummary, summaryOf } from '../core/model/model-summary.js';
 import { FORGOTTEN_MARK } from '../core/stream/history-marks.js';
 import { Semaphore } from '../lib/semaphore.js';
 import { ByteBoundedCache } from '../partition/byte-bounded-cache.js';
@@ -22,6 +22,8 @@ import type { PeerTransport } from '../ports/peer-transport.js';
 import type { Random } from '../ports/random.js';
 import { AccountGate } from './access/account-gate.js';
 import { NodeAccounts } from './access/node-accounts.js';
+import { LocalMoments } from './backup/local-moments.js';
+import { NodeBackups } from './backup/node-backups.js';
 import { ClusterLevel } from './cluster/cluster-level.js';
 import { ClusterProposals } from './cluster/cluster-proposals.js';
 import { ClusterSeat } from './cluster/cluster-seat.js';
@@ -343,7 +345,9 @@ export class NodeWiring {
       onFounded: () => this.openFounded(),
     });
     this.placement = new PlacementInForce(() => this.record, parts.makeRing);
+    const backups = this.backupCalls(identity.nodeId, model);
     this.service = new PeerService({
+      backups,
       identity: (asker) => ({
         ...this.seat.identity,
         isBootstrapping: settings.bootstrap,
@@ -421,6 +425,7 @@ export class NodeWiring {
       transferLeaderHere: (group, nodeId) => commands.transferLeader(group, nodeId),
       split: (partition, atHash) => commands.split(partition, atHash),
       move: (partition, fromNodeId, toNodeId) => commands.move({ partition, fromNodeId, toNodeId }),
+      backups,
       snapshotHere: (request) => this.local.partition(request.partition).snapshot(request),
       followRecord: (listener) => {
         this.recordListeners.add(listener);
@@ -495,6 +500,26 @@ export class NodeWiring {
       clock,
       logger,
       withinMs: settings.eraseWithinMs,
+    });
+  }
+
+  private backupCalls(ownNodeId: string, model: ModelSummary): NodeBackups {
+    const { clock, random } = this.parts;
+    const moments = new LocalMoments({
+      ...{ ownNodeId, clock, storage: this.storage, writes: this.writer },
+      partition: (number) => this.local.partition(number),
+      leadingLog: (number) => {
+        const replica = this.groups.replicas.get(groupOf(number));
+        return replica?.isLeader ? replica.log : undefined;
+      },
+      stopping: this.stopping.signal,
+    });
+    return new NodeBackups({
+      ...{ ownNodeId, clock, random, moments, model, peers: this.peers },
+      record: () => this.record,
+      map: () => this.local.map,
+      leaderOf: (number) => this.groups.table.leaderNodeId(groupOf(number)),
+      requireLevel: (level, what) => this.level.require(level, what),
     });
   }
 

@@ -19,6 +19,7 @@ import { NO_BYTES } from '../lib/bytes.js';
 import type { BackgroundWrites } from '../ports/background-writes.js';
 import type { Cancel, Clock } from '../ports/clock.js';
 import type { Row, RowScan } from '../ports/storage.js';
+import { isNewSince } from './backup/part-rows.js';
 import {
   type HistorySource,
   Pieces,
@@ -137,7 +138,7 @@ async function openMoment(
   return opened!;
 }
 
-function notOfThisHistory(partition: number): RingfoldError {
+export function notOfThisHistory(partition: number): RingfoldError {
   return new RingfoldError(
     'INVALID_ARGUMENT',
     `partition ${partition} does not know the position of the earlier snapshot: its data was restored from a copy since ` +
@@ -163,7 +164,7 @@ async function* piecesOf(
     );
     const customers = (await rows.customers.ofHash(hash)).map((row) => placedRecord(source, row));
     const removed = (await rows.tombstones.ofHash(hash))
-      .filter((row) => isNews(row, sinceIndex))
+      .filter((row) => isNewSince(decodeTombstone(row.value), sinceIndex))
       .map((row) => removedCustomer(source, row, customers));
 
     pieces.lastHash = hash;
@@ -288,14 +289,6 @@ async function earlierStatesOf(rows: MomentRows, { record, path }: PlacedRecord)
     }
   }
   return states;
-}
-
-/** Whether something was removed since. Of a customer that has merely nothing left it is not known when that was. */
-function isNews({ value }: Row, sinceIndex: number): boolean {
-  const { streams, cuts = [], customerRemovedIndex = 0 } = decodeTombstone(value);
-  const indexes = [...streams, ...cuts].map(({ index }) => index);
-  if (customerRemovedIndex > 0) indexes.push(customerRemovedIndex);
-  return indexes.length === 0 || indexes.some((index) => index > sinceIndex);
 }
 
 function eventsOf({ record }: PlacedRecord, row: Row): readonly RecordedEvent[] {

@@ -5,6 +5,7 @@ import type {
   TransferLeaderRequest,
 } from '../codec/wire/admin-requests.js';
 import type { AccessAdmin, AccessChange } from '../core/access/access-admin.js';
+import type { BeginBackupRequest, OpenMoment, ReadBackupRequest } from '../core/backup-admin.js';
 import type {
   ClusterAdmin,
   MoveRequest,
@@ -61,6 +62,16 @@ export function clusterAdminHandlers(
     }),
     listAccounts: admitted((_: Empty, context) => accounts.listAccounts(context)),
     changeAccess: admitted((change: AccessChange, context) => accounts.changeAccess(change, context)),
+    beginBackup: admitted((request: BeginBackupRequest, context) => admin.backups.begin(request, context)),
+    readBackup: watched((context, request: ReadBackupRequest) => admin.backups.read(request, context)),
+    keepBackup: admitted(async (moment: OpenMoment, context) => {
+      await admin.backups.keep(moment, context);
+      return DONE;
+    }),
+    endBackup: admitted(async (moment: OpenMoment, context) => {
+      await admin.backups.end(moment, context);
+      return DONE;
+    }),
     snapshot: watched((context, request: SnapshotRequest) => admin.snapshot(request, context)),
   };
 }

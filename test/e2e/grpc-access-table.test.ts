@@ -142,6 +142,13 @@ const CONTROL: Record<keyof typeof CLUSTER_ADMIN_SERVICE, Row<AdminClient>> = {
   ],
   movePartition: [['ops'], (admin) => admin.movePartition({ partition: 9, fromNodeId: 'x', toNodeId: 'y' })],
   snapshot: [['ops'], (admin) => collect(admin.snapshot({ partition: 0 }))],
+  beginBackup: [['ops'], (admin) => admin.backups.begin({ clusterId: 'x', fromHash: 0 })],
+  readBackup: [
+    ['ops'],
+    (admin) => collect(admin.backups.read({ clusterId: 'x', momentId: 'x', partition: 0, nodeId: 'x' })),
+  ],
+  keepBackup: [['ops'], (admin) => admin.backups.keep({ momentId: 'x', nodeIds: [] })],
+  endBackup: [['ops'], (admin) => admin.backups.end({ momentId: 'x', nodeIds: [] })],
   listAccounts: [['ops'], (admin) => admin.access.list()],
   changeAccess: [['ops'], (admin) => admin.access.grant('new', {})],
 };

@@ -107,6 +107,8 @@ async function backUp(
   onPiece: () => unknown = () => undefined,
 ): Promise<string> {
   const admin = {
+    // A cluster that has not been upgraded gives format 1.
+    listMembers: async () => ({ ...(await node.admin.describeCluster()), featureLevel: 6 }),
     listPartitions: () => node.admin.describeCluster(),
     async *snapshot(request) {
       for await (const piece of node.admin.snapshot(request, anyCall)) {
@@ -119,6 +121,7 @@ async function backUp(
   const target = await DirectoryTarget.create(directory);
   await takeBackup({
     ...{ admin, target, rate: new ByteRate(Number.POSITIVE_INFINITY), callOptions: {}, onProgress() {} },
+    onNote: async () => undefined,
     since: since && { base: since, reference: sinceOf(since, directory) },
   });
   return directory;

@@ -34,6 +34,10 @@ export class FakeAdminClient implements AdminClient {
     throw new Error('accounts are tested with real nodes');
   }
 
+  get backups(): never {
+    throw new Error('backups of rows are tested with real nodes');
+  }
+
   async listMembers(options: CallOptions = {}): Promise<MemberList> {
     return this.#admin.describeCluster(this.#context(options));
   }

@@ -40,6 +40,10 @@ export class FakeClusterAdmin implements ClusterAdmin {
     this.node = nodeView(this.cluster, this.cluster.nodeId);
   }
 
+  get backups(): never {
+    throw new Error('backups of rows are tested with real nodes');
+  }
+
   async describeCluster(context: CallContext): Promise<ClusterView> {
     await this.arrived('describeCluster', undefined, context);
     return this.cluster;

@@ -30,6 +30,7 @@ const service = new PeerService({
   featureLevel: () => 2,
   queries: undefined as never,
   consumers: undefined as never,
+  backups: undefined as never,
   restores: undefined as never,
   checkPassedOn: () => undefined,
   description: () => {

@@ -34,6 +34,7 @@ export async function backUpOnce({ session, admin, directory, base, rate }: Back
       ...{ admin, target, rate, callOptions },
       since: base && { base, reference: sinceOf(base, directory) },
       onProgress: (share, events) => progress.update(100 * share, counted(events, 'event')),
+      onNote: (text) => session.notes.line(text),
     });
     progress.stop();
     const backup = { directory, manifest };

@@ -2,6 +2,7 @@ import { crc32 } from 'node:zlib';
 import { z } from 'zod';
 import { RingfoldError } from '../../core/errors.js';
 import { HASH_SPACE_SIZE } from '../../core/hash.js';
+import { ACCOUNT, count, MARKS, MODEL, ORIGIN } from './cluster-schemas.js';
 import { damaged } from './records.js';
 
 /** Format 1 holds customers' histories, and format 2 the rows of the store. */
@@ -9,7 +10,6 @@ export const HISTORY_FORMAT = 1;
 export const ROW_FORMAT = 2;
 export const MANIFEST_FILE = 'manifest.json';
 
-const count = z.int().min(0);
 const time = z.iso.datetime();
 
 /** The snapshot of one partition. */
@@ -28,6 +28,12 @@ const PART = z.object({
   digests: z.record(z.string(), z.object({ rows: count, checksum: count })).optional(),
   /** Format 2: where the records of views and consumers begin in the file. */
   keepersOffset: count.optional(),
+  /** Format 2: as in `PartSummary`, but only the recent marks. */
+  marks: MARKS.optional(),
+  restoredAtIndex: count.optional(),
+  indexBase: count.optional(),
+  versionsUntil: count.optional(),
+  firstEventAt: time.optional(),
 });
 
 const MANIFEST = z.object({
@@ -37,6 +43,11 @@ const MANIFEST = z.object({
   ...{ startedAt: time, finishedAt: time },
   /** The backup that this one continues. */
   since: z.object({ id: z.string(), directory: z.string() }).optional(),
+  /** Format 2: as in `BackupMoment`. Accounts have the hashes of their tokens. */
+  foundedPartitionCount: count.optional(),
+  model: MODEL.optional(),
+  accounts: z.array(ACCOUNT).readonly().optional(),
+  origins: z.array(ORIGIN).readonly().optional(),
   /** In the order of their ranges, which cover all hashes. */
   parts: z.array(PART).min(1),
 });
@@ -72,13 +83,32 @@ export function parseManifest(text: string, name: string): Manifest {
     );
   }
   const parsed = MANIFEST.safeParse(manifest);
-  if (!parsed.success || checksum !== checksumOf(manifest) || !coversAll(parsed.data.parts))
+  if (
+    !parsed.success ||
+    checksum !== checksumOf(manifest) ||
+    !coversAll(parsed.data.parts) ||
+    lacksFields(parsed.data)
+  )
     throw damaged(name);
   return parsed.data;
 }
 
 function checksumOf(manifest: object): string {
   return crc32(JSON.stringify(manifest)).toString(16).padStart(8, '0');
+}
+
+/** A manifest of format 2 without its accounts, for example, would restore a cluster that is open to all. */
+function lacksFields({ format, foundedPartitionCount, model, accounts, origins, parts }: Manifest): boolean {
+  if (format !== ROW_FORMAT) return false;
+  const ofParts = parts.flatMap((part) => [
+    part.digests,
+    part.keepersOffset,
+    part.marks,
+    part.restoredAtIndex,
+    part.indexBase,
+    part.versionsUntil,
+  ]);
+  return [foundedPartitionCount, model, accounts, origins, ...ofParts].includes(undefined);
 }
 
 function coversAll(parts: readonly BackupPart[]): boolean {

@@ -6,8 +6,7 @@ import { RingfoldError } from '../../core/errors.js';
 import { type BackupRow, unpackRows } from '../../partition/backup/backup-rows.js';
 import { type FileReader, join, openFile } from './files.js';
 import type { Backup, BackupPart } from './manifest.js';
-import { CHUNK_HEADER_BYTES } from './part-writer.js';
-import { type BackupRecord, damaged, readRecord } from './records.js';
+import { type BackupRecord, CHUNK_HEADER_BYTES, damaged, readRecord } from './records.js';
 
 const decompress = promisify(inflate);
 
@@ -45,6 +44,22 @@ export function readRows(
   window?: HashWindow,
 ): AsyncGenerator<readonly BackupRow[]> {
   return readChunks(backup, part, unpackRows, window);
+}
+
+/** The records of a part's views and consumers, decompressed. A part of format 1 has none. @throws as `readPart` */
+export async function* readKeepers({ directory }: Backup, part: BackupPart): AsyncGenerator<Uint8Array> {
+  if (part.keepersOffset === undefined) return;
+  const source = await openFile(join(directory, part.file), part.keepersOffset);
+  try {
+    for (;;) {
+      const record = await readRecord(source);
+      if (record?.kind === 'end' && source.position === part.sizeBytes) return;
+      if (record?.kind !== 'keepers') throw incomplete(source.name);
+      yield await unpack(source.name, record.payload, (bytes) => bytes);
+    }
+  } finally {
+    await source.close();
+  }
 }
 
 async function* readChunks<Content>(

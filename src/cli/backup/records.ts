@@ -24,6 +24,8 @@ export interface BackupRecord {
 }
 
 export const HEADER_BYTES = 9;
+/** A chunk's payload has the first and the last hash, and then the compressed content. */
+export const CHUNK_HEADER_BYTES = 8;
 const KIND_AT = 8;
 /** What is longer is damaged: a chunk has at most a few appends of the greatest size. */
 const PAYLOAD_BYTES_MAX = 64 * 1024 * 1024;

@@ -1,11 +1,19 @@
-import type { Backup, BackupPart } from './manifest.js';
-import { readPart } from './read-part.js';
+import { outlineOfCommit } from '../../codec/commit-outline.js';
+import { decodeKeepersChunk } from '../../codec/keepers-chunk.js';
+import { decodeCustomerRecord, decodeTombstone } from '../../codec/rows.js';
+import { RingfoldError } from '../../core/errors.js';
+import { type BackupRow, compareRows } from '../../partition/backup/backup-rows.js';
+import { isNewSince } from '../../partition/backup/part-rows.js';
+import { join } from './files.js';
+import { type Backup, type BackupPart, ROW_FORMAT } from './manifest.js';
+import { readKeepers, readPart, readRows } from './read-part.js';
 import { damaged } from './records.js';
 
-export interface BackupContents {
-  events: number;
-  values: number;
-  removals: number;
+const COUNTED = ['events', 'values', 'removals'] as const;
+
+type Counts = Record<(typeof COUNTED)[number], number>;
+
+export interface BackupContents extends Counts {
   sizeBytes: number;
 }
 
@@ -23,29 +31,73 @@ export function contentsOf({ manifest }: Backup): BackupContents {
 
 /**
  * Reads a backup as a restore would, and counts what is in it.
- * @param onPart is told after each part of how many
+ * @param onPart is called after each part
  * @throws STORAGE_DAMAGED, or INVALID_ARGUMENT when a file is missing
  */
 export async function verifyBackup(
   backup: Backup,
   onPart: (done: number, count: number) => void,
 ): Promise<void> {
-  const { parts } = backup.manifest;
+  const { format, parts } = backup.manifest;
   for (const [at, part] of parts.entries()) {
-    const found = { events: 0, values: 0, removals: 0 };
-    for await (const histories of readPart(backup, part)) {
-      for (const { events, values = [], removals } of histories) {
-        found.events += events.length;
-        found.values += values.length;
-        found.removals += removals.length;
-      }
-    }
-    if (found.events !== part.events || found.values !== part.values || found.removals !== part.removals) {
+    const found = await (format === ROW_FORMAT ? countRows : countHistories)(backup, part);
+    const wrong = COUNTED.find((name) => found[name] !== part[name]);
+    if (wrong !== undefined)
       throw damaged(
-        `${backup.directory}/${part.file}`,
-        `has ${found.events} events, and the manifest says ${part.events}`,
+        fileOf(backup, part),
+        `has ${found[wrong]} ${wrong}, and the manifest says ${part[wrong]}`,
       );
-    }
     onPart(at + 1, parts.length);
   }
+}
+
+async function countHistories(backup: Backup, part: BackupPart): Promise<Counts> {
+  const found = { events: 0, values: 0, removals: 0 };
+  for await (const histories of readPart(backup, part)) {
+    for (const { events, values = [], removals } of histories) {
+      found.events += events.length;
+      found.values += values.length;
+      found.removals += removals.length;
+    }
+  }
+  return found;
+}
+
+/** Also checks the order and the range of the rows, and reads the views and consumers. */
+async function countRows(backup: Backup, part: BackupPart): Promise<Counts> {
+  const found = { events: 0, values: 0, removals: 0 };
+  const file = fileOf(backup, part);
+  let last: BackupRow | undefined;
+  try {
+    for await (const rows of readRows(backup, part)) {
+      for (const row of rows) {
+        if (
+          row.hash < part.start ||
+          row.hash >= part.end ||
+          (last !== undefined && compareRows(last, row) >= 0)
+        )
+          throw damaged(file, 'has a row in the wrong place');
+        countRow(found, row, part.sinceIndex);
+        last = row;
+      }
+    }
+    for await (const record of readKeepers(backup, part)) decodeKeepersChunk(record);
+  } catch (thrown) {
+    throw thrown instanceof RingfoldError ? thrown : damaged(file, 'has a row that cannot be decoded');
+  }
+  return found;
+}
+
+/** Adds a row of a part to the numbers that the manifest has for the part. */
+export function countRow(counts: Counts, { kind, value }: BackupRow, sinceIndex = -1): void {
+  if (kind === 'commit') counts.events += outlineOfCommit(value).eventCount;
+  // An incremental part has no row for a value that has not changed.
+  if (kind === 'customer') counts.values += decodeCustomerRecord(value).values.length;
+  if (kind !== 'tombstone') return;
+  const tombstone = decodeTombstone(value);
+  if (isNewSince(tombstone, sinceIndex)) counts.removals += tombstone.streams.length;
+}
+
+function fileOf({ directory }: Backup, { file }: BackupPart): string {
+  return join(directory, file);
 }

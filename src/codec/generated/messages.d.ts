@@ -6,6 +6,75 @@ export namespace ringfold {
     /** Namespace internal. */
     namespace internal {
 
+        /** Properties of a BackupStepRequest. */
+        interface IBackupStepRequest {
+
+            /** BackupStepRequest step */
+            step?: (ringfold.internal.BackupStepRequest.Step|undefined);
+
+            /** BackupStepRequest momentId */
+            momentId?: (string|undefined);
+
+            /** BackupStepRequest partitions */
+            partitions?: (number[]|undefined);
+
+            /** BackupStepRequest digestsOnly */
+            digestsOnly?: (boolean|undefined);
+        }
+
+        /** Represents a BackupStepRequest. */
+        class BackupStepRequest implements IBackupStepRequest {
+
+            /**
+             * Constructs a new BackupStepRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: ringfold.internal.IBackupStepRequest);
+
+            /** BackupStepRequest step. */
+            public step: ringfold.internal.BackupStepRequest.Step;
+
+            /** BackupStepRequest momentId. */
+            public momentId: string;
+
+            /** BackupStepRequest partitions. */
+            public partitions: number[];
+
+            /** BackupStepRequest digestsOnly. */
+            public digestsOnly: boolean;
+
+            /**
+             * Encodes the specified BackupStepRequest message. Does not implicitly {@link ringfold.internal.BackupStepRequest.verify|verify} messages.
+             * @param message BackupStepRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: ringfold.internal.IBackupStepRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a BackupStepRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns BackupStepRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.internal.BackupStepRequest;
+        }
+
+        namespace BackupStepRequest {
+
+            /** Step enum. */
+            enum Step {
+                STEP_UNSPECIFIED = 0,
+                STEP_HOLD = 1,
+                STEP_OPEN = 2,
+                STEP_RELEASE = 3,
+                STEP_KEEP = 4,
+                STEP_END = 5
+            }
+        }
+
         /** Properties of a MemberAddresses. */
         interface IMemberAddresses {
 
@@ -9127,6 +9196,666 @@ export namespace ringfold {
                  */
                 public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.v1.SnapshotResponse.Moment;
             }
+        }
+
+        /** Properties of a BeginBackupRequest. */
+        interface IBeginBackupRequest {
+
+            /** BeginBackupRequest clusterId */
+            clusterId?: (string|undefined);
+
+            /** BeginBackupRequest fromHash */
+            fromHash?: (number|undefined);
+
+            /** BeginBackupRequest digestsOnly */
+            digestsOnly?: (boolean|undefined);
+        }
+
+        /** Represents a BeginBackupRequest. */
+        class BeginBackupRequest implements IBeginBackupRequest {
+
+            /**
+             * Constructs a new BeginBackupRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: ringfold.v1.IBeginBackupRequest);
+
+            /** BeginBackupRequest clusterId. */
+            public clusterId: string;
+
+            /** BeginBackupRequest fromHash. */
+            public fromHash: number;
+
+            /** BeginBackupRequest digestsOnly. */
+            public digestsOnly: boolean;
+
+            /**
+             * Encodes the specified BeginBackupRequest message. Does not implicitly {@link ringfold.v1.BeginBackupRequest.verify|verify} messages.
+             * @param message BeginBackupRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: ringfold.v1.IBeginBackupRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a BeginBackupRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns BeginBackupRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.v1.BeginBackupRequest;
+        }
+
+        /** Properties of a BeginBackupResponse. */
+        interface IBeginBackupResponse {
+
+            /** BeginBackupResponse momentId */
+            momentId?: (string|undefined);
+
+            /** BeginBackupResponse foundedPartitionCount */
+            foundedPartitionCount?: (number|undefined);
+
+            /** BeginBackupResponse model */
+            model?: (ringfold.v1.IAggregateModel[]|undefined);
+
+            /** BeginBackupResponse accounts */
+            accounts?: (ringfold.v1.IAccount[]|undefined);
+
+            /** BeginBackupResponse origins */
+            origins?: (Uint8Array[]|undefined);
+
+            /** BeginBackupResponse parts */
+            parts?: (ringfold.v1.BeginBackupResponse.IPart[]|undefined);
+        }
+
+        /** Represents a BeginBackupResponse. */
+        class BeginBackupResponse implements IBeginBackupResponse {
+
+            /**
+             * Constructs a new BeginBackupResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: ringfold.v1.IBeginBackupResponse);
+
+            /** BeginBackupResponse momentId. */
+            public momentId: string;
+
+            /** BeginBackupResponse foundedPartitionCount. */
+            public foundedPartitionCount: number;
+
+            /** BeginBackupResponse model. */
+            public model: ringfold.v1.AggregateModel[];
+
+            /** BeginBackupResponse accounts. */
+            public accounts: ringfold.v1.Account[];
+
+            /** BeginBackupResponse origins. */
+            public origins: Uint8Array[];
+
+            /** BeginBackupResponse parts. */
+            public parts: ringfold.v1.BeginBackupResponse.Part[];
+
+            /**
+             * Encodes the specified BeginBackupResponse message. Does not implicitly {@link ringfold.v1.BeginBackupResponse.verify|verify} messages.
+             * @param message BeginBackupResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: ringfold.v1.IBeginBackupResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a BeginBackupResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns BeginBackupResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.v1.BeginBackupResponse;
+        }
+
+        namespace BeginBackupResponse {
+
+            /** Properties of a Part. */
+            interface IPart {
+
+                /** Part partition */
+                partition?: (number|undefined);
+
+                /** Part nodeId */
+                nodeId?: (string|undefined);
+
+                /** Part start */
+                start?: (number|undefined);
+
+                /** Part end */
+                end?: (number|undefined);
+
+                /** Part index */
+                index?: (number|undefined);
+
+                /** Part mark */
+                mark?: (number|undefined);
+
+                /** Part takenAtMs */
+                takenAtMs?: (number|undefined);
+
+                /** Part hasConsumers */
+                hasConsumers?: (boolean|undefined);
+            }
+
+            /** Represents a Part. */
+            class Part implements IPart {
+
+                /**
+                 * Constructs a new Part.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: ringfold.v1.BeginBackupResponse.IPart);
+
+                /** Part partition. */
+                public partition: number;
+
+                /** Part nodeId. */
+                public nodeId: string;
+
+                /** Part start. */
+                public start: number;
+
+                /** Part end. */
+                public end: number;
+
+                /** Part index. */
+                public index: number;
+
+                /** Part mark. */
+                public mark: number;
+
+                /** Part takenAtMs. */
+                public takenAtMs: number;
+
+                /** Part hasConsumers. */
+                public hasConsumers: boolean;
+
+                /**
+                 * Encodes the specified Part message. Does not implicitly {@link ringfold.v1.BeginBackupResponse.Part.verify|verify} messages.
+                 * @param message Part message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: ringfold.v1.BeginBackupResponse.IPart, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a Part message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns Part
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.v1.BeginBackupResponse.Part;
+            }
+        }
+
+        /** Properties of a ReadBackupRequest. */
+        interface IReadBackupRequest {
+
+            /** ReadBackupRequest clusterId */
+            clusterId?: (string|undefined);
+
+            /** ReadBackupRequest momentId */
+            momentId?: (string|undefined);
+
+            /** ReadBackupRequest partition */
+            partition?: (number|undefined);
+
+            /** ReadBackupRequest nodeId */
+            nodeId?: (string|undefined);
+
+            /** ReadBackupRequest since */
+            since?: (ringfold.v1.SnapshotRequest.IPosition|undefined);
+        }
+
+        /** Represents a ReadBackupRequest. */
+        class ReadBackupRequest implements IReadBackupRequest {
+
+            /**
+             * Constructs a new ReadBackupRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: ringfold.v1.IReadBackupRequest);
+
+            /** ReadBackupRequest clusterId. */
+            public clusterId: string;
+
+            /** ReadBackupRequest momentId. */
+            public momentId: string;
+
+            /** ReadBackupRequest partition. */
+            public partition: number;
+
+            /** ReadBackupRequest nodeId. */
+            public nodeId: string;
+
+            /** ReadBackupRequest since. */
+            public since: ringfold.v1.SnapshotRequest.Position;
+
+            /**
+             * Encodes the specified ReadBackupRequest message. Does not implicitly {@link ringfold.v1.ReadBackupRequest.verify|verify} messages.
+             * @param message ReadBackupRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: ringfold.v1.IReadBackupRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ReadBackupRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns ReadBackupRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.v1.ReadBackupRequest;
+        }
+
+        /** Properties of a ReadBackupResponse. */
+        interface IReadBackupResponse {
+
+            /** ReadBackupResponse chunk */
+            chunk?: (ringfold.v1.ReadBackupResponse.IChunk|null|undefined);
+
+            /** ReadBackupResponse keepers */
+            keepers?: (Uint8Array|null|undefined);
+
+            /** ReadBackupResponse summary */
+            summary?: (ringfold.v1.ReadBackupResponse.ISummary|null|undefined);
+        }
+
+        /** Represents a ReadBackupResponse. */
+        class ReadBackupResponse implements IReadBackupResponse {
+
+            /**
+             * Constructs a new ReadBackupResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: ringfold.v1.IReadBackupResponse);
+
+            /** ReadBackupResponse chunk. */
+            public chunk: (ringfold.v1.ReadBackupResponse.Chunk|null);
+
+            /** ReadBackupResponse keepers. */
+            public keepers: (Uint8Array|null);
+
+            /** ReadBackupResponse summary. */
+            public summary: (ringfold.v1.ReadBackupResponse.Summary|null);
+
+            /** ReadBackupResponse item. */
+            public item?: ("chunk"|"keepers"|"summary");
+
+            /**
+             * Encodes the specified ReadBackupResponse message. Does not implicitly {@link ringfold.v1.ReadBackupResponse.verify|verify} messages.
+             * @param message ReadBackupResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: ringfold.v1.IReadBackupResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a ReadBackupResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns ReadBackupResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.v1.ReadBackupResponse;
+        }
+
+        namespace ReadBackupResponse {
+
+            /** Properties of a Chunk. */
+            interface IChunk {
+
+                /** Chunk rows */
+                rows?: (Uint8Array|undefined);
+
+                /** Chunk firstHash */
+                firstHash?: (number|undefined);
+
+                /** Chunk lastHash */
+                lastHash?: (number|undefined);
+
+                /** Chunk events */
+                events?: (number|undefined);
+
+                /** Chunk values */
+                values?: (number|undefined);
+
+                /** Chunk removals */
+                removals?: (number|undefined);
+            }
+
+            /** Represents a Chunk. */
+            class Chunk implements IChunk {
+
+                /**
+                 * Constructs a new Chunk.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: ringfold.v1.ReadBackupResponse.IChunk);
+
+                /** Chunk rows. */
+                public rows: Uint8Array;
+
+                /** Chunk firstHash. */
+                public firstHash: number;
+
+                /** Chunk lastHash. */
+                public lastHash: number;
+
+                /** Chunk events. */
+                public events: number;
+
+                /** Chunk values. */
+                public values: number;
+
+                /** Chunk removals. */
+                public removals: number;
+
+                /**
+                 * Encodes the specified Chunk message. Does not implicitly {@link ringfold.v1.ReadBackupResponse.Chunk.verify|verify} messages.
+                 * @param message Chunk message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: ringfold.v1.ReadBackupResponse.IChunk, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a Chunk message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns Chunk
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.v1.ReadBackupResponse.Chunk;
+            }
+
+            /** Properties of a Summary. */
+            interface ISummary {
+
+                /** Summary marks */
+                marks?: (ringfold.v1.ReadBackupResponse.Summary.IMark[]|undefined);
+
+                /** Summary restoredAtIndex */
+                restoredAtIndex?: (number|undefined);
+
+                /** Summary indexBase */
+                indexBase?: (number|undefined);
+
+                /** Summary versionsUntil */
+                versionsUntil?: (number|undefined);
+
+                /** Summary digests */
+                digests?: (ringfold.v1.ReadBackupResponse.Summary.IDigest[]|undefined);
+
+                /** Summary firstEventAtMs */
+                firstEventAtMs?: (number|null|undefined);
+            }
+
+            /** Represents a Summary. */
+            class Summary implements ISummary {
+
+                /**
+                 * Constructs a new Summary.
+                 * @param [properties] Properties to set
+                 */
+                constructor(properties?: ringfold.v1.ReadBackupResponse.ISummary);
+
+                /** Summary marks. */
+                public marks: ringfold.v1.ReadBackupResponse.Summary.Mark[];
+
+                /** Summary restoredAtIndex. */
+                public restoredAtIndex: number;
+
+                /** Summary indexBase. */
+                public indexBase: number;
+
+                /** Summary versionsUntil. */
+                public versionsUntil: number;
+
+                /** Summary digests. */
+                public digests: ringfold.v1.ReadBackupResponse.Summary.Digest[];
+
+                /** Summary firstEventAtMs. */
+                public firstEventAtMs: (number|null);
+
+                /**
+                 * Encodes the specified Summary message. Does not implicitly {@link ringfold.v1.ReadBackupResponse.Summary.verify|verify} messages.
+                 * @param message Summary message or plain object to encode
+                 * @param [writer] Writer to encode to
+                 * @returns Writer
+                 */
+                public static encode(message: ringfold.v1.ReadBackupResponse.ISummary, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                /**
+                 * Decodes a Summary message from the specified reader or buffer.
+                 * @param reader Reader or buffer to decode from
+                 * @param [length] Message length if known beforehand
+                 * @returns Summary
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.v1.ReadBackupResponse.Summary;
+            }
+
+            namespace Summary {
+
+                /** Properties of a Mark. */
+                interface IMark {
+
+                    /** Mark firstIndex */
+                    firstIndex?: (number|undefined);
+
+                    /** Mark mark */
+                    mark?: (number|undefined);
+                }
+
+                /** Represents a Mark. */
+                class Mark implements IMark {
+
+                    /**
+                     * Constructs a new Mark.
+                     * @param [properties] Properties to set
+                     */
+                    constructor(properties?: ringfold.v1.ReadBackupResponse.Summary.IMark);
+
+                    /** Mark firstIndex. */
+                    public firstIndex: number;
+
+                    /** Mark mark. */
+                    public mark: number;
+
+                    /**
+                     * Encodes the specified Mark message. Does not implicitly {@link ringfold.v1.ReadBackupResponse.Summary.Mark.verify|verify} messages.
+                     * @param message Mark message or plain object to encode
+                     * @param [writer] Writer to encode to
+                     * @returns Writer
+                     */
+                    public static encode(message: ringfold.v1.ReadBackupResponse.Summary.IMark, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                    /**
+                     * Decodes a Mark message from the specified reader or buffer.
+                     * @param reader Reader or buffer to decode from
+                     * @param [length] Message length if known beforehand
+                     * @returns Mark
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.v1.ReadBackupResponse.Summary.Mark;
+                }
+
+                /** Properties of a Digest. */
+                interface IDigest {
+
+                    /** Digest kind */
+                    kind?: (string|undefined);
+
+                    /** Digest rows */
+                    rows?: (number|undefined);
+
+                    /** Digest checksum */
+                    checksum?: (number|undefined);
+                }
+
+                /** Represents a Digest. */
+                class Digest implements IDigest {
+
+                    /**
+                     * Constructs a new Digest.
+                     * @param [properties] Properties to set
+                     */
+                    constructor(properties?: ringfold.v1.ReadBackupResponse.Summary.IDigest);
+
+                    /** Digest kind. */
+                    public kind: string;
+
+                    /** Digest rows. */
+                    public rows: number;
+
+                    /** Digest checksum. */
+                    public checksum: number;
+
+                    /**
+                     * Encodes the specified Digest message. Does not implicitly {@link ringfold.v1.ReadBackupResponse.Summary.Digest.verify|verify} messages.
+                     * @param message Digest message or plain object to encode
+                     * @param [writer] Writer to encode to
+                     * @returns Writer
+                     */
+                    public static encode(message: ringfold.v1.ReadBackupResponse.Summary.IDigest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+                    /**
+                     * Decodes a Digest message from the specified reader or buffer.
+                     * @param reader Reader or buffer to decode from
+                     * @param [length] Message length if known beforehand
+                     * @returns Digest
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.v1.ReadBackupResponse.Summary.Digest;
+                }
+            }
+        }
+
+        /** Properties of an OpenMoment. */
+        interface IOpenMoment {
+
+            /** OpenMoment momentId */
+            momentId?: (string|undefined);
+
+            /** OpenMoment nodeIds */
+            nodeIds?: (string[]|undefined);
+        }
+
+        /** Represents an OpenMoment. */
+        class OpenMoment implements IOpenMoment {
+
+            /**
+             * Constructs a new OpenMoment.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: ringfold.v1.IOpenMoment);
+
+            /** OpenMoment momentId. */
+            public momentId: string;
+
+            /** OpenMoment nodeIds. */
+            public nodeIds: string[];
+
+            /**
+             * Encodes the specified OpenMoment message. Does not implicitly {@link ringfold.v1.OpenMoment.verify|verify} messages.
+             * @param message OpenMoment message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: ringfold.v1.IOpenMoment, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an OpenMoment message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns OpenMoment
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.v1.OpenMoment;
+        }
+
+        /** Properties of a KeepBackupResponse. */
+        interface IKeepBackupResponse {
+        }
+
+        /** Represents a KeepBackupResponse. */
+        class KeepBackupResponse implements IKeepBackupResponse {
+
+            /**
+             * Constructs a new KeepBackupResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: ringfold.v1.IKeepBackupResponse);
+
+            /**
+             * Encodes the specified KeepBackupResponse message. Does not implicitly {@link ringfold.v1.KeepBackupResponse.verify|verify} messages.
+             * @param message KeepBackupResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: ringfold.v1.IKeepBackupResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a KeepBackupResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns KeepBackupResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.v1.KeepBackupResponse;
+        }
+
+        /** Properties of an EndBackupResponse. */
+        interface IEndBackupResponse {
+        }
+
+        /** Represents an EndBackupResponse. */
+        class EndBackupResponse implements IEndBackupResponse {
+
+            /**
+             * Constructs a new EndBackupResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: ringfold.v1.IEndBackupResponse);
+
+            /**
+             * Encodes the specified EndBackupResponse message. Does not implicitly {@link ringfold.v1.EndBackupResponse.verify|verify} messages.
+             * @param message EndBackupResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: ringfold.v1.IEndBackupResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes an EndBackupResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns EndBackupResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.v1.EndBackupResponse;
         }
 
         /** Properties of a Rights. */

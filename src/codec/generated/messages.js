@@ -25,6 +25,198 @@ export const ringfold = $root.ringfold = (() => {
          */
         const internal = {};
 
+        internal.BackupStepRequest = (function() {
+
+            /**
+             * Properties of a BackupStepRequest.
+             * @memberof ringfold.internal
+             * @interface IBackupStepRequest
+             * @property {ringfold.internal.BackupStepRequest.Step|undefined} [step] BackupStepRequest step
+             * @property {string|undefined} [momentId] BackupStepRequest momentId
+             * @property {Array.<number>|undefined} [partitions] BackupStepRequest partitions
+             * @property {boolean|undefined} [digestsOnly] BackupStepRequest digestsOnly
+             */
+
+            /**
+             * Constructs a new BackupStepRequest.
+             * @memberof ringfold.internal
+             * @classdesc Represents a BackupStepRequest.
+             * @implements IBackupStepRequest
+             * @constructor
+             * @param {ringfold.internal.IBackupStepRequest=} [properties] Properties to set
+             */
+            function BackupStepRequest(properties) {
+                this.partitions = [];
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * BackupStepRequest step.
+             * @member {ringfold.internal.BackupStepRequest.Step} step
+             * @memberof ringfold.internal.BackupStepRequest
+             * @instance
+             */
+            BackupStepRequest.prototype.step = 0;
+
+            /**
+             * BackupStepRequest momentId.
+             * @member {string} momentId
+             * @memberof ringfold.internal.BackupStepRequest
+             * @instance
+             */
+            BackupStepRequest.prototype.momentId = "";
+
+            /**
+             * BackupStepRequest partitions.
+             * @member {Array.<number>} partitions
+             * @memberof ringfold.internal.BackupStepRequest
+             * @instance
+             */
+            BackupStepRequest.prototype.partitions = $util.emptyArray;
+
+            /**
+             * BackupStepRequest digestsOnly.
+             * @member {boolean} digestsOnly
+             * @memberof ringfold.internal.BackupStepRequest
+             * @instance
+             */
+            BackupStepRequest.prototype.digestsOnly = false;
+
+            /**
+             * Encodes the specified BackupStepRequest message. Does not implicitly {@link ringfold.internal.BackupStepRequest.verify|verify} messages.
+             * @function encode
+             * @memberof ringfold.internal.BackupStepRequest
+             * @static
+             * @param {ringfold.internal.IBackupStepRequest} message BackupStepRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            BackupStepRequest.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.step != null && Object.hasOwnProperty.call(message, "step"))
+                    writer.uint32(/* id 1, wireType 0 =*/8).int32(message.step);
+                if (message.momentId != null && Object.hasOwnProperty.call(message, "momentId"))
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.momentId);
+                if (message.partitions != null && message.partitions.length) {
+                    writer.uint32(/* id 3, wireType 2 =*/26).fork();
+                    for (let i = 0; i < message.partitions.length; ++i)
+                        writer.uint32(message.partitions[i]);
+                    writer.ldelim();
+                }
+                if (message.digestsOnly != null && Object.hasOwnProperty.call(message, "digestsOnly"))
+                    writer.uint32(/* id 4, wireType 0 =*/32).bool(message.digestsOnly);
+                return writer;
+            };
+
+            /**
+             * Decodes a BackupStepRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof ringfold.internal.BackupStepRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {ringfold.internal.BackupStepRequest} BackupStepRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            BackupStepRequest.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.ringfold.internal.BackupStepRequest();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.step = reader.int32();
+                            break;
+                        }
+                    case 2: {
+                            message.momentId = reader.string();
+                            break;
+                        }
+                    case 3: {
+                            if (!(message.partitions && message.partitions.length))
+                                message.partitions = [];
+                            if ((tag & 7) === 2) {
+                                let end2 = reader.uint32() + reader.pos;
+                                if (end2 > reader.len)
+                                    throw RangeError("index out of range");
+                                reader.len = end2;
+                                while (reader.pos < end2)
+                                    message.partitions.push(reader.uint32());
+                                if (reader.pos !== end2)
+                                    throw RangeError("index out of range");
+                                reader.len = end;
+                            } else
+                                message.partitions.push(reader.uint32());
+                            break;
+                        }
+                    case 4: {
+                            message.digestsOnly = reader.bool();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            /**
+             * Step enum.
+             * @name ringfold.internal.BackupStepRequest.Step
+             * @enum {number}
+             * @property {number} STEP_UNSPECIFIED=0 STEP_UNSPECIFIED value
+             * @property {number} STEP_HOLD=1 STEP_HOLD value
+             * @property {number} STEP_OPEN=2 STEP_OPEN value
+             * @property {number} STEP_RELEASE=3 STEP_RELEASE value
+             * @property {number} STEP_KEEP=4 STEP_KEEP value
+             * @property {number} STEP_END=5 STEP_END value
+             */
+            BackupStepRequest.Step = (function() {
+                const valuesById = {}, values = Object.create(valuesById);
+                values[valuesById[0] = "STEP_UNSPECIFIED"] = 0;
+                values[valuesById[1] = "STEP_HOLD"] = 1;
+                values[valuesById[2] = "STEP_OPEN"] = 2;
+                values[valuesById[3] = "STEP_RELEASE"] = 3;
+                values[valuesById[4] = "STEP_KEEP"] = 4;
+                values[valuesById[5] = "STEP_END"] = 5;
+                return values;
+            })();
+
+            return BackupStepRequest;
+        })();
+
         internal.MemberAddresses = (function() {
 
             /**
@@ -25347,6 +25539,1821 @@ export const ringfold = $root.ringfold = (() => {
             })();
 
             return SnapshotResponse;
+        })();
+
+        v1.BeginBackupRequest = (function() {
+
+            /**
+             * Properties of a BeginBackupRequest.
+             * @memberof ringfold.v1
+             * @interface IBeginBackupRequest
+             * @property {string|undefined} [clusterId] BeginBackupRequest clusterId
+             * @property {number|undefined} [fromHash] BeginBackupRequest fromHash
+             * @property {boolean|undefined} [digestsOnly] BeginBackupRequest digestsOnly
+             */
+
+            /**
+             * Constructs a new BeginBackupRequest.
+             * @memberof ringfold.v1
+             * @classdesc Represents a BeginBackupRequest.
+             * @implements IBeginBackupRequest
+             * @constructor
+             * @param {ringfold.v1.IBeginBackupRequest=} [properties] Properties to set
+             */
+            function BeginBackupRequest(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * BeginBackupRequest clusterId.
+             * @member {string} clusterId
+             * @memberof ringfold.v1.BeginBackupRequest
+             * @instance
+             */
+            BeginBackupRequest.prototype.clusterId = "";
+
+            /**
+             * BeginBackupRequest fromHash.
+             * @member {number} fromHash
+             * @memberof ringfold.v1.BeginBackupRequest
+             * @instance
+             */
+            BeginBackupRequest.prototype.fromHash = 0;
+
+            /**
+             * BeginBackupRequest digestsOnly.
+             * @member {boolean} digestsOnly
+             * @memberof ringfold.v1.BeginBackupRequest
+             * @instance
+             */
+            BeginBackupRequest.prototype.digestsOnly = false;
+
+            /**
+             * Encodes the specified BeginBackupRequest message. Does not implicitly {@link ringfold.v1.BeginBackupRequest.verify|verify} messages.
+             * @function encode
+             * @memberof ringfold.v1.BeginBackupRequest
+             * @static
+             * @param {ringfold.v1.IBeginBackupRequest} message BeginBackupRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            BeginBackupRequest.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.clusterId != null && Object.hasOwnProperty.call(message, "clusterId"))
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.clusterId);
+                if (message.fromHash != null && Object.hasOwnProperty.call(message, "fromHash"))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.fromHash);
+                if (message.digestsOnly != null && Object.hasOwnProperty.call(message, "digestsOnly"))
+                    writer.uint32(/* id 3, wireType 0 =*/24).bool(message.digestsOnly);
+                return writer;
+            };
+
+            /**
+             * Decodes a BeginBackupRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof ringfold.v1.BeginBackupRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {ringfold.v1.BeginBackupRequest} BeginBackupRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            BeginBackupRequest.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.ringfold.v1.BeginBackupRequest();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.clusterId = reader.string();
+                            break;
+                        }
+                    case 2: {
+                            message.fromHash = reader.uint32();
+                            break;
+                        }
+                    case 3: {
+                            message.digestsOnly = reader.bool();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return BeginBackupRequest;
+        })();
+
+        v1.BeginBackupResponse = (function() {
+
+            /**
+             * Properties of a BeginBackupResponse.
+             * @memberof ringfold.v1
+             * @interface IBeginBackupResponse
+             * @property {string|undefined} [momentId] BeginBackupResponse momentId
+             * @property {number|undefined} [foundedPartitionCount] BeginBackupResponse foundedPartitionCount
+             * @property {Array.<ringfold.v1.IAggregateModel>|undefined} [model] BeginBackupResponse model
+             * @property {Array.<ringfold.v1.IAccount>|undefined} [accounts] BeginBackupResponse accounts
+             * @property {Array.<Uint8Array>|undefined} [origins] BeginBackupResponse origins
+             * @property {Array.<ringfold.v1.BeginBackupResponse.IPart>|undefined} [parts] BeginBackupResponse parts
+             */
+
+            /**
+             * Constructs a new BeginBackupResponse.
+             * @memberof ringfold.v1
+             * @classdesc Represents a BeginBackupResponse.
+             * @implements IBeginBackupResponse
+             * @constructor
+             * @param {ringfold.v1.IBeginBackupResponse=} [properties] Properties to set
+             */
+            function BeginBackupResponse(properties) {
+                this.model = [];
+                this.accounts = [];
+                this.origins = [];
+                this.parts = [];
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * BeginBackupResponse momentId.
+             * @member {string} momentId
+             * @memberof ringfold.v1.BeginBackupResponse
+             * @instance
+             */
+            BeginBackupResponse.prototype.momentId = "";
+
+            /**
+             * BeginBackupResponse foundedPartitionCount.
+             * @member {number} foundedPartitionCount
+             * @memberof ringfold.v1.BeginBackupResponse
+             * @instance
+             */
+            BeginBackupResponse.prototype.foundedPartitionCount = 0;
+
+            /**
+             * BeginBackupResponse model.
+             * @member {Array.<ringfold.v1.AggregateModel>} model
+             * @memberof ringfold.v1.BeginBackupResponse
+             * @instance
+             */
+            BeginBackupResponse.prototype.model = $util.emptyArray;
+
+            /**
+             * BeginBackupResponse accounts.
+             * @member {Array.<ringfold.v1.Account>} accounts
+             * @memberof ringfold.v1.BeginBackupResponse
+             * @instance
+             */
+            BeginBackupResponse.prototype.accounts = $util.emptyArray;
+
+            /**
+             * BeginBackupResponse origins.
+             * @member {Array.<Uint8Array>} origins
+             * @memberof ringfold.v1.BeginBackupResponse
+             * @instance
+             */
+            BeginBackupResponse.prototype.origins = $util.emptyArray;
+
+            /**
+             * BeginBackupResponse parts.
+             * @member {Array.<ringfold.v1.BeginBackupResponse.Part>} parts
+             * @memberof ringfold.v1.BeginBackupResponse
+             * @instance
+             */
+            BeginBackupResponse.prototype.parts = $util.emptyArray;
+
+            /**
+             * Encodes the specified BeginBackupResponse message. Does not implicitly {@link ringfold.v1.BeginBackupResponse.verify|verify} messages.
+             * @function encode
+             * @memberof ringfold.v1.BeginBackupResponse
+             * @static
+             * @param {ringfold.v1.IBeginBackupResponse} message BeginBackupResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            BeginBackupResponse.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.momentId != null && Object.hasOwnProperty.call(message, "momentId"))
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.momentId);
+                if (message.foundedPartitionCount != null && Object.hasOwnProperty.call(message, "foundedPartitionCount"))
+                    writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.foundedPartitionCount);
+                if (message.model != null && message.model.length)
+                    for (let i = 0; i < message.model.length; ++i)
+                        $root.ringfold.v1.AggregateModel.encode(message.model[i], writer.uint32(/* id 3, wireType 2 =*/26).fork(), q + 1).ldelim();
+                if (message.accounts != null && message.accounts.length)
+                    for (let i = 0; i < message.accounts.length; ++i)
+                        $root.ringfold.v1.Account.encode(message.accounts[i], writer.uint32(/* id 4, wireType 2 =*/34).fork(), q + 1).ldelim();
+                if (message.origins != null && message.origins.length)
+                    for (let i = 0; i < message.origins.length; ++i)
+                        writer.uint32(/* id 5, wireType 2 =*/42).bytes(message.origins[i]);
+                if (message.parts != null && message.parts.length)
+                    for (let i = 0; i < message.parts.length; ++i)
+                        $root.ringfold.v1.BeginBackupResponse.Part.encode(message.parts[i], writer.uint32(/* id 6, wireType 2 =*/50).fork(), q + 1).ldelim();
+                return writer;
+            };
+
+            /**
+             * Decodes a BeginBackupResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof ringfold.v1.BeginBackupResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {ringfold.v1.BeginBackupResponse} BeginBackupResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            BeginBackupResponse.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.ringfold.v1.BeginBackupResponse();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.momentId = reader.string();
+                            break;
+                        }
+                    case 2: {
+                            message.foundedPartitionCount = reader.uint32();
+                            break;
+                        }
+                    case 3: {
+                            if (!(message.model && message.model.length))
+                                message.model = [];
+                            message.model.push($root.ringfold.v1.AggregateModel.decode(reader, reader.uint32(), undefined, long + 1));
+                            break;
+                        }
+                    case 4: {
+                            if (!(message.accounts && message.accounts.length))
+                                message.accounts = [];
+                            message.accounts.push($root.ringfold.v1.Account.decode(reader, reader.uint32(), undefined, long + 1));
+                            break;
+                        }
+                    case 5: {
+                            if (!(message.origins && message.origins.length))
+                                message.origins = [];
+                            message.origins.push(reader.bytes());
+                            break;
+                        }
+                    case 6: {
+                            if (!(message.parts && message.parts.length))
+                                message.parts = [];
+                            message.parts.push($root.ringfold.v1.BeginBackupResponse.Part.decode(reader, reader.uint32(), undefined, long + 1));
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            BeginBackupResponse.Part = (function() {
+
+                /**
+                 * Properties of a Part.
+                 * @memberof ringfold.v1.BeginBackupResponse
+                 * @interface IPart
+                 * @property {number|undefined} [partition] Part partition
+                 * @property {string|undefined} [nodeId] Part nodeId
+                 * @property {number|undefined} [start] Part start
+                 * @property {number|undefined} [end] Part end
+                 * @property {number|undefined} [index] Part index
+                 * @property {number|undefined} [mark] Part mark
+                 * @property {number|undefined} [takenAtMs] Part takenAtMs
+                 * @property {boolean|undefined} [hasConsumers] Part hasConsumers
+                 */
+
+                /**
+                 * Constructs a new Part.
+                 * @memberof ringfold.v1.BeginBackupResponse
+                 * @classdesc Represents a Part.
+                 * @implements IPart
+                 * @constructor
+                 * @param {ringfold.v1.BeginBackupResponse.IPart=} [properties] Properties to set
+                 */
+                function Part(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * Part partition.
+                 * @member {number} partition
+                 * @memberof ringfold.v1.BeginBackupResponse.Part
+                 * @instance
+                 */
+                Part.prototype.partition = 0;
+
+                /**
+                 * Part nodeId.
+                 * @member {string} nodeId
+                 * @memberof ringfold.v1.BeginBackupResponse.Part
+                 * @instance
+                 */
+                Part.prototype.nodeId = "";
+
+                /**
+                 * Part start.
+                 * @member {number} start
+                 * @memberof ringfold.v1.BeginBackupResponse.Part
+                 * @instance
+                 */
+                Part.prototype.start = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                /**
+                 * Part end.
+                 * @member {number} end
+                 * @memberof ringfold.v1.BeginBackupResponse.Part
+                 * @instance
+                 */
+                Part.prototype.end = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                /**
+                 * Part index.
+                 * @member {number} index
+                 * @memberof ringfold.v1.BeginBackupResponse.Part
+                 * @instance
+                 */
+                Part.prototype.index = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                /**
+                 * Part mark.
+                 * @member {number} mark
+                 * @memberof ringfold.v1.BeginBackupResponse.Part
+                 * @instance
+                 */
+                Part.prototype.mark = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                /**
+                 * Part takenAtMs.
+                 * @member {number} takenAtMs
+                 * @memberof ringfold.v1.BeginBackupResponse.Part
+                 * @instance
+                 */
+                Part.prototype.takenAtMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+
+                /**
+                 * Part hasConsumers.
+                 * @member {boolean} hasConsumers
+                 * @memberof ringfold.v1.BeginBackupResponse.Part
+                 * @instance
+                 */
+                Part.prototype.hasConsumers = false;
+
+                /**
+                 * Encodes the specified Part message. Does not implicitly {@link ringfold.v1.BeginBackupResponse.Part.verify|verify} messages.
+                 * @function encode
+                 * @memberof ringfold.v1.BeginBackupResponse.Part
+                 * @static
+                 * @param {ringfold.v1.BeginBackupResponse.IPart} message Part message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                Part.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.partition != null && Object.hasOwnProperty.call(message, "partition"))
+                        writer.uint32(/* id 1, wireType 0 =*/8).uint32(message.partition);
+                    if (message.nodeId != null && Object.hasOwnProperty.call(message, "nodeId"))
+                        writer.uint32(/* id 2, wireType 2 =*/18).string(message.nodeId);
+                    if (message.start != null && Object.hasOwnProperty.call(message, "start"))
+                        writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.start);
+                    if (message.end != null && Object.hasOwnProperty.call(message, "end"))
+                        writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.end);
+                    if (message.index != null && Object.hasOwnProperty.call(message, "index"))
+                        writer.uint32(/* id 5, wireType 0 =*/40).uint64(message.index);
+                    if (message.mark != null && Object.hasOwnProperty.call(message, "mark"))
+                        writer.uint32(/* id 6, wireType 0 =*/48).uint64(message.mark);
+                    if (message.takenAtMs != null && Object.hasOwnProperty.call(message, "takenAtMs"))
+                        writer.uint32(/* id 7, wireType 0 =*/56).int64(message.takenAtMs);
+                    if (message.hasConsumers != null && Object.hasOwnProperty.call(message, "hasConsumers"))
+                        writer.uint32(/* id 8, wireType 0 =*/64).bool(message.hasConsumers);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a Part message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof ringfold.v1.BeginBackupResponse.Part
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {ringfold.v1.BeginBackupResponse.Part} Part
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                Part.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.ringfold.v1.BeginBackupResponse.Part();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.partition = reader.uint32();
+                                break;
+                            }
+                        case 2: {
+                                message.nodeId = reader.string();
+                                break;
+                            }
+                        case 3: {
+                                message.start = reader.uint64();
+                                break;
+                            }
+                        case 4: {
+                                message.end = reader.uint64();
+                                break;
+                            }
+                        case 5: {
+                                message.index = reader.uint64();
+                                break;
+                            }
+                        case 6: {
+                                message.mark = reader.uint64();
+                                break;
+                            }
+                        case 7: {
+                                message.takenAtMs = reader.int64();
+                                break;
+                            }
+                        case 8: {
+                                message.hasConsumers = reader.bool();
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return Part;
+            })();
+
+            return BeginBackupResponse;
+        })();
+
+        v1.ReadBackupRequest = (function() {
+
+            /**
+             * Properties of a ReadBackupRequest.
+             * @memberof ringfold.v1
+             * @interface IReadBackupRequest
+             * @property {string|undefined} [clusterId] ReadBackupRequest clusterId
+             * @property {string|undefined} [momentId] ReadBackupRequest momentId
+             * @property {number|undefined} [partition] ReadBackupRequest partition
+             * @property {string|undefined} [nodeId] ReadBackupRequest nodeId
+             * @property {ringfold.v1.SnapshotRequest.IPosition|undefined} [since] ReadBackupRequest since
+             */
+
+            /**
+             * Constructs a new ReadBackupRequest.
+             * @memberof ringfold.v1
+             * @classdesc Represents a ReadBackupRequest.
+             * @implements IReadBackupRequest
+             * @constructor
+             * @param {ringfold.v1.IReadBackupRequest=} [properties] Properties to set
+             */
+            function ReadBackupRequest(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * ReadBackupRequest clusterId.
+             * @member {string} clusterId
+             * @memberof ringfold.v1.ReadBackupRequest
+             * @instance
+             */
+            ReadBackupRequest.prototype.clusterId = "";
+
+            /**
+             * ReadBackupRequest momentId.
+             * @member {string} momentId
+             * @memberof ringfold.v1.ReadBackupRequest
+             * @instance
+             */
+            ReadBackupRequest.prototype.momentId = "";
+
+            /**
+             * ReadBackupRequest partition.
+             * @member {number} partition
+             * @memberof ringfold.v1.ReadBackupRequest
+             * @instance
+             */
+            ReadBackupRequest.prototype.partition = 0;
+
+            /**
+             * ReadBackupRequest nodeId.
+             * @member {string} nodeId
+             * @memberof ringfold.v1.ReadBackupRequest
+             * @instance
+             */
+            ReadBackupRequest.prototype.nodeId = "";
+
+            /**
+             * ReadBackupRequest since.
+             * @member {ringfold.v1.SnapshotRequest.Position} since
+             * @memberof ringfold.v1.ReadBackupRequest
+             * @instance
+             */
+            ReadBackupRequest.prototype.since = null;
+
+            /**
+             * Encodes the specified ReadBackupRequest message. Does not implicitly {@link ringfold.v1.ReadBackupRequest.verify|verify} messages.
+             * @function encode
+             * @memberof ringfold.v1.ReadBackupRequest
+             * @static
+             * @param {ringfold.v1.IReadBackupRequest} message ReadBackupRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ReadBackupRequest.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.clusterId != null && Object.hasOwnProperty.call(message, "clusterId"))
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.clusterId);
+                if (message.momentId != null && Object.hasOwnProperty.call(message, "momentId"))
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.momentId);
+                if (message.partition != null && Object.hasOwnProperty.call(message, "partition"))
+                    writer.uint32(/* id 3, wireType 0 =*/24).uint32(message.partition);
+                if (message.nodeId != null && Object.hasOwnProperty.call(message, "nodeId"))
+                    writer.uint32(/* id 4, wireType 2 =*/34).string(message.nodeId);
+                if (message.since != null && Object.hasOwnProperty.call(message, "since"))
+                    $root.ringfold.v1.SnapshotRequest.Position.encode(message.since, writer.uint32(/* id 5, wireType 2 =*/42).fork(), q + 1).ldelim();
+                return writer;
+            };
+
+            /**
+             * Decodes a ReadBackupRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof ringfold.v1.ReadBackupRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {ringfold.v1.ReadBackupRequest} ReadBackupRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ReadBackupRequest.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.ringfold.v1.ReadBackupRequest();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.clusterId = reader.string();
+                            break;
+                        }
+                    case 2: {
+                            message.momentId = reader.string();
+                            break;
+                        }
+                    case 3: {
+                            message.partition = reader.uint32();
+                            break;
+                        }
+                    case 4: {
+                            message.nodeId = reader.string();
+                            break;
+                        }
+                    case 5: {
+                            message.since = $root.ringfold.v1.SnapshotRequest.Position.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return ReadBackupRequest;
+        })();
+
+        v1.ReadBackupResponse = (function() {
+
+            /**
+             * Properties of a ReadBackupResponse.
+             * @memberof ringfold.v1
+             * @interface IReadBackupResponse
+             * @property {ringfold.v1.ReadBackupResponse.IChunk|null|undefined} [chunk] ReadBackupResponse chunk
+             * @property {Uint8Array|null|undefined} [keepers] ReadBackupResponse keepers
+             * @property {ringfold.v1.ReadBackupResponse.ISummary|null|undefined} [summary] ReadBackupResponse summary
+             */
+
+            /**
+             * Constructs a new ReadBackupResponse.
+             * @memberof ringfold.v1
+             * @classdesc Represents a ReadBackupResponse.
+             * @implements IReadBackupResponse
+             * @constructor
+             * @param {ringfold.v1.IReadBackupResponse=} [properties] Properties to set
+             */
+            function ReadBackupResponse(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * ReadBackupResponse chunk.
+             * @member {ringfold.v1.ReadBackupResponse.Chunk|null} chunk
+             * @memberof ringfold.v1.ReadBackupResponse
+             * @instance
+             */
+            ReadBackupResponse.prototype.chunk = null;
+
+            /**
+             * ReadBackupResponse keepers.
+             * @member {Uint8Array|null} keepers
+             * @memberof ringfold.v1.ReadBackupResponse
+             * @instance
+             */
+            ReadBackupResponse.prototype.keepers = null;
+
+            /**
+             * ReadBackupResponse summary.
+             * @member {ringfold.v1.ReadBackupResponse.Summary|null} summary
+             * @memberof ringfold.v1.ReadBackupResponse
+             * @instance
+             */
+            ReadBackupResponse.prototype.summary = null;
+
+            // OneOf field names bound to virtual getters and setters
+            let $oneOfFields;
+
+            /**
+             * ReadBackupResponse item.
+             * @member {"chunk"|"keepers"|"summary"|undefined} item
+             * @memberof ringfold.v1.ReadBackupResponse
+             * @instance
+             */
+            Object.defineProperty(ReadBackupResponse.prototype, "item", {
+                get: $util.oneOfGetter($oneOfFields = ["chunk", "keepers", "summary"]),
+                set: $util.oneOfSetter($oneOfFields)
+            });
+
+            /**
+             * Encodes the specified ReadBackupResponse message. Does not implicitly {@link ringfold.v1.ReadBackupResponse.verify|verify} messages.
+             * @function encode
+             * @memberof ringfold.v1.ReadBackupResponse
+             * @static
+             * @param {ringfold.v1.IReadBackupResponse} message ReadBackupResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            ReadBackupResponse.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.chunk != null && Object.hasOwnProperty.call(message, "chunk"))
+                    $root.ringfold.v1.ReadBackupResponse.Chunk.encode(message.chunk, writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+                if (message.keepers != null && Object.hasOwnProperty.call(message, "keepers"))
+                    writer.uint32(/* id 2, wireType 2 =*/18).bytes(message.keepers);
+                if (message.summary != null && Object.hasOwnProperty.call(message, "summary"))
+                    $root.ringfold.v1.ReadBackupResponse.Summary.encode(message.summary, writer.uint32(/* id 3, wireType 2 =*/26).fork(), q + 1).ldelim();
+                return writer;
+            };
+
+            /**
+             * Decodes a ReadBackupResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof ringfold.v1.ReadBackupResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {ringfold.v1.ReadBackupResponse} ReadBackupResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            ReadBackupResponse.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.ringfold.v1.ReadBackupResponse();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.chunk = $root.ringfold.v1.ReadBackupResponse.Chunk.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    case 2: {
+                            message.keepers = reader.bytes();
+                            break;
+                        }
+                    case 3: {
+                            message.summary = $root.ringfold.v1.ReadBackupResponse.Summary.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            ReadBackupResponse.Chunk = (function() {
+
+                /**
+                 * Properties of a Chunk.
+                 * @memberof ringfold.v1.ReadBackupResponse
+                 * @interface IChunk
+                 * @property {Uint8Array|undefined} [rows] Chunk rows
+                 * @property {number|undefined} [firstHash] Chunk firstHash
+                 * @property {number|undefined} [lastHash] Chunk lastHash
+                 * @property {number|undefined} [events] Chunk events
+                 * @property {number|undefined} [values] Chunk values
+                 * @property {number|undefined} [removals] Chunk removals
+                 */
+
+                /**
+                 * Constructs a new Chunk.
+                 * @memberof ringfold.v1.ReadBackupResponse
+                 * @classdesc Represents a Chunk.
+                 * @implements IChunk
+                 * @constructor
+                 * @param {ringfold.v1.ReadBackupResponse.IChunk=} [properties] Properties to set
+                 */
+                function Chunk(properties) {
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * Chunk rows.
+                 * @member {Uint8Array} rows
+                 * @memberof ringfold.v1.ReadBackupResponse.Chunk
+                 * @instance
+                 */
+                Chunk.prototype.rows = $util.newBuffer([]);
+
+                /**
+                 * Chunk firstHash.
+                 * @member {number} firstHash
+                 * @memberof ringfold.v1.ReadBackupResponse.Chunk
+                 * @instance
+                 */
+                Chunk.prototype.firstHash = 0;
+
+                /**
+                 * Chunk lastHash.
+                 * @member {number} lastHash
+                 * @memberof ringfold.v1.ReadBackupResponse.Chunk
+                 * @instance
+                 */
+                Chunk.prototype.lastHash = 0;
+
+                /**
+                 * Chunk events.
+                 * @member {number} events
+                 * @memberof ringfold.v1.ReadBackupResponse.Chunk
+                 * @instance
+                 */
+                Chunk.prototype.events = 0;
+
+                /**
+                 * Chunk values.
+                 * @member {number} values
+                 * @memberof ringfold.v1.ReadBackupResponse.Chunk
+                 * @instance
+                 */
+                Chunk.prototype.values = 0;
+
+                /**
+                 * Chunk removals.
+                 * @member {number} removals
+                 * @memberof ringfold.v1.ReadBackupResponse.Chunk
+                 * @instance
+                 */
+                Chunk.prototype.removals = 0;
+
+                /**
+                 * Encodes the specified Chunk message. Does not implicitly {@link ringfold.v1.ReadBackupResponse.Chunk.verify|verify} messages.
+                 * @function encode
+                 * @memberof ringfold.v1.ReadBackupResponse.Chunk
+                 * @static
+                 * @param {ringfold.v1.ReadBackupResponse.IChunk} message Chunk message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                Chunk.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.rows != null && Object.hasOwnProperty.call(message, "rows"))
+                        writer.uint32(/* id 1, wireType 2 =*/10).bytes(message.rows);
+                    if (message.firstHash != null && Object.hasOwnProperty.call(message, "firstHash"))
+                        writer.uint32(/* id 2, wireType 0 =*/16).uint32(message.firstHash);
+                    if (message.lastHash != null && Object.hasOwnProperty.call(message, "lastHash"))
+                        writer.uint32(/* id 3, wireType 0 =*/24).uint32(message.lastHash);
+                    if (message.events != null && Object.hasOwnProperty.call(message, "events"))
+                        writer.uint32(/* id 4, wireType 0 =*/32).uint32(message.events);
+                    if (message.values != null && Object.hasOwnProperty.call(message, "values"))
+                        writer.uint32(/* id 5, wireType 0 =*/40).uint32(message.values);
+                    if (message.removals != null && Object.hasOwnProperty.call(message, "removals"))
+                        writer.uint32(/* id 6, wireType 0 =*/48).uint32(message.removals);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a Chunk message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof ringfold.v1.ReadBackupResponse.Chunk
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {ringfold.v1.ReadBackupResponse.Chunk} Chunk
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                Chunk.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.ringfold.v1.ReadBackupResponse.Chunk();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                message.rows = reader.bytes();
+                                break;
+                            }
+                        case 2: {
+                                message.firstHash = reader.uint32();
+                                break;
+                            }
+                        case 3: {
+                                message.lastHash = reader.uint32();
+                                break;
+                            }
+                        case 4: {
+                                message.events = reader.uint32();
+                                break;
+                            }
+                        case 5: {
+                                message.values = reader.uint32();
+                                break;
+                            }
+                        case 6: {
+                                message.removals = reader.uint32();
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                return Chunk;
+            })();
+
+            ReadBackupResponse.Summary = (function() {
+
+                /**
+                 * Properties of a Summary.
+                 * @memberof ringfold.v1.ReadBackupResponse
+                 * @interface ISummary
+                 * @property {Array.<ringfold.v1.ReadBackupResponse.Summary.IMark>|undefined} [marks] Summary marks
+                 * @property {number|undefined} [restoredAtIndex] Summary restoredAtIndex
+                 * @property {number|undefined} [indexBase] Summary indexBase
+                 * @property {number|undefined} [versionsUntil] Summary versionsUntil
+                 * @property {Array.<ringfold.v1.ReadBackupResponse.Summary.IDigest>|undefined} [digests] Summary digests
+                 * @property {number|null|undefined} [firstEventAtMs] Summary firstEventAtMs
+                 */
+
+                /**
+                 * Constructs a new Summary.
+                 * @memberof ringfold.v1.ReadBackupResponse
+                 * @classdesc Represents a Summary.
+                 * @implements ISummary
+                 * @constructor
+                 * @param {ringfold.v1.ReadBackupResponse.ISummary=} [properties] Properties to set
+                 */
+                function Summary(properties) {
+                    this.marks = [];
+                    this.digests = [];
+                    if (properties)
+                        for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                            if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                this[keys[i]] = properties[keys[i]];
+                }
+
+                /**
+                 * Summary marks.
+                 * @member {Array.<ringfold.v1.ReadBackupResponse.Summary.Mark>} marks
+                 * @memberof ringfold.v1.ReadBackupResponse.Summary
+                 * @instance
+                 */
+                Summary.prototype.marks = $util.emptyArray;
+
+                /**
+                 * Summary restoredAtIndex.
+                 * @member {number} restoredAtIndex
+                 * @memberof ringfold.v1.ReadBackupResponse.Summary
+                 * @instance
+                 */
+                Summary.prototype.restoredAtIndex = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                /**
+                 * Summary indexBase.
+                 * @member {number} indexBase
+                 * @memberof ringfold.v1.ReadBackupResponse.Summary
+                 * @instance
+                 */
+                Summary.prototype.indexBase = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                /**
+                 * Summary versionsUntil.
+                 * @member {number} versionsUntil
+                 * @memberof ringfold.v1.ReadBackupResponse.Summary
+                 * @instance
+                 */
+                Summary.prototype.versionsUntil = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                /**
+                 * Summary digests.
+                 * @member {Array.<ringfold.v1.ReadBackupResponse.Summary.Digest>} digests
+                 * @memberof ringfold.v1.ReadBackupResponse.Summary
+                 * @instance
+                 */
+                Summary.prototype.digests = $util.emptyArray;
+
+                /**
+                 * Summary firstEventAtMs.
+                 * @member {number|null} firstEventAtMs
+                 * @memberof ringfold.v1.ReadBackupResponse.Summary
+                 * @instance
+                 */
+                Summary.prototype.firstEventAtMs = null;
+
+                // OneOf field names bound to virtual getters and setters
+                let $oneOfFields;
+
+                // Virtual OneOf for proto3 optional field
+                Object.defineProperty(Summary.prototype, "_firstEventAtMs", {
+                    get: $util.oneOfGetter($oneOfFields = ["firstEventAtMs"]),
+                    set: $util.oneOfSetter($oneOfFields)
+                });
+
+                /**
+                 * Encodes the specified Summary message. Does not implicitly {@link ringfold.v1.ReadBackupResponse.Summary.verify|verify} messages.
+                 * @function encode
+                 * @memberof ringfold.v1.ReadBackupResponse.Summary
+                 * @static
+                 * @param {ringfold.v1.ReadBackupResponse.ISummary} message Summary message or plain object to encode
+                 * @param {$protobuf.Writer} [writer] Writer to encode to
+                 * @returns {$protobuf.Writer} Writer
+                 */
+                Summary.encode = function encode(message, writer, q) {
+                    if (!writer)
+                        writer = $Writer.create();
+                    if (q === undefined)
+                        q = 0;
+                    if (q > $util.recursionLimit)
+                        throw Error("max depth exceeded");
+                    if (message.marks != null && message.marks.length)
+                        for (let i = 0; i < message.marks.length; ++i)
+                            $root.ringfold.v1.ReadBackupResponse.Summary.Mark.encode(message.marks[i], writer.uint32(/* id 1, wireType 2 =*/10).fork(), q + 1).ldelim();
+                    if (message.restoredAtIndex != null && Object.hasOwnProperty.call(message, "restoredAtIndex"))
+                        writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.restoredAtIndex);
+                    if (message.indexBase != null && Object.hasOwnProperty.call(message, "indexBase"))
+                        writer.uint32(/* id 3, wireType 0 =*/24).uint64(message.indexBase);
+                    if (message.versionsUntil != null && Object.hasOwnProperty.call(message, "versionsUntil"))
+                        writer.uint32(/* id 4, wireType 0 =*/32).uint64(message.versionsUntil);
+                    if (message.digests != null && message.digests.length)
+                        for (let i = 0; i < message.digests.length; ++i)
+                            $root.ringfold.v1.ReadBackupResponse.Summary.Digest.encode(message.digests[i], writer.uint32(/* id 5, wireType 2 =*/42).fork(), q + 1).ldelim();
+                    if (message.firstEventAtMs != null && Object.hasOwnProperty.call(message, "firstEventAtMs"))
+                        writer.uint32(/* id 6, wireType 0 =*/48).int64(message.firstEventAtMs);
+                    return writer;
+                };
+
+                /**
+                 * Decodes a Summary message from the specified reader or buffer.
+                 * @function decode
+                 * @memberof ringfold.v1.ReadBackupResponse.Summary
+                 * @static
+                 * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                 * @param {number} [length] Message length if known beforehand
+                 * @returns {ringfold.v1.ReadBackupResponse.Summary} Summary
+                 * @throws {Error} If the payload is not a reader or valid buffer
+                 * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                 */
+                Summary.decode = function decode(reader, length, error, long) {
+                    if (!(reader instanceof $Reader))
+                        reader = $Reader.create(reader);
+                    if (long === undefined)
+                        long = 0;
+                    if (long > $Reader.recursionLimit)
+                        throw Error("maximum nesting depth exceeded");
+                    let end, message;
+                    if (length === undefined)
+                        end = reader.len;
+                    else {
+                        end = reader.pos + length;
+                        if (end > reader.len)
+                            throw RangeError("index out of range");
+                        length = reader.len;
+                        reader.len = end;
+                    }
+                    message = new $root.ringfold.v1.ReadBackupResponse.Summary();
+                    while (reader.pos < end) {
+                        let tag = reader.uint32();
+                        if (tag === error)
+                            break;
+                        switch (tag >>> 3) {
+                        case 1: {
+                                if (!(message.marks && message.marks.length))
+                                    message.marks = [];
+                                message.marks.push($root.ringfold.v1.ReadBackupResponse.Summary.Mark.decode(reader, reader.uint32(), undefined, long + 1));
+                                break;
+                            }
+                        case 2: {
+                                message.restoredAtIndex = reader.uint64();
+                                break;
+                            }
+                        case 3: {
+                                message.indexBase = reader.uint64();
+                                break;
+                            }
+                        case 4: {
+                                message.versionsUntil = reader.uint64();
+                                break;
+                            }
+                        case 5: {
+                                if (!(message.digests && message.digests.length))
+                                    message.digests = [];
+                                message.digests.push($root.ringfold.v1.ReadBackupResponse.Summary.Digest.decode(reader, reader.uint32(), undefined, long + 1));
+                                break;
+                            }
+                        case 6: {
+                                message.firstEventAtMs = reader.int64();
+                                break;
+                            }
+                        default:
+                            reader.skipType(tag & 7, long);
+                            break;
+                        }
+                    }
+                    if (length !== undefined) {
+                        if (reader.pos !== end)
+                            throw RangeError("index out of range");
+                        reader.len = length;
+                    }
+                    return message;
+                };
+
+                Summary.Mark = (function() {
+
+                    /**
+                     * Properties of a Mark.
+                     * @memberof ringfold.v1.ReadBackupResponse.Summary
+                     * @interface IMark
+                     * @property {number|undefined} [firstIndex] Mark firstIndex
+                     * @property {number|undefined} [mark] Mark mark
+                     */
+
+                    /**
+                     * Constructs a new Mark.
+                     * @memberof ringfold.v1.ReadBackupResponse.Summary
+                     * @classdesc Represents a Mark.
+                     * @implements IMark
+                     * @constructor
+                     * @param {ringfold.v1.ReadBackupResponse.Summary.IMark=} [properties] Properties to set
+                     */
+                    function Mark(properties) {
+                        if (properties)
+                            for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                                if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                    this[keys[i]] = properties[keys[i]];
+                    }
+
+                    /**
+                     * Mark firstIndex.
+                     * @member {number} firstIndex
+                     * @memberof ringfold.v1.ReadBackupResponse.Summary.Mark
+                     * @instance
+                     */
+                    Mark.prototype.firstIndex = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                    /**
+                     * Mark mark.
+                     * @member {number} mark
+                     * @memberof ringfold.v1.ReadBackupResponse.Summary.Mark
+                     * @instance
+                     */
+                    Mark.prototype.mark = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                    /**
+                     * Encodes the specified Mark message. Does not implicitly {@link ringfold.v1.ReadBackupResponse.Summary.Mark.verify|verify} messages.
+                     * @function encode
+                     * @memberof ringfold.v1.ReadBackupResponse.Summary.Mark
+                     * @static
+                     * @param {ringfold.v1.ReadBackupResponse.Summary.IMark} message Mark message or plain object to encode
+                     * @param {$protobuf.Writer} [writer] Writer to encode to
+                     * @returns {$protobuf.Writer} Writer
+                     */
+                    Mark.encode = function encode(message, writer, q) {
+                        if (!writer)
+                            writer = $Writer.create();
+                        if (q === undefined)
+                            q = 0;
+                        if (q > $util.recursionLimit)
+                            throw Error("max depth exceeded");
+                        if (message.firstIndex != null && Object.hasOwnProperty.call(message, "firstIndex"))
+                            writer.uint32(/* id 1, wireType 0 =*/8).uint64(message.firstIndex);
+                        if (message.mark != null && Object.hasOwnProperty.call(message, "mark"))
+                            writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.mark);
+                        return writer;
+                    };
+
+                    /**
+                     * Decodes a Mark message from the specified reader or buffer.
+                     * @function decode
+                     * @memberof ringfold.v1.ReadBackupResponse.Summary.Mark
+                     * @static
+                     * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                     * @param {number} [length] Message length if known beforehand
+                     * @returns {ringfold.v1.ReadBackupResponse.Summary.Mark} Mark
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    Mark.decode = function decode(reader, length, error, long) {
+                        if (!(reader instanceof $Reader))
+                            reader = $Reader.create(reader);
+                        if (long === undefined)
+                            long = 0;
+                        if (long > $Reader.recursionLimit)
+                            throw Error("maximum nesting depth exceeded");
+                        let end, message;
+                        if (length === undefined)
+                            end = reader.len;
+                        else {
+                            end = reader.pos + length;
+                            if (end > reader.len)
+                                throw RangeError("index out of range");
+                            length = reader.len;
+                            reader.len = end;
+                        }
+                        message = new $root.ringfold.v1.ReadBackupResponse.Summary.Mark();
+                        while (reader.pos < end) {
+                            let tag = reader.uint32();
+                            if (tag === error)
+                                break;
+                            switch (tag >>> 3) {
+                            case 1: {
+                                    message.firstIndex = reader.uint64();
+                                    break;
+                                }
+                            case 2: {
+                                    message.mark = reader.uint64();
+                                    break;
+                                }
+                            default:
+                                reader.skipType(tag & 7, long);
+                                break;
+                            }
+                        }
+                        if (length !== undefined) {
+                            if (reader.pos !== end)
+                                throw RangeError("index out of range");
+                            reader.len = length;
+                        }
+                        return message;
+                    };
+
+                    return Mark;
+                })();
+
+                Summary.Digest = (function() {
+
+                    /**
+                     * Properties of a Digest.
+                     * @memberof ringfold.v1.ReadBackupResponse.Summary
+                     * @interface IDigest
+                     * @property {string|undefined} [kind] Digest kind
+                     * @property {number|undefined} [rows] Digest rows
+                     * @property {number|undefined} [checksum] Digest checksum
+                     */
+
+                    /**
+                     * Constructs a new Digest.
+                     * @memberof ringfold.v1.ReadBackupResponse.Summary
+                     * @classdesc Represents a Digest.
+                     * @implements IDigest
+                     * @constructor
+                     * @param {ringfold.v1.ReadBackupResponse.Summary.IDigest=} [properties] Properties to set
+                     */
+                    function Digest(properties) {
+                        if (properties)
+                            for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                                if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                                    this[keys[i]] = properties[keys[i]];
+                    }
+
+                    /**
+                     * Digest kind.
+                     * @member {string} kind
+                     * @memberof ringfold.v1.ReadBackupResponse.Summary.Digest
+                     * @instance
+                     */
+                    Digest.prototype.kind = "";
+
+                    /**
+                     * Digest rows.
+                     * @member {number} rows
+                     * @memberof ringfold.v1.ReadBackupResponse.Summary.Digest
+                     * @instance
+                     */
+                    Digest.prototype.rows = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+                    /**
+                     * Digest checksum.
+                     * @member {number} checksum
+                     * @memberof ringfold.v1.ReadBackupResponse.Summary.Digest
+                     * @instance
+                     */
+                    Digest.prototype.checksum = 0;
+
+                    /**
+                     * Encodes the specified Digest message. Does not implicitly {@link ringfold.v1.ReadBackupResponse.Summary.Digest.verify|verify} messages.
+                     * @function encode
+                     * @memberof ringfold.v1.ReadBackupResponse.Summary.Digest
+                     * @static
+                     * @param {ringfold.v1.ReadBackupResponse.Summary.IDigest} message Digest message or plain object to encode
+                     * @param {$protobuf.Writer} [writer] Writer to encode to
+                     * @returns {$protobuf.Writer} Writer
+                     */
+                    Digest.encode = function encode(message, writer, q) {
+                        if (!writer)
+                            writer = $Writer.create();
+                        if (q === undefined)
+                            q = 0;
+                        if (q > $util.recursionLimit)
+                            throw Error("max depth exceeded");
+                        if (message.kind != null && Object.hasOwnProperty.call(message, "kind"))
+                            writer.uint32(/* id 1, wireType 2 =*/10).string(message.kind);
+                        if (message.rows != null && Object.hasOwnProperty.call(message, "rows"))
+                            writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.rows);
+                        if (message.checksum != null && Object.hasOwnProperty.call(message, "checksum"))
+                            writer.uint32(/* id 3, wireType 5 =*/29).fixed32(message.checksum);
+                        return writer;
+                    };
+
+                    /**
+                     * Decodes a Digest message from the specified reader or buffer.
+                     * @function decode
+                     * @memberof ringfold.v1.ReadBackupResponse.Summary.Digest
+                     * @static
+                     * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+                     * @param {number} [length] Message length if known beforehand
+                     * @returns {ringfold.v1.ReadBackupResponse.Summary.Digest} Digest
+                     * @throws {Error} If the payload is not a reader or valid buffer
+                     * @throws {$protobuf.util.ProtocolError} If required fields are missing
+                     */
+                    Digest.decode = function decode(reader, length, error, long) {
+                        if (!(reader instanceof $Reader))
+                            reader = $Reader.create(reader);
+                        if (long === undefined)
+                            long = 0;
+                        if (long > $Reader.recursionLimit)
+                            throw Error("maximum nesting depth exceeded");
+                        let end, message;
+                        if (length === undefined)
+                            end = reader.len;
+                        else {
+                            end = reader.pos + length;
+                            if (end > reader.len)
+                                throw RangeError("index out of range");
+                            length = reader.len;
+                            reader.len = end;
+                        }
+                        message = new $root.ringfold.v1.ReadBackupResponse.Summary.Digest();
+                        while (reader.pos < end) {
+                            let tag = reader.uint32();
+                            if (tag === error)
+                                break;
+                            switch (tag >>> 3) {
+                            case 1: {
+                                    message.kind = reader.string();
+                                    break;
+                                }
+                            case 2: {
+                                    message.rows = reader.uint64();
+                                    break;
+                                }
+                            case 3: {
+                                    message.checksum = reader.fixed32();
+                                    break;
+                                }
+                            default:
+                                reader.skipType(tag & 7, long);
+                                break;
+                            }
+                        }
+                        if (length !== undefined) {
+                            if (reader.pos !== end)
+                                throw RangeError("index out of range");
+                            reader.len = length;
+                        }
+                        return message;
+                    };
+
+                    return Digest;
+                })();
+
+                return Summary;
+            })();
+
+            return ReadBackupResponse;
+        })();
+
+        v1.OpenMoment = (function() {
+
+            /**
+             * Properties of an OpenMoment.
+             * @memberof ringfold.v1
+             * @interface IOpenMoment
+             * @property {string|undefined} [momentId] OpenMoment momentId
+             * @property {Array.<string>|undefined} [nodeIds] OpenMoment nodeIds
+             */
+
+            /**
+             * Constructs a new OpenMoment.
+             * @memberof ringfold.v1
+             * @classdesc Represents an OpenMoment.
+             * @implements IOpenMoment
+             * @constructor
+             * @param {ringfold.v1.IOpenMoment=} [properties] Properties to set
+             */
+            function OpenMoment(properties) {
+                this.nodeIds = [];
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * OpenMoment momentId.
+             * @member {string} momentId
+             * @memberof ringfold.v1.OpenMoment
+             * @instance
+             */
+            OpenMoment.prototype.momentId = "";
+
+            /**
+             * OpenMoment nodeIds.
+             * @member {Array.<string>} nodeIds
+             * @memberof ringfold.v1.OpenMoment
+             * @instance
+             */
+            OpenMoment.prototype.nodeIds = $util.emptyArray;
+
+            /**
+             * Encodes the specified OpenMoment message. Does not implicitly {@link ringfold.v1.OpenMoment.verify|verify} messages.
+             * @function encode
+             * @memberof ringfold.v1.OpenMoment
+             * @static
+             * @param {ringfold.v1.IOpenMoment} message OpenMoment message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            OpenMoment.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.momentId != null && Object.hasOwnProperty.call(message, "momentId"))
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.momentId);
+                if (message.nodeIds != null && message.nodeIds.length)
+                    for (let i = 0; i < message.nodeIds.length; ++i)
+                        writer.uint32(/* id 2, wireType 2 =*/18).string(message.nodeIds[i]);
+                return writer;
+            };
+
+            /**
+             * Decodes an OpenMoment message from the specified reader or buffer.
+             * @function decode
+             * @memberof ringfold.v1.OpenMoment
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {ringfold.v1.OpenMoment} OpenMoment
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            OpenMoment.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.ringfold.v1.OpenMoment();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.momentId = reader.string();
+                            break;
+                        }
+                    case 2: {
+                            if (!(message.nodeIds && message.nodeIds.length))
+                                message.nodeIds = [];
+                            message.nodeIds.push(reader.string());
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return OpenMoment;
+        })();
+
+        v1.KeepBackupResponse = (function() {
+
+            /**
+             * Properties of a KeepBackupResponse.
+             * @memberof ringfold.v1
+             * @interface IKeepBackupResponse
+             */
+
+            /**
+             * Constructs a new KeepBackupResponse.
+             * @memberof ringfold.v1
+             * @classdesc Represents a KeepBackupResponse.
+             * @implements IKeepBackupResponse
+             * @constructor
+             * @param {ringfold.v1.IKeepBackupResponse=} [properties] Properties to set
+             */
+            function KeepBackupResponse(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * Encodes the specified KeepBackupResponse message. Does not implicitly {@link ringfold.v1.KeepBackupResponse.verify|verify} messages.
+             * @function encode
+             * @memberof ringfold.v1.KeepBackupResponse
+             * @static
+             * @param {ringfold.v1.IKeepBackupResponse} message KeepBackupResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            KeepBackupResponse.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                return writer;
+            };
+
+            /**
+             * Decodes a KeepBackupResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof ringfold.v1.KeepBackupResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {ringfold.v1.KeepBackupResponse} KeepBackupResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            KeepBackupResponse.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.ringfold.v1.KeepBackupResponse();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return KeepBackupResponse;
+        })();
+
+        v1.EndBackupResponse = (function() {
+
+            /**
+             * Properties of an EndBackupResponse.
+             * @memberof ringfold.v1
+             * @interface IEndBackupResponse
+             */
+
+            /**
+             * Constructs a new EndBackupResponse.
+             * @memberof ringfold.v1
+             * @classdesc Represents an EndBackupResponse.
+             * @implements IEndBackupResponse
+             * @constructor
+             * @param {ringfold.v1.IEndBackupResponse=} [properties] Properties to set
+             */
+            function EndBackupResponse(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * Encodes the specified EndBackupResponse message. Does not implicitly {@link ringfold.v1.EndBackupResponse.verify|verify} messages.
+             * @function encode
+             * @memberof ringfold.v1.EndBackupResponse
+             * @static
+             * @param {ringfold.v1.IEndBackupResponse} message EndBackupResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            EndBackupResponse.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                return writer;
+            };
+
+            /**
+             * Decodes an EndBackupResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof ringfold.v1.EndBackupResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {ringfold.v1.EndBackupResponse} EndBackupResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            EndBackupResponse.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.ringfold.v1.EndBackupResponse();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return EndBackupResponse;
         })();
 
         v1.Rights = (function() {

@@ -23,6 +23,16 @@ export function guardedAdmin(admin: ClusterAdmin, { gate, readLog }: GuardOption
     upgrade: async (request, context) => admin.upgrade(request, checked(context)),
     splitPartition: async (request, context) => admin.splitPartition(request, checked(context)),
     movePartition: async (request, context) => admin.movePartition(request, checked(context)),
+    backups: {
+      begin: async (request, context) => admin.backups.begin(request, checked(context)),
+      read(request, context) {
+        checked(context);
+        readLog?.add(context.principal, 'snapshot', { partition: request.partition });
+        return admin.backups.read(request, context);
+      },
+      keep: async (moment, context) => admin.backups.keep(moment, checked(context)),
+      end: async (moment, context) => admin.backups.end(moment, checked(context)),
+    },
     snapshot(request, context) {
       checked(context);
       readLog?.add(context.principal, 'snapshot', { partition: request.partition });

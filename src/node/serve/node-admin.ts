@@ -1,5 +1,6 @@
 import { CLUSTER_ADMIN_SERVICE } from '../../codec/cluster-admin-service.js';
 import { encodePeerRequest } from '../../codec/peer-request.js';
+import type { BackupAdmin } from '../../core/backup-admin.js';
 import type { ClusterCommand } from '../../core/cluster/commands.js';
 import type { Placement } from '../../core/cluster/placement.js';
 import type { ClusterRecord } from '../../core/cluster/record.js';
@@ -64,6 +65,7 @@ export interface NodeAdminOptions {
   followRecord: (listener: () => void) => () => void;
   /** Of a replica on this node. @throws NOT_OWNER when there is none */
   snapshotHere: (request: SnapshotRequest) => AsyncIterable<SnapshotPiece>;
+  backups: BackupAdmin;
   stopping: AbortSignal;
 }
 
@@ -83,6 +85,7 @@ const TRANSFER_MS_MAX = 5000;
 
 /** What this node tells operators and clients about the cluster, and the changes that operators ask for. */
 export class NodeAdmin implements ClusterAdmin {
+  readonly backups: BackupAdmin;
   private readonly options: NodeAdminOptions;
   /** Grows with every change of what this node knows. */
   private version = 0;
@@ -91,6 +94,7 @@ export class NodeAdmin implements ClusterAdmin {
 
   constructor(options: NodeAdminOptions) {
     this.options = options;
+    this.backups = options.backups;
     const changed = () => {
       this.version++;
       for (const ring of this.watchers) ring();

@@ -10,6 +10,7 @@ import type { NodeView } from '../../core/cluster-admin.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { PeerCallContext, PeerHandlers } from '../../ports/peer-transport.js';
+import { BACKUP_PART_QUESTION, BACKUP_STEP_QUESTION, type NodeBackups } from '../backup/node-backups.js';
 import type { ClusterProposals } from '../cluster/cluster-proposals.js';
 import { SOFTWARE_QUESTION, softwareAnswer } from '../cluster/software-levels.js';
 import { type Consumers, isConsumerMethod } from '../consume/consumers.js';
@@ -28,6 +29,7 @@ export interface PeerServiceOptions {
   customerCalls: CustomerCalls;
   queries: KeyQueries;
   consumers: Consumers;
+  backups: NodeBackups;
   restores: RestoreRouting;
   /** @throws UNAVAILABLE when the asking node has admitted a caller that it no longer may */
   checkPassedOn: (principal: string) => void;
@@ -97,6 +99,8 @@ export class PeerService implements PeerHandlers {
           });
         if (request.method === RESTORE_QUESTION)
           return await this.options.restores.serve(request.request, { ...context, principal: '' });
+        if (request.method === BACKUP_STEP_QUESTION)
+          return await this.options.backups.serveStep(request.request);
         if (request.method === COPY_QUESTION) return this.options.splitCopyAnswer(request.request);
         return await customerCalls.serve(request, context);
       case 'transfer':
@@ -113,6 +117,8 @@ export class PeerService implements PeerHandlers {
     if (request.kind === 'snapshot') yield* this.options.snapshotOf(request.group);
     else if (request.kind === 'customer_call' && request.method === SNAPSHOT_QUESTION)
       yield* this.options.partitionSnapshot(request.request, context);
+    else if (request.kind === 'customer_call' && request.method === BACKUP_PART_QUESTION)
+      yield* this.options.backups.servePart(request.request, context);
     else if (request.kind === 'customer_call')
       yield* this.options.customerCalls.serveStream(request, context);
     else throw new RingfoldError('INVALID_ARGUMENT', `\`${request.kind}\` is answered once, not by a stream`);

@@ -1,0 +1,113 @@
+/** The calls with which `ringfold backup` reads the rows of a cluster. See docs/adr/0035-backups-hold-rows.md. */
+
+import type { Account } from './access/account.js';
+import type { Origin } from './cluster/origin.js';
+import type { CallContext } from './customer-store.js';
+import { RingfoldError } from './errors.js';
+import type { KeyRange } from './key-range.js';
+import type { ModelSummary } from './model/model-summary.js';
+import type { HistoryMark, MarkedPosition } from './stream/history-marks.js';
+
+export interface BeginBackupRequest {
+  /** The call fails if another cluster answers. */
+  readonly clusterId: string;
+  /** Partitions that end at or before this hash are left out. */
+  readonly fromHash: number;
+  /** The parts have no rows, only progress and summaries. This also works during a restore. */
+  readonly digestsOnly?: boolean;
+}
+
+/** The moment of one partition, which a node keeps open until it is read. */
+export interface OpenPart extends KeyRange, MarkedPosition {
+  readonly partition: number;
+  readonly nodeId: string;
+  /** By that node's clock. */
+  readonly takenAtMs: number;
+  /** Its rows fit those of the other partitions at this moment only, because effects may be under way. */
+  readonly hasConsumers: boolean;
+}
+
+/** A cluster at one moment. */
+export interface BackupMoment {
+  readonly momentId: string;
+  readonly foundedPartitionCount: number;
+  readonly model: ModelSummary;
+  readonly accounts: readonly Account[];
+  readonly origins: readonly Origin[];
+  /** In the order of their ranges, without a gap. */
+  readonly parts: readonly OpenPart[];
+}
+
+export interface ReadBackupRequest {
+  readonly clusterId: string;
+  readonly momentId: string;
+  /** These two are as in the part. */
+  readonly partition: number;
+  readonly nodeId: string;
+  /** Sends only what is new since then. */
+  readonly since?: MarkedPosition;
+}
+
+/** Customers' rows in backup order. A chunk without rows reports progress. */
+export interface RowChunk {
+  readonly kind: 'rows';
+  readonly rows: Uint8Array;
+  /** The hashes that the chunk covers, both included. */
+  readonly firstHash: number;
+  readonly lastHash: number;
+  readonly events: number;
+  /** Includes the values that are left out because they have not changed. */
+  readonly values: number;
+  readonly removals: number;
+}
+
+/** Describes all live rows of a part, including the rows that an incremental part leaves out. */
+export interface PartSummary {
+  readonly kind: 'summary';
+  readonly marks: readonly HistoryMark[];
+  /** Both are 0 unless the partition was restored. */
+  readonly restoredAtIndex: number;
+  readonly indexBase: number;
+  /** No value has ever had a higher version. */
+  readonly versionsUntil: number;
+  /** By row kind. */
+  readonly digests: Readonly<Record<string, { readonly rows: number; readonly checksum: number }>>;
+  /** When the oldest event was recorded; undefined without events. */
+  readonly firstEventAtMs: number | undefined;
+}
+
+/** A part consists of chunks of rows, then the records of views and consumers, then one summary. */
+export type BackupItem = RowChunk | { readonly kind: 'keepers'; readonly record: Uint8Array } | PartSummary;
+
+/** The parts of a moment that these nodes keep open. */
+export interface OpenMoment {
+  readonly momentId: string;
+  readonly nodeIds: readonly string[];
+}
+
+/** All methods fail with RingfoldError and nothing else. */
+export interface BackupAdmin {
+  /**
+   * Fixes one moment of all partitions.
+   * @throws INVALID_ARGUMENT (another cluster, a feature level below 7, or a restore in progress), UNAVAILABLE
+   */
+  begin(request: BeginBackupRequest, context: CallContext): Promise<BackupMoment>;
+  /**
+   * Reads a part, which is possible once.
+   * @throws INVALID_ARGUMENT (another cluster, or `since` is of another history), STORAGE_DAMAGED, UNAVAILABLE
+   */
+  read(request: ReadBackupRequest, context: CallContext): AsyncIterable<BackupItem>;
+  /** Keeps the unread parts open for another minute. Nodes that do not answer are passed over. */
+  keep(moment: OpenMoment, context: CallContext): Promise<void>;
+  /** Closes the unread parts. Nodes that do not answer are passed over. */
+  end(moment: OpenMoment, context: CallContext): Promise<void>;
+}
+
+export function clusterChanged(expectedId: string, foundId: string): RingfoldError {
+  return new RingfoldError(
+    'INVALID_ARGUMENT',
+    `the backup began in cluster ${expectedId}, but cluster ${foundId} now answers at that address. ` +
+      'Check whether the node has lost its data directory',
+    { details: { clusterChanged: true } },
+  );
+}

@@ -1,0 +1,212 @@
+import type { BackupStep } from '../../codec/backup-step.js';
+import type { BackupItem, OpenPart, ReadBackupRequest } from '../../core/backup-admin.js';
+import type { CallContext } from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
+import { type MomentEnvironment, PartitionMoment } from '../../partition/backup/partition-moment.js';
+import type { Partition } from '../../partition/partition.js';
+import type { BackgroundWrites } from '../../ports/background-writes.js';
+import type { Cancel } from '../../ports/clock.js';
+import type { PartitionLog } from '../../ports/partition-log.js';
+
+interface LeadingLog extends Pick<PartitionLog<never, unknown>, 'readBarrier'> {
+  readonly raft: { readonly term: number };
+}
+
+export interface LocalMomentsOptions extends MomentEnvironment {
+  writes: BackgroundWrites;
+  ownNodeId: string;
+  /** @throws NOT_OWNER when it has no replica here */
+  partition: (number: number) => Partition;
+  /** Undefined unless this node leads the partition. */
+  leadingLog: (partition: number) => LeadingLog | undefined;
+  stopping: AbortSignal;
+}
+
+/** @limit control Backups that read from a node at a time. */
+const MOMENTS_MAX = 8;
+/**
+ * While a moment is open, the store keeps what was deleted since, including the rows of removed customers.
+ * @limit control Time after which a node ends a backup that has fallen silent.
+ */
+const SILENCE_MS_MAX = 60_000;
+/** @limit cluster Time for which a beginning backup can hold back the effects of consumers. */
+const HOLD_MS_MAX = 12_000;
+const RETRY_AFTER_MS = 1000;
+
+interface HeldPartition {
+  partition: Partition;
+  log: LeadingLog;
+  term: number;
+  hold: ReturnType<Partition['holdOutboxes']>;
+}
+
+/** This node's share of one moment. */
+interface Moment {
+  digestsOnly: boolean;
+  held: HeldPartition[];
+  /** By partition, until a part has been read. */
+  parts: Map<number, PartitionMoment>;
+  cancelExpiry: Cancel;
+}
+
+/** The moments of running backups, in the partitions that this node led when they began. */
+export class LocalMoments {
+  private readonly options: LocalMomentsOptions;
+  private readonly moments = new Map<string, Moment>();
+
+  constructor(options: LocalMomentsOptions) {
+    this.options = options;
+    options.stopping.addEventListener('abort', () => {
+      for (const momentId of [...this.moments.keys()]) void this.end(momentId);
+    });
+  }
+
+  /** Returns the parts after `open`, and none after other steps. */
+  async step(request: BackupStep): Promise<readonly OpenPart[]> {
+    const { step, momentId } = request;
+    try {
+      if (step === 'open') return await this.open(momentId);
+      if (step === 'hold') this.hold(request);
+      else if (step === 'release') await this.release(momentId);
+      else if (step === 'keep') this.keep(momentId);
+      else await this.end(momentId);
+      return [];
+    } catch (thrown) {
+      await this.end(momentId);
+      throw retryableIfPassing(thrown);
+    }
+  }
+
+  async *read(
+    request: ReadBackupRequest,
+    { signal, deadlineMs }: Pick<CallContext, 'signal' | 'deadlineMs'>,
+  ): AsyncIterable<BackupItem> {
+    const { momentId, partition } = request;
+    const moment = this.get(momentId);
+    const part = moment.parts.get(partition);
+    if (part === undefined || part.isRead)
+      throw new RingfoldError('UNAVAILABLE', `the backup has read partition ${partition} already`);
+    try {
+      for await (const item of part.read(request.since, moment.digestsOnly)) {
+        this.keep(momentId);
+        yield item;
+        if (signal?.aborted) throw new RingfoldError('CANCELLED', 'the caller cancelled');
+        if (this.options.clock.monotonicMs() >= deadlineMs)
+          throw new RingfoldError('DEADLINE_EXCEEDED', 'the deadline passed before the part was read');
+      }
+    } catch (thrown) {
+      // Scans that were closed under their reader fail in ways of their own.
+      this.get(momentId);
+      throw retryableIfPassing(thrown);
+    } finally {
+      moment.parts.delete(partition);
+      await part.close();
+      if (moment.parts.size === 0) await this.end(momentId);
+    }
+  }
+
+  private hold({ momentId, partitions = [], digestsOnly = false }: BackupStep): void {
+    if (this.options.stopping.aborted) throw nodeIsStopping();
+    if (this.moments.has(momentId)) throw new RingfoldError('UNAVAILABLE', 'the backup has begun already');
+    if (this.moments.size >= MOMENTS_MAX) {
+      const message = `a node serves at most ${MOMENTS_MAX} backups at a time; wait until one has ended`;
+      throw new RingfoldError('RESOURCE_EXHAUSTED', message, { retryAfterMs: RETRY_AFTER_MS });
+    }
+    const moment: Moment = { digestsOnly, held: [], parts: new Map(), cancelExpiry: () => undefined };
+    this.moments.set(momentId, moment);
+    this.keep(momentId);
+    for (const number of partitions) {
+      const partition = this.options.partition(number);
+      checkReadable(partition, digestsOnly);
+      const log = this.options.leadingLog(number);
+      if (log === undefined) throw disturbed(number);
+      const hold = partition.holdOutboxes(HOLD_MS_MAX);
+      moment.held.push({ partition, log, term: log.raft.term, hold });
+    }
+  }
+
+  private async open(momentId: string): Promise<OpenPart[]> {
+    const { held, parts } = this.get(momentId);
+    const { writes, ownNodeId: nodeId } = this.options;
+    await Promise.all(held.map(async ({ log }) => log.readBarrier()));
+    // Between two batches, all scans see the store at the same applied index.
+    await writes.write(() => {
+      this.get(momentId);
+      for (const { partition } of held)
+        if (!parts.has(partition.number))
+          parts.set(partition.number, new PartitionMoment(partition, this.options));
+    });
+    return [...parts].map(([partition, { position }]) => ({ partition, nodeId, ...position }));
+  }
+
+  /** A new leader, or a partition that was split off, has not held its effects. */
+  private async release(momentId: string): Promise<void> {
+    const moment = this.get(momentId);
+    await Promise.all(moment.held.map(async ({ log }) => log.readBarrier()));
+    this.get(momentId);
+    for (const { partition, log, term, hold } of moment.held) {
+      checkReadable(partition, moment.digestsOnly);
+      const hasLed = this.options.leadingLog(partition.number) === log && log.raft.term === term;
+      if (!hasLed || !hold.isUnbroken) throw disturbed(partition.number);
+    }
+    for (const { hold } of moment.held.splice(0)) hold.release();
+  }
+
+  private keep(momentId: string): void {
+    const moment = this.get(momentId);
+    moment.cancelExpiry();
+    moment.cancelExpiry = this.options.clock.schedule(SILENCE_MS_MAX, () => void this.end(momentId));
+  }
+
+  /** Never rejects. */
+  private async end(momentId: string): Promise<void> {
+    const moment = this.moments.get(momentId);
+    if (moment === undefined) return;
+    this.moments.delete(momentId);
+    moment.cancelExpiry();
+    for (const { hold } of moment.held) hold.release();
+    await Promise.all([...moment.parts.values()].map((part) => part.close()));
+  }
+
+  private get(momentId: string): Moment {
+    const moment = this.moments.get(momentId);
+    if (moment !== undefined) return moment;
+    if (this.options.stopping.aborted) throw nodeIsStopping();
+    throw new RingfoldError(
+      'UNAVAILABLE',
+      `node ${this.options.ownNodeId} no longer has the moment of this backup: the node was restarted, ` +
+        `or the backup was silent for ${SILENCE_MS_MAX / 1000} s`,
+    );
+  }
+}
+
+/** A restore takes too long to wait for. Its partitions are closed, but their digests can be taken. */
+function checkReadable(partition: Partition, digestsOnly: boolean): void {
+  try {
+    partition.checkServing();
+  } catch (thrown) {
+    const error = RingfoldError.from(thrown);
+    if (error.details.isBeingRestored === undefined) throw error;
+    if (!digestsOnly)
+      throw new RingfoldError('INVALID_ARGUMENT', `no backup can be made now: ${error.message}`);
+  }
+}
+
+function disturbed(partition: number): RingfoldError {
+  const message = `partition ${partition} changed its leader or its range while the backup began`;
+  return new RingfoldError('UNAVAILABLE', message);
+}
+
+function nodeIsStopping(): RingfoldError {
+  return new RingfoldError('UNAVAILABLE', 'the node is stopping');
+}
+
+/** A store is closed and opened again after a full disk, and the caller has no use for another owner's address. */
+function retryableIfPassing(thrown: unknown): RingfoldError {
+  const error = RingfoldError.from(thrown);
+  if (error.code === 'CLOSED') return new RingfoldError('UNAVAILABLE', error.message, { cause: error });
+  if (error.code !== 'NOT_OWNER') return error;
+  return new RingfoldError('UNAVAILABLE', 'a partition changed its leader while the backup began', {
+    cause: error,
+  });
+}

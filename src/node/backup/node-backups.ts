@@ -1,0 +1,203 @@
+import {
+  type BackupStep,
+  decodeBackupStep,
+  decodeOpenParts,
+  encodeBackupStep,
+  encodeOpenParts,
+} from '../../codec/backup-step.js';
+import { CLUSTER_ADMIN_SERVICE } from '../../codec/cluster-admin-service.js';
+import { encodePeerRequest } from '../../codec/peer-request.js';
+import type {
+  BackupAdmin,
+  BackupItem,
+  BackupMoment,
+  BeginBackupRequest,
+  OpenMoment,
+  OpenPart,
+  ReadBackupRequest,
+} from '../../core/backup-admin.js';
+import { clusterChanged } from '../../core/backup-admin.js';
+import type { ClusterRecord } from '../../core/cluster/record.js';
+import type { CallContext } from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
+import { FEATURE_LEVELS } from '../../core/feature-levels.js';
+import { HASH_SPACE_SIZE } from '../../core/hash.js';
+import type { ModelSummary } from '../../core/model/model-summary.js';
+import type { PartitionMap } from '../../core/partition-map.js';
+import { asBuffer, hexText } from '../../lib/bytes.js';
+import type { Clock } from '../../ports/clock.js';
+import type { PeerTransport } from '../../ports/peer-transport.js';
+import type { Random } from '../../ports/random.js';
+import type { LocalMoments } from './local-moments.js';
+
+export interface NodeBackupsOptions {
+  ownNodeId: string;
+  model: ModelSummary;
+  clock: Clock;
+  random: Random;
+  peers: PeerTransport;
+  moments: LocalMoments;
+  record: () => ClusterRecord | undefined;
+  map: () => PartitionMap;
+  leaderOf: (partition: number) => string | undefined;
+  /** As `ClusterLevel.require`. */
+  requireLevel: (level: number, what: string) => Promise<void>;
+}
+
+/** The calls between nodes. */
+export const BACKUP_STEP_QUESTION = 'BackupStep';
+export const BACKUP_PART_QUESTION = 'ReadBackup';
+
+/** @limit cluster Time in which a node must answer while a backup fixes its moment. */
+const STEP_MS_MAX = 4000;
+
+/** Serves backups through any node: directs the leaders of the partitions, and passes on what they read. */
+export class NodeBackups implements BackupAdmin {
+  private readonly options: NodeBackupsOptions;
+
+  constructor(options: NodeBackupsOptions) {
+    this.options = options;
+  }
+
+  async begin(request: BeginBackupRequest, context: CallContext): Promise<BackupMoment> {
+    const { clusterId, fromHash, digestsOnly } = request;
+    const { model, random, requireLevel } = this.options;
+    this.recordOf(clusterId);
+    await requireLevel(FEATURE_LEVELS.rowBackups, 'back up rows');
+    const momentId = hexText(random.uuid());
+    const led = this.partitionsByLeader(fromHash);
+    try {
+      await this.askLeaders({ step: 'hold', momentId, digestsOnly }, led, context);
+      const parts = await this.askLeaders({ step: 'open', momentId }, led, context);
+      await this.askLeaders({ step: 'release', momentId }, led, context);
+      const { foundedPartitionCount, accounts, origins = [] } = this.recordOf(clusterId);
+      return { momentId, foundedPartitionCount, model, accounts, origins, parts: inOrder(parts, fromHash) };
+    } catch (thrown) {
+      // A node that has just failed to answer must not delay the next attempt.
+      void this.end({ momentId, nodeIds: [...led.keys()] }, context);
+      throw thrown;
+    }
+  }
+
+  async *read(request: ReadBackupRequest, context: CallContext): AsyncIterable<BackupItem> {
+    const { ownNodeId, moments, peers } = this.options;
+    const { clusterId, nodeId } = request;
+    const { members } = this.recordOf(clusterId);
+    if (nodeId === ownNodeId) return yield* moments.read(request, context);
+    if (!members.some((member) => member.nodeId === nodeId))
+      throw new RingfoldError('INVALID_ARGUMENT', `cluster ${clusterId} has no node ${nodeId}`);
+    const { readBackup } = CLUSTER_ADMIN_SERVICE;
+    const { principal, deadlineMs, signal } = context;
+    const question = encodePeerRequest({
+      kind: 'customer_call',
+      method: BACKUP_PART_QUESTION,
+      request: readBackup.requestSerialize(request),
+      principal,
+    });
+    for await (const item of peers.stream({ nodeId }, question, { deadlineMs, signal, isBulk: true }))
+      yield readBackup.responseDeserialize(item);
+  }
+
+  keep(moment: OpenMoment, { principal }: CallContext): Promise<void> {
+    return this.notify('keep', moment, principal);
+  }
+
+  end(moment: OpenMoment, { principal }: CallContext): Promise<void> {
+    return this.notify('end', moment, principal);
+  }
+
+  /** Answers the node that directs a backup. */
+  async serveStep(bytes: Uint8Array): Promise<Uint8Array> {
+    return encodeOpenParts(await this.options.moments.step(decodeBackupStep(bytes)));
+  }
+
+  /** Sends a part to the node that passes it on. */
+  async *servePart(
+    bytes: Uint8Array,
+    context: Pick<CallContext, 'signal' | 'deadlineMs'>,
+  ): AsyncIterable<Uint8Array> {
+    const { readBackup } = CLUSTER_ADMIN_SERVICE;
+    const request = readBackup.requestDeserialize(asBuffer(bytes));
+    if (request instanceof RingfoldError) throw request;
+    for await (const item of this.options.moments.read(request, context))
+      yield readBackup.responseSerialize(item);
+  }
+
+  private recordOf(clusterId: string): ClusterRecord {
+    const record = this.options.record();
+    if (record === undefined)
+      throw new RingfoldError('UNAVAILABLE', 'the node does not belong to a cluster yet; it is joining');
+    if (record.clusterId !== clusterId) throw clusterChanged(clusterId, record.clusterId);
+    return record;
+  }
+
+  private partitionsByLeader(fromHash: number): Map<string, number[]> {
+    const { inOrder: partitions, ranges } = this.options.map();
+    const led = new Map<string, number[]>();
+    for (const partition of partitions) {
+      if (ranges[partition]!.end <= fromHash) continue;
+      const nodeId = this.options.leaderOf(partition);
+      if (nodeId === undefined)
+        throw new RingfoldError('UNAVAILABLE', `partition ${partition} has no leader at the moment`);
+      if (!led.has(nodeId)) led.set(nodeId, []);
+      led.get(nodeId)!.push(partition);
+    }
+    return led;
+  }
+
+  /** Waits for every node even if one fails, so that no step arrives after the end of the moment. */
+  private async askLeaders(
+    step: BackupStep,
+    led: ReadonlyMap<string, readonly number[]>,
+    { principal, signal }: CallContext,
+  ): Promise<OpenPart[]> {
+    const answers = await Promise.allSettled(
+      [...led].map(([nodeId, partitions]) =>
+        this.ask(nodeId, step.step === 'hold' ? { ...step, partitions } : step, principal),
+      ),
+    );
+    if (signal?.aborted) throw new RingfoldError('CANCELLED', 'the caller cancelled');
+    const errors = answers.flatMap((one) =>
+      one.status === 'rejected' ? RingfoldError.from(one.reason) : [],
+    );
+    const error = errors.find(({ retryable }) => !retryable) ?? errors[0];
+    if (error !== undefined) throw error;
+    return answers.flatMap((one) => (one.status === 'fulfilled' ? one.value : []));
+  }
+
+  private async notify(step: 'keep' | 'end', moment: OpenMoment, principal: string): Promise<void> {
+    const { momentId, nodeIds } = moment;
+    const members = this.options.record()?.members ?? [];
+    const asked = members.filter(({ nodeId }) => nodeIds.includes(nodeId));
+    await Promise.allSettled(asked.map(({ nodeId }) => this.ask(nodeId, { step, momentId }, principal)));
+  }
+
+  private async ask(nodeId: string, step: BackupStep, principal: string): Promise<readonly OpenPart[]> {
+    const { ownNodeId, moments, peers, clock } = this.options;
+    if (nodeId === ownNodeId) return await moments.step(step);
+    const request = encodeBackupStep(step);
+    const question = encodePeerRequest({
+      kind: 'customer_call',
+      method: BACKUP_STEP_QUESTION,
+      request,
+      principal,
+    });
+    try {
+      const deadlineMs = clock.monotonicMs() + STEP_MS_MAX;
+      return decodeOpenParts(await peers.call({ nodeId }, question, { deadlineMs }));
+    } catch (thrown) {
+      if (RingfoldError.from(thrown).code !== 'DEADLINE_EXCEEDED') throw thrown;
+      throw new RingfoldError('UNAVAILABLE', `node ${nodeId} did not answer within ${STEP_MS_MAX} ms`);
+    }
+  }
+}
+
+/** A split that the directing node has not heard of yet leaves a gap. */
+function inOrder(parts: readonly OpenPart[], fromHash: number): OpenPart[] {
+  const sorted = parts.filter(({ end }) => end > fromHash).sort((a, b) => a.start - b.start);
+  const isWhole =
+    sorted.every(({ start }, at) => (at === 0 ? start <= fromHash : start === sorted[at - 1]!.end)) &&
+    sorted.at(-1)?.end === HASH_SPACE_SIZE;
+  if (isWhole) return sorted;
+  throw new RingfoldError('UNAVAILABLE', 'a partition was split while the backup began');
+}

@@ -1,0 +1,95 @@
+import { decodeRange } from '../../codec/replica-rows.js';
+import { decodeRestoration } from '../../codec/restoration.js';
+import { decodeApplied } from '../../codec/rows.js';
+import type { BackupItem, OpenPart, PartSummary } from '../../core/backup-admin.js';
+import { RingfoldError } from '../../core/errors.js';
+import { HistoryMarks, type MarkedPosition } from '../../core/stream/history-marks.js';
+import { NEVER_RESTORED } from '../../core/stream/restoration.js';
+import type { Clock } from '../../ports/clock.js';
+import type { Storage } from '../../ports/storage.js';
+import type { Partition } from '../partition.js';
+import { notOfThisHistory } from '../snapshot-history.js';
+import { highestVersion } from '../value-versions.js';
+import { KeepersMoment } from './keepers-moment.js';
+import { MomentRows } from './moment-rows.js';
+import { PartRows } from './part-rows.js';
+
+export interface MomentEnvironment {
+  storage: Storage;
+  clock: Clock;
+}
+
+/**
+ * What a backup holds of a partition, as it is stored when this is constructed. Construct it between two batches. It reads
+ * open scans only, so it outlasts a split, a change of leader and the replacement of the replica.
+ */
+export class PartitionMoment {
+  readonly position: Omit<OpenPart, 'partition' | 'nodeId'>;
+  isRead = false;
+  private readonly partition: Partition;
+  private readonly marks: HistoryMarks;
+  private readonly counters: Pick<PartSummary, 'restoredAtIndex' | 'indexBase' | 'versionsUntil'>;
+  private readonly rows: MomentRows;
+  private readonly keepers: KeepersMoment;
+  private isClosed = false;
+
+  constructor(partition: Partition, { storage, clock }: MomentEnvironment) {
+    const { keys } = partition;
+    this.partition = partition;
+    const applied = storage.getSync(keys.applied());
+    const index = applied === undefined ? 0 : decodeApplied(applied).index;
+    // What the partition knows of a split may be ahead of its rows.
+    const rangeRow = storage.getSync(keys.rangeRow());
+    const { start, end } =
+      rangeRow === undefined ? (partition.foundedRange ?? keys.range) : decodeRange(rangeRow);
+    const restoration = storedRestoration(storage.getSync(keys.restoration()));
+    const versionsUntil = highestVersion(storage.getSync(keys.valueVersions()), index);
+    this.counters = { ...restoration, versionsUntil };
+    this.marks = new HistoryMarks(partition.marks.all.filter(({ firstIndex }) => firstIndex <= index));
+    const isQuietAfter = (from: number) =>
+      partition.appliedIndex >= index && partition.machine.tail.countAfter(from) === 0;
+    this.keepers = new KeepersMoment({ storage, keys, range: { start, end }, restoration, isQuietAfter });
+    this.rows = new MomentRows(storage, keys, { start, end });
+    const { hasConsumers } = this.keepers;
+    this.position = { start, end, index, mark: this.marks.at(index), takenAtMs: clock.nowMs(), hasConsumers };
+  }
+
+  /** @throws INVALID_ARGUMENT when `since` is no position of this history, STORAGE_DAMAGED */
+  async *read(since: MarkedPosition | undefined, digestsOnly: boolean): AsyncIterable<BackupItem> {
+    this.isRead = true;
+    if (since !== undefined && (since.index > this.position.index || !this.marks.has(since)))
+      throw notOfThisHistory(this.partition.number);
+    const part = new PartRows(
+      this.position.start,
+      digestsOnly ? Number.POSITIVE_INFINITY : (since?.index ?? -1),
+    );
+    try {
+      for await (const page of this.rows.pages()) {
+        for (const row of page) {
+          part.add(row);
+          if (part.hasFullChunk) yield part.takeChunk();
+        }
+      }
+      yield part.takeChunk();
+      if (!digestsOnly) for await (const record of this.keepers.records()) yield { kind: 'keepers', record };
+    } catch (thrown) {
+      throw this.isClosed ? thrown : this.partition.noteDamage(thrown);
+    }
+    // A closed scan may look like one that has come to its end.
+    if (this.isClosed) throw new RingfoldError('UNAVAILABLE', 'the backup was ended while a part was read');
+    const { digest, firstEventAtMs } = part;
+    yield { kind: 'summary', marks: this.marks.all, ...this.counters, digests: digest.value, firstEventAtMs };
+  }
+
+  /** Never rejects. */
+  async close(): Promise<void> {
+    if (this.isClosed) return;
+    this.isClosed = true;
+    await Promise.allSettled([this.rows.close(), this.keepers.close()]);
+  }
+}
+
+function storedRestoration(row: Uint8Array | undefined): Pick<PartSummary, 'restoredAtIndex' | 'indexBase'> {
+  const { restoredAtIndex, indexBase } = row === undefined ? NEVER_RESTORED : decodeRestoration(row);
+  return { restoredAtIndex, indexBase };
+}
