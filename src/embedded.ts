@@ -325,7 +325,11 @@ async function startServers(
       readiness: () => node.readiness,
       logger,
     });
-    const cluster = { map: () => node.map, featureLevel: () => node.record?.featureLevel ?? 0 };
+    const cluster = {
+      map: () => node.map,
+      featureLevel: () => node.record?.featureLevel ?? 0,
+      origins: () => node.record?.origins ?? [],
+    };
     const services = { ...common, cluster, metrics, admission: control.admission };
     return { store, data, control, metrics: pages, http: {}, services };
   } catch (error) {

@@ -63,6 +63,7 @@ export function hintOf(
   if (code === 'UNAVAILABLE' && details.address === undefined) return '';
   // The node runs; how to connect to it stands in the message.
   if (code === 'UNAVAILABLE' && message.includes(' --c')) return '';
+  if (code === 'INVALID_CHECKPOINT' && details.reason !== undefined) return checkpointHint(details);
   // Its message says what to ask for instead; nothing was to be appended.
   if (code === 'REQUEST_TOO_LARGE' && command === 'why') return '';
   if (code === 'REVISION_CONFLICT' && command === 'values') return '';
@@ -75,4 +76,10 @@ export function hintOf(
   const hint = code === 'APPEND_ID_REUSED' && command === 'import' ? HELP_OF_COMMAND : HINTS[code];
   if (hint !== HELP_OF_COMMAND) return hint;
   return command === undefined ? 'see `ringfold --help`' : `see \`ringfold help ${command}\``;
+}
+
+/** After a restore, starting again from the beginning would repeat what the subscriber has done. */
+function checkpointHint({ reason, checkpoint }: RingfoldError['details']): string {
+  if (checkpoint !== undefined) return printable(`write this into the checkpoint file: ${checkpoint}`);
+  return reason === 'otherCluster' ? 'to continue from now, delete the checkpoint' : '';
 }

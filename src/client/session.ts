@@ -18,6 +18,7 @@ import type {
 
 interface Position {
   readonly token: string;
+  readonly clusterId: string;
   readonly generation: number;
   readonly index: number;
 }
@@ -80,10 +81,12 @@ export class ClientSession implements Session {
   }
 
   note(token: string): void {
-    const { partition, generation, index } = decodeSessionToken(token);
+    const { clusterId, partition, generation, index } = decodeSessionToken(token);
     const known = this.positions.get(partition);
-    if (known !== undefined && known.generation === generation && known.index >= index) return;
-    this.positions.set(partition, { token, generation, index });
+    // A restored cluster numbers its logs anew.
+    const isSameLog = known?.clusterId === clusterId && known.generation === generation;
+    if (isSameLog && known.index >= index) return;
+    this.positions.set(partition, { token, clusterId, generation, index });
   }
 }
 

@@ -733,6 +733,7 @@ export class NodeWiring {
       clock: this.parts.clock,
       ownNodeId: this.seat.identity.nodeId,
       clusterId: () => this.seat.clusterId,
+      origins: () => this.record?.origins ?? [],
       map: () => this.local.map,
       partition: (number) => this.local.partition(number),
       leaderOf: (number) => this.groups.table.leaderNodeId(groupOf(number)),

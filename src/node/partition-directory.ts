@@ -19,6 +19,8 @@ export interface PartitionDirectory {
   readonly clusterId: string;
   /** Empty while the node belongs to no cluster. */
   readonly map: PartitionMap;
+  /** When the backup was taken that the cluster was restored from. */
+  readonly backupTakenAtMs?: number | undefined;
   /** @throws NOT_OWNER when this node has no replica of it */
   partition(number: number): Partition;
 }

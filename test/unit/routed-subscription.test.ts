@@ -51,6 +51,7 @@ describe('a subscription over two nodes', () => {
         partition: () => ({ readIndex: async () => 5, encodeCursor }) as unknown as Partition,
         leaderOf: (number) => (number === 0 ? 'a' : 'b'),
         serversOf: (number) => (number === 0 ? ['a'] : ['b']),
+        origins: () => [],
         followLeaders: () => () => undefined,
         local: () => local,
         remote: { subscribe: (_, { start }) => (start.kind === 'now' ? now() : remote) },
@@ -98,6 +99,7 @@ describe('a subscription from a checkpoint', () => {
         partition: () => ({ readIndex: () => index, encodeCursor }) as unknown as Partition,
         leaderOf: () => 'a',
         serversOf: () => ['a'],
+        origins: () => [],
         followLeaders: () => () => undefined,
         local: ({ start }) => {
           asked.push(start);
@@ -136,6 +138,7 @@ describe('a subscription from now on', () => {
         partition: () => ({ readIndex: async () => 5, encodeCursor }) as unknown as Partition,
         leaderOf: (number) => (number === 0 ? 'a' : undefined),
         serversOf: () => ['a'],
+        origins: () => [],
         followLeaders: () => () => undefined,
         local: () => new Part(),
         remote: { subscribe: () => new Part() },
@@ -173,6 +176,7 @@ describe('a part of a subscription that fails', () => {
         partition: () => ({ readIndex: async () => 5, encodeCursor }) as unknown as Partition,
         leaderOf: () => 'a',
         serversOf: () => ['b'],
+        origins: () => [],
         followLeaders: () => () => undefined,
         local: () => new Part(),
         remote: {

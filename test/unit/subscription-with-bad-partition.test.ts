@@ -163,6 +163,7 @@ function begin(): AbortController {
     partition: () => ({ readIndex: async () => COMMITTED, encodeCursor }) as unknown as Partition,
     leaderOf: () => 'a',
     serversOf: (number) => (elsewhere.has(number) ? ['b', 'c'] : ['b']),
+    origins: () => [],
     followLeaders: () => () => undefined,
     local: () => {
       throw new Error('node a serves nothing');

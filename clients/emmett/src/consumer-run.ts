@@ -1,12 +1,7 @@
 import { setMaxListeners } from 'node:events';
 import { EmmettError, type MessageConsumerOptions, onShutdown } from '@event-driven-io/emmett';
-import {
-  type CheckpointPlace,
-  type Position,
-  parsePosition,
-  StoredCheckpoint,
-  toCheckpoint,
-} from './checkpoints.js';
+import { type Refusal, refusalOf, remedyFor } from './after-restore.js';
+import { type CheckpointPlace, parsePosition, StoredCheckpoint, toCheckpoint } from './checkpoints.js';
 import { toMessage } from './messages.js';
 import type { Streams } from './streams.js';
 
@@ -22,9 +17,13 @@ export interface Registration {
   readonly truncates?: boolean;
 }
 
+/** Where a processor's subscription begins, and how many messages the processor was given. */
+type Progress = ReturnType<typeof parsePosition> & { hasBegun: boolean };
+
 /** A consumer from one start to its stop. Each processor has a subscription of its own, so none waits for another. */
 export class ConsumerRun {
   private readonly streams: Streams;
+  private readonly continuesAfterRestore: boolean;
   private readonly stopping = new AbortController();
   private readonly failures: unknown[] = [];
   private readonly catchUps: Promise<void>[] = [];
@@ -32,8 +31,9 @@ export class ConsumerRun {
   /** Rejects with the first failure, once all processors have ended. */
   readonly ended: Promise<void>;
 
-  constructor(streams: Streams, registrations: readonly Registration[]) {
+  constructor(streams: Streams, registrations: readonly Registration[], continuesAfterRestore: boolean) {
     this.streams = streams;
+    this.continuesAfterRestore = continuesAfterRestore;
     setMaxListeners(0, this.stopping.signal);
     this.ended = this.runAll(registrations);
   }
@@ -81,7 +81,16 @@ export class ConsumerRun {
     const saved = await stored?.load();
     try {
       const asked = await processor.start({});
-      await this.follow(processor, (resumes ? saved : asked) ?? 'BEGINNING', stored, onCaughtUp);
+      const progress = { ...parsePosition((resumes ? saved : asked) ?? 'BEGINNING'), hasBegun: false };
+      for (;;) {
+        try {
+          return await this.follow(processor, progress, stored, onCaughtUp);
+        } catch (thrown) {
+          const refusal = refusalOf(thrown);
+          if (refusal === undefined) throw thrown;
+          progress.from = { checkpoint: this.accepted(refusal, registration, progress) };
+        }
+      }
     } finally {
       await stored?.flush();
       if (stored?.hasSaved && !truncates) registration.resumes = true;
@@ -89,27 +98,42 @@ export class ConsumerRun {
     }
   }
 
+  /** Returns the checkpoint that a restored cluster offers, if the processor may take it. */
+  private accepted(
+    refusal: Refusal,
+    { processor, place, resumes }: Registration,
+    progress: Progress,
+  ): string {
+    // The backup holds another checkpoint than a running processor has, and the next save would conflict with it.
+    const mustReload = place !== undefined && progress.hasBegun;
+    // A checkpoint that came from the backup is ahead of it only because partitions are copied a moment apart.
+    const isFromBackup = resumes === true && !refusal.skipsEvents;
+    const isAllowed = !mustReload && (isFromBackup || this.continuesAfterRestore);
+    if (isAllowed && refusal.offer !== undefined) return refusal.offer;
+    throw remedyFor(refusal, processor.id, { mustReload, isStoredHere: place !== undefined });
+  }
+
   private async follow(
     processor: AnyProcessor,
-    position: Position,
+    progress: Progress,
     stored: StoredCheckpoint | undefined,
     onCaughtUp: () => void,
   ): Promise<void> {
     const { streams, stopping } = this;
     if (stopping.signal.aborted) return;
-    let { count, from } = parsePosition(position);
-    const subscription = streams.client.subscribe({ from, aggregates: streams.aggregates });
+    const subscription = streams.client.subscribe({ from: progress.from, aggregates: streams.aggregates });
     stopping.signal.addEventListener('abort', () => subscription.close());
     for await (const item of subscription) {
       // A closed processor ignores messages: its checkpoint must not pass them.
       if (!processor.isActive) return;
+      progress.hasBegun = true;
       if (item.kind === 'caughtUp') {
-        stored?.save(toCheckpoint(count, item.checkpoint));
+        stored?.save(toCheckpoint(progress.count, item.checkpoint));
         await stored?.flush();
         onCaughtUp();
       } else if (item.event.aggregate === streams.aggregateOf(item.event.customerId)) {
         const message = toMessage(item.event);
-        const checkpoint = toCheckpoint(++count, item.checkpoint);
+        const checkpoint = toCheckpoint(++progress.count, item.checkpoint);
         const result = await processor.handle(
           [{ ...message, metadata: { ...message.metadata, checkpoint } }],
           {},

@@ -27,6 +27,14 @@ type Processor<EventType extends AnyEvent> = MessageProcessor<
   RingfoldCheckpoint
 >;
 
+export interface RingfoldConsumerOptions extends MessageConsumerOptions {
+  /**
+   * Lets processors that keep their own checkpoints go on in a cluster that was restored from a backup, although they
+   * have handled events that the backup lacks. Default: false, and `start()` rejects.
+   */
+  continueAfterRestore?: boolean;
+}
+
 interface CheckpointOptions {
   version?: number;
   partition?: string;
@@ -40,10 +48,12 @@ export class RingfoldConsumer implements MessageConsumer {
   private readonly streams: Streams;
   private readonly running: Set<RingfoldConsumer>;
   private readonly registrations: Registration[];
+  private readonly continuesAfterRestore: boolean;
   private run: ConsumerRun | undefined;
 
   /** @param running this consumer is a member while it runs */
-  constructor(streams: Streams, running: Set<RingfoldConsumer>, options: MessageConsumerOptions) {
+  constructor(streams: Streams, running: Set<RingfoldConsumer>, options: RingfoldConsumerOptions) {
+    this.continuesAfterRestore = options.continueAfterRestore ?? false;
     this.streams = streams;
     this.running = running;
     this.consumerId = options.consumerId ?? randomUUID();
@@ -96,7 +106,7 @@ export class RingfoldConsumer implements MessageConsumer {
     if (this.registrations.length === 0)
       throw new EmmettError('add a processor before you start the consumer');
     this.running.add(this);
-    this.run = new ConsumerRun(this.streams, this.registrations);
+    this.run = new ConsumerRun(this.streams, this.registrations, this.continuesAfterRestore);
     try {
       await this.run.ended;
     } finally {

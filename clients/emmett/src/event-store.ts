@@ -3,11 +3,10 @@ import {
   EmmettError,
   type EventStore,
   type EventStoreSessionFactory,
-  type MessageConsumerOptions,
   tryPublishMessagesAfterCommit,
 } from '@event-driven-io/emmett';
 import { type Client, type ConnectOptions, connect } from '../../../src/client/index.js';
-import { RingfoldConsumer } from './consumer.js';
+import { RingfoldConsumer, type RingfoldConsumerOptions } from './consumer.js';
 import type { RingfoldReadEventMetadata } from './messages.js';
 import { SessionTurns, StreamTurns } from './stream-turns.js';
 import { Streams } from './streams.js';
@@ -26,7 +25,7 @@ export interface RingfoldEventStore extends Store, EventStoreSessionFactory<Stor
   /** For what Emmett has no call for, such as removing a stream. */
   readonly client: Client;
   /** Makes a consumer of the events of all streams. */
-  consumer(options?: MessageConsumerOptions): RingfoldConsumer;
+  consumer(options?: RingfoldConsumerOptions): RingfoldConsumer;
   /** Stops the store's consumers, and closes the client unless you have passed it in. */
   close(): Promise<void>;
 }

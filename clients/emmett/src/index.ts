@@ -1,7 +1,7 @@
 /** `ringfold-emmett`: Ringfold as an event store for Emmett. */
 
 export type { RingfoldCheckpoint } from './checkpoints.js';
-export type { RingfoldConsumer, RingfoldMessageMetadata } from './consumer.js';
+export type { RingfoldConsumer, RingfoldConsumerOptions, RingfoldMessageMetadata } from './consumer.js';
 export {
   getRingfoldEventStore,
   type RingfoldEventStore,

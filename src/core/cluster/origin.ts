@@ -1,4 +1,5 @@
 import type { KeyRange } from '../key-range.js';
+import { PartitionMap } from '../partition-map.js';
 import { FORGOTTEN_MARK, type HistoryMark } from '../stream/history-marks.js';
 
 /** A cluster that this one was restored from, directly or through others. Its checkpoints stay valid here. */
@@ -50,6 +51,14 @@ export function originsAfterRestore(source: Origin, earlier: readonly Origin[] =
 /** Returns the index base of a cluster that is restored from the origin: all its origin indexes end there. */
 export function indexBaseAfter({ indexBase, parts }: Pick<Origin, 'indexBase' | 'parts'>): number {
   return indexBase + parts.reduce((highest, { index }) => Math.max(highest, index), 0);
+}
+
+/** Returns the origin's partitions as they were at its backup. */
+export function mapOfOrigin({ parts, foundedPartitionCount }: Origin): PartitionMap {
+  const byNumber = new Map(parts.map(({ partition, start, end }) => [partition, { start, end }]));
+  const length = Math.max(-1, ...byNumber.keys()) + 1;
+  const ranges = Array.from({ length }, (_, number) => byNumber.get(number) ?? { start: 0, end: 0 });
+  return new PartitionMap(ranges, foundedPartitionCount);
 }
 
 /** Returns the marks that an origin keeps for one partition: the first, which judges positions without one, and the newest. */

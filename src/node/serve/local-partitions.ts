@@ -25,6 +25,7 @@ export class LocalPartitions implements PartitionDirectory {
   private readonly options: LocalPartitionsOptions;
   private readonly partitions = new Map<number, Partition>();
   map = new PartitionMap([]);
+  backupTakenAtMs: number | undefined;
   /** Those that the record does not say to be done. */
   private readonly splits = new Set<PartitionSplit>();
 
@@ -37,7 +38,8 @@ export class LocalPartitions implements PartitionDirectory {
   }
 
   /** The record may be behind what has become of the partitions here. */
-  learn({ partitions, foundedPartitionCount }: ClusterRecord): void {
+  learn({ partitions, foundedPartitionCount, origins }: ClusterRecord): void {
+    this.backupTakenAtMs = origins?.[0]?.takenAtMs;
     this.map = new PartitionMap(partitions, foundedPartitionCount);
     for (const split of [...this.splits]) this.noteSplit(split);
   }

@@ -221,7 +221,9 @@ export class NodeCustomerStore implements CustomerStore {
     const { clusterId } = this.options.directory;
     const token = decodeSessionToken(request.sessionToken);
     if (token.clusterId !== clusterId) {
-      const message = `the session token is of cluster ${token.clusterId}, this is ${clusterId}`;
+      const message =
+        `the session token is of cluster ${token.clusterId}, this is ${clusterId}. If this cluster was restored from ` +
+        'that one, writes after the backup are lost: check them, then begin a new session or read without the token';
       throw new RingfoldError('INVALID_SESSION_TOKEN', message);
     }
     // One of another customer's partition says nothing here.

@@ -1,14 +1,15 @@
-import { decodeCursor } from '../../codec/checkpoint.js';
+import { decodeCheckpoint, decodeCursor } from '../../codec/checkpoint.js';
+import type { Origin } from '../../core/cluster/origin.js';
 import type { CallContext, SubscribeRequest, SubscriptionStep } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { WakeUp } from '../../lib/wake-up.js';
 import { Ticker } from '../commit/ticker.js';
+import { inheritedCursors } from './inherited-checkpoint.js';
 import { LeaderIndexes, type LeaderIndexesOptions } from './leader-indexes.js';
 import { SubscriptionSources, type SubscriptionSourcesOptions } from './subscription-sources.js';
 import {
   beginningOf,
   type Cursors,
-  checkedCursors,
   checkSplitsAreKnown,
   dividedCursors,
   wantedPartitions,
@@ -18,6 +19,8 @@ import {
 export interface RoutedSubscriptionOptions extends LeaderIndexesOptions, SubscriptionSourcesOptions {
   /** Calls the listener when partitions have other leaders or replicas; returns how to stop that. */
   followLeaders: (listener: () => void) => () => void;
+  /** The clusters that this one was restored from. */
+  origins: () => readonly Origin[];
   stopping: AbortSignal;
 }
 
@@ -100,17 +103,26 @@ export class RoutedSubscription {
     const leaders = new LeaderIndexes(principal, this.ending.signal, this.options);
     const goals = leaders.of(wanted, (found) => this.sources.learn(found));
     if (start.kind === 'now') {
-      const giveUp = this.options.clock.schedule(BEGIN_MAX_MS, () => {
-        this.failure = notBegun();
-        this.ending.abort();
-      });
-      this.goals = await goals.finally(giveUp);
+      this.goals = await this.inTime(goals, notBegun);
       this.sources.begin(this.goals === undefined ? new Map() : leaders.cursors, false);
       return;
     }
-    const begun: Cursors =
-      start.kind === 'beginning' ? new Map() : checkedCursors(start.checkpoint, this.options.clusterId());
+    const clusterId = this.options.clusterId();
+    const checkpoint =
+      start.kind === 'beginning' ? { clusterId, cursors: new Map() } : decodeCheckpoint(start.checkpoint);
+    const isInherited = checkpoint.clusterId !== clusterId;
+    const isKnown =
+      !isInherited || this.options.origins().some((one) => one.clusterId === checkpoint.clusterId);
+    // A restore that is under way may make the checkpoint valid. Its partitions answer once it has finished.
+    if (!isKnown && (await this.inTime(goals, notChecked)) === undefined) return;
     const map = this.options.map();
+    const begun: Cursors = isInherited
+      ? inheritedCursors(checkpoint, this.request.partitions, {
+          clusterId,
+          map,
+          origins: this.options.origins(),
+        })
+      : checkpoint.cursors;
     checkSplitsAreKnown(begun, map);
     const divided = dividedCursors(begun, map);
     const cursors = new Map(
@@ -118,7 +130,7 @@ export class RoutedSubscription {
     );
     this.sources.begin(
       cursors,
-      [...begun].some(([number, cursor]) => divided.get(number) !== cursor),
+      isInherited || [...begun].some(([number, cursor]) => divided.get(number) !== cursor),
     );
     goals.then(
       (found) => {
@@ -131,6 +143,15 @@ export class RoutedSubscription {
         this.wakeUp.ring();
       },
     );
+  }
+
+  /** Ends the subscription with the error if the leaders do not answer in time. */
+  private async inTime<T>(answers: Promise<T>, error: () => RingfoldError): Promise<T> {
+    const giveUp = this.options.clock.schedule(BEGIN_MAX_MS, () => {
+      this.failure = error();
+      this.ending.abort();
+    });
+    return await answers.finally(giveUp);
   }
 
   private wantedPartitions(): number[] {
@@ -203,6 +224,13 @@ function notBegun(): RingfoldError {
     'UNAVAILABLE',
     'not all partitions have a leader that answers, and nobody else knows where a subscription from now on begins; ' +
       'try again',
+  );
+}
+
+function notChecked(): RingfoldError {
+  return new RingfoldError(
+    'UNAVAILABLE',
+    'the checkpoint is of another cluster, and not all partitions answer here; if a restore is under way, try again after it',
   );
 }
 

@@ -4,6 +4,7 @@ import { isSameRange, type KeyRange } from '../../core/key-range.js';
 import type { PartitionMap } from '../../core/partition-map.js';
 import { type Cursor, reachedIndex } from '../../core/stream/cursor.js';
 import { type HistoryMarks, OMITTED_MARK } from '../../core/stream/history-marks.js';
+import { narrowedCursor } from '../../core/stream/inherited-cursor.js';
 import type { Partition } from '../../partition/partition.js';
 import type { Clock } from '../../ports/clock.js';
 import { HURT_CODES } from './blamed-partitions.js';
@@ -44,9 +45,13 @@ export function dividedCursors(cursors: Cursors, map: PartitionMap): Map<number,
     if (!isSplit) divided.set(number, encoded);
     else
       for (const part of map.numbersIn(range))
-        if (!divided.has(part)) divided.set(part, encodeCursor({ ...cursor, range: map.ranges[part]! }));
+        if (!divided.has(part)) divided.set(part, encodeCursor(partOf(cursor, map.ranges[part]!)));
   }
   return divided;
+}
+
+function partOf(cursor: Cursor, range: KeyRange): Cursor {
+  return { ...narrowedCursor(cursor, range), range };
 }
 
 /** @throws UNAVAILABLE when one of the cursors is of a split that is not known here: its new partition would be missed */

@@ -2,6 +2,7 @@ import { decodeCursor, encodeCheckpoint } from '../../codec/checkpoint.js';
 import type { CallContext, SubscribeRequest, SubscriptionStep } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { type Cursor, reachedIndex } from '../../core/stream/cursor.js';
+import { skippingRestored } from '../../core/stream/inherited-cursor.js';
 import { WakeUp } from '../../lib/wake-up.js';
 import type { Partition } from '../../partition/partition.js';
 import type { Clock } from '../../ports/clock.js';
@@ -164,7 +165,9 @@ function followerOf(
     removals: request.removals,
     asStored: request.asStored,
   };
-  const feed = partition.feed(filter, cursor);
+  const { range, restoration } = partition;
+  const start = request.removals ? cursor : skippingRestored(cursor, range, restoration.restoredAtIndex);
+  const feed = partition.feed(filter, start);
   return { partition, feed, caughtUpIndex, encodedCursor: feed.encodedCursor };
 }
 

@@ -1,4 +1,5 @@
 import type { Gate } from '../../core/access/gate.js';
+import type { Origin } from '../../core/cluster/origin.js';
 import type { ClusterAdmin, ClusterView, MemberView, NodeView } from '../../core/cluster-admin.js';
 import type { EventConsumers } from '../../core/consumers.js';
 import type { CustomerQueries } from '../../core/customer-queries.js';
@@ -19,7 +20,7 @@ export interface HttpEnvironment extends CallEnvironment {
   model: Model;
   softwareVersion: string;
   /** Default: the ids of feeds are never compressed. */
-  cluster?: { map(): PartitionMap; featureLevel(): number };
+  cluster?: { map(): PartitionMap; featureLevel(): number; origins(): readonly Origin[] };
   tls?: ServerTls;
   /** Names of this node, besides `localhost` and IP addresses. */
   hosts: readonly string[];

@@ -1,5 +1,6 @@
 import { type Checkpoint, decodeCheckpoint, encodeCheckpoint } from '../../codec/checkpoint.js';
 import {
+  besideTable,
   encodeShortCheckpoint,
   type ShortCheckpoint,
   shortenCheckpoint,
@@ -35,7 +36,7 @@ export class FeedIds {
       this.before === undefined
         ? { clusterId: decodeCheckpoint(stepCheckpoint).clusterId, cursors: new Map() }
         : this.baseOf(this.before);
-    this.moved.set(item.partition, item.cursor);
+    this.moved.set(item.partition, this.base.table === undefined ? item.cursor : besideTable(item.cursor));
     return idOf({ ...this.base, cursors: new Map([...this.base.cursors, ...this.moved]), remaining });
   }
 

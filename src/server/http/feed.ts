@@ -67,7 +67,9 @@ export function feedOperation(environment: HttpEnvironment): Operation {
       const lastEventId = call.header('last-event-id');
       const id = lastEventId || parameters.checkpoint;
       const start =
-        id === undefined ? undefined : decodeShortCheckpoint(id, cluster?.map() ?? new PartitionMap([]));
+        id === undefined
+          ? undefined
+          : decodeShortCheckpoint(id, cluster?.map() ?? new PartitionMap([]), cluster?.origins());
       const checkpoint = start && encodeCheckpoint({ clusterId: start.clusterId, cursors: start.cursors });
       // An EventSource asks again whenever an answer ends. Other programs ask again because they want more.
       const isReconnect = Boolean(lastEventId) && call.header('accept') === 'text/event-stream';

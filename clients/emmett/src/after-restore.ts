@@ -1,0 +1,39 @@
+import { EmmettError } from '@event-driven-io/emmett';
+import type { RingfoldError } from '../../../src/client/index.js';
+
+/** A cluster's answer to a checkpoint of another cluster. */
+export interface Refusal {
+  readonly message: string;
+  /** A checkpoint that the cluster accepts instead. */
+  readonly offer: string | undefined;
+  readonly skipsEvents: boolean;
+}
+
+export function refusalOf(thrown: unknown): Refusal | undefined {
+  const { code, message = '', details } = Object(thrown) as Partial<RingfoldError>;
+  if (code !== 'INVALID_CHECKPOINT' || details?.reason === undefined) return undefined;
+  return { message, offer: details.checkpoint?.toString(), skipsEvents: details.skipsEvents !== undefined };
+}
+
+/** The cluster's remedy is for subscriptions. This error names the one for a processor. */
+export function remedyFor(
+  { message, offer }: Refusal,
+  processorId: string,
+  { mustReload, isStoredHere }: { mustReload: boolean; isStoredHere: boolean },
+): EmmettError {
+  const [cause] = message.split('. ');
+  const failed = (remedy: string) =>
+    new EmmettError(`the processor ${processorId} cannot go on: ${cause}. ${remedy}`);
+  if (offer === undefined) {
+    const skip = isStoredHere
+      ? "start it once with startFrom: 'END'"
+      : "delete its checkpoint and start it once with startFrom: 'END'";
+    return failed(
+      `Check the address, and wait for a restore that is under way. To skip all stored events, ${skip}`,
+    );
+  }
+  if (mustReload) return failed('Start the consumer again: it continues at the checkpoint in the backup');
+  return failed(
+    'To continue without repeating a message, start once with consumer({ continueAfterRestore: true })',
+  );
+}
