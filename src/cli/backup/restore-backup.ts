@@ -6,7 +6,6 @@ import type { ByteRate } from './byte-rate.js';
 import { HistoryWriter, noTotals, type RestoredTotals, WRITER_COUNT } from './history-writer.js';
 import type { Backup } from './manifest.js';
 import { mergedHistories } from './merged-histories.js';
-import { checkPart } from './read-part.js';
 import type { RestoreProgress } from './restore-progress.js';
 import type { RestoreTarget } from './restore-target.js';
 
@@ -32,14 +31,12 @@ export interface RestoreOptions {
 const NOTE_INTERVAL_MS = 5000;
 
 /**
- * Restores a backup into a cluster that has no data, or only what an earlier attempt has restored. The files are checked before
- * the first event is written.
+ * Restores a backup of format 1 into a cluster that has no data, or only what an earlier attempt has restored.
  *
  * @throws INVALID_ARGUMENT when the backup is damaged, or the cluster has data
  */
 export async function restoreBackup(options: RestoreOptions): Promise<RestoredTotals> {
-  const { client, chain, progress, callOptions } = options;
-  for (const backup of chain) for (const part of backup.manifest.parts) await checkPart(backup, part);
+  const { client, progress, callOptions } = options;
   const ranges = equalKeyRanges(WRITER_COUNT);
   const begun = await progress.read();
   if (begun === undefined) await checkEmpty(client, callOptions);

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { RingfoldError } from '../../core/errors.js';
+import { Semaphore } from '../../lib/semaphore.js';
 import { deleteFile, join, readText, writeText } from './files.js';
 
 /** What decides which events are restored: it must stay the same when a restore continues. */
@@ -17,6 +18,8 @@ export type RestoreSelection = z.infer<typeof SELECTION>;
 export class RestoreProgress {
   readonly #path: string;
   readonly #selection: RestoreSelection;
+  /** A write to S3 can be slow, and must not land after a later one, or after the end. */
+  readonly #turns = new Semaphore(1);
 
   constructor(directory: string, clusterId: string, selection: RestoreSelection) {
     this.#path = join(directory, `restore-${clusterId}.json`);
@@ -44,11 +47,12 @@ export class RestoreProgress {
 
   /** @throws INVALID_ARGUMENT when the directory cannot be written to */
   async write(nextHashes: readonly number[]): Promise<void> {
-    await writeText(this.#path, `${JSON.stringify({ nextHashes, ...this.#selection })}\n`);
+    const text = `${JSON.stringify({ nextHashes, ...this.#selection })}\n`;
+    await this.#turns.run(() => writeText(this.#path, text));
   }
 
   async end(): Promise<void> {
-    await deleteFile(this.#path);
+    await this.#turns.run(() => deleteFile(this.#path));
   }
 }
 

@@ -3,19 +3,16 @@ import { type Command, Option } from 'commander';
 import { counted, printable } from '../../lib/printable.js';
 import type { RestoredTotals } from '../backup/history-writer.js';
 import type { Backup } from '../backup/manifest.js';
+import type { ClusterRestoreOptions } from '../backup/restore-cluster.js';
 import { restoreTarget } from '../backup/restore-target.js';
 import { EXIT, type ExitCode } from '../exit-codes.js';
 import { parseTime } from '../input/arguments.js';
-import { startProgress } from '../output/progress.js';
 import type { ProgramParts } from '../program-parts.js';
 import { type Session, setAction } from '../session.js';
 import { parseRate, stopsRequestsWhenInterrupted } from './backup.js';
 
-interface RestoreCommandOptions {
-  until?: Date;
+interface RestoreCommandOptions extends ClusterRestoreOptions {
   customer?: string;
-  removals?: string;
-  rate?: number;
 }
 
 export function addRestoreCommand(program: Command, parts: ProgramParts): void {
@@ -43,7 +40,9 @@ Examples:
   $ ssh storage 'cat ringfold.backup' | ringfold restore -
 
 The backup goes to the cluster at --address, which may have any number of nodes
-and partitions. If a restore breaks off, run the same command again.
+and partitions. That cluster answers no request until the restore is complete,
+and then has the accounts of the backup, unless it has its own. If a restore
+breaks off, run the same command again.
 docs/operations.md describes backups.`;
 
 async function restore(
@@ -73,43 +72,9 @@ async function restoreChain(
   chain: readonly Backup[],
 ): Promise<ExitCode> {
   if (options.customer !== undefined) return await restoreOne(session, options, chain, options.customer);
-  const { ByteRate } = await import('../backup/byte-rate.js');
-  const { RestoreProgress } = await import('../backup/restore-progress.js');
-  const { restoreBackup } = await import('../backup/restore-backup.js');
-  const { checkRemovals, readRemovals } = await import('../backup/removals-file.js');
-  const { callOptions, notes } = session;
-  const { directory } = chain.at(-1)!;
-  const untilMs = options.until?.getTime();
-  const progress = startProgress(session, 'restore', 100);
-  const startMs = performance.now();
-  try {
-    const { removals } = options;
-    const removalsDigest = removals === undefined ? null : await checkRemovals(removals);
-    const totals = await session.withClient(async (client) => {
-      const clusterId = await client.clusterId(callOptions);
-      return await restoreBackup({
-        ...{ client: restoreTarget(client, session), chain, untilMs, callOptions },
-        removals: removals === undefined ? undefined : () => readRemovals(removals),
-        progress: new RestoreProgress(directory, clusterId, { untilMs: untilMs ?? null, removalsDigest }),
-        rate: new ByteRate(options.rate ?? Number.POSITIVE_INFINITY),
-        onProgress: (share, events) => progress.update(100 * share, counted(events, 'event')),
-        onResume: () => notes.line('continuing the restore that broke off'),
-        onNoProgressFile: ({ message }) =>
-          notes.prose(`If this restore breaks off, it cannot continue: ${printable(message)}`),
-      });
-    });
-    progress.stop();
-    const seconds = ((performance.now() - startMs) / 1000).toFixed(1);
-    const { events, repeatedEvents, values, repeatedValues } = totals;
-    await session.out.line(
-      session.settings.json
-        ? JSON.stringify({ directory, ...totals, durationMs: Math.round(performance.now() - startMs) })
-        : `${counted(events + repeatedEvents, 'event')} and ${counted(values + repeatedValues, 'value')} restored to ${printable(session.settings.address)} (${seconds} s)`,
-    );
-    return EXIT.ok;
-  } finally {
-    progress.stop();
-  }
+  const { restoreCluster } = await import('../backup/restore-cluster.js');
+  await restoreCluster(session, options, chain);
+  return EXIT.ok;
 }
 
 async function restoreOne(
@@ -119,7 +84,9 @@ async function restoreOne(
   customerId: string,
 ): Promise<ExitCode> {
   const { restoreCustomer } = await import('../backup/restore-customer.js');
+  const { checkReaches } = await import('../backup/check-until.js');
   const { callOptions, settings, notes, out } = session;
+  if (until !== undefined) checkReaches(chain, until.getTime());
   const totals = await session.withClient((client) =>
     restoreCustomer({
       client: restoreTarget(client, session),

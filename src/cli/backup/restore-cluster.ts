@@ -1,0 +1,115 @@
+import type { Client } from '../../client/types.js';
+import type { FinishedRestore } from '../../core/cluster/record.js';
+import { momentText } from '../../lib/moment.js';
+import { counted, printable } from '../../lib/printable.js';
+import { startProgress } from '../output/progress.js';
+import type { Session } from '../session.js';
+import { ByteRate } from './byte-rate.js';
+import { checkUntil } from './check-until.js';
+import { noTotals, type RestoredTotals } from './history-writer.js';
+import { type Backup, ROW_FORMAT } from './manifest.js';
+import { checkPart } from './read-part.js';
+import { checkRemovals, readRemovals } from './removals-file.js';
+import { restoreBackup } from './restore-backup.js';
+import { RestoreProgress } from './restore-progress.js';
+import { type RowRestoreOptions, restoreRows } from './restore-rows.js';
+import { restoreTarget } from './restore-target.js';
+
+export interface ClusterRestoreOptions {
+  until?: Date;
+  removals?: string;
+  rate?: number;
+}
+
+interface Restored {
+  /** Undefined: an earlier run had finished the restore. */
+  readonly totals: RestoredTotals | undefined;
+  /** Undefined for a backup of format 1. */
+  readonly finished?: FinishedRestore;
+}
+
+const FORMAT_1_NOTE =
+  'This backup is of format 1. It has no accounts, so a cluster without its own is open to all until you run ' +
+  '`ringfold access grant`. It has no consumers either: they begin anew, without states and timers, and old ' +
+  'checkpoints are refused. Indexes and totals are rebuilt without the events that retention or a removal has taken. ' +
+  'Retries of earlier value writes are not recognised.';
+
+/** Restores a whole backup into a new cluster, and reports it. Every check comes before the first write. */
+export async function restoreCluster(
+  session: Session,
+  { until, removals: file, rate = Number.POSITIVE_INFINITY }: ClusterRestoreOptions,
+  chain: readonly Backup[],
+): Promise<void> {
+  const startMs = performance.now();
+  const untilMs = until?.getTime();
+  if (untilMs !== undefined) await checkUntil(chain, untilMs);
+  for (const backup of chain) for (const part of backup.manifest.parts) await checkPart(backup, part);
+  const removalsDigest = file === undefined ? null : await checkRemovals(file);
+  const removals = file === undefined ? undefined : () => readRemovals(file);
+  const restored = await session.withClient((client) =>
+    restoreWithProgress(session, client, { chain, untilMs, removals, removalsDigest, rate: new ByteRate(rate) }),
+  );
+  await report(session, chain.at(-1)!, restored, performance.now() - startMs);
+}
+
+async function restoreWithProgress(
+  session: Session,
+  client: Client,
+  what: Required<Pick<RowRestoreOptions, 'chain' | 'untilMs' | 'removals' | 'removalsDigest' | 'rate'>>,
+): Promise<Restored> {
+  const { callOptions, notes } = session;
+  const { directory, manifest } = what.chain.at(-1)!;
+  // A bar that began at once would run into the notes.
+  let progress: ReturnType<typeof startProgress> | undefined;
+  const onProgress = (share: number, events: number) => {
+    progress ??= startProgress(session, 'restore', 100);
+    progress.update(100 * share, counted(events, 'event'));
+  };
+  const onNote = (note: string) => notes.prose(printable(note));
+  try {
+    const options = { ...what, callOptions, onProgress };
+    if (manifest.format === ROW_FORMAT) return await restoreRows({ ...options, client, onNote });
+    const selection = { untilMs: what.untilMs ?? null, removalsDigest: what.removalsDigest };
+    const totals = await restoreBackup({
+      ...options,
+      client: restoreTarget(client, session),
+      progress: new RestoreProgress(directory, await client.clusterId(callOptions), selection),
+      onResume: () => onNote('continuing the restore that broke off'),
+      onNoProgressFile: ({ message }) => onNote(`If this restore breaks off, it cannot continue: ${message}`),
+    });
+    return { totals };
+  } finally {
+    progress?.stop();
+  }
+}
+
+async function report(
+  { settings, out, notes }: Session,
+  { directory, manifest }: Backup,
+  { totals, finished }: Restored,
+  durationMs: number,
+): Promise<void> {
+  const accountCount = manifest.accounts?.length ?? 0;
+  const accounts = accountCount === 0 ? 'none' : finished?.hasTakenAccounts ? 'restored' : 'kept';
+  const address = printable(settings.address);
+  if (settings.json) {
+    const result = { directory, ...(totals ?? noTotals()), accounts, wasComplete: totals === undefined };
+    await out.line(JSON.stringify({ ...result, durationMs: Math.round(durationMs) }));
+  } else if (totals === undefined) {
+    const time = momentText(finished!.atMs);
+    await out.line(`the restore of this backup to ${address} was already complete (${time}); nothing was changed`);
+  } else {
+    const events = counted(totals.events + totals.repeatedEvents, 'event');
+    const values = counted(totals.values + totals.repeatedValues, 'value');
+    await out.line(`${events} and ${values} restored to ${address} (${(durationMs / 1000).toFixed(1)} s)`);
+  }
+  const inBackup = `The backup has ${counted(accountCount, 'account')}`;
+  if (finished === undefined) await notes.prose(FORMAT_1_NOTE);
+  else if (accounts === 'kept')
+    await notes.prose(`${inBackup}, but the cluster keeps its own. The old cluster's tokens do not apply here.`);
+  else if (accounts === 'restored')
+    await notes.prose(
+      `${inBackup}, which the cluster has taken: the old cluster's tokens now apply, as they were at the backup. Set ` +
+        'RINGFOLD_TOKEN to one of them, and check `ringfold access list` for accounts that you have revoked since.',
+    );
+}

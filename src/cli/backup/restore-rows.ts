@@ -1,0 +1,101 @@
+import { createHash } from 'node:crypto';
+import { decodeFoldedState } from '../../codec/rows.js';
+import { type Account, isExpired } from '../../core/access/account.js';
+import type { CutVersion, RestoreAnswer } from '../../core/backup-restore.js';
+import { originsAfterRestore } from '../../core/cluster/origin.js';
+import type { FinishedRestore } from '../../core/cluster/record.js';
+import { RingfoldError } from '../../core/errors.js';
+import { gapsText, type ModelSummary, modelGaps } from '../../core/model/model-summary.js';
+import { assert } from '../../lib/assert.js';
+import { streamOf } from '../../partition/backup/backup-rows.js';
+import type { RestoredTotals } from './history-writer.js';
+import { type LoadOptions, loadRows, originOf, takeStep } from './load-rows.js';
+import { mergedRows } from './merged-rows.js';
+
+export interface RowRestoreOptions extends Omit<LoadOptions, 'restoreId'> {
+  /** Equal for the same removals; null without any. */
+  removalsDigest: string | null;
+  /** Prints a sentence that the user should read before anything is written. */
+  onNote: (note: string) => Promise<void>;
+}
+
+export interface RowRestore {
+  /** Undefined: an earlier run had finished the restore. */
+  readonly totals: RestoredTotals | undefined;
+  readonly finished: FinishedRestore;
+}
+
+const RESTORE_ID_LENGTH = 32;
+
+/**
+ * Restores a backup of format 2 into a cluster that is empty, or that the same restore has begun to fill.
+ * @throws INVALID_ARGUMENT when the cluster refuses the backup; then nothing was written
+ */
+export async function restoreRows(options: RowRestoreOptions): Promise<RowRestore> {
+  const { chain, untilMs, removalsDigest, onNote } = options;
+  const { manifest } = chain.at(-1)!;
+  const { accounts = [], model = [] } = manifest;
+  const restoreId = createHash('sha256')
+    .update(JSON.stringify([manifest.id, untilMs ?? null, removalsDigest]))
+    .digest('hex')
+    .slice(0, RESTORE_ID_LENGTH);
+  const target = await checkTarget(options, restoreId);
+  if (target.finished !== undefined) return { totals: undefined, finished: target.finished };
+  if (target.partitions.some(({ restoredAtIndex }) => restoredAtIndex > 0))
+    await onNote('continuing the restore that broke off');
+  for (const note of [modelNote(target.model, model), lockOutNote(accounts)])
+    if (note !== undefined) await onNote(note);
+
+  const totals = await loadRows({ ...options, restoreId });
+  const origins = originsAfterRestore(originOf(manifest, untilMs), manifest.origins);
+  const { finished } = await takeStep(options, { kind: 'finish', restoreId, accounts, origins });
+  assert(finished !== undefined, 'a node answers the last step of a restore when it is finished');
+  return { totals, finished };
+}
+
+async function checkTarget(options: RowRestoreOptions, restoreId: string): Promise<RestoreAnswer> {
+  const { client, callOptions } = options;
+  const cutVersions = await cutVersionsOf(options);
+  try {
+    return await client.restoreBackup({ kind: 'check', restoreId, cutVersions }, callOptions);
+  } catch (thrown) {
+    const error = RingfoldError.from(thrown);
+    if (error.code !== 'INVALID_CONFIGURATION' || !error.message.includes('older version')) throw error;
+    const remedy = 'This backup needs nodes of this version: update them, then run `ringfold upgrade`';
+    throw new RingfoldError(error.code, `${error.message}. ${remedy}`, { cause: error, details: error.details });
+  }
+}
+
+/** It takes a pass over the backup, but only if that has truncated streams. */
+async function cutVersionsOf({ chain, removals, untilMs }: RowRestoreOptions): Promise<CutVersion[]> {
+  if (!chain.some(({ manifest }) => manifest.parts.some(({ digests }) => digests?.cut !== undefined))) return [];
+  const versions = new Map<string, CutVersion>();
+  for await (const rows of mergedRows({ chain, removals: removals?.(), untilMs })) {
+    for (const row of rows) {
+      if (row.kind !== 'cut') continue;
+      const [{ aggregateType }, { stateVersion }] = [streamOf(row), decodeFoldedState(row.value)];
+      versions.set(`${stateVersion} ${aggregateType}`, { aggregateType, stateVersion });
+    }
+  }
+  return [...versions.values()];
+}
+
+/** Events are restored as they are, whatever the model. Views have notes of their own. */
+function modelNote(target: ModelSummary, source: ModelSummary): string | undefined {
+  const gaps = modelGaps(target, source).filter(({ index, projection }) => (index ?? projection) === undefined);
+  if (gaps.length === 0) return undefined;
+  return (
+    `Warning: the cluster that was backed up had ${gapsText(gaps)}, which this cluster's model lacks. All events are ` +
+    'restored, but calls that need those parts fail until you restart the nodes with the right --model.'
+  );
+}
+
+function lockOutNote(accounts: readonly Account[]): string | undefined {
+  const canOperate = ({ rights, tokens, commonName }: Account) =>
+    rights.operate && (commonName !== '' || tokens.some((token) => !isExpired(token, Date.now())));
+  if (accounts.length === 0 || accounts.some(canOperate)) return undefined;
+  return (
+    "Warning: the tokens of all operators in this backup have expired. If the cluster takes the backup's accounts, " +
+    'restart a node with --unlock, and run `ringfold access rotate` there.'
+  );
+}
