@@ -10,15 +10,19 @@ import { noTotals, type RestoredTotals } from './history-writer.js';
 import { type Backup, ROW_FORMAT } from './manifest.js';
 import { checkPart } from './read-part.js';
 import { checkRemovals, readRemovals } from './removals-file.js';
-import { restoreBackup } from './restore-backup.js';
+import { type RestoreOptions, restoreBackup } from './restore-backup.js';
 import { RestoreProgress } from './restore-progress.js';
-import { type RowRestoreOptions, restoreRows } from './restore-rows.js';
+import { restoreRows } from './restore-rows.js';
 import { restoreTarget } from './restore-target.js';
 
 export interface ClusterRestoreOptions {
   until?: Date;
   removals?: string;
   rate?: number;
+}
+
+interface Selection extends Pick<RestoreOptions, 'chain' | 'untilMs' | 'removals' | 'rate'> {
+  readonly removalsDigest: string | null;
 }
 
 interface Restored {
@@ -47,16 +51,18 @@ export async function restoreCluster(
   const removalsDigest = file === undefined ? null : await checkRemovals(file);
   const removals = file === undefined ? undefined : () => readRemovals(file);
   const restored = await session.withClient((client) =>
-    restoreWithProgress(session, client, { chain, untilMs, removals, removalsDigest, rate: new ByteRate(rate) }),
+    restoreWithProgress(session, client, {
+      chain,
+      untilMs,
+      removals,
+      removalsDigest,
+      rate: new ByteRate(rate),
+    }),
   );
   await report(session, chain.at(-1)!, restored, performance.now() - startMs);
 }
 
-async function restoreWithProgress(
-  session: Session,
-  client: Client,
-  what: Required<Pick<RowRestoreOptions, 'chain' | 'untilMs' | 'removals' | 'removalsDigest' | 'rate'>>,
-): Promise<Restored> {
+async function restoreWithProgress(session: Session, client: Client, what: Selection): Promise<Restored> {
   const { callOptions, notes } = session;
   const { directory, manifest } = what.chain.at(-1)!;
   // A bar that began at once would run into the notes.
@@ -97,7 +103,9 @@ async function report(
     await out.line(JSON.stringify({ ...result, durationMs: Math.round(durationMs) }));
   } else if (totals === undefined) {
     const time = momentText(finished!.atMs);
-    await out.line(`the restore of this backup to ${address} was already complete (${time}); nothing was changed`);
+    await out.line(
+      `the restore of this backup to ${address} was already complete (${time}); nothing was changed`,
+    );
   } else {
     const events = counted(totals.events + totals.repeatedEvents, 'event');
     const values = counted(totals.values + totals.repeatedValues, 'value');
@@ -106,7 +114,9 @@ async function report(
   const inBackup = `The backup has ${counted(accountCount, 'account')}`;
   if (finished === undefined) await notes.prose(FORMAT_1_NOTE);
   else if (accounts === 'kept')
-    await notes.prose(`${inBackup}, but the cluster keeps its own. The old cluster's tokens do not apply here.`);
+    await notes.prose(
+      `${inBackup}, but the cluster keeps its own. The old cluster's tokens do not apply here.`,
+    );
   else if (accounts === 'restored')
     await notes.prose(
       `${inBackup}, which the cluster has taken: the old cluster's tokens now apply, as they were at the backup. Set ` +

@@ -62,13 +62,17 @@ async function checkTarget(options: RowRestoreOptions, restoreId: string): Promi
     const error = RingfoldError.from(thrown);
     if (error.code !== 'INVALID_CONFIGURATION' || !error.message.includes('older version')) throw error;
     const remedy = 'This backup needs nodes of this version: update them, then run `ringfold upgrade`';
-    throw new RingfoldError(error.code, `${error.message}. ${remedy}`, { cause: error, details: error.details });
+    throw new RingfoldError(error.code, `${error.message}. ${remedy}`, {
+      cause: error,
+      details: error.details,
+    });
   }
 }
 
 /** It takes a pass over the backup, but only if that has truncated streams. */
 async function cutVersionsOf({ chain, removals, untilMs }: RowRestoreOptions): Promise<CutVersion[]> {
-  if (!chain.some(({ manifest }) => manifest.parts.some(({ digests }) => digests?.cut !== undefined))) return [];
+  if (!chain.some(({ manifest }) => manifest.parts.some(({ digests }) => digests?.cut !== undefined)))
+    return [];
   const versions = new Map<string, CutVersion>();
   for await (const rows of mergedRows({ chain, removals: removals?.(), untilMs })) {
     for (const row of rows) {
@@ -82,7 +86,9 @@ async function cutVersionsOf({ chain, removals, untilMs }: RowRestoreOptions): P
 
 /** Events are restored as they are, whatever the model. Views have notes of their own. */
 function modelNote(target: ModelSummary, source: ModelSummary): string | undefined {
-  const gaps = modelGaps(target, source).filter(({ index, projection }) => (index ?? projection) === undefined);
+  const gaps = modelGaps(target, source).filter(
+    ({ index, projection }) => (index ?? projection) === undefined,
+  );
   if (gaps.length === 0) return undefined;
   return (
     `Warning: the cluster that was backed up had ${gapsText(gaps)}, which this cluster's model lacks. All events are ` +

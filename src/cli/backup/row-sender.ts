@@ -26,7 +26,8 @@ export class RowSender {
   async add(rows: readonly BackupRow[]): Promise<void> {
     for (const row of rows) {
       const sizeBytes = packedSizeBytes(row);
-      if (row.hash >= this.#rangeEnd || this.#sizeBytes + sizeBytes > BATCH_BYTES_MAX) await this.#sendBatch();
+      if (row.hash >= this.#rangeEnd || this.#sizeBytes + sizeBytes > BATCH_BYTES_MAX)
+        await this.#sendBatch();
       while (row.hash >= this.#rangeEnd) this.#rangeEnd = this.#ranges.next().value.end;
       this.#batch.push(row);
       this.#sizeBytes += sizeBytes;

@@ -21,6 +21,7 @@ import type { FoundRow } from '../../ports/recoverable-storage.js';
 import type { ByteRange } from '../../ports/storage.js';
 import { foundingRecord } from '../cluster/identity.js';
 import { CLUSTER_GROUP, partitionOf } from '../partition-directory.js';
+import { finishedRestoreOf } from './found-restore.js';
 import { type Reading, type Recovery, understood } from './recovery.js';
 import type { FoundReplica, StoreLayout } from './store-layout.js';
 
@@ -227,6 +228,7 @@ export async function mendRaftRows(
   await recovery.flush();
   const { replicas, record, nextSlot, unusedSlots } = layout;
   const { divided = [] } = layout;
+  const restore = await finishedRestoreOf(recovery, layout);
   for (const replica of replicas) {
     const appliedIndex = await mendReplica(recovery, replica, founding.nodeId, record?.index ?? 0);
     if (replica.group !== CLUSTER_GROUP) {
@@ -239,8 +241,9 @@ export async function mendRaftRows(
       recovery.delete(keys.splitCopy());
       continue;
     }
-    if (record !== undefined && !isNewCluster && isDividedSo(record, divided)) continue;
-    if (record === undefined)
+    const knowsRestore = restore === record?.restore;
+    if (record !== undefined && !isNewCluster && isDividedSo(record, divided) && knowsRestore) continue;
+    if (record === undefined || (!knowsRestore && record.accounts.length === 0))
       recovery.log.warning(
         'the cluster group',
         'access control is off; if there were accounts, grant them again',
@@ -257,7 +260,7 @@ export async function mendRaftRows(
     const partitions = divided.length === 0 ? anew.partitions : divided;
     recovery.put(
       new SlotKeys(replica.slot).record(),
-      encodeClusterRecord({ ...anew, partitions, splits: [], accounts: record?.accounts ?? [] }),
+      encodeClusterRecord({ ...anew, partitions, splits: [], restore, accounts: record?.accounts ?? [] }),
     );
   }
   // The node clears them when it runs.

@@ -165,7 +165,8 @@ export class PartitionSplitter implements PartitionSplits {
   private goOn(partition: Partition, split: PartitionSplit): void {
     const replica = this.replicaOf(partition.number);
     const raft = replica?.activeLog?.raft;
-    if (raft === undefined || this.isStopped) return;
+    // A closed partition refuses the split, and a copy would double the work of the restore.
+    if (raft === undefined || this.isStopped || partition.restoration.isClosed) return;
     const { copy } = partition.splitting;
     if (copy === undefined) {
       const isVoter = raft.configuration.replicas.some(
