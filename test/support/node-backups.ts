@@ -3,6 +3,7 @@ import { mergedRows } from '../../src/cli/backup/merged-rows.js';
 import { openChain } from '../../src/cli/backup/repository.js';
 import { verifyBackup } from '../../src/cli/backup/verify-backup.js';
 import type { AdminClient } from '../../src/client/admin-types.js';
+import { CLUSTER_ADMIN_SERVICE } from '../../src/codec/cluster-admin-service.js';
 import type { BackupItem, OpenPart } from '../../src/core/backup-admin.js';
 import type { RingfoldNode } from '../../src/node/node.js';
 import type { BackupRow } from '../../src/partition/backup/backup-rows.js';
@@ -21,6 +22,7 @@ export interface BackupHooks {
 
 /** The calls of a backup without a network. `node` is asked at each call, so another one can take its place. */
 export function backupAdminOf(node: () => RingfoldNode, hooks: BackupHooks = {}): AdminClient {
+  const { beginBackup, readBackup } = CLUSTER_ADMIN_SERVICE;
   const admin: Partial<AdminClient> = {
     listMembers: () => node().admin.describeCluster(),
     listPartitions: () => node().admin.describeCluster(),
@@ -32,12 +34,12 @@ export function backupAdminOf(node: () => RingfoldNode, hooks: BackupHooks = {})
       async begin(request) {
         const moment = await node().admin.backups.begin(request, anyCall);
         await hooks.onMoment?.(moment.parts);
-        return moment;
+        return beginBackup.responseDeserialize(beginBackup.responseSerialize(moment));
       },
       async *read(request) {
         for await (const item of node().admin.backups.read(request, anyCall)) {
           await hooks.onItem?.(item, request.partition);
-          yield item;
+          yield readBackup.responseDeserialize(readBackup.responseSerialize(item));
         }
       },
       keep: (moment) => node().admin.backups.keep(moment, anyCall),

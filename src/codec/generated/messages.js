@@ -26974,7 +26974,7 @@ export const ringfold = $root.ringfold = (() => {
                         if (message.rows != null && Object.hasOwnProperty.call(message, "rows"))
                             writer.uint32(/* id 2, wireType 0 =*/16).uint64(message.rows);
                         if (message.checksum != null && Object.hasOwnProperty.call(message, "checksum"))
-                            writer.uint32(/* id 3, wireType 5 =*/29).fixed32(message.checksum);
+                            writer.uint32(/* id 3, wireType 0 =*/24).uint32(message.checksum);
                         return writer;
                     };
 
@@ -27021,7 +27021,7 @@ export const ringfold = $root.ringfold = (() => {
                                     break;
                                 }
                             case 3: {
-                                    message.checksum = reader.fixed32();
+                                    message.checksum = reader.uint32();
                                     break;
                                 }
                             default:
