@@ -6,6 +6,7 @@ import type { Session } from '../session.js';
 import { DirectoryTarget, PipeTarget } from './backup-target.js';
 import type { ByteRate } from './byte-rate.js';
 import type { Backup } from './manifest.js';
+import { recordRemovals } from './removals/ledgers.js';
 import { sinceOf } from './repository.js';
 import { takeBackup } from './take-backup.js';
 import { contentsOf } from './verify-backup.js';
@@ -18,10 +19,13 @@ export interface BackUpOptions {
   /** Only what is new since then. */
   base: Backup | undefined;
   rate: ByteRate;
+  /** The parent directory was named as a repository. */
+  isInRepository?: boolean;
 }
 
 /** Makes one backup and says so. When it fails nothing is left of it. */
-export async function backUpOnce({ session, admin, directory, base, rate }: BackUpOptions): Promise<Backup> {
+export async function backUpOnce(options: BackUpOptions): Promise<Backup> {
+  const { session, admin, directory, base, rate, isInRepository = false } = options;
   const { terminal, settings, callOptions } = session;
   const isPipe = directory === '-';
   const target = isPipe
@@ -44,6 +48,8 @@ export async function backUpOnce({ session, admin, directory, base, rate }: Back
       ? JSON.stringify({ directory, id: manifest.id, events, values, removals, sizeBytes, durationMs })
       : `${counted(events, 'event')} and ${counted(values, 'value')} backed up to ${isPipe ? 'stdout' : directory} ` +
         `(${sizeText(sizeBytes)}, ${(durationMs / 1000).toFixed(1)} s)`;
+    const onWarning = (message: string) => session.notes.line(message);
+    if (!isPipe) await recordRemovals(backup, { isInRepository, signal: session.stopped, onWarning });
     await (isPipe ? session.notes : session.out).line(text);
     return backup;
   } finally {

@@ -118,9 +118,15 @@ function coversAll(parts: readonly BackupPart[]): boolean {
 
 /** The name of a part's file, and of one that is being written. */
 export function isPartFile(name: string): boolean {
-  return /^range-[0-9a-f]{8}\.backup(\.\d+\.draft)?$/.test(name);
+  return /^range-[0-9a-f]{8}(\.\d+)?\.backup(\.\d+\.draft)?$/.test(name);
 }
 
 export function partFile(start: number): string {
   return `range-${start.toString(16).padStart(8, '0')}.backup`;
+}
+
+/** The name under which a scrub rewrites a part. A reader with an earlier manifest never finds other rows under its names. */
+export function nextPartFile({ start, file }: BackupPart): string {
+  const generation = Number(/\.(\d+)\.backup$/.exec(file)?.[1] ?? 0) + 1;
+  return partFile(start).replace('.', `.${generation}.`);
 }

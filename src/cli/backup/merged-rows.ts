@@ -28,12 +28,17 @@ import { headsWithout } from './without-removed.js';
 const PAGE_ROWS = 1024;
 const PAGE_BYTES = 256 * 1024;
 
+export interface RowMergeOptions extends MergeOptions {
+  /** Reads in place of a backup's files. It must give all rows of a hash, or none. */
+  rowsOf?: (backup: Backup, window: HashWindow | undefined) => AsyncIterable<readonly BackupRow[]>;
+}
+
 /**
  * The rows that a chain of backups stands for, in the order of their hashes. Within a hash, the commits of a stream are in
  * their order. They follow the customer's row, unless there is an `untilMs`.
  */
-export async function* mergedRows(options: MergeOptions): AsyncGenerator<readonly BackupRow[]> {
-  const { chain, removals, window, untilMs } = options;
+export async function* mergedRows(options: RowMergeOptions): AsyncGenerator<readonly BackupRow[]> {
+  const { chain, removals, window, untilMs, rowsOf = rowsInFiles } = options;
   if (chain.length === 1 && removals === undefined && untilMs === undefined)
     return yield* rowsOf(chain[0]!, window);
   const cursors = chain.map((backup) => new HashRowCursor(rowsOf(backup, window)));
@@ -63,7 +68,10 @@ export async function* mergedRows(options: MergeOptions): AsyncGenerator<readonl
   }
 }
 
-async function* rowsOf(backup: Backup, window: HashWindow | undefined): AsyncGenerator<readonly BackupRow[]> {
+async function* rowsInFiles(
+  backup: Backup,
+  window: HashWindow | undefined,
+): AsyncGenerator<readonly BackupRow[]> {
   for (const part of backup.manifest.parts) {
     if (window !== undefined && (part.end <= window.first || part.start > window.last)) continue;
     for await (const rows of readRows(backup, part, window))

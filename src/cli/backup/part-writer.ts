@@ -24,10 +24,12 @@ export interface PartContent {
   readonly removals: number;
 }
 
+type PartTarget = Pick<BackupTarget, 'begin' | 'write' | 'keep'>;
+
 /** Writes the records of one part: customers first, then views and consumers. */
 export class PartWriter {
   readonly counts = { events: 0, values: 0, removals: 0 };
-  readonly #target: BackupTarget;
+  readonly #target: PartTarget;
   readonly #moment: SnapshotMoment;
   readonly #underWay: Promise<Buffer>[] = [];
   #waiting: PartContent[] = [];
@@ -35,13 +37,13 @@ export class PartWriter {
   #sizeBytes = 0;
   #keepersOffset: number | undefined;
 
-  private constructor(target: BackupTarget, moment: SnapshotMoment) {
+  private constructor(target: PartTarget, moment: SnapshotMoment) {
     this.#target = target;
     this.#moment = moment;
   }
 
   static async begin(
-    target: BackupTarget,
+    target: PartTarget,
     { format, id }: Pick<Manifest, 'format' | 'id'>,
     moment: SnapshotMoment,
   ): Promise<PartWriter> {

@@ -7,6 +7,7 @@ import { type BackupRow, unpackRows } from '../../partition/backup/backup-rows.j
 import { type FileReader, join, openFile } from './files.js';
 import type { Backup, BackupPart } from './manifest.js';
 import { type BackupRecord, CHUNK_HEADER_BYTES, damaged, readRecord } from './records.js';
+import { readBackup } from './repository.js';
 
 const decompress = promisify(inflate);
 
@@ -47,9 +48,9 @@ export function readRows(
 }
 
 /** The records of a part's views and consumers, decompressed. A part of format 1 has none. @throws as `readPart` */
-export async function* readKeepers({ directory }: Backup, part: BackupPart): AsyncGenerator<Uint8Array> {
+export async function* readKeepers(backup: Backup, part: BackupPart): AsyncGenerator<Uint8Array> {
   if (part.keepersOffset === undefined) return;
-  const source = await openFile(join(directory, part.file), part.keepersOffset);
+  const source = await openPart(backup, part, part.keepersOffset);
   try {
     for (;;) {
       const record = await readRecord(source);
@@ -63,14 +64,14 @@ export async function* readKeepers({ directory }: Backup, part: BackupPart): Asy
 }
 
 async function* readChunks<Content>(
-  { directory, manifest }: Backup,
+  backup: Backup,
   part: BackupPart,
   decode: (bytes: Buffer) => Content,
   window: HashWindow = { first: 0, last: Number.POSITIVE_INFINITY },
 ): AsyncGenerator<Content> {
-  const source = await openFile(join(directory, part.file));
+  const source = await openPart(backup, part);
   try {
-    checkBegin(source.name, await readRecord(source), manifest.id, part);
+    checkBegin(source.name, await readRecord(source), backup.manifest.id, part);
     const ahead: Promise<Content>[] = [];
     for await (const { packed, first, last } of chunksOf(source, part)) {
       if (last < window.first) continue;
@@ -88,13 +89,27 @@ async function* readChunks<Content>(
 }
 
 /** Reads all records without a look at what they say: far quicker than to read the histories. @throws as `readPart` */
-export async function checkPart({ directory, manifest }: Backup, part: BackupPart): Promise<void> {
-  const source = await openFile(join(directory, part.file));
+export async function checkPart(backup: Backup, part: BackupPart): Promise<void> {
+  const source = await openPart(backup, part);
   try {
-    checkBegin(source.name, await readRecord(source), manifest.id, part);
+    checkBegin(source.name, await readRecord(source), backup.manifest.id, part);
     for await (const _ of chunksOf(source, part));
   } finally {
     await source.close();
+  }
+}
+
+async function openPart({ directory, manifest }: Backup, part: BackupPart, offset = 0): Promise<FileReader> {
+  try {
+    return await openFile(join(directory, part.file), offset);
+  } catch (cause) {
+    const now = (await readBackup(directory).catch(() => undefined))?.manifest;
+    if (now?.id !== manifest.id || now.parts.some(({ file }) => file === part.file)) throw cause;
+    throw new RingfoldError(
+      'DATA_DIRECTORY_IN_USE',
+      `\`ringfold backup scrub\` has rewritten ${directory} meanwhile. The backup is good: run the same command again`,
+      { cause },
+    );
   }
 }
 

@@ -14,6 +14,7 @@ import type { Backup } from './manifest.js';
 import { pause } from './pause.js';
 import { isRegular, regularName } from './regular-name.js';
 import { chainIn, readRepository, startOf } from './repository.js';
+import { scrubAndReport } from './scrub/scrub-and-report.js';
 
 export interface RegularBackupOptions {
   session: Session;
@@ -23,6 +24,8 @@ export interface RegularBackupOptions {
   everyMs: number;
   /** Undefined: all are kept. */
   keepMs: number | undefined;
+  /** The age from which removals are erased from the backups. Undefined: never. */
+  scrubAfterMs: number | undefined;
   rate: ByteRate;
 }
 
@@ -65,9 +68,9 @@ class Schedule {
     this.#options = options;
   }
 
-  /** Makes a backup if one is due, and deletes old ones. Returns when the next one is due. */
+  /** Makes a backup if one is due, deletes old ones, and scrubs. Returns when the next one is due. */
   async runRound(): Promise<number> {
-    const { session, directory, everyMs } = this.#options;
+    const { session, directory, everyMs, scrubAfterMs: ageMs } = this.#options;
     const startedAtMs = Date.now();
     const dueAtMs = await this.#reportingFailure('no backup', async () => {
       await makeDirectory(directory);
@@ -83,6 +86,11 @@ class Schedule {
         (lock) => this.#runLocked(lock),
       );
     });
+    // Removals also become due while the cluster is away.
+    if (ageMs !== undefined)
+      await this.#reportingFailure('no scrub', () =>
+        scrubAndReport({ session, location: directory, ageMs, isRegular: true }),
+      );
     return dueAtMs ?? startedAtMs + everyMs;
   }
 
@@ -131,12 +139,12 @@ class Schedule {
     const { session, admin, rate } = this.#options;
     const directory = join(this.#options.directory, regularName(Date.now()));
     try {
-      return await backUpOnce({ session, admin, directory, base, rate });
+      return await backUpOnce({ session, admin, directory, base, rate, isInRepository: true });
     } catch (thrown) {
       const { message, details } = RingfoldError.from(thrown);
       if (base === undefined || details.cannotContinue === undefined) throw thrown;
       await this.#note(`${message.replace(/[.;] make a full backup.*$/i, '')}. Making a full backup`);
-      return await backUpOnce({ session, admin, directory, base: undefined, rate });
+      return await backUpOnce({ session, admin, directory, base: undefined, rate, isInRepository: true });
     }
   }
 

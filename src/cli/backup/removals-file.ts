@@ -1,6 +1,11 @@
+/**
+ * The list that `ringfold removals` writes: lines of an export, in the order of their hashes. The first line also has a
+ * field `begin` and the last one a field `end`, so that a program that reads removals line by line meets no other line
+ * unless the list is empty. Lists of earlier releases have neither field.
+ */
 import { createHash } from 'node:crypto';
 import { createReadStream } from 'node:fs';
-import { createInterface } from 'node:readline';
+import { z } from 'zod';
 import type { AdminClient } from '../../client/admin-types.js';
 import { decodeHistories } from '../../client/encoded-histories.js';
 import type { CallOptions } from '../../client/types.js';
@@ -8,18 +13,56 @@ import type { CustomerHistory } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { HASH_SPACE_SIZE } from '../../core/hash.js';
 import { linesOf, parseHistoryLine } from '../histories/history-lines.js';
+import { LineReader, type Line as TextLine } from '../input/line-reader.js';
 import { fileError } from '../input/text-file.js';
 import { beforeNextAttempt } from './before-next-attempt.js';
+import { LINE_BYTES_MAX } from './removals/removal.js';
+import { Scratch, withScratch } from './removals/scratch.js';
 
-/** Of a partition that is split or loses its node meanwhile. */
+/** A partition may be split or lose its node meanwhile. */
 const ATTEMPTS_MAX = 5;
 
-/** What was removed in a cluster, in the order of hashes. What is told when an answer breaks off may come twice. */
+const LINE = z.strictObject({
+  removed: z.unknown().optional(),
+  begin: z.object({ clusterId: z.string() }).optional(),
+  end: z.object({ count: z.int().min(0), checksum: z.string() }).optional(),
+});
+
+type Line = z.infer<typeof LINE>;
+
+/** The list of a cluster's removals. It gets its end mark only if all of it was read from the same cluster. */
 export async function* removalLines(admin: AdminClient, callOptions: CallOptions): AsyncGenerator<string> {
+  const { clusterId } = await admin.listPartitions(callOptions);
+  const checksum = createHash('sha256');
+  let count = 0;
+  let line: Line = { begin: { clusterId } };
+  for await (const text of unmarkedLines(admin, clusterId, callOptions)) {
+    if (count++ > 0) {
+      yield JSON.stringify(line);
+      line = {};
+    }
+    line = { ...JSON.parse(text), ...line };
+    checksum.update(JSON.stringify(line.removed));
+  }
+  yield JSON.stringify({ ...line, end: { count, checksum: checksum.digest('hex') } });
+}
+
+/** After an answer broke off, some lines may come twice. */
+async function* unmarkedLines(
+  admin: AdminClient,
+  clusterId: string,
+  callOptions: CallOptions,
+): AsyncGenerator<string> {
   let reached = 0;
-  for (let [start, attempt] = [0, 1]; start < HASH_SPACE_SIZE; ) {
+  for (let [start, attempt] = [0, 1]; ; ) {
     try {
-      const { partitions } = await admin.listPartitions(callOptions);
+      const { partitions, clusterId: now } = await admin.listPartitions(callOptions);
+      if (now !== clusterId)
+        throw new RingfoldError(
+          'INVALID_ARGUMENT',
+          'another cluster answers at this address now, so the list is incomplete. Check the address',
+        );
+      if (start === HASH_SPACE_SIZE) return;
       const { partition } = partitions.find((row) => row.start <= start && start < row.end)!;
       let end = start;
       for await (const { moment, histories } of admin.snapshot({
@@ -41,43 +84,105 @@ export async function* removalLines(admin: AdminClient, callOptions: CallOptions
   }
 }
 
-/** Before anything is restored. @returns a digest of the file's content @throws INVALID_ARGUMENT */
-export async function checkRemovals(path: string): Promise<string> {
-  for await (const _ of readRemovals(path));
-  const hash = createHash('sha256');
-  for await (const chunk of createReadStream(path)) hash.update(chunk);
-  return hash.digest('hex');
+export interface RemovalsFile {
+  /** Undefined for a list of an earlier release, which has no marks. */
+  readonly clusterId: string | undefined;
+  readonly checksum: string;
+  /** Reads a copy, so the file may change meanwhile. */
+  read(): AsyncGenerator<CustomerHistory>;
 }
 
-/** What `ringfold removals` has written, in the order of hashes. @throws INVALID_ARGUMENT */
-export async function* readRemovals(path: string): AsyncGenerator<CustomerHistory> {
-  const lines = createInterface({ input: createReadStream(path), crlfDelay: Number.POSITIVE_INFINITY });
-  let lineNumber = 0;
-  let lastHash = 0;
-  try {
-    for await (const line of lines) {
-      lineNumber++;
-      if (line.trim() === '') continue;
-      const history = parseHistoryLine(line);
-      const isRemoval = history !== undefined && history.events.length === 0 && history.values === undefined;
-      if (!isRemoval)
-        throw invalidLine(path, lineNumber, 'it is no removal as `ringfold removals` writes them');
-      if (history.customerHash < lastHash)
-        throw invalidLine(
-          path,
-          lineNumber,
-          'it is not in order; use the file as `ringfold removals` wrote it',
-        );
-      lastHash = history.customerHash;
-      yield history;
-    }
-  } catch (thrown) {
+/** @throws INVALID_ARGUMENT if the file is empty, cut short, changed, or no such list */
+export async function openRemovalsFile(path: string, scratch: Scratch): Promise<RemovalsFile> {
+  const check = new ListCheck(path);
+  const checked = async function* () {
+    for await (const lines of new LineReader(createReadStream(path), LINE_BYTES_MAX))
+      yield* lines.flatMap((line) => check.add(line) ?? []);
+  };
+  const lines = await scratch.keep(checked()).catch((thrown: unknown) => {
     throw fileError(path, thrown);
-  } finally {
-    lines.close();
+  });
+  return {
+    ...check.finish(),
+    async *read() {
+      for await (const line of lines) yield parseHistoryLine(line)!;
+    },
+  };
+}
+
+class ListCheck {
+  readonly #path: string;
+  readonly #checksum = createHash('sha256');
+  #count = 0;
+  #lastHash = 0;
+  #begin: Line['begin'];
+  #end: Line['end'];
+
+  constructor(path: string) {
+    this.#path = path;
+  }
+
+  /** Returns the line's removal without the marks, if it has one. */
+  add({ text, number, terminated }: TextLine): string | undefined {
+    if (text.trim() === '') return undefined;
+    const invalid = (reason = 'it is no removal as `ringfold removals` writes them') =>
+      new RingfoldError('INVALID_ARGUMENT', `${this.#path}, line ${number}: ${reason}`);
+    const disorder = () => invalid('it is not in order; use the file as `ringfold removals` wrote it');
+    const line = parseLine(text);
+    if (line === undefined && !terminated && text.startsWith('{'))
+      throw this.#incomplete(`was cut short in line ${number}`);
+    if (line === undefined || Object.keys(line).length === 0) throw invalid();
+    const hasBegun = this.#begin !== undefined || this.#count > 0;
+    if (this.#end !== undefined || (line.begin !== undefined && hasBegun)) throw disorder();
+    this.#begin ??= line.begin;
+    this.#end = line.end;
+    if (line.removed === undefined) return undefined;
+    const unmarked = JSON.stringify({ removed: line.removed });
+    const history = parseHistoryLine(unmarked);
+    if (history === undefined) throw invalid();
+    if (history.customerHash < this.#lastHash) throw disorder();
+    this.#lastHash = history.customerHash;
+    this.#checksum.update(JSON.stringify(line.removed));
+    this.#count++;
+    return unmarked;
+  }
+
+  finish(): Omit<RemovalsFile, 'read'> {
+    const [begin, end, checksum] = [this.#begin, this.#end, this.#checksum.digest('hex')];
+    if (begin === undefined && this.#count === 0)
+      throw this.#incomplete('is empty, as it is after `ringfold removals` has failed');
+    if (begin !== undefined && end === undefined) throw this.#incomplete('was cut short: it has no end mark');
+    if (end !== undefined && (begin === undefined || end.count !== this.#count || end.checksum !== checksum))
+      throw this.#incomplete('was changed: its lines do not match its end mark');
+    return { clusterId: begin?.clusterId, checksum };
+  }
+
+  #incomplete(what: string): RingfoldError {
+    return new RingfoldError(
+      'INVALID_ARGUMENT',
+      `${this.#path} ${what}. Removed customers would come back. Use a complete list, or leave out --removals to apply ` +
+        'only the removals that the backups know',
+    );
   }
 }
 
-function invalidLine(path: string, lineNumber: number, reason: string): RingfoldError {
-  return new RingfoldError('INVALID_ARGUMENT', `${path}, line ${lineNumber}: ${reason}`);
+function parseLine(text: string): Line | undefined {
+  try {
+    return LINE.parse(JSON.parse(text));
+  } catch {
+    return undefined;
+  }
+}
+
+export async function checkRemovals(path: string): Promise<string> {
+  return await withScratch(async (scratch) => (await openRemovalsFile(path, scratch)).checksum);
+}
+
+export async function* readRemovals(path: string): AsyncGenerator<CustomerHistory> {
+  const scratch = new Scratch();
+  try {
+    yield* (await openRemovalsFile(path, scratch)).read();
+  } finally {
+    await scratch.close();
+  }
 }

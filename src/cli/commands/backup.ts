@@ -12,11 +12,13 @@ import { startProgress } from '../output/progress.js';
 import type { ProgramParts } from '../program-parts.js';
 import { type Session, setAction } from '../session.js';
 import { addListCommand } from './backup-list.js';
+import { addScrubCommand, parseAge } from './backup-scrub.js';
 
 interface BackupCommandOptions extends ControlOptions {
   since?: string;
   every?: number;
   keep?: number;
+  scrubAfter?: number;
   rate?: number;
 }
 
@@ -24,7 +26,7 @@ interface BackupCommandOptions extends ControlOptions {
 export function addBackupCommand(program: Command, parts: ProgramParts): void {
   const backup = program
     .command('backup')
-    .description('Back up a running cluster, or list and check backups.')
+    .description('Back up a running cluster, or list, check and scrub backups.')
     .argument('<directory>', 'new directory, s3://bucket/prefix, or - for stdout');
   stopsRequestsWhenInterrupted(backup, parts);
   addControlOption(backup)
@@ -35,6 +37,11 @@ export function addBackupCommand(program: Command, parts: ProgramParts): void {
       parseEvery,
     )
     .addOption(new Option('--keep <duration>', 'with --every: delete older backups').argParser(parseInterval))
+    .option(
+      '--scrub-after <duration>',
+      'with --every: erase customers from the backups this long after their removal',
+      parseAge,
+    )
     .option('--rate <size>', 'read at most this much per second, like 20MiB', parseRate)
     .addHelpText('after', EXAMPLES);
   setAction<BackupCommandOptions, [string]>(backup, parts, (session, options, directory) => {
@@ -44,6 +51,7 @@ export function addBackupCommand(program: Command, parts: ProgramParts): void {
   });
 
   addListCommand(backup, parts);
+  addScrubCommand(backup, parts);
 
   const verify = backup
     .command('verify')
@@ -66,7 +74,7 @@ Examples:
   $ ringfold backup monday
   $ ringfold backup tuesday --since monday
   $ ringfold backup /backups --every 1h --keep 7d
-  $ ringfold backup s3://backups/shop --every 1h --keep 7d
+  $ ringfold backup s3://backups/shop --every 1h --keep 30d --scrub-after 7d
   $ ringfold backup - | ssh storage 'cat > ringfold.backup'
   $ ringfold backup list /backups
   $ ringfold backup verify tuesday
@@ -113,7 +121,7 @@ async function backUp(
   admin: AdminClient,
   directory: string,
 ): Promise<ExitCode> {
-  const { since, every, keep, rate: bytesPerSecond = Number.POSITIVE_INFINITY } = options;
+  const { since, every, keep, scrubAfter, rate: bytesPerSecond = Number.POSITIVE_INFINITY } = options;
   const isPipe = directory === '-';
   if (isPipe && (since ?? every) !== undefined)
     throw new RingfoldError('INVALID_ARGUMENT', '--since and --every need a directory to write to');
@@ -124,6 +132,11 @@ async function backUp(
     );
   if (keep !== undefined && every === undefined)
     throw new RingfoldError('INVALID_ARGUMENT', '--keep needs --every');
+  if (scrubAfter !== undefined && every === undefined)
+    throw new RingfoldError(
+      'INVALID_ARGUMENT',
+      '--scrub-after needs --every. To scrub once, run `ringfold backup scrub`',
+    );
   if (isPipe && session.terminal.stdout.isTTY)
     throw new RingfoldError(
       'INVALID_ARGUMENT',
@@ -134,7 +147,15 @@ async function backUp(
   const rate = new ByteRate(bytesPerSecond);
   if (every !== undefined) {
     const { backUpRegularly } = await import('../backup/regular-backups.js');
-    return await backUpRegularly({ session, admin, directory, everyMs: every, keepMs: keep, rate });
+    return await backUpRegularly({
+      session,
+      admin,
+      directory,
+      everyMs: every,
+      keepMs: keep,
+      scrubAfterMs: scrubAfter,
+      rate,
+    });
   }
   const { openBackup } = await import('../backup/repository.js');
   const { backUpOnce } = await import('../backup/back-up-once.js');

@@ -20,7 +20,10 @@ Examples:
   $ ringfold removals > removals.jsonl
   $ ringfold restore monday --removals removals.jsonl
 
-The list names removed customers by a digest of their ids.`;
+The list names removed customers by a digest of their ids. Its last line has an
+end mark, and a restore refuses a list that is empty or cut short. A directory
+of backups keeps such a ledger by itself; the list adds what was removed after
+the last backup.`;
 
 async function listRemovals(session: Session, admin: AdminClient): Promise<ExitCode> {
   const { removalLines } = await import('../backup/removals-file.js');

@@ -1,0 +1,103 @@
+import { decodeCustomerRecord } from '../../../codec/rows.js';
+import type { CustomerHistory } from '../../../core/customer-store.js';
+import type { CustomerRecord } from '../../../core/stream/records.js';
+import { hexText } from '../../../lib/bytes.js';
+import type { BackupRow } from '../../../partition/backup/backup-rows.js';
+import { digestOfRow } from '../customer-heads.js';
+import { type Backup, HISTORY_FORMAT } from '../manifest.js';
+import { mergedHistories } from '../merged-histories.js';
+import { mergedRows } from '../merged-rows.js';
+import { HashLookup, type RemovedCustomer, type RemovedCustomers } from './removal.js';
+import type { Kept } from './scratch.js';
+import { checkNotStopped } from './tombstones.js';
+
+/** Selects the customers of whom a restore of the chain would bring back removed events or values. */
+export async function* affectedCustomers(
+  chain: readonly Backup[],
+  removed: Kept<RemovedCustomer>,
+  signal: AbortSignal,
+): AsyncGenerator<RemovedCustomer> {
+  if (removed.isEmpty) return;
+  const pages = async function* <Page>(source: AsyncIterable<Page>) {
+    for await (const page of source) {
+      checkNotStopped(signal);
+      yield page;
+    }
+  };
+  yield* chain.at(-1)!.manifest.format === HISTORY_FORMAT
+    ? affectedInHistories(pages(mergedHistories({ chain })), new HashLookup(removed), takesFromHistory)
+    : affectedInRows(pages(mergedRows({ chain })), removed);
+}
+
+export function affectedInRows(
+  pages: AsyncIterable<readonly BackupRow[]>,
+  removed: RemovedCustomers,
+): AsyncGenerator<RemovedCustomer> {
+  const customerRows = async function* () {
+    for await (const rows of pages) yield* rows.filter(({ kind }) => kind === 'customer');
+  };
+  return affected(
+    customerRows(),
+    new HashLookup(removed),
+    (row) => row.hash,
+    (customer, row) =>
+      customer.digest === digestOfRow(row) && takesFromRecord(customer, decodeCustomerRecord(row.value)),
+  );
+}
+
+export function affectedInHistories(
+  histories: AsyncIterable<CustomerHistory>,
+  lookup: HashLookup<RemovedCustomer>,
+  isAffected: (customer: RemovedCustomer, history: CustomerHistory) => boolean,
+): AsyncGenerator<RemovedCustomer> {
+  return affected(
+    histories,
+    lookup,
+    (history) => history.customerHash,
+    (customer, history) =>
+      customer.digest === hexText(history.customerDigest) && isAffected(customer, history),
+  );
+}
+
+/** Yields each customer once, in the order of the removals. */
+async function* affected<Item>(
+  items: AsyncIterable<Item>,
+  lookup: HashLookup<RemovedCustomer>,
+  hashOf: (item: Item) => number,
+  isAffected: (customer: RemovedCustomer, item: Item) => boolean,
+): AsyncGenerator<RemovedCustomer> {
+  let candidates: readonly RemovedCustomer[] = [];
+  const found = new Set<RemovedCustomer>();
+  for await (const item of items) {
+    const next = await lookup.at(hashOf(item));
+    if (next !== candidates && found.size > 0) yield* candidates.filter((customer) => found.delete(customer));
+    candidates = next;
+    for (const customer of candidates) if (isAffected(customer, item)) found.add(customer);
+  }
+  yield* candidates.filter((customer) => found.has(customer));
+}
+
+export function takesFromHistory(customer: RemovedCustomer, history: CustomerHistory): boolean {
+  const { events, values = [], earlierStates = [] } = history;
+  return (
+    [...events, ...earlierStates].some((one) => takesEvent(customer, one.aggregateType, one.revision)) ||
+    values.some(({ version }) => takesValue(customer, version))
+  );
+}
+
+function takesFromRecord(customer: RemovedCustomer, { streams, values }: CustomerRecord): boolean {
+  return (
+    streams.some((head) => takesEvent(customer, head.aggregateType, head.firstRevision)) ||
+    values.some(({ version }) => takesValue(customer, version))
+  );
+}
+
+export function takesEvent({ streams }: RemovedCustomer, aggregateType: string, revision: number): boolean {
+  return streams.some(
+    ({ aggregate, lastRevision }) => aggregate === aggregateType && revision <= lastRevision,
+  );
+}
+
+export function takesValue({ values }: RemovedCustomer, version: number): boolean {
+  return values.some(({ lastVersion }) => version <= lastVersion);
+}

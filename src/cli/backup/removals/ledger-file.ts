@@ -1,0 +1,149 @@
+/** A ledger is a file of JSON lines: a header, one line for each removed customer, and an end mark with a checksum. */
+import { createHash } from 'node:crypto';
+import { z } from 'zod';
+import { RingfoldError } from '../../../core/errors.js';
+import { LineReader } from '../../input/line-reader.js';
+import { createFile, join, kindOf, openFile } from '../files.js';
+import { LINE_BYTES_MAX, REMOVED_CUSTOMER, type RemovedCustomer } from './removal.js';
+import type { Kept, Scratch } from './scratch.js';
+
+const LEDGER_FORMAT = 1;
+const PAGE_BYTES = 256 * 1024;
+
+const HEADER = z.object({
+  /** The clusters that this one was restored from, the newest first. */
+  origins: z.array(z.object({ clusterId: z.string(), restoredAtMs: z.int() })),
+  /** The moment of the cluster's newest backup, also after that was deleted. */
+  backedUpAtMs: z.int(),
+  /** The backups in the repository whose removals the ledger has. */
+  backupIds: z.array(z.string()),
+  /** Fingerprints of the backups that a scrub has finished, with the removals that were due for them. */
+  scrubbed: z.array(z.string()),
+});
+
+export type LedgerHeader = z.infer<typeof HEADER>;
+
+export interface Ledger extends LedgerHeader {
+  readonly clusterId: string;
+  readonly customers: Kept<RemovedCustomer>;
+}
+
+export function ledgerFile(repository: string, clusterId: string): string {
+  return join(repository, `removals-${encodeURIComponent(clusterId)}.ledger`);
+}
+
+/** Returns undefined for the name of any other file. */
+export function clusterOfLedger(name: string): string | undefined {
+  return /^removals-([\w.-]+)\.ledger$/.exec(name)?.[1];
+}
+
+/** Returns undefined if there is none. @throws STORAGE_DAMAGED */
+export async function readLedger(
+  repository: string,
+  clusterId: string,
+  scratch: Scratch,
+): Promise<Ledger | undefined> {
+  const file = ledgerFile(repository, clusterId);
+  if ((await kindOf(file)) === undefined) return undefined;
+  let header: LedgerHeader | undefined;
+  const checked = async function* (): AsyncGenerator<RemovedCustomer> {
+    const checksum = createHash('sha256');
+    let [count, hasEnded] = [0, false];
+    for await (const text of linesOf(file)) {
+      if (hasEnded) throw damagedLedger(file, 'has lines after its end mark');
+      if (header === undefined) header = parseHeader(file, text, clusterId);
+      else if (text.startsWith('{"end":')) {
+        if (text !== endMark(count, checksum.copy().digest('hex'))) throw damagedLedger(file);
+        hasEnded = true;
+      } else {
+        yield parseLine(file, text, REMOVED_CUSTOMER);
+        count++;
+      }
+      checksum.update(`${text}\n`);
+    }
+    if (!hasEnded) throw damagedLedger(file, 'was cut short');
+  };
+  const customers = await scratch.keep(checked());
+  return { ...header!, clusterId, customers };
+}
+
+/** Reads the first line alone, without checking the checksum. @throws STORAGE_DAMAGED */
+export async function readLedgerHeader(repository: string, clusterId: string): Promise<LedgerHeader> {
+  const file = ledgerFile(repository, clusterId);
+  for await (const text of linesOf(file)) return parseHeader(file, text, clusterId);
+  throw damagedLedger(file, 'was cut short');
+}
+
+/** Replaces the ledger in one step. @param beforeCommit may throw, which keeps the earlier ledger */
+export async function writeLedger(
+  repository: string,
+  { customers, clusterId, ...header }: Ledger,
+  beforeCommit: () => Promise<void>,
+): Promise<void> {
+  const writer = await createFile(ledgerFile(repository, clusterId));
+  try {
+    const checksum = createHash('sha256');
+    let text = `${JSON.stringify({ format: LEDGER_FORMAT, clusterId, ...header })}\n`;
+    let count = 0;
+    for await (const customer of customers) {
+      text += `${JSON.stringify(customer)}\n`;
+      count++;
+      if (text.length < PAGE_BYTES) continue;
+      checksum.update(text);
+      await writer.write(Buffer.from(text));
+      text = '';
+    }
+    await writer.write(Buffer.from(`${text}${endMark(count, checksum.update(text).digest('hex'))}\n`));
+    await beforeCommit();
+    await writer.commit();
+  } finally {
+    await writer.discard();
+  }
+}
+
+function endMark(count: number, checksum: string): string {
+  return JSON.stringify({ end: { count, checksum } });
+}
+
+async function* linesOf(file: string): AsyncGenerator<string> {
+  const source = await openFile(file);
+  const pages = async function* () {
+    for (let page = await source.read(PAGE_BYTES); page.length > 0; page = await source.read(PAGE_BYTES))
+      yield page;
+  };
+  try {
+    for await (const lines of new LineReader(pages(), LINE_BYTES_MAX))
+      for (const { text } of lines) yield text;
+  } finally {
+    await source.close();
+  }
+}
+
+function parseHeader(file: string, text: string, clusterId: string): LedgerHeader {
+  const found = parseLine(file, text, z.object({ format: z.int(), clusterId: z.string() }));
+  if (found.format > LEDGER_FORMAT)
+    throw new RingfoldError(
+      'INVALID_ARGUMENT',
+      `${file} was written by a later version of Ringfold: use that version`,
+    );
+  if (found.clusterId !== clusterId)
+    throw damagedLedger(file, 'belongs to another cluster than its name says');
+  return parseLine(file, text, HEADER);
+}
+
+function parseLine<Value>(file: string, text: string, schema: z.ZodType<Value>): Value {
+  try {
+    return schema.parse(JSON.parse(text));
+  } catch {
+    throw damagedLedger(file);
+  }
+}
+
+function damagedLedger(file: string, what = 'is damaged'): RingfoldError {
+  return new RingfoldError(
+    'STORAGE_DAMAGED',
+    `the ledger ${file} ${what}. Replace it with a copy, or delete it: then the removals that the backups beside it ` +
+      'know still count, and the next backup or scrub writes it again',
+    { details: { backup: file } },
+  );
+}

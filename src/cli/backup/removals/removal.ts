@@ -1,0 +1,213 @@
+/** Removals as a repository knows them. Every sequence here is in the order of hashes, and then of digests. */
+import { z } from 'zod';
+import type { CustomerHistory } from '../../../core/customer-store.js';
+import { hexText } from '../../../lib/bytes.js';
+import type { Backup } from '../manifest.js';
+
+/** @limit command Size of one line in a ledger or a list of removals. */
+export const LINE_BYTES_MAX = 16 * 1024 * 1024;
+
+const count = z.int().min(0);
+
+const TIMES = {
+  /** The time of the audit, or else `seenAtMs`. */
+  removedAtMs: z.int(),
+  /** The moment of the first backup that had it, by the cluster's clock. */
+  seenAtMs: z.int(),
+};
+
+const REMOVED_STREAM = z.object({
+  aggregate: z.string(),
+  lastRevision: count,
+  lastRecordedAtMs: z.int(),
+  audit: z.object({ actor: z.string(), atMs: z.int() }).optional(),
+  ...TIMES,
+});
+
+/** The removal of a whole customer also takes the values up to a version. */
+const REMOVED_VALUES = z.object({
+  lastVersion: count,
+  /** It happened before a restore made this cluster. */
+  isInherited: z.literal(true).optional(),
+  ...TIMES,
+});
+
+/** A customer who came back and was removed again has several removals, since each is due for a scrub at its own time. */
+export const REMOVED_CUSTOMER = z.object({
+  hash: count,
+  /** In hexadecimal. The id is never stored. */
+  digest: z.hex(),
+  streams: z.array(REMOVED_STREAM),
+  values: z.array(REMOVED_VALUES),
+});
+
+export type RemovedCustomer = z.infer<typeof REMOVED_CUSTOMER>;
+export type Removal = z.infer<typeof REMOVED_STREAM> | z.infer<typeof REMOVED_VALUES>;
+export type RemovedCustomers = AsyncIterable<RemovedCustomer>;
+
+function compareCustomers(one: RemovedCustomer, other: RemovedCustomer): number {
+  return one.hash - other.hash || Number(one.digest > other.digest) - Number(one.digest < other.digest);
+}
+
+/** Returns the removals of both. A removal that both have keeps the times of `known`. */
+export async function* union(
+  known: RemovedCustomers,
+  found: RemovedCustomers,
+): AsyncGenerator<RemovedCustomer> {
+  const rest = known[Symbol.asyncIterator]();
+  let next = await rest.next();
+  for await (const customer of found) {
+    for (; !next.done && compareCustomers(next.value, customer) < 0; next = await rest.next())
+      yield next.value;
+    if (next.done || compareCustomers(next.value, customer) > 0) {
+      yield joined({ ...customer, streams: [], values: [] }, customer);
+      continue;
+    }
+    yield joined(next.value, customer);
+    next = await rest.next();
+  }
+  for (; !next.done; next = await rest.next()) yield next.value;
+}
+
+function joined(known: RemovedCustomer, found: RemovedCustomer): RemovedCustomer {
+  const streams = found.streams.filter(
+    ({ aggregate, lastRevision }) =>
+      !known.streams.some((one) => one.aggregate === aggregate && one.lastRevision === lastRevision),
+  );
+  // Values have no audit. They went with the last of the streams that the same backup was the first to lack.
+  const timeOf = ({ seenAtMs, removedAtMs }: Removal) => {
+    const times = streams.filter((one) => one.seenAtMs === seenAtMs).map((one) => one.removedAtMs);
+    return times.length === 0 ? removedAtMs : Math.max(...times);
+  };
+  const values = found.values
+    .filter(({ lastVersion }) => !known.values.some((one) => one.lastVersion === lastVersion))
+    .map((removal) => ({ ...removal, removedAtMs: timeOf(removal) }));
+  return { ...known, streams: [...known.streams, ...streams], values: [...known.values, ...values] };
+}
+
+/** Leaves out the other removals, and the customers who then have none. */
+export async function* select(
+  customers: RemovedCustomers,
+  isWanted: (removal: Removal, hash: number) => boolean,
+): AsyncGenerator<RemovedCustomer> {
+  for await (const customer of customers) {
+    const streams = customer.streams.filter((removal) => isWanted(removal, customer.hash));
+    const values = customer.values.filter((removal) => isWanted(removal, customer.hash));
+    if (streams.length + values.length > 0) yield { ...customer, streams, values };
+  }
+}
+
+/**
+ * Selects the removals that were first seen after a backup. A later backup has the last word: it knows the removal, or
+ * shows that the data was brought back on purpose.
+ */
+export function newerThan({ manifest }: Backup, customers: RemovedCustomers): RemovedCustomers {
+  const moments = manifest.parts.map(({ end, takenAt }) => ({ end, takenAtMs: Date.parse(takenAt) }));
+  let at = 0;
+  return select(customers, ({ seenAtMs }, hash) => {
+    while (at < moments.length - 1 && hash >= moments[at]!.end) at++;
+    return moments[at]!.takenAtMs < seenAtMs;
+  });
+}
+
+/** Returns the last removal of each stream and of the values. */
+export function historyOf({ hash, digest, streams, values }: RemovedCustomer): CustomerHistory {
+  const named = { customerId: '', customerHash: hash, customerDigest: Buffer.from(digest, 'hex') };
+  const byRevision = streams.toSorted((one, other) => one.lastRevision - other.lastRevision);
+  const latest = new Map(byRevision.map((stream) => [stream.aggregate, stream]));
+  const removals = [...latest.values()].map(({ aggregate, lastRevision, lastRecordedAtMs, audit }) => ({
+    ...{ ...named, aggregateType: aggregate, lastRevision, lastRecordedAtMs },
+    ...(audit && { audit }),
+  }));
+  return {
+    ...{ ...named, removals, removedAppends: [], events: [] },
+    ...(values.length > 0 && { removedValueVersion: Math.max(...values.map((one) => one.lastVersion)) }),
+  };
+}
+
+export async function* historiesOfRemoved(customers: RemovedCustomers): AsyncGenerator<CustomerHistory> {
+  for await (const customer of customers) yield historyOf(customer);
+}
+
+export async function countOf(customers: RemovedCustomers): Promise<number> {
+  let count = 0;
+  for await (const _ of customers) count++;
+  return count;
+}
+
+/** Looks up items that are in the order of their hashes. */
+export class HashLookup<Item extends { readonly hash: number }> {
+  readonly #rest: AsyncIterator<Item>;
+  #next: IteratorResult<Item> | undefined;
+  #hash = -1;
+  #found: Item[] = [];
+
+  constructor(items: AsyncIterable<Item>) {
+    this.#rest = items[Symbol.asyncIterator]();
+  }
+
+  /** Returns the items of a hash. No call may ask for a lower hash than an earlier one. */
+  async at(hash: number): Promise<readonly Item[]> {
+    if (hash === this.#hash) return this.#found;
+    [this.#hash, this.#found] = [hash, []];
+    this.#next ??= await this.#rest.next();
+    for (; !this.#next.done && this.#next.value.hash <= hash; this.#next = await this.#rest.next())
+      if (this.#next.value.hash === hash) this.#found.push(this.#next.value);
+    return this.#found;
+  }
+
+  /** Returns the lowest hash from `first` on that has an item, or Infinity. It counts as a call for that hash. */
+  async firstFrom(first: number): Promise<number> {
+    if ((await this.at(first)).length > 0) return first;
+    return this.#next!.done ? Number.POSITIVE_INFINITY : this.#next!.value.hash;
+  }
+}
+
+/** Leaves out the removals that `known` has as well, or has a later one for. */
+export async function* without(
+  customers: RemovedCustomers,
+  known: RemovedCustomers,
+): AsyncGenerator<RemovedCustomer> {
+  const lookup = new HashLookup(known);
+  for await (const customer of customers) {
+    const same = (await lookup.at(customer.hash)).filter(({ digest }) => digest === customer.digest);
+    const [knownStreams, knownValues] = [
+      same.flatMap((one) => one.streams),
+      same.flatMap((one) => one.values),
+    ];
+    const streams = customer.streams.filter(
+      ({ aggregate, lastRevision }) =>
+        !knownStreams.some((one) => one.aggregate === aggregate && one.lastRevision >= lastRevision),
+    );
+    const values = customer.values.filter(
+      ({ lastVersion }) => !knownValues.some((one) => one.lastVersion >= lastVersion),
+    );
+    if (streams.length + values.length > 0) yield { ...customer, streams, values };
+  }
+}
+
+/** The inverse of `historiesOfRemoved`. A customer may come in several histories, and in any order within a hash. */
+export async function* removedCustomersOf(
+  histories: AsyncIterable<CustomerHistory>,
+  seenAtMs: number,
+): AsyncGenerator<RemovedCustomer> {
+  let customers: RemovedCustomer[] = [];
+  for await (const { customerHash: hash, customerDigest, removals, removedValueVersion = 0 } of histories) {
+    if (removals.length === 0 && removedValueVersion === 0) continue;
+    if (hash !== customers[0]?.hash) {
+      yield* customers.sort(compareCustomers);
+      customers = [];
+    }
+    const digest = hexText(customerDigest);
+    if (!customers.some((one) => one.digest === digest))
+      customers.push({ hash, digest, streams: [], values: [] });
+    const { streams, values } = customers.find((one) => one.digest === digest)!;
+    for (const { aggregateType: aggregate, lastRevision, lastRecordedAtMs, audit } of removals) {
+      const times = { removedAtMs: audit?.atMs ?? seenAtMs, seenAtMs };
+      streams.push({ aggregate, lastRevision, lastRecordedAtMs, ...(audit && { audit }), ...times });
+    }
+    if (removedValueVersion > 0)
+      values.push({ lastVersion: removedValueVersion, removedAtMs: seenAtMs, seenAtMs });
+  }
+  yield* customers.sort(compareCustomers);
+}

@@ -1,0 +1,75 @@
+import { decodeTombstone } from '../../../codec/rows.js';
+import type { CustomerHistory } from '../../../core/customer-store.js';
+import { RingfoldError } from '../../../core/errors.js';
+import { removedValueVersion } from '../../../core/stream/records.js';
+import type { BackupRow } from '../../../partition/backup/backup-rows.js';
+import { digestOfRow } from '../customer-heads.js';
+import { type Backup, type BackupPart, HISTORY_FORMAT } from '../manifest.js';
+import { readPart, readRows } from '../read-part.js';
+import { type RemovedCustomer, type RemovedCustomers, removedCustomersOf, union } from './removal.js';
+import type { Kept, Scratch } from './scratch.js';
+
+/** The removals that a backup's own files have. @throws STORAGE_DAMAGED, INVALID_ARGUMENT */
+export async function* removalsIn(backup: Backup, signal: AbortSignal): AsyncGenerator<RemovedCustomer> {
+  for (const part of backup.manifest.parts) {
+    const seenAtMs = Date.parse(part.takenAt);
+    if (backup.manifest.format === HISTORY_FORMAT) {
+      yield* removedCustomersOf(historiesIn(backup, part, signal), seenAtMs);
+      continue;
+    }
+    if (part.digests !== undefined && part.digests.tombstone === undefined) continue;
+    for await (const rows of readRows(backup, part)) {
+      checkNotStopped(signal);
+      for (const row of rows) if (row.kind === 'tombstone') yield* removalsOfRow(row, part);
+    }
+  }
+}
+
+/** The removals that the backups of a chain have. */
+export async function removalsInChain(
+  chain: readonly Backup[],
+  scratch: Scratch,
+  signal: AbortSignal,
+): Promise<RemovedCustomers> {
+  let all: Kept<RemovedCustomer> = await scratch.keep([]);
+  for (const backup of chain) {
+    const before = all;
+    all = await scratch.keep(union(before, removalsIn(backup, signal)));
+    before.drop();
+  }
+  return all;
+}
+
+/** Returns nothing for the tombstone of a stream that was only truncated. */
+export function removalsOfRow(row: BackupRow, part: BackupPart): RemovedCustomer[] {
+  const tombstone = decodeTombstone(row.value);
+  const seenAtMs = Date.parse(part.takenAt);
+  const streams = tombstone.streams.map(({ aggregateType, lastRevision, lastRecordedAtMs, audit }) => ({
+    ...{ aggregate: aggregateType, lastRevision, lastRecordedAtMs, ...(audit && { audit }) },
+    ...{ removedAtMs: audit?.atMs ?? seenAtMs, seenAtMs },
+  }));
+  const lastVersion = removedValueVersion(tombstone);
+  const isInherited = tombstone.customerRemovedIndex === part.restoredAtIndex;
+  const values =
+    lastVersion === 0
+      ? []
+      : [{ lastVersion, ...(isInherited && { isInherited }), removedAtMs: seenAtMs, seenAtMs }];
+  return streams.length + values.length === 0
+    ? []
+    : [{ hash: row.hash, digest: digestOfRow(row), streams, values }];
+}
+
+export async function* historiesIn(
+  backup: Backup,
+  part: BackupPart,
+  signal: AbortSignal,
+): AsyncGenerator<CustomerHistory> {
+  for await (const histories of readPart(backup, part)) {
+    checkNotStopped(signal);
+    yield* histories;
+  }
+}
+
+export function checkNotStopped(signal: AbortSignal): void {
+  if (signal.aborted) throw new RingfoldError('CANCELLED', 'stopped while reading a backup');
+}

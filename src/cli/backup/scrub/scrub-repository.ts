@@ -1,0 +1,240 @@
+/** Erases removed customers from the backups of a repository. ADR 37 explains why every step is safe against a crash. */
+import { createHash } from 'node:crypto';
+import { RingfoldError } from '../../../core/errors.js';
+import { absolute, kindOf, list, nameOf, parentOf, resolve } from '../files.js';
+import { type Lock, withLock } from '../lock.js';
+import { type Backup, HISTORY_FORMAT, isPartFile, manifestText } from '../manifest.js';
+import { Ledgers } from '../removals/ledgers.js';
+import { newerThan, type Removal, type RemovedCustomer, select } from '../removals/removal.js';
+import { type Kept, type Scratch, withScratch } from '../removals/scratch.js';
+import { readBackup, readRepository } from '../repository.js';
+import { Chains } from './chains.js';
+import {
+  deleteLeftovers,
+  deleteUnfinished,
+  hasLeftovers,
+  streamedBackupsIn,
+  type WithWriteLock,
+} from './leftovers.js';
+import { type Erased, rewriteBackup } from './rewrite-backup.js';
+import { historyChanges } from './scrub-histories.js';
+import { RowChanges } from './scrub-rows.js';
+
+export interface ScrubOptions {
+  /** A repository, or one backup: then its chain is scrubbed, with all backups that continue it. */
+  location: string;
+  /** Removals after this time can still be undone. */
+  removedUntilMs: number;
+  signal: AbortSignal;
+  onWarning: (message: string) => unknown;
+  onRewritten: (directory: string, erased: Erased) => unknown;
+}
+
+export interface ScrubReport {
+  /** The backups that were examined. */
+  backups: number;
+  /** Directories of backups that had broken off. */
+  deleted: string[];
+  /** Customers with a removal that is too recent, and the time of the oldest such removal. */
+  notDue: { customers: number; oldestAtMs: number | undefined };
+  /** These may still hold removed customers. */
+  failures: { directory: string; error: RingfoldError }[];
+}
+
+const COMMAND = 'ringfold backup scrub';
+
+/** Waits for other processes that work on the repository. @throws when the store fails */
+export async function scrubRepository(options: ScrubOptions): Promise<ScrubReport> {
+  const { location, signal, onWarning: onWait } = options;
+  const kind = await kindOf(location);
+  if (kind === 'file') throw new RingfoldError('INVALID_ARGUMENT', singleFileText(location));
+  if (kind === undefined) throw noRepository(location);
+  const single = await readBackup(location);
+  const directory = single === undefined ? location : parentOf(location);
+  return await withLock({ directory, kind: 'repository', command: COMMAND, signal, onWait }, (lock) =>
+    withScratch((scratch) => new Scrub(options, directory, lock, scratch).run(single)),
+  );
+}
+
+/** The removals that are due in one cluster's backups. */
+interface Due {
+  readonly customers: Kept<RemovedCustomer>;
+  readonly checksum: string;
+  /** A backup from after this time knows them all. */
+  readonly lastSeenAtMs: number;
+}
+
+class Scrub {
+  readonly #options: ScrubOptions;
+  readonly #repository: string;
+  readonly #lock: Lock;
+  readonly #scratch: Scratch;
+  readonly #report: ScrubReport = {
+    ...{ backups: 0, deleted: [], failures: [] },
+    notDue: { customers: 0, oldestAtMs: undefined },
+  };
+
+  constructor(options: ScrubOptions, repository: string, lock: Lock, scratch: Scratch) {
+    this.#options = options;
+    this.#repository = repository;
+    this.#lock = lock;
+    this.#scratch = scratch;
+  }
+
+  async run(single: Backup | undefined): Promise<ScrubReport> {
+    const [repository, report] = [this.#repository, this.#report];
+    const { signal, onWarning } = this.#options;
+    if (single === undefined) await this.#clearRepository();
+    const found = await readRepository(repository);
+    const { backups, unreadable } = found;
+    if (single === undefined)
+      for (const failure of unreadable)
+        if ((await list(failure.directory).catch(() => [])).some(({ name }) => isPartFile(name)))
+          report.failures.push(failure);
+
+    const chains = new Chains(found);
+    const wanted = backups.filter((backup) => single === undefined || chains.areRelated(backup, single));
+    const ledgers = new Ledgers({ repository, backups, scratch: this.#scratch, signal, onWarning });
+    for (const clusterId of new Set(wanted.map(({ manifest }) => manifest.clusterId))) {
+      const own = wanted.filter(({ manifest }) => manifest.clusterId === clusterId);
+      await this.#scrubCluster(ledgers, chains, own, single !== undefined);
+    }
+    return { ...report, backups: wanted.length };
+  }
+
+  /** It comes first, because it waits for the backups that are still running. */
+  async #clearRepository(): Promise<void> {
+    const { removedUntilMs, onWarning } = this.#options;
+    for (const directory of (await readRepository(this.#repository)).others) {
+      const outcome = await deleteUnfinished(directory, removedUntilMs, this.#withWriteLock);
+      if (outcome === 'deleted') this.#report.deleted.push(directory);
+      if (outcome === 'recent')
+        await onWarning(
+          `${directory} has no manifest. It stays for now, since it may be a copy that is under way.`,
+        );
+    }
+    for (const file of await streamedBackupsIn(this.#repository)) await onWarning(`${singleFileText(file)}.`);
+  }
+
+  /** @param backups the oldest first @param isPartial the cluster may have others */
+  async #scrubCluster(ledgers: Ledgers, chains: Chains, backups: readonly Backup[], isPartial: boolean) {
+    const { clusterId } = backups[0]!.manifest;
+    // The ledger is written first: a rewritten backup no longer shows when a removal was first seen.
+    const ledger = await ledgers.update(clusterId);
+    const removals = await ledgers.reaching(ledger);
+    const due = await this.#dueOf(removals);
+    await this.#countNotDue(removals, backups[0]!);
+    const rows = new RowChanges(due.customers, this.#scratch, this.#options.signal);
+    const scrubbed = new Set(isPartial ? ledger.scrubbed : []);
+    /** By the id of a backup: a backup that continues it, and could not be scrubbed. */
+    const blocked = new Map<string, string>();
+    for (const backup of chains.inScrubOrder(backups)) {
+      const { directory, manifest } = backup;
+      try {
+        if (await hasLeftovers(backup))
+          await this.#withWriteLock(directory, (lock) => deleteLeftovers(directory, lock));
+        if (!manifest.parts.some(({ takenAt }) => Date.parse(takenAt) < due.lastSeenAtMs)) continue;
+        const isDone = ledger.scrubbed.includes(fingerprintOf(backup, due));
+        if (!isDone && blocked.has(manifest.id)) throw blockedBy(blocked.get(manifest.id)!);
+        scrubbed.add(
+          fingerprintOf(isDone ? backup : await this.#scrubBackup(backup, chains, due, rows), due),
+        );
+      } catch (thrown) {
+        const error = RingfoldError.from(thrown);
+        if (error.code !== 'STORAGE_DAMAGED' && error.code !== 'INVALID_ARGUMENT') throw error;
+        this.#report.failures.push({ directory, error });
+        for (const { id } of chains.of(backup).map((one) => one.manifest))
+          if (!blocked.has(id)) blocked.set(id, directory);
+      } finally {
+        rows.forget(backup);
+      }
+    }
+    await this.#warnOfBasesElsewhere(backups, chains, due);
+    if (scrubbed.size !== ledger.scrubbed.length || ledger.scrubbed.some((one) => !scrubbed.has(one)))
+      await ledgers.update(clusterId, [...scrubbed]);
+  }
+
+  /** Returns the backup as it is afterwards. */
+  async #scrubBackup(backup: Backup, chains: Chains, due: Due, rows: RowChanges): Promise<Backup> {
+    const { signal, onRewritten } = this.#options;
+    return await withScratch(async (scratch) => {
+      const changes =
+        backup.manifest.format === HISTORY_FORMAT
+          ? await historyChanges(backup, newerThan(backup, due.customers), scratch, signal)
+          : await rows.of(await chains.open(backup), scratch);
+      if (changes.parts.size === 0) return backup;
+      const { rewritten, erased } = await this.#withWriteLock(backup.directory, (lock) =>
+        rewriteBackup(backup, changes, { signal, lock, repositoryLock: this.#lock }),
+      );
+      await onRewritten(backup.directory, erased);
+      return rewritten;
+    });
+  }
+
+  async #dueOf(removals: Kept<RemovedCustomer>): Promise<Due> {
+    const customers = await this.#scratch.keep(select(removals, (removal) => this.#isDue(removal)));
+    const checksum = createHash('sha256');
+    let lastSeenAtMs = 0;
+    for await (const customer of customers) {
+      checksum.update(JSON.stringify(customer));
+      for (const { seenAtMs } of [...customer.streams, ...customer.values])
+        lastSeenAtMs = Math.max(lastSeenAtMs, seenAtMs);
+    }
+    return { customers, checksum: checksum.digest('hex'), lastSeenAtMs };
+  }
+
+  async #countNotDue(removals: Kept<RemovedCustomer>, oldest: Backup): Promise<void> {
+    const { notDue } = this.#report;
+    for await (const { streams, values } of select(newerThan(oldest, removals), (one) => !this.#isDue(one))) {
+      notDue.customers++;
+      const times = [...streams, ...values].map(({ removedAtMs }) => removedAtMs);
+      notDue.oldestAtMs = Math.min(notDue.oldestAtMs ?? Number.POSITIVE_INFINITY, ...times);
+    }
+  }
+
+  async #warnOfBasesElsewhere(backups: readonly Backup[], chains: Chains, due: Due): Promise<void> {
+    if (due.customers.isEmpty) return;
+    for (const backup of backups) {
+      const { since } = backup.manifest;
+      if (since === undefined || chains.of(backup).length > 1) continue;
+      const base = absolute(resolve(backup.directory, since.directory));
+      await this.#options.onWarning(
+        `${backup.directory} continues ${base}, which is not in ${this.#repository} and was not scrubbed. If it ` +
+          'still exists, move it there and scrub again.',
+      );
+    }
+  }
+
+  #isDue({ removedAtMs }: Removal): boolean {
+    return removedAtMs <= this.#options.removedUntilMs;
+  }
+
+  readonly #withWriteLock: WithWriteLock = (directory, work) => {
+    const { signal, onWarning: onWait } = this.#options;
+    return withLock({ directory, kind: 'write', command: COMMAND, signal, onWait }, work);
+  };
+}
+
+/** It changes when the backup is replaced by an earlier copy, or when more removals are due. */
+function fingerprintOf({ directory, manifest }: Backup, due: Due): string {
+  const text = [nameOf(directory), manifestText(manifest), due.checksum].join('\n');
+  return createHash('sha256').update(text).digest('base64url').slice(0, 22);
+}
+
+function singleFileText(file: string): string {
+  return `${file} is a single file, and only backups in directories can be scrubbed. Replace it with a new backup`;
+}
+
+function blockedBy(later: string): RingfoldError {
+  return new RingfoldError(
+    'INVALID_ARGUMENT',
+    `${later} continues it and must be scrubbed first. Repair or delete that backup`,
+  );
+}
+
+export function noRepository(location: string): RingfoldError {
+  return new RingfoldError(
+    'INVALID_ARGUMENT',
+    `${location} has no backups. Name the directory that holds them`,
+  );
+}

@@ -1,0 +1,34 @@
+import { type Command, InvalidArgumentError } from 'commander';
+import { parseDurationMs } from '../../lib/duration.js';
+import type { ProgramParts } from '../program-parts.js';
+import { setAction } from '../session.js';
+
+export function addScrubCommand(backup: Command, parts: ProgramParts): void {
+  const command = backup
+    .command('scrub')
+    .description('Erase removed customers from the backups in a directory.')
+    .argument('<repository>', 'directory or s3://bucket/prefix that holds backups')
+    .requiredOption('--removed-before <duration>', 'erase what was removed at least this long ago', parseAge)
+    .addHelpText('after', EXAMPLES);
+  setAction<{ removedBefore: number }, [string]>(command, parts, async (session, options, location) => {
+    parts.letOthersGoFirst();
+    const { scrubAndReport } = await import('../backup/scrub/scrub-and-report.js');
+    return await scrubAndReport({ session, location, ageMs: options.removedBefore });
+  });
+}
+
+const EXAMPLES = `
+Examples:
+  $ ringfold backup scrub /backups --removed-before 7d
+  $ ringfold backup scrub s3://backups/shop --removed-before 0s
+
+An erased customer cannot be restored any more. The command needs no cluster: it
+erases the removals that some backup has seen, so back up first. If it breaks
+off, the backups stay good; run it again.`;
+
+/** A number alone is refused: whoever types 7 for seven days would erase everything. */
+export function parseAge(text: string): number {
+  const durationMs = /^\s*0+\s*$|[a-z]\s*$/.test(text) ? parseDurationMs(text) : undefined;
+  if (durationMs !== undefined && durationMs <= Date.now()) return durationMs;
+  throw new InvalidArgumentError('It must be a duration with a unit, like 7d or 0s.');
+}
