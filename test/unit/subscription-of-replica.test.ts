@@ -26,7 +26,6 @@ async function subscribeToFollower(cursor: Cursor, readIndex: () => Promise<numb
     marks: new HistoryMarks(),
     encodeCursor,
     follow: () => () => undefined,
-    restoration: { restoredAtIndex: 0 },
     feed: (_filter: unknown, from: Cursor) => {
       begun.push(from);
       return fakeFeed(from);
@@ -99,7 +98,6 @@ describe('a subscription from now on', () => {
         encodeCursor,
         checkServing: () => undefined,
         follow: () => () => undefined,
-        restoration: { restoredAtIndex: 0 },
         feed: (_filter: unknown, cursor: Cursor) => fakeFeed(cursor),
       };
     };

@@ -74,10 +74,6 @@ class Replica {
     this.ring();
   }
 
-  get restoration() {
-    return { restoredAtIndex: 0 };
-  }
-
   feed(_filter: unknown, from: Cursor) {
     const replica = this;
     let cursor = from;

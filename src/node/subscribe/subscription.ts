@@ -137,7 +137,11 @@ async function followersOf(options: SubscriptionOptions): Promise<Follower[]> {
     const { appliedIndexMin = 0, ...cursor } = cursorOf(number);
     const ledIndex = await ledIndexOf(partition);
     await checkReached(partition, cursor, appliedIndexMin, ledIndex);
-    return followerOf(partition, request, cursor, ledIndex ?? partition.appliedIndex);
+    const canSkip = cursor.inherited !== undefined && !request.removals;
+    const start = canSkip
+      ? skippingRestored(cursor, partition.range, partition.restoration.restoredAtIndex)
+      : cursor;
+    return followerOf(partition, request, start, ledIndex ?? partition.appliedIndex);
   });
 }
 
@@ -165,9 +169,7 @@ function followerOf(
     removals: request.removals,
     asStored: request.asStored,
   };
-  const { range, restoration } = partition;
-  const start = request.removals ? cursor : skippingRestored(cursor, range, restoration.restoredAtIndex);
-  const feed = partition.feed(filter, start);
+  const feed = partition.feed(filter, cursor);
   return { partition, feed, caughtUpIndex, encodedCursor: feed.encodedCursor };
 }
 
