@@ -17,7 +17,7 @@ import { LineReader, type Line as TextLine } from '../input/line-reader.js';
 import { fileError } from '../input/text-file.js';
 import { beforeNextAttempt } from './before-next-attempt.js';
 import { LINE_BYTES_MAX } from './removals/removal.js';
-import { Scratch, withScratch } from './removals/scratch.js';
+import type { Scratch } from './removals/scratch.js';
 
 /** A partition may be split or lose its node meanwhile. */
 const ATTEMPTS_MAX = 5;
@@ -171,18 +171,5 @@ function parseLine(text: string): Line | undefined {
     return LINE.parse(JSON.parse(text));
   } catch {
     return undefined;
-  }
-}
-
-export async function checkRemovals(path: string): Promise<string> {
-  return await withScratch(async (scratch) => (await openRemovalsFile(path, scratch)).checksum);
-}
-
-export async function* readRemovals(path: string): AsyncGenerator<CustomerHistory> {
-  const scratch = new Scratch();
-  try {
-    yield* (await openRemovalsFile(path, scratch)).read();
-  } finally {
-    await scratch.close();
   }
 }

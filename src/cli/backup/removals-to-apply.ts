@@ -36,7 +36,7 @@ export interface RemovalsRequest {
   file?: string | undefined;
   ignoreLedger?: boolean | undefined;
   /** The backup came through a pipe, so it has no repository. */
-  isStreamed?: boolean;
+  isStreamed?: boolean | undefined;
   signal: AbortSignal;
 }
 

@@ -2,6 +2,7 @@ import type { Client } from '../../client/types.js';
 import type { FinishedRestore } from '../../core/cluster/record.js';
 import { momentText } from '../../lib/moment.js';
 import { counted, printable } from '../../lib/printable.js';
+import type { IsRemoved } from '../../partition/backup/keepers-section.js';
 import { startProgress } from '../output/progress.js';
 import type { Session } from '../session.js';
 import { ByteRate } from './byte-rate.js';
@@ -9,7 +10,7 @@ import { checkUntil } from './check-until.js';
 import { noTotals, type RestoredTotals } from './history-writer.js';
 import { type Backup, ROW_FORMAT } from './manifest.js';
 import { checkPart } from './read-part.js';
-import { checkRemovals, readRemovals } from './removals-file.js';
+import { removalsToApply } from './removals-to-apply.js';
 import { type RestoreOptions, restoreBackup } from './restore-backup.js';
 import { RestoreProgress } from './restore-progress.js';
 import { restoreRows } from './restore-rows.js';
@@ -18,11 +19,15 @@ import { restoreTarget } from './restore-target.js';
 export interface ClusterRestoreOptions {
   until?: Date;
   removals?: string;
+  ignoreLedger?: boolean;
+  /** The backup came through a pipe or as a single file. */
+  isStreamed?: boolean;
   rate?: number;
 }
 
 interface Selection extends Pick<RestoreOptions, 'chain' | 'untilMs' | 'removals' | 'rate'> {
   readonly removalsDigest: string | null;
+  readonly isRemoved: IsRemoved;
 }
 
 interface Restored {
@@ -41,25 +46,23 @@ const FORMAT_1_NOTE =
 /** Restores a whole backup into a new cluster, and reports it. Every check comes before the first write. */
 export async function restoreCluster(
   session: Session,
-  { until, removals: file, rate = Number.POSITIVE_INFINITY }: ClusterRestoreOptions,
+  { until, removals: file, ignoreLedger, isStreamed, rate = Number.POSITIVE_INFINITY }: ClusterRestoreOptions,
   chain: readonly Backup[],
 ): Promise<void> {
   const startMs = performance.now();
   const untilMs = until?.getTime();
   if (untilMs !== undefined) await checkUntil(chain, untilMs);
   for (const backup of chain) for (const part of backup.manifest.parts) await checkPart(backup, part);
-  const removalsDigest = file === undefined ? null : await checkRemovals(file);
-  const removals = file === undefined ? undefined : () => readRemovals(file);
-  const restored = await session.withClient((client) =>
-    restoreWithProgress(session, client, {
-      chain,
-      untilMs,
-      removals,
-      removalsDigest,
-      rate: new ByteRate(rate),
-    }),
-  );
-  await report(session, chain.at(-1)!, restored, performance.now() - startMs);
+  const removals = await removalsToApply({ chain, file, ignoreLedger, isStreamed, signal: session.stopped });
+  try {
+    for (const line of removals.lines) await session.notes.prose(printable(line));
+    const { read, isRemoved, digest: removalsDigest } = removals;
+    const selection = { chain, untilMs, removals: read, isRemoved, removalsDigest, rate: new ByteRate(rate) };
+    const restored = await session.withClient((client) => restoreWithProgress(session, client, selection));
+    await report(session, chain.at(-1)!, restored, performance.now() - startMs);
+  } finally {
+    await removals.close();
+  }
 }
 
 async function restoreWithProgress(session: Session, client: Client, what: Selection): Promise<Restored> {

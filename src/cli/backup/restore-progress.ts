@@ -6,7 +6,7 @@ import { deleteFile, join, readText, writeText } from './files.js';
 /** What decides which events are restored: it must stay the same when a restore continues. */
 const SELECTION = z.object({
   untilMs: z.number().nullable(),
-  /** Of the content of the `--removals` file. */
+  /** Stands for the removals that apply. */
   removalsDigest: z.string().nullable(),
 });
 
@@ -40,7 +40,9 @@ export class RestoreProgress {
       );
     if (removalsDigest !== this.#selection.removalsDigest)
       throw begunOtherwise(
-        removalsDigest === null ? 'without --removals' : 'with --removals and a file of other content',
+        removalsDigest === null
+          ? 'without --removals and with no removals from the ledger'
+          : 'with --removals and a file of other content, or with other removals from the ledger',
       );
     return nextHashes;
   }

@@ -25,6 +25,7 @@ export function addRestoreCommand(program: Command, parts: ProgramParts): void {
     .addOption(
       new Option('--removals <file>', 'leave out what `ringfold removals` has listed').conflicts('customer'),
     )
+    .option('--ignore-ledger', 'also restore customers that were removed after the backup')
     .option('--rate <size>', 'write at most this much per second, like 20MiB', parseRate)
     .addHelpText('after', EXAMPLES);
   stopsRequestsWhenInterrupted(command, parts);
@@ -43,6 +44,9 @@ The backup goes to the cluster at --address, which may have any number of nodes
 and partitions. That cluster answers no request until the restore is complete,
 and then has the accounts of the backup, unless it has its own. If a restore
 breaks off, run the same command again.
+
+Customers that were removed after the backup stay removed, if a later backup in
+the same directory has seen it. --customer brings back such a customer.
 docs/operations.md describes backups.`;
 
 async function restore(
@@ -55,7 +59,7 @@ async function restore(
   if (!(await isStreamed(directory))) return await restoreChain(session, options, await openChain(directory));
   const spool = await spoolBackup(directory, session);
   try {
-    const exitCode = await restoreChain(session, options, await openChain(spool));
+    const exitCode = await restoreChain(session, { ...options, isStreamed: true }, await openChain(spool));
     await rm(spool, { recursive: true });
     return exitCode;
   } catch (thrown) {
@@ -79,7 +83,7 @@ async function restoreChain(
 
 async function restoreOne(
   session: Session,
-  { until }: RestoreCommandOptions,
+  { until, isStreamed }: RestoreCommandOptions,
   chain: readonly Backup[],
   customerId: string,
 ): Promise<ExitCode> {
@@ -87,6 +91,8 @@ async function restoreOne(
   const { checkReaches } = await import('../backup/check-until.js');
   const { callOptions, settings, notes, out } = session;
   if (until !== undefined) checkReaches(chain, until.getTime());
+  const { removalNote } = await import('../backup/removals-to-apply.js');
+  const removal = isStreamed ? undefined : await removalNote(chain, customerId, session.stopped);
   const totals = await session.withClient((client) =>
     restoreCustomer({
       client: restoreTarget(client, session),
@@ -95,11 +101,13 @@ async function restoreOne(
   );
   const name = printable(customerId);
   if (totals === undefined) {
-    const message = `${chain.at(-1)!.directory} does not have ${name}${until === undefined ? '' : ' at that time'}. Ids are case-sensitive. If the customer was removed, use an earlier backup.`;
+    const message = `${chain.at(-1)!.directory} does not have ${name}${until === undefined ? '' : ' at that time'}. Ids are case-sensitive. If the customer was removed, use an earlier backup that was not scrubbed.`;
     if (settings.json) await out.line('null');
     else await notes.prose(message);
     return EXIT.notFound;
   }
+  if (removal !== undefined && totals.events + totals.values > 0)
+    await notes.prose(`${printable(removal)} This restore has brought that data back.`);
   await out.line(settings.json ? JSON.stringify({ customerId, ...totals }) : customerText(name, totals));
   if (totals.movedEvents > 0 && !settings.json)
     await notes.prose('Consumers, subscribers and projections take these events for new ones.');
