@@ -9,6 +9,7 @@ export interface ExportCursor {
   commit: Uint8Array;
   tombstone: Uint8Array;
   value: Uint8Array;
+  appendId: Uint8Array;
 }
 
 export function encodeExportCursor(cursor: ExportCursor): Uint8Array {
@@ -18,8 +19,8 @@ export function encodeExportCursor(cursor: ExportCursor): Uint8Array {
 /** @throws INVALID_ARGUMENT for bytes that are none */
 export function decodeExportCursor(bytes: Uint8Array): ExportCursor {
   try {
-    const { partition, commit, tombstone, value } = message.decode(bytes);
-    return { partition, commit, tombstone, value };
+    const { partition, commit, tombstone, value, appendId } = message.decode(bytes);
+    return { partition, commit, tombstone, value, appendId };
   } catch (cause) {
     throw new RingfoldError('INVALID_ARGUMENT', '`after` is no cursor that an export has given', { cause });
   }

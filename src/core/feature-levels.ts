@@ -35,6 +35,8 @@ export const FEATURE_LEVELS = {
   consumerFilters: 7,
   /** Ids in an HTTP feed are compressed when they would not fit a header. */
   shortCheckpoints: 7,
+  /** Restored values keep their versions, and exports have the append ids of value writes. */
+  keptVersions: 7,
   /** Backups hold rows, and a restore brings back consumers, totals, accounts, versions and append ids. */
   rowBackups: 7,
 } as const;

@@ -20,6 +20,11 @@ export const LIMITS = {
    * @limit request A revision in a restored history.
    */
   restoredRevisionMax: 2 ** 48,
+  /**
+   * All later values of the partition get higher versions, and these must stay exact numbers.
+   * @limit request A value's version in a restored history.
+   */
+  restoredVersionMax: 2 ** 48,
   /** The end of the year 9999. An event may have occurred any time before that, and the difference is stored. */
   restoredTimeMsMax: 253_402_300_799_999,
   /** @limit request Events in one append; the size of the request usually comes first. */

@@ -82,7 +82,8 @@ export function applyAppend(
     const appendId = at === 0 ? entry.appendId : rows.furtherAppendId(entry.appendId, stream.aggregateType);
     return newCommit(entry, stream, index, appendId, customer, tombstone);
   });
-  const version = entry.values.length === 0 ? index : rows.versions.at(index);
+  const version = entry.values.length === 0 ? index : (entry.restoredVersion ?? rows.versions.at(index));
+  if (entry.restoredVersion !== undefined) rows.versions.raise(batch, index, version);
   const values = rows.putValues(batch, address, customer?.values ?? NO_VALUES, entry.values, {
     index,
     version,
@@ -146,7 +147,7 @@ function answerAgain(
   tombstone: Tombstone | undefined,
 ): AppendDecision {
   const [first] = earlier;
-  // A recovery rebuilds lost rows from the events that are there, which do not tell what the caller had sent.
+  // Rows that were rebuilt from events have no digest. The leader then compares the events (stored-request.ts).
   const isComparable = first.requestDigest.length > 0;
   const isOther = isComparable && Buffer.compare(first.requestDigest, entry.requestDigest) !== 0;
   const erasures: Erasure[] = [];
@@ -163,9 +164,17 @@ function answerAgain(
   if (entry.values.some(({ name, value }) => value !== undefined && !hasValue(name)))
     erasures.push(ERASED_VALUES);
   const error = isOther ? reused(first) : streams.length < entry.streams.length ? notAllThere() : undefined;
+  const unchecked = !isComparable && { isUnchecked: true };
   const outcome: Outcome =
     error === undefined
-      ? { kind: 'appended', streams, index: first.index, valueVersion: valueVersionOf(first), repeated: true }
+      ? {
+          kind: 'appended',
+          streams,
+          index: first.index,
+          valueVersion: valueVersionOf(first),
+          repeated: true,
+          ...unchecked,
+        }
       : { kind: 'refused', error };
   return { outcome, commits: [], erasures };
 }

@@ -1,7 +1,13 @@
-import type { StoredEvent } from '../core/customer-store.js';
+import type { KnownAppend, StoredEvent } from '../core/customer-store.js';
 import { RingfoldError } from '../core/errors.js';
 import type { RestoredCommit, RestoreEntry } from '../core/stream/log-entry.js';
-import { type CustomerRecord, headOf, type RemovedStream, type Tombstone } from '../core/stream/records.js';
+import {
+  type AppendRecord,
+  type CustomerRecord,
+  headOf,
+  type RemovedStream,
+  type Tombstone,
+} from '../core/stream/records.js';
 import type { RowBatch } from '../ports/storage.js';
 import { type AppendDecision, advance, lastOf, type NewCommit, removedStream } from './apply-append.js';
 import type { CustomerRows } from './customer-rows.js';
@@ -40,19 +46,56 @@ export function applyRestore(
   if (lacksEarlier(entry, address, rows))
     return { outcome: { kind: 'refused', error: tooEarly() }, commits: [] };
   const { as, commit, removed, firstRevision } = decideCommit(entry, address, index, rows, customer, known);
-  const tombstone = withRemovals(known, removedBefore(commit, customer, known));
+  const completed = (entry.knownAppends ?? []).flatMap((append) => {
+    const key = rows.appendKey(address, append.appendId);
+    const record = completedRecord(append, rows.latestAppend(key), index);
+    return record === undefined ? [] : [{ key, record }];
+  });
+  // An append looks for its id only if the customer has a row or a tombstone, and an export finds removed ids by the tombstone.
+  const needsTombstone =
+    entry.knownAppends !== undefined &&
+    (forgotten.length > 0 || (completed.length > 0 && customer === undefined));
+  const tombstone =
+    withRemovals(known, removedBefore(commit, customer, known)) ??
+    (needsTombstone ? { streams: [] } : undefined);
 
+  // First, because it may read a row.
+  if (completed.length > 0)
+    rows.versions.raise(batch, index, Math.max(...completed.map(({ record }) => record.valueVersion ?? 0)));
   if (tombstone !== undefined && tombstone !== before) rows.putTombstone(batch, address, tombstone);
   for (const { append, key } of forgotten) {
     const { firstRevision, lastRevision, requestDigest } = append;
     rows.putAppend(batch, key, { firstRevision, lastRevision, requestDigest, index: 0 });
   }
+  for (const { key, record } of completed) rows.putAppend(batch, key, record);
   const commits = commit === undefined ? [] : [commit];
   if (commit !== undefined) putCommit(commit, address, rows, batch, advance(customer, tombstone, commits));
   else if (customer !== undefined && tombstone !== undefined && !customer.hasTombstone)
     rows.putCustomer(batch, address, { ...customer, hasTombstone: true });
   const outcome = { kind: 'restored', commit: as, firstRevision, removals: removals.length, index } as const;
   return { outcome, commits, erasures: removed === undefined ? [] : [removed], removals };
+}
+
+/** The row for a known append, or undefined if the stored row says as much, or the append's events are not here. */
+function completedRecord(
+  { requestDigest, valueVersion, hasNoEvents }: KnownAppend,
+  stored: AppendRecord | undefined,
+  index: number,
+): AppendRecord | undefined {
+  const known = {
+    requestDigest,
+    ...(valueVersion > 0 && { valueVersion }),
+    ...(hasNoEvents && { hasNoEvents }),
+  };
+  if (stored === undefined)
+    return hasNoEvents ? { firstRevision: 0, lastRevision: 0, index, ...known } : undefined;
+  // It came with a removal, which has the digest alone.
+  if (stored.index === 0)
+    return stored.valueVersion === undefined && Buffer.compare(stored.requestDigest, requestDigest) === 0
+      ? { ...stored, ...known }
+      : undefined;
+  // The new index puts the row into the next incremental backup.
+  return stored.requestDigest.length === 0 && !hasNoEvents ? { ...stored, ...known, index } : undefined;
 }
 
 /** Whatever became of the one before it on its way, a later commit does not take its place. */
@@ -183,7 +226,7 @@ function putCommit(
     firstRevision,
     lastRevision: firstRevision + commit.events.length - 1,
     index: commit.index,
-    // What the caller had sent is not known: a late repeat is answered whatever it holds.
+    // What the caller had sent is not known: a late repeat is compared with the commit.
     requestDigest: new Uint8Array(0),
   });
 }

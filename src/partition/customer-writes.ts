@@ -22,6 +22,7 @@ import type { Clock } from '../ports/clock.js';
 import type { Digest } from '../ports/digest.js';
 import type { PartitionLog } from '../ports/partition-log.js';
 import type { Random } from '../ports/random.js';
+import type { Storage } from '../ports/storage.js';
 import { checkEventLevels } from './customer-event-levels.js';
 import type { CustomerRows } from './customer-rows.js';
 import type { DamageGuard } from './damage-guard.js';
@@ -33,6 +34,7 @@ import type { Outcome } from './outcome.js';
 import { type PrepareOptions, prepareAppend, prepareStaged, prepareWrite } from './prepare-append.js';
 import { checkFeatureLevel } from './restore-history.js';
 import { movedOn } from './split/splitting.js';
+import { checkStoredRequest } from './stored-request.js';
 import { hasValueRoom, tooManyValues } from './values.js';
 
 interface WriteEnvironment {
@@ -44,6 +46,7 @@ interface WriteEnvironment {
 }
 
 interface WrittenPartition {
+  storage: Storage;
   keys: SlotKeys;
   rows: CustomerRows;
   guard: DamageGuard;
@@ -70,7 +73,8 @@ export class CustomerWrites {
     this.partition.checkServing();
     const entry = prepareAppend(request, this.prepareOptions(context));
     if (request.isImported) this.markAsImported(entry);
-    const { streams, repeated, index } = await this.proposeAppend(entry, hash, context);
+    const { streams, repeated, index, isUnchecked } = await this.proposeAppend(entry, hash, context);
+    if (isUnchecked) this.checkRepeat({ ...request, streams: [request], values: [] }, hash);
     const { firstRevision, lastRevision, beganStream } = streams[0]!;
     return {
       firstRevision,
@@ -84,7 +88,9 @@ export class CustomerWrites {
   async write(request: WriteRequest, hash: number, context: CallContext): Promise<WriteResult> {
     this.partition.checkServing();
     const entry = prepareWrite(request, this.prepareOptions(context));
-    return await this.proposeWrite(request, entry, hash, context);
+    const { isUnchecked, ...result } = await this.proposeWrite(request, entry, hash, context);
+    if (isUnchecked) this.checkRepeat(request, hash);
+    return result;
   }
 
   async remove(request: RemoveRequest, context: CallContext): Promise<RemoveResult> {
@@ -146,6 +152,7 @@ export class CustomerWrites {
     const address = customerAddress('', request.customerId, hash);
     const first = guard.run(() => firstAnswer(incoming, address, rows, this.environment.digest));
     if (first === undefined) return undefined;
+    this.checkRepeat(incoming.hidden, hash);
     return {
       streams: answeredStreams(request, first.streams),
       repeated: true,
@@ -190,7 +197,7 @@ export class CustomerWrites {
       throw afterStages(RingfoldError.from(thrown), incoming);
     }
     if (passed.isImported && entry.streams.length === 1) this.markAsImported(entry);
-    const result = await this.proposeWrite(passed, entry, hash, context);
+    const { isUnchecked: _, ...result } = await this.proposeWrite(passed, entry, hash, context);
     let keptAt = 0;
     const kept = areKept.map((isKept) => (isKept ? result.streams[keptAt++] : undefined));
     return { ...result, streams: answeredStreams(incoming.request, kept) };
@@ -199,6 +206,14 @@ export class CustomerWrites {
   /** Older members do not know the entry, so until the upgrade imported events are stored without a mark. */
   private markAsImported(entry: AppendEntry): void {
     if (this.environment.featureLevel() >= FEATURE_LEVELS.importedEvents) entry.isImported = true;
+  }
+
+  /** @throws APPEND_ID_REUSED */
+  private checkRepeat(request: WriteRequest, hash: number): void {
+    const address = customerAddress('', request.customerId, hash);
+    this.partition.guard.run(() =>
+      checkStoredRequest(request, address, this.partition, this.environment.model),
+    );
   }
 
   private checkHere(hash: number): void {
@@ -224,7 +239,7 @@ export class CustomerWrites {
     entry: AppendEntry,
     hash: number,
     context: CallContext,
-  ): Promise<WriteResult> {
+  ): Promise<WriteResult & { isUnchecked: boolean | undefined }> {
     const { customerId, streams: asked, values } = request;
     if (values.length > 0 || asked.length !== 1) {
       const what = 'keep values or append to several aggregates at once';
@@ -235,9 +250,19 @@ export class CustomerWrites {
       if (!hasValueRoom(latest(), values)) await this.partition.log().readBarrier();
       if (!hasValueRoom(latest(), values)) throw tooManyValues(customerId);
     }
-    const { streams, repeated, index, valueVersion } = await this.proposeAppend(entry, hash, context);
+    const { streams, repeated, index, valueVersion, isUnchecked } = await this.proposeAppend(
+      entry,
+      hash,
+      context,
+    );
     const sessionToken = this.partition.tokenFor(hash, index);
-    return { streams, repeated, valueVersion: values.length === 0 ? 0 : valueVersion, sessionToken };
+    return {
+      streams,
+      repeated,
+      valueVersion: values.length === 0 ? 0 : valueVersion,
+      sessionToken,
+      isUnchecked,
+    };
   }
 
   private async proposeAppend(

@@ -9,6 +9,8 @@ import type {
   StreamRemoval,
 } from '../core/customer-store.js';
 import { customerHash } from '../core/hash.js';
+import type { Stage } from '../core/model/stage.js';
+import type { RowKind } from '../core/row-kinds.js';
 import { headOf, type StreamHead } from '../core/stream/records.js';
 import { NO_BYTES } from '../lib/bytes.js';
 import type { Digest } from '../ports/digest.js';
@@ -18,12 +20,14 @@ import {
   type CustomerAddress,
   customerAddress,
   customerDigest,
+  hashAfterSlot,
   hashOf,
   parseCustomerKey,
   parseDigestKey,
   parseStreamKey,
   type SlotKeys,
 } from './keys.js';
+import { KnownAppends } from './known-appends.js';
 import { messageSizeBytes } from './message-size.js';
 import { recordedEvent } from './recorded-event.js';
 import { RowCursor } from './row-cursor.js';
@@ -51,6 +55,9 @@ export interface ExportOptions {
   customerId: string | undefined;
   /** Where an earlier export has come to. */
   start: ExportCursor | undefined;
+  hasKnownAppends: boolean;
+  /** The model's stages. */
+  intake: readonly Stage[];
 }
 
 /**
@@ -59,47 +66,67 @@ export interface ExportOptions {
  */
 export async function* exportHistories(
   source: HistorySource,
-  { lastIndex, customerId, start }: ExportOptions,
+  { lastIndex, customerId, start, hasKnownAppends, intake }: ExportOptions,
 ): AsyncGenerator<ExportPiece> {
   const { storage, keys } = source;
   const hash = customerId === undefined ? undefined : customerHash('', customerId);
-  const rangeOf = (kind: 'commit' | 'tombstone' | 'value') =>
-    hash === undefined ? keys.all(kind) : keys.ofHash(kind, hash);
+  const rangeOf = (kind: RowKind) => (hash === undefined ? keys.all(kind) : keys.ofHash(kind, hash));
   const position = start ?? {
-    ...{ partition: source.partition, commit: NO_BYTES, tombstone: NO_BYTES, value: NO_BYTES },
+    ...{
+      partition: source.partition,
+      commit: NO_BYTES,
+      tombstone: NO_BYTES,
+      value: NO_BYTES,
+      appendId: NO_BYTES,
+    },
   };
-  const commits = new RowCursor(storage, keys.after('commit', position.commit, rangeOf('commit')));
-  const tombstones = new RowCursor(
-    storage,
-    keys.after('tombstone', position.tombstone, rangeOf('tombstone')),
-  );
-  const values = new RowCursor(storage, keys.after('value', position.value, rangeOf('value')));
+  const open = (kind: Exclude<keyof ExportCursor, 'partition'>) =>
+    new RowCursor(storage, keys.after(kind, position[kind], rangeOf(kind)));
+  const [tombstones, values, commits] = [open('tombstone'), open('value'), open('commit')];
+  const appendIds = hasKnownAppends ? open('appendId') : undefined;
+  const known = new KnownAppends(source, { lastIndex, intake }, hash ?? hashAfterSlot(position.appendId));
+  const isWanted = (history: CustomerHistory) =>
+    customerId === undefined || isOf(history, customerId, source.digest);
   const pieces = new Pieces(source.digest, PIECE_BYTES_MAX);
   const take = () => ({ customers: pieces.take(), cursor: encodeExportCursor(position) });
-  for (let commit = await commits.next(); ; commit = await commits.next()) {
+  for (;;) {
+    const next = [
+      await tombstones.peek(),
+      await values.peek(),
+      await commits.peek(),
+      await appendIds?.peek(),
+    ];
+    const nextHash = Math.min(
+      ...next.map((row) => (row === undefined ? Number.POSITIVE_INFINITY : hashOf(row.key))),
+    );
+    if (nextHash === Number.POSITIVE_INFINITY) break;
+    const isOfHash = (row: Row) => hashOf(row.key) === nextHash;
     // A customer's removals come before what was appended since.
-    const upTo = commit === undefined ? Number.POSITIVE_INFINITY : hashOf(commit.key);
-    for (let row = await tombstones.peek(); row !== undefined; row = await tombstones.peek()) {
-      if (hashOf(row.key) > upTo) break;
-      await tombstones.next();
+    for (let row = await tombstones.nextIf(isOfHash); row; row = await tombstones.nextIf(isOfHash)) {
       for await (const removed of removedHistories(source, row)) {
-        if (customerId === undefined || isOf(removed, customerId, source.digest)) pieces.add(removed);
+        if (isWanted(removed)) pieces.add(removed);
         // An export that breaks off here begins with this customer's removals again, which does no harm.
         if (pieces.isFull) yield take();
       }
       position.tombstone = keys.afterSlot(row.key);
     }
-    for (let row = await values.peek(); row !== undefined; row = await values.peek()) {
-      if (hashOf(row.key) > upTo) break;
-      await values.next();
+    for (let row = await values.nextIf(isOfHash); row; row = await values.nextIf(isOfHash)) {
       pieces.addValue(livingValue(source, row, customerId));
       position.value = keys.afterSlot(row.key);
       if (pieces.isFull) yield take();
     }
-    if (commit === undefined) break;
-    pieces.addEvents(eventsOf(source, commit, lastIndex, customerId));
-    position.commit = keys.afterSlot(commit.key);
-    if (pieces.isFull) yield take();
+    for (let row = await commits.nextIf(isOfHash); row; row = await commits.nextIf(isOfHash)) {
+      pieces.addEvents(eventsOf(source, row, lastIndex, customerId));
+      position.commit = keys.afterSlot(row.key);
+      if (pieces.isFull) yield take();
+    }
+    // An import ignores the id of events that it has not stored yet.
+    for (let row = await appendIds?.peek(); row && isOfHash(row); row = await appendIds!.peek()) {
+      const { history, lastKey } = await known.take(appendIds!);
+      if (history !== undefined && isWanted(history)) pieces.add(history);
+      position.appendId = keys.afterSlot(lastKey);
+      if (pieces.isFull) yield take();
+    }
   }
   if (!pieces.isEmpty) yield take();
 }
@@ -136,8 +163,10 @@ function livingValue(
   if (only !== undefined && customerId !== only) return undefined;
   const record = rows.published(customerAddress(space, customerId, hash));
   if (!record?.values.some((head) => head.name === name)) return undefined;
-  const value = storage.getSync(key);
-  return value && { ...decodeStoredValue(value), name, customerId };
+  const row = storage.getSync(key);
+  if (row === undefined) return undefined;
+  const { value, version, expiresAtMs } = decodeStoredValue(row);
+  return { value, version, expiresAtMs, name, customerId };
 }
 
 /** What a tombstone says, and the append ids that it outlives, in pieces. */
@@ -260,7 +289,8 @@ export class Pieces {
   add(history: CustomerHistory): void {
     this.histories.push(history);
     this.events = [];
-    this.sizeBytes += (history.removals.length + history.removedAppends.length) * REMOVED_APPEND_BYTES;
+    const { removals, removedAppends, knownAppends = [] } = history;
+    this.sizeBytes += (removals.length + removedAppends.length + knownAppends.length) * REMOVED_APPEND_BYTES;
   }
 
   addValue(value: (CustomerValue & { customerId: string }) | undefined): void {

@@ -3,6 +3,8 @@ import { decodeCommit } from '../codec/rows.js';
 import type { SnapshotPiece } from '../core/cluster-admin.js';
 import type { CustomerHistory, ExportPiece } from '../core/customer-store.js';
 import { RingfoldError } from '../core/errors.js';
+import { FEATURE_LEVELS } from '../core/feature-levels.js';
+import type { Model } from '../core/model/model.js';
 import type { AppendEntry, RestoreEntry } from '../core/stream/log-entry.js';
 import { exportHistories, type HistorySource, livingCustomer } from './export-history.js';
 import { customerAddress, hashAfterSlot } from './keys.js';
@@ -17,17 +19,25 @@ export interface RestoreContext {
   /** As in RestoreOptions. */
   keepsAudits: boolean;
   keepsImportMarks: boolean;
+  keepsVersions: boolean;
   propose: (entry: RestoreEntry | AppendEntry) => Promise<Outcome>;
   /** Resolves when all that was committed before the call can be read. */
   caughtUp: () => Promise<unknown>;
 }
 
+interface HistoriesEnvironment {
+  model: Model;
+  featureLevel: () => number;
+}
+
 /** What is stored of a partition's customers, taken out and put in as it is. */
 export class Histories {
   private readonly source: HistorySource;
+  private readonly environment: HistoriesEnvironment;
 
-  constructor(source: HistorySource) {
+  constructor(source: HistorySource, environment: HistoriesEnvironment) {
     this.source = source;
+    this.environment = environment;
   }
 
   /** Of one customer, or of all. @param lastIndex commits after it are left out */
@@ -36,7 +46,16 @@ export class Histories {
     // That of another partition says only that all of this one is wanted.
     const start = cursor?.partition === this.source.partition ? cursor : undefined;
     if (start !== undefined) this.checkPlaces(start);
-    return exportHistories(this.source, { lastIndex, customerId, start });
+    const { model, featureLevel } = this.environment;
+    // Until the upgrade an export has only lines that the older release can import.
+    const hasKnownAppends = featureLevel() >= FEATURE_LEVELS.keptVersions;
+    return exportHistories(this.source, {
+      lastIndex,
+      customerId,
+      start,
+      hasKnownAppends,
+      intake: model.intake,
+    });
   }
 
   /** As of one moment, and only what is new if that is wanted. */
@@ -54,12 +73,12 @@ export class Histories {
   }
 
   private async restoreValues(
-    { customerId, customerHash, values = [] }: CustomerHistory,
+    { customerId, customerHash, values = [], revivesValues = false }: CustomerHistory,
     context: RestoreContext,
   ): Promise<Partial<RestoredCounts>> {
     if (values.length === 0) return {};
     const address = customerAddress('', customerId, customerHash);
-    return await restoreValues(address, values, { ...context, rows: this.source.rows });
+    return await restoreValues(address, values, { ...context, revivesValues, rows: this.source.rows });
   }
 
   /** Whoever was removed elsewhere may live here: then the id is known after all. Empty: nobody does. */
@@ -91,11 +110,11 @@ export class Histories {
   }
 
   /** One of a store that is divided otherwise would leave customers out. */
-  private checkPlaces({ commit, tombstone, value }: ExportCursor): void {
+  private checkPlaces({ commit, tombstone, value, appendId }: ExportCursor): void {
     const { start, end } = this.source.keys.range;
     const isFrom = (place: Uint8Array) => place.length === 0 || (hashAfterSlot(place) ?? -1) >= start;
     // Removals and values may be done further than events, and the partition have been split in between.
-    if ([commit, tombstone, value].every(isFrom) && (hashAfterSlot(commit) ?? 0) < end) return;
+    if ([commit, tombstone, value, appendId].every(isFrom) && (hashAfterSlot(commit) ?? 0) < end) return;
     const { partition } = this.source;
     const message = `\`after\` is no cursor of partition ${partition} of this cluster; begin the export anew without it`;
     throw new RingfoldError('INVALID_ARGUMENT', message);

@@ -15,13 +15,17 @@ export interface AppendedStream {
 
 /** What an entry became when it was applied. The same on every replica. */
 export type Outcome =
-  /** `index`: of the entry that wrote it. `valueVersion` means nothing unless it had values. */
+  /**
+   * `index`: of the entry that wrote it. `valueVersion` means nothing unless it had values. `isUnchecked`: it counts as a
+   * repeat by its append id alone, because the digest of the first request is not known.
+   */
   | {
       kind: 'appended';
       streams: readonly AppendedStream[];
       index: number;
       valueVersion: number;
       repeated: boolean;
+      isUnchecked?: boolean;
     }
   /** `firstRevision`: of the commit, where it is now. */
   | { kind: 'restored'; commit: RestoredAs; firstRevision: number; removals: number; index: number }

@@ -206,6 +206,7 @@ export class Partition {
     const cache = this.foldCache;
     this.rows = new CustomerRows(storage, this.keys, digest, environment.customerCache);
     this.writes = new CustomerWrites(environment, {
+      storage,
       keys: this.keys,
       rows: this.rows,
       guard: this.guard,
@@ -215,7 +216,7 @@ export class Partition {
       onDone: () => this.operations++,
     });
     const source = { partition: number, storage, keys: this.keys, rows: this.rows, digest };
-    this.histories = new Histories(source);
+    this.histories = new Histories(source, environment);
     this.values = { storage, keys: this.keys, rows: this.rows };
     this.expiries = new Expiries(this.values, (entry) => {
       const deadlineMs = clock.monotonicMs() + OWN_DEADLINE_MS;
@@ -490,6 +491,7 @@ export class Partition {
       principal: context.principal,
       keepsAudits: this.environment.featureLevel() >= FEATURE_LEVELS.accounts,
       keepsImportMarks: this.environment.featureLevel() >= FEATURE_LEVELS.importedEvents,
+      keepsVersions: this.environment.featureLevel() >= FEATURE_LEVELS.keptVersions,
       propose: (entry: LogEntry) => this.attachedLog.propose(entry, context),
       caughtUp: () => this.readIndex(),
     };

@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
 import type {
   CustomerHistory,
+  KnownAppend,
   RecordedEvent,
   RestoreResult,
   StoredEvent,
@@ -30,6 +31,8 @@ export interface RestoreOptions {
   keepsAudits: boolean;
   /** All members know that a commit may be marked as imported. */
   keepsImportMarks: boolean;
+  /** All members know entries with the versions of values, and with known appends. */
+  keepsVersions: boolean;
   propose: (entry: RestoreEntry) => Promise<Outcome>;
   /** A commit of the customer that is stored here. */
   commitAt: (aggregateType: string, firstRevision: number) => Commit | undefined;
@@ -45,7 +48,7 @@ export async function restoreHistory(
   history: CustomerHistory,
   options: RestoreOptions,
 ): Promise<RestoredCounts> {
-  const { customerId, removedAppends } = history;
+  const { customerId, removedAppends, knownAppends = [] } = history;
   const removals = options.keepsAudits
     ? history.removals
     : history.removals.map(({ audit: _, ...removal }) => removal);
@@ -59,10 +62,16 @@ export async function restoreHistory(
   for (let at = 0; hasRemovals && (at === 0 || at < removedAppends.length); at += REMOVED_APPENDS_PER_ENTRY) {
     const appends = removedAppends.slice(at, at + REMOVED_APPENDS_PER_ENTRY);
     const streams = at === 0 ? lastOfEach(removals) : [];
-    entries.push({ ...common, commit: undefined, removals: streams, removedAppends: appends });
+    const entry = { ...common, commit: undefined, removals: streams, removedAppends: appends };
+    // Without a removal, only the newer entry makes the ids of a customer who has nothing left count.
+    entries.push(options.keepsVersions && removals.length === 0 ? { ...entry, knownAppends: [] } : entry);
   }
   for (const commit of commitsOf(history, options.keepsImportMarks))
     entries.push({ commit, removals: [], removedAppends: [], ...common });
+  for (let at = 0; at < knownAppends.length; at += REMOVED_APPENDS_PER_ENTRY) {
+    const appends = knownAppends.slice(at, at + REMOVED_APPENDS_PER_ENTRY);
+    entries.push({ ...common, commit: undefined, removals: [], ...appendIdsOf(appends, options) });
+  }
 
   const result = {
     ...{ events: 0, repeatedEvents: 0, movedEvents: 0, removedEvents: 0, removals: 0, index: 0 },
@@ -79,6 +88,18 @@ export async function restoreHistory(
     at += outcomes.length;
   }
   return result;
+}
+
+/** Older members can remember an id without events as that of a removed append. A retry then changes nothing either. */
+function appendIdsOf(
+  knownAppends: readonly KnownAppend[],
+  { keepsVersions }: RestoreOptions,
+): Pick<RestoreEntry, 'removedAppends' | 'knownAppends'> {
+  if (keepsVersions) return { removedAppends: [], knownAppends };
+  const removedAppends = knownAppends
+    .filter(({ hasNoEvents }) => hasNoEvents)
+    .map(({ appendId, requestDigest }) => ({ appendId, requestDigest, firstRevision: 0, lastRevision: 0 }));
+  return { removedAppends };
 }
 
 /** Of as many as the mailbox has room for, at least one. @throws what proposing fails with */

@@ -1,6 +1,6 @@
 import type { CustomerValue } from '../core/customer-store.js';
 import type { AppendEntry } from '../core/stream/log-entry.js';
-import type { CustomerRecord, Tombstone } from '../core/stream/records.js';
+import { type CustomerRecord, removedValueVersion, type Tombstone } from '../core/stream/records.js';
 import { NO_BYTES } from '../lib/bytes.js';
 import type { CustomerRows } from './customer-rows.js';
 import type { CustomerAddress } from './keys.js';
@@ -10,6 +10,10 @@ export interface RestoreValuesOptions {
   rows: CustomerRows;
   stampedAtMs: number;
   principal: string;
+  /** All members know entries in which values keep their versions. */
+  keepsVersions: boolean;
+  /** Also put back what was deleted or removed here. */
+  revivesValues: boolean;
   propose: (entry: AppendEntry) => Promise<Outcome>;
   /** Resolves when all that was committed before the call can be seen. */
   caughtUp: () => Promise<unknown>;
@@ -17,7 +21,7 @@ export interface RestoreValuesOptions {
 
 /**
  * Puts values back that were exported, where there are none of their names. What was removed or deleted since the copy was
- * made does not come back.
+ * made does not come back, unless `revivesValues` is set.
  *
  * @throws what proposing fails with
  */
@@ -31,7 +35,7 @@ export async function restoreValues(
   await caughtUp();
   const before = rows.latestTombstone(address);
   for (const value of values) {
-    if (isRemoved(value, rows.latest(address), before)) {
+    if (!options.revivesValues && isRemoved(value, rows.latest(address), before)) {
       result.removedValues++;
       continue;
     }
@@ -54,7 +58,12 @@ export async function restoreValues(
       expectedVersion: outcome.valueVersion,
       expiresAtMs: 0,
     };
-    await propose({ ...entryOf(address, value, options), appendId: NO_BYTES, values: [deletion] });
+    await propose({
+      ...entryOf(address, value, options),
+      appendId: NO_BYTES,
+      restoredVersion: undefined,
+      values: [deletion],
+    });
     result.removedValues++;
   }
   return result;
@@ -66,21 +75,22 @@ function isRemoved(
   customer: CustomerRecord | undefined,
   tombstone: Tombstone | undefined,
 ): boolean {
-  const { customerRemovedIndex = 0 } = tombstone ?? {};
-  return customerRemovedIndex > 0 && (customer === undefined || version <= customerRemovedIndex);
+  const removedVersion = removedValueVersion(tombstone);
+  return removedVersion > 0 && (customer === undefined || version <= removedVersion);
 }
 
 /** With the same append id each time: what was deleted after a restoration does not come back by the next one. */
 function entryOf(
   { space, customerId }: CustomerAddress,
   { name, value, version, expiresAtMs }: CustomerValue,
-  { rows, stampedAtMs, principal }: RestoreValuesOptions,
+  { rows, stampedAtMs, principal, keepsVersions, revivesValues }: RestoreValuesOptions,
 ): AppendEntry {
-  const appendId = rows.furtherAppendId(value, `restored ${version} ${name}`);
+  const appendId = revivesValues ? NO_BYTES : rows.furtherAppendId(value, `restored ${version} ${name}`);
   return {
     ...{ kind: 'append', space, customerId, stampedAtMs, actor: principal, isStamped: true, streams: [] },
     // What the caller had sent is not known.
     ...{ appendId, requestDigest: NO_BYTES },
     values: [{ name, value, expectedVersion: 0, expiresAtMs }],
+    ...(keepsVersions && version > 0 && { restoredVersion: version }),
   };
 }

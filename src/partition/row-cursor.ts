@@ -21,6 +21,15 @@ export class RowCursor {
     return row;
   }
 
+  /** The next row if it passes the test; otherwise it stays the next one. */
+  async nextIf(test: (row: Row) => boolean): Promise<Row | undefined> {
+    if (this.at === this.page.length && !this.isAtEnd) await this.turn();
+    const row = this.page[this.at];
+    if (row === undefined || !test(row)) return undefined;
+    this.at++;
+    return row;
+  }
+
   /** What `next` will answer. */
   async peek(): Promise<Row | undefined> {
     if (this.at === this.page.length && !this.isAtEnd) await this.turn();

@@ -14,7 +14,7 @@ import type { CustomerHistory, EarlierState, RecordedEvent } from '../core/custo
 import { RingfoldError } from '../core/errors.js';
 import type { KeyRange } from '../core/key-range.js';
 import type { HistoryMarks, MarkedPosition } from '../core/stream/history-marks.js';
-import { type CustomerRecord, headOf } from '../core/stream/records.js';
+import { type CustomerRecord, headOf, removedValueVersion, writtenAtIndex } from '../core/stream/records.js';
 import { NO_BYTES } from '../lib/bytes.js';
 import type { BackgroundWrites } from '../ports/background-writes.js';
 import type { Cancel, Clock } from '../ports/clock.js';
@@ -164,7 +164,7 @@ async function* piecesOf(
     );
     const customers = (await rows.customers.ofHash(hash)).map((row) => placedRecord(source, row));
     const removed = (await rows.tombstones.ofHash(hash))
-      .filter((row) => isNewSince(decodeTombstone(row.value), sinceIndex))
+      .filter((row) => isNewSince(decodeTombstone(row.value), sinceIndex) || hasRevivedValues(row, customers))
       .map((row) => removedCustomer(source, row, customers));
 
     pieces.lastHash = hash;
@@ -215,9 +215,9 @@ async function* removalPieces(
   yield { moment, ...pieces.take() };
   for (let row = await tombstones.next(); row !== undefined; row = await tombstones.next()) {
     pieces.lastHash = hashOf(row.key);
-    const removedValueVersion = decodeTombstone(row.value).customerRemovedIndex;
+    const removedVersion = removedValueVersion(decodeTombstone(row.value)) || undefined;
     for await (const history of removedHistories(source, row)) {
-      pieces.add({ ...history, removedValueVersion });
+      pieces.add({ ...history, removedValueVersion: removedVersion });
       if (pieces.isFull) yield pieces.take();
     }
   }
@@ -257,12 +257,15 @@ function removedCustomer(
     ({ address: { space, customerId } }) =>
       Buffer.compare(customerDigest(digestOf, space, customerId), digest) === 0,
   );
+  // A reader drops all values up to this version, so it must stay below those that were brought back since.
+  const belowLiving = (alive?.record.values ?? []).map(({ version }) => version - 1);
   return {
     row,
     history: {
       ...{ customerId: alive?.address.customerId ?? '', customerHash: hash, customerDigest: digest },
       ...{ removals: removalsOf(row), removedAppends: [], events: [] },
-      removedValueVersion: decodeTombstone(row.value).customerRemovedIndex,
+      removedValueVersion:
+        Math.min(removedValueVersion(decodeTombstone(row.value)), ...belowLiving) || undefined,
     },
     alive: alive && { address: alive.address, streams: alive.record.streams },
   };
@@ -289,6 +292,11 @@ async function earlierStatesOf(rows: MomentRows, { record, path }: PlacedRecord)
     }
   }
   return states;
+}
+
+function hasRevivedValues({ value }: Row, customers: readonly PlacedRecord[]): boolean {
+  const removedVersion = removedValueVersion(decodeTombstone(value));
+  return customers.some(({ record }) => record.values.some(({ version }) => version <= removedVersion));
 }
 
 function eventsOf({ record }: PlacedRecord, row: Row): readonly RecordedEvent[] {
@@ -336,8 +344,16 @@ class CountedPieces {
     const stored = decodeStoredValue(row.value);
     // The row of a removed value stays on disk for a while.
     if (!record.values.some((head) => head.name === name && head.version === stored.version)) return;
-    const isKnown = stored.version <= sinceIndex;
-    this.pieces.addValue({ ...stored, name, customerId, ...(isKnown && { value: NO_BYTES }) });
+    const { version, expiresAtMs } = stored;
+    // A reader looks for the bytes in an earlier snapshot only if the version is not above its index.
+    const isKnown = Math.max(writtenAtIndex(stored), version) <= sinceIndex;
+    this.pieces.addValue({
+      name,
+      customerId,
+      version,
+      expiresAtMs,
+      value: isKnown ? NO_BYTES : stored.value,
+    });
     this.counts.values++;
   }
 

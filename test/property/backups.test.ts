@@ -12,6 +12,7 @@ import { verifyBackup } from '../../src/cli/backup/verify-backup.js';
 import { linesOf } from '../../src/cli/histories/history-lines.js';
 import type { AdminClient } from '../../src/client/admin-types.js';
 import type { Client } from '../../src/client/types.js';
+import { FEATURE_LEVEL } from '../../src/core/feature-levels.js';
 import { builtInModel } from '../../src/core/model/built-in-model.js';
 import { createModel, defineAggregate, z } from '../../src/core/model/index.js';
 import { NO_BYTES } from '../../src/lib/bytes.js';
@@ -89,7 +90,7 @@ async function contentsOf(node: RingfoldNode): Promise<string[]> {
   const told = lines.flatMap((line) => {
     // Of a customer that merely has nothing left.
     if (line.includes('"streams":[]')) return [];
-    if (line.startsWith('{"value"')) return line.replace(/"version":\d+/, '');
+    if (line.startsWith('{"appends"')) return [];
     if (!line.startsWith('{"removed"')) return line;
     const { removed } = JSON.parse(line);
     removed.appends = removed.appends.filter(([id]: [string]) => id.startsWith('00000000'));
@@ -134,6 +135,7 @@ const clientOf = ({ store }: RingfoldNode) =>
         yield* customers;
     },
     restore: (histories) => Promise.all(histories.map((history) => store.restore(history, anyCall))),
+    featureLevel: async () => FEATURE_LEVEL,
   }) as Partial<Client> as Client;
 
 async function restore(node: RingfoldNode, directory: string, untilMs?: number): Promise<void> {

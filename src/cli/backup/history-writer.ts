@@ -124,8 +124,14 @@ function appendsIn({ events, values = [] }: CustomerHistory): number {
   return Math.max(1, count);
 }
 
-function sizeBytesOf({ events, values = [], removals, removedAppends }: CustomerHistory): number {
-  let sizeBytes = (removals.length + removedAppends.length) * REMOVED_APPEND_BYTES;
+function sizeBytesOf({
+  events,
+  values = [],
+  removals,
+  removedAppends,
+  knownAppends = [],
+}: CustomerHistory): number {
+  let sizeBytes = (removals.length + removedAppends.length + knownAppends.length) * REMOVED_APPEND_BYTES;
   for (const { data, metadata } of events) sizeBytes += EVENT_BYTES + data.length + metadata.length;
   for (const { value } of values) sizeBytes += EVENT_BYTES + value.length;
   return sizeBytes;

@@ -61,9 +61,11 @@ export async function* mergedHistories(options: MergeOptions): AsyncGenerator<Cu
           if (history.values === undefined || at > valuesAt) continue;
           const whole = history.values.map((value) => {
             const key = `${value.name}\0${history.customerId}`;
-            const known = value.version <= sinceIndex ? values.get(key) : value;
-            if (known !== undefined && at < valuesAt) values.set(key, known);
-            return known ?? value;
+            // An imported value may have a low version and yet be new.
+            const earlier = value.version <= sinceIndex ? values.get(key) : undefined;
+            const known = earlier?.version === value.version ? earlier : value;
+            if (at < valuesAt) values.set(key, known);
+            return known;
           });
           const kept = whole.filter(({ version }) => !gone.hasValue(history, version));
           if (at === valuesAt && kept.length > 0) yield { ...history, events: [], values: kept };

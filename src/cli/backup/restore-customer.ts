@@ -1,13 +1,15 @@
 import type { CallOptions } from '../../client/types.js';
 import type { CustomerHistory, RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
+import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { customerHash } from '../../core/hash.js';
 import { latin1Text } from '../../lib/bytes.js';
 import { counted } from '../../lib/printable.js';
 import { uuidBytes, uuidText } from '../../lib/uuid.js';
 import { followingId } from '../import/append-ids.js';
+import { CustomerInRows } from './customer-in-rows.js';
 import { HistoryWriter, noTotals, type RestoredTotals } from './history-writer.js';
-import type { Backup } from './manifest.js';
+import { type Backup, ROW_FORMAT } from './manifest.js';
 import { mergedHistories } from './merged-histories.js';
 import type { RestoreTarget } from './restore-target.js';
 
@@ -21,7 +23,8 @@ export interface RestoreCustomerOptions {
 
 /**
  * Brings one customer back into a cluster that is in use. What is there stays: events are added if they are missing, under later
- * revisions when the old ones were removed, and values if there is none of their name.
+ * revisions when the old ones were removed, and values if there is none of their name. The ledger of removals is
+ * not applied: undoing a removal is what this is for.
  *
  * @returns undefined when the backup does not have the customer
  * @throws INVALID_ARGUMENT when missing events would come after newer ones: states would then end with the old events
@@ -63,22 +66,32 @@ export async function restoreCustomer(options: RestoreCustomerOptions): Promise<
     if (events.length > 0) await writer.add({ ...history, events });
   }
   await writer.flush();
-  // Values that were removed with their customer come back only to one who is there again, and if they are newer than that.
+  const keepsVersions = (await client.featureLevel(callOptions)) >= FEATURE_LEVELS.keptVersions;
+  // An older cluster gives new versions. It takes a removed value only if it seems newer than the removal.
   const version = Date.now();
   for await (const { values = [], ...history } of historiesOf(options)) {
-    const renewed = values.map((value) => ({ ...value, version }));
-    if (renewed.length > 0) await writer.add({ ...history, values: renewed });
+    if (values.length === 0) continue;
+    const revived = keepsVersions ? values : values.map((value) => ({ ...value, version }));
+    await writer.add({ ...history, values: revived, revivesValues: keepsVersions });
   }
+  await writer.flush();
+  for await (const history of rowsOf(options)?.appendIds() ?? []) await writer.add(history);
   await writer.flush();
   return totals;
 }
 
+/** Undefined for a backup of format 1. */
+function rowsOf({ chain, customerId, untilMs }: RestoreCustomerOptions): CustomerInRows | undefined {
+  return chain[0]!.manifest.format === ROW_FORMAT
+    ? new CustomerInRows(chain, customerId, untilMs)
+    : undefined;
+}
+
 /** What was removed before the backup is of no interest here: the cluster knows it. */
-async function* historiesOf({
-  chain,
-  customerId,
-  untilMs,
-}: RestoreCustomerOptions): AsyncGenerator<CustomerHistory> {
+async function* historiesOf(options: RestoreCustomerOptions): AsyncGenerator<CustomerHistory> {
+  const rows = rowsOf(options);
+  if (rows !== undefined) return yield* rows.histories();
+  const { chain, customerId, untilMs } = options;
   const hash = customerHash('', customerId);
   for await (const history of mergedHistories({ chain, untilMs, window: { first: hash, last: hash } })) {
     const isRemoval = history.removals.length + history.removedAppends.length > 0;

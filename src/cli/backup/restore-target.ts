@@ -3,7 +3,7 @@ import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { Session } from '../session.js';
 
 /** The calls that a restore makes. */
-export type RestoreTarget = Pick<Client, 'histories' | 'restore'>;
+export type RestoreTarget = Pick<Client, 'histories' | 'restore' | 'featureLevel'>;
 
 /** Warns before the first imported event is written to a cluster that cannot keep its mark. */
 export function restoreTarget(client: Client, { callOptions, notes }: Session): RestoreTarget {
@@ -17,6 +17,7 @@ export function restoreTarget(client: Client, { callOptions, notes }: Session): 
   };
   return {
     histories: client.histories.bind(client),
+    featureLevel: client.featureLevel.bind(client),
     async restore(histories, options) {
       if (histories.some(({ events }) => events.some(({ isImported }) => isImported))) checked ??= check();
       await checked;

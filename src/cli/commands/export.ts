@@ -33,7 +33,8 @@ Examples:
   $ ringfold export | gzip > backup.jsonl.gz
   $ ringfold export --customer alice     # everything known about a person
 
-\`ringfold import\` restores such a file exactly, with all revisions and times.
+\`ringfold import\` restores such a file exactly, with all revisions, times and
+versions of values.
 Removed customers stay removed: the file contains only a digest of their ids.`;
 
 async function exportEvents(session: Session, options: ExportCommandOptions): Promise<ExitCode> {
@@ -95,5 +96,12 @@ function ofAggregates(history: CustomerHistory, wanted: ReadonlySet<string>): Cu
   const isWanted = ({ aggregateType }: { aggregateType: string }) => wanted.has(aggregateType);
   const removals = history.removals.filter(isWanted);
   const removedAppends = removals.length === 0 ? [] : history.removedAppends;
-  return { ...history, removals, removedAppends, events: history.events.filter(isWanted), values: [] };
+  return {
+    ...history,
+    removals,
+    removedAppends,
+    events: history.events.filter(isWanted),
+    values: [],
+    knownAppends: [],
+  };
 }

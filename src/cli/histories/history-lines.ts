@@ -1,11 +1,13 @@
 /**
  * Histories as lines of JSON. A line of an event has the members that `ringfold events --json` shows, in their order; a
- * removed customer, of whom only a digest is left, has lines of its own, and so has each value.
+ * removed customer, of whom only a digest is left, has lines of its own, and so has each value. The append ids of
+ * value writes and of staged appends follow a customer's events.
  */
 import { z } from 'zod';
 import type { CustomerHistory } from '../../client/types.js';
 import type {
   CustomerValue,
+  KnownAppend,
   RecordedEvent,
   RemovedAppend,
   StateBefore,
@@ -21,7 +23,7 @@ const APPENDS_PER_LINE_MAX = 1000;
 
 /** Each piece of a history in lines of its own, its removals first. */
 export function* linesOf(history: CustomerHistory): Generator<string> {
-  const { removals, removedAppends, events, customerId, values = [] } = history;
+  const { removals, removedAppends, events, customerId, values = [], knownAppends = [] } = history;
   for (let at = 0; at === 0 || at < removedAppends.length; at += APPENDS_PER_LINE_MAX) {
     const appends = removedAppends.slice(at, at + APPENDS_PER_LINE_MAX);
     if (appends.length > 0 || (at === 0 && removals.length > 0))
@@ -29,6 +31,8 @@ export function* linesOf(history: CustomerHistory): Generator<string> {
   }
   for (const value of values) yield valueLine(customerId, value);
   for (const event of events) yield eventLine(event);
+  for (let at = 0; at < knownAppends.length; at += APPENDS_PER_LINE_MAX)
+    yield appendsLine(history, knownAppends.slice(at, at + APPENDS_PER_LINE_MAX));
 }
 
 /** As text of JSON where it is that, as nearly all are. */
@@ -95,6 +99,18 @@ function removalLine(
   return JSON.stringify({ removed });
 }
 
+function appendsLine(
+  { customerId, customerHash: hash, customerDigest }: CustomerHistory,
+  knownAppends: readonly KnownAppend[],
+): string {
+  const ids = knownAppends.map(({ appendId, requestDigest, valueVersion, hasNoEvents }) => ({
+    ...{ appendId: uuidText(appendId), request: hexText(requestDigest) },
+    ...{ valueVersion: valueVersion || undefined, noEvents: hasNoEvents || undefined },
+  }));
+  const named = { ...(customerId !== '' && { customerId }), hash, digest: hexText(customerDigest) };
+  return JSON.stringify({ appends: { ...named, ids } });
+}
+
 function textOf(timeMs: number): string {
   return new Date(timeMs).toISOString();
 }
@@ -113,6 +129,8 @@ const time = z.string().transform((text, context) => {
   return z.NEVER;
 });
 const revision = z.int().min(0);
+/** The node refuses one that is too high, and names the bound. */
+const version = z.number().min(0).refine(Number.isInteger);
 const hex = z.hex().transform((text) => Buffer.from(text, 'hex'));
 const uuid = z.string().transform((text, context) => {
   const bytes = uuidBytes(text);
@@ -146,8 +164,20 @@ const REMOVED = z.strictObject({
   }),
 });
 
+const APPENDS = z.strictObject({
+  appends: z.strictObject({
+    ...{ customerId: z.string().default(''), hash: z.int().min(0), digest: hex },
+    ids: z.array(
+      z.strictObject({
+        ...{ appendId: uuid, request: hex },
+        ...{ valueVersion: version.default(0), noEvents: z.boolean().default(false) },
+      }),
+    ),
+  }),
+});
+
 const VALUE = z.strictObject({
-  ...{ customerId: z.string().min(1), name: z.string(), version: revision, expiresAt: time.optional() },
+  ...{ customerId: z.string().min(1), name: z.string(), version, expiresAt: time.optional() },
   base64: z.base64().optional(),
 });
 
@@ -155,13 +185,14 @@ const VALUE = z.strictObject({
 type ParsedHistory = CustomerHistory & { events: RecordedEvent[] };
 
 /**
- * The event, value or removal that a line of an export holds.
+ * The event, value, removal or append ids that a line of an export holds.
  * @returns undefined for any other line, of events that are to be appended for instance
  */
 export function parseHistoryLine(text: string): ParsedHistory | undefined {
   const members = jsonMembers(text);
   if (members?.has('removed')) return parseRemoval(text);
   if (members?.size === 1 && members.has('value')) return parseValue(members.get('value')!);
+  if (members?.size === 1 && members.has('appends')) return parseAppends(members);
   if (members === undefined || !members.has('recordedAt') || !members.has('appendId')) return undefined;
   const data = members.get('data');
   const metadata = members.get('metadata') ?? '{}';
@@ -220,6 +251,25 @@ function parseValue(text: string): ParsedHistory | undefined {
   return {
     ...{ customerId, customerHash: customerHash('', customerId), customerDigest: NO_BYTES },
     ...{ removals: [], removedAppends: [], events: [], values: [{ name, value, version, expiresAtMs }] },
+  };
+}
+
+function parseAppends(members: ReadonlyMap<string, string>): ParsedHistory | undefined {
+  const parsed = APPENDS.safeParse(valuesOf(members));
+  if (!parsed.success) return undefined;
+  const { customerId, hash, digest, ids } = parsed.data.appends;
+  return {
+    ...{
+      customerId,
+      customerHash: hash,
+      customerDigest: digest,
+      removals: [],
+      removedAppends: [],
+      events: [],
+    },
+    knownAppends: ids.map(({ appendId, request, valueVersion, noEvents }) => ({
+      ...{ appendId, requestDigest: request, valueVersion, hasNoEvents: noEvents },
+    })),
   };
 }
 

@@ -1,4 +1,10 @@
-import type { CustomerHistory, CustomerValue, RecordedEvent, RemovedAppend } from '../customer-store.js';
+import type {
+  CustomerHistory,
+  CustomerValue,
+  KnownAppend,
+  RecordedEvent,
+  RemovedAppend,
+} from '../customer-store.js';
 import { RingfoldError } from '../errors.js';
 import { customerHash } from '../hash.js';
 import { APPEND_ID_BYTES, LIMITS } from '../limits.js';
@@ -29,6 +35,7 @@ export function checkHistory(history: CustomerHistory): void {
     checkRecordedAt(audit?.atMs ?? 0);
   }
   for (const append of removedAppends) checkRemovedAppend(append);
+  for (const append of history.knownAppends ?? []) checkKnownAppend(append);
   for (const event of events) checkEvent(event);
   for (const value of values) checkStoredValue(value);
   if (history.afterAppendId?.length) checkAppendId(history.afterAppendId);
@@ -36,8 +43,23 @@ export function checkHistory(history: CustomerHistory): void {
 
 function checkStoredValue({ name, version, expiresAtMs }: CustomerValue): void {
   checkValueName(name);
-  if (!isWhole(version, Number.MAX_SAFE_INTEGER)) throw invalid(`${version} is no version of a value`);
+  checkValueVersion(version);
   if (!isWhole(expiresAtMs, LIMITS.restoredTimeMsMax)) throw invalid(`no value ends at ${expiresAtMs}`);
+}
+
+function checkKnownAppend({ appendId, requestDigest, valueVersion }: KnownAppend): void {
+  checkAppendId(appendId);
+  checkValueVersion(valueVersion);
+  if (requestDigest.length !== DIGEST_BYTES)
+    throw invalid(`request_digest has ${DIGEST_BYTES} bytes, this one has ${requestDigest.length}`);
+}
+
+function checkValueVersion(version: number): void {
+  const { restoredVersionMax } = LIMITS;
+  if (!isWhole(version, restoredVersionMax))
+    throw invalid(
+      `${version} is no version of a value: use one up to ${restoredVersionMax}, or 0 for a new one`,
+    );
 }
 
 /** Who names a customer twice, by id and by hash, must mean the same one. */

@@ -1,4 +1,4 @@
-import type { RemovalAudit, StoredEvent } from '../customer-store.js';
+import type { KnownAppend, RemovalAudit, StoredEvent } from '../customer-store.js';
 
 /** What an append became, as it is stored: see `Commit` in proto/ringfold/internal/storage.proto. */
 export interface Commit {
@@ -126,6 +126,13 @@ export interface AppendRecord {
 /** The version that an append gave to its values, if it had any. */
 export function valueVersionOf({ valueVersion, index }: AppendRecord): number {
   return valueVersion ?? index;
+}
+
+/** Returns undefined for a row that knows no more than its commit. */
+export function knownAppend(appendId: Uint8Array, record: AppendRecord): KnownAppend | undefined {
+  const { requestDigest, hasNoEvents = false } = record;
+  if (requestDigest.length === 0) return undefined;
+  return { appendId, requestDigest, valueVersion: valueVersionOf(record), hasNoEvents };
 }
 
 /** A folded state as stored. */

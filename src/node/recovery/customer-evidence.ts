@@ -8,7 +8,13 @@ import {
   indexOfErasure,
 } from '../../codec/rows.js';
 import { kindsWhere } from '../../core/row-kinds.js';
-import type { AppendRecord, CustomerRecord, Tombstone, ValueHead } from '../../core/stream/records.js';
+import {
+  type AppendRecord,
+  type CustomerRecord,
+  type Tombstone,
+  type ValueHead,
+  writtenAtIndex,
+} from '../../core/stream/records.js';
 import { hexText } from '../../lib/bytes.js';
 import {
   customerDigest,
@@ -37,6 +43,12 @@ export interface FoundCommit {
   appendIdHex: string;
 }
 
+export interface FoundValue {
+  head: ValueHead;
+  /** Of the entry that wrote it. */
+  index: number;
+}
+
 export interface FoundAppend {
   appendIdHex: string;
   record: AppendRecord;
@@ -58,7 +70,7 @@ export interface CustomerEvidence {
   /** Removed streams that are still to be cleared from disk: the last revision, by aggregate type. */
   erasures: Map<string, number>;
   /** Of the rows with their bytes, by name. */
-  values: Map<string, ValueHead>;
+  values: Map<string, FoundValue>;
   /** Values that were put before this index may have been removed, and be still on disk. */
   valuesErasedTo: number;
 }
@@ -159,10 +171,14 @@ class CustomersOfHash {
     }
     if (kind === 'value') {
       const place = parseStreamKey(key);
-      const { version, expiresAtMs } = decodeStoredValue(value);
+      const stored = decodeStoredValue(value);
+      const { version, expiresAtMs } = stored;
       if (place === undefined) return false;
       const name = place.aggregateType;
-      this.named(place).values.set(name, { name, version, expiresAtMs });
+      this.named(place).values.set(name, {
+        head: { name, version, expiresAtMs },
+        index: writtenAtIndex(stored),
+      });
       return true;
     }
     if (!isDigestKey(key)) return false;

@@ -1,12 +1,14 @@
 import {
+  type AppendRecord,
   type CustomerRecord,
   goneOf,
   type RemovedStream,
   type StreamHead,
   type Tombstone,
   type ValueHead,
+  valueVersionOf,
 } from '../../core/stream/records.js';
-import type { CustomerEvidence, FoundAppend, FoundCommit } from './customer-evidence.js';
+import type { CustomerEvidence, FoundAppend, FoundCommit, FoundValue } from './customer-evidence.js';
 
 /** Stands for removed streams whose type is not known any more: no stream has an empty one. */
 const UNKNOWN_TYPE = '';
@@ -75,7 +77,7 @@ export function judgeCustomer(evidence: CustomerEvidence): CustomerVerdict {
   );
   const lostVersions = new Set(lostValues.map(({ version }) => version));
   const ofLostValues = appends.filter(
-    (append) => append.record.hasNoEvents && lostVersions.has(append.record.index),
+    (append) => append.record.hasNoEvents && lostVersions.has(valueVersionOf(append.record)),
   );
   const rows = new Map(appends.map((append) => [append.appendIdHex, append.record]));
   const gaps = streams.flatMap(({ lost }) => lost);
@@ -94,12 +96,17 @@ export function judgeCustomer(evidence: CustomerEvidence): CustomerVerdict {
       ...ofLostValues,
     ],
     lostAppends,
-    appendsToRebuild: kept.filter(({ appendIdHex, index }) => rows.get(appendIdHex)?.index !== index),
+    appendsToRebuild: kept.filter((commit) => !isRowOf(commit, rows.get(commit.appendIdHex))),
     lostEvents,
     lostValues: lostValues.map(({ name }) => name),
     valuesToDelete,
     isLost: lostEvents > 0 && kept.length + stranded.size === 0,
   };
+}
+
+/** The row may be newer than its commit: an import adds the request's digest in an entry of its own. */
+function isRowOf({ index, firstRevision }: FoundCommit, row: AppendRecord | undefined): boolean {
+  return row !== undefined && row.index >= index && row.firstRevision === firstRevision;
 }
 
 /**
@@ -112,11 +119,11 @@ function judgeValues({ record, values: found, valuesErasedTo }: CustomerEvidence
   valuesToDelete: readonly string[];
 } {
   const known = new Map((record?.values ?? []).map((head) => [head.name, head]));
-  const isRight = ({ name, version }: ValueHead) => {
+  const isRight = ({ head: { name, version }, index }: FoundValue) => {
     const head = known.get(name);
-    return head === undefined ? version > valuesErasedTo : version >= head.version;
+    return head === undefined ? index > valuesErasedTo : version >= head.version;
   };
-  const values = [...found.values()].filter(isRight);
+  const values = [...found.values()].filter(isRight).map(({ head }) => head);
   const right = new Set(values.map(({ name }) => name));
   return {
     values,

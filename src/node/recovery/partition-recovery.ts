@@ -1,9 +1,17 @@
 import { decodeReplicaState } from '../../codec/replica-rows.js';
-import { decodeApplied, decodeQuarantine, decodeStoredValue, encodeApplied } from '../../codec/rows.js';
+import {
+  decodeApplied,
+  decodeQuarantine,
+  decodeStoredValue,
+  decodeVersionOffset,
+  encodeApplied,
+  encodeVersionOffset,
+} from '../../codec/rows.js';
 import { HASH_SPACE_SIZE } from '../../core/hash.js';
 import type { KeyRange } from '../../core/key-range.js';
 import type { RecoveredPartition } from '../../core/recovery-report.js';
 import { cellOf, HASHED_KINDS, kindsWhere, type RowKind } from '../../core/row-kinds.js';
+import { removedValueVersion } from '../../core/stream/records.js';
 import { NO_BYTES } from '../../lib/bytes.js';
 import { customerAddress, parseStreamKey, SlotKeys } from '../../partition/keys.js';
 import { partitionOf } from '../partition-directory.js';
@@ -36,6 +44,8 @@ export class PartitionRecovery {
   /** How many indexes rows tell of, by the stretch of `INDEXES_SKIPPED` that they are in; the first one is 1. */
   private readonly seen = new Map<number, number>();
   private highestIndex = 0;
+  /** Of the versions that are ahead of the log, as only those are that a restore or an import has led to. */
+  private highestVersion = 0;
   /** Entries of its log may be of customers that are in another partition now. */
   private readonly wasSplit: boolean;
   /** As far as rows tell. */
@@ -127,6 +137,7 @@ export class PartitionRecovery {
   private async recoverCustomer(evidence: CustomerEvidence): Promise<void> {
     const { recovery } = this;
     this.noteIndexes(evidence);
+    this.noteVersions(evidence);
     const verdict = judgeCustomer(evidence);
     describeCustomer(verdict, this.number, recovery.log);
     const events = verdict.streams.reduce((sum, { kept }) => sum + countEvents(kept), 0);
@@ -146,6 +157,24 @@ export class PartitionRecovery {
       this.seen.set(stretch, (this.seen.get(stretch) ?? 0) + 1);
       this.highestIndex = Math.max(this.highestIndex, index);
     }
+  }
+
+  private noteVersions({ values, appends, tombstone }: CustomerEvidence): void {
+    const note = (version: number, index: number) => {
+      if (version > index) this.highestVersion = Math.max(this.highestVersion, version);
+    };
+    for (const { head, index } of values.values()) note(head.version, index);
+    for (const { record } of appends) note(record.valueVersion ?? 0, record.index);
+    note(removedValueVersion(tombstone), tombstone?.customerRemovedIndex ?? 0);
+  }
+
+  /** If the offset's row is lost, new versions must still be above all that were given out. */
+  private async mendVersions(): Promise<void> {
+    const { recovery, keys, highestVersion } = this;
+    await recovery.flush();
+    const { value: offset = 0 } = await recovery.read(keys.valueVersions(), decodeVersionOffset);
+    if (highestVersion > this.highestIndex + offset)
+      recovery.put(keys.valueVersions(), encodeVersionOffset(highestVersion));
   }
 
   private async checkApplied(): Promise<void> {
@@ -200,6 +229,7 @@ export class PartitionRecovery {
         recovery.put(keys.expiry(address, place.aggregateType, expiresAtMs), NO_BYTES);
       }
     }
+    await this.mendVersions();
     recovery.delete(keys.quarantine());
     const term = (Math.floor(this.term / INDEXES_SKIPPED) + 1) * INDEXES_SKIPPED;
     recovery.put(keys.applied(), encodeApplied({ index: indexAfterJump(this.highestIndex), term }));

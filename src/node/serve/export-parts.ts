@@ -24,7 +24,7 @@ export function* exportParts(after: Uint8Array, map: () => PartitionMap): Genera
   }
 }
 
-/** All customers with lower hashes are done. Of removals and values more may be. */
+/** All customers with lower hashes are done. Removals, values and append ids may be further. */
 function hashReached({ partition, commit }: ExportCursor, { ranges }: PartitionMap): number {
   const hash = commit.length === 0 ? ranges[partition]?.start : hashAfterSlot(commit);
   if (hash !== undefined) return hash;
@@ -42,5 +42,6 @@ function partOf(cursor: ExportCursor, partition: number, start: number): ExportC
     commit: there(cursor.commit),
     tombstone: there(cursor.tombstone),
     value: there(cursor.value),
+    appendId: there(cursor.appendId),
   };
 }

@@ -166,7 +166,8 @@ export class NodeCustomerStore implements CustomerStore {
     checkHistory(history);
     const { directory } = this.options;
     const partition = directory.partition(directory.map.numberOf(history.customerHash));
-    const sizeBytes = eventsSizeBytes(history.events) + history.removedAppends.length * REMOVED_APPEND_BYTES;
+    const appendIds = history.removedAppends.length + (history.knownAppends?.length ?? 0);
+    const sizeBytes = eventsSizeBytes(history.events) + appendIds * REMOVED_APPEND_BYTES;
     this.checkRoom(sizeBytes);
     this.appendBytes += sizeBytes;
     try {

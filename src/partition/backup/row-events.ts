@@ -1,0 +1,16 @@
+import { decodeCommit } from '../../codec/rows.js';
+import type { RecordedEvent } from '../../core/customer-store.js';
+import type { FoldedState } from '../../core/stream/records.js';
+import { withState } from '../exported-cuts.js';
+import { recordedEvent } from '../recorded-event.js';
+import { type BackupRow, streamOf } from './backup-rows.js';
+
+/** The events of a commit row, as an export has them. @param cuts the customer's cut rows, by aggregate type */
+export function eventsOfRow(row: BackupRow, cuts: ReadonlyMap<string, FoldedState>): RecordedEvent[] {
+  const placed = { ...streamOf(row), commit: decodeCommit(row.value) };
+  const cut = cuts.get(placed.aggregateType);
+  return placed.commit.events.map((_, at) => {
+    const event = recordedEvent(placed, at);
+    return event.revision - 1 === cut?.revision ? withState(event, cut) : event;
+  });
+}
