@@ -61,6 +61,7 @@ has no TLS, so keep it on loopback or on a private network. It shows names of no
 | \`count(count by (partition) (ringfold_replica_role{role="leader",partition!="cluster"}))\` is less than the number of partitions | some partitions take no writes |
 | \`sum by (consumer) (ringfold_consumer_waiting_events) > 0\` for five minutes | a consumer keeps failing for some customers; see \`ringfold consumers\` |
 | \`max by (consumer) (ringfold_consumer_lag_seconds) > 60\` | a consumer is too slow, or does not run |
+| \`min(ringfold_backup_age_seconds) > 25 * 3600 or absent(ringfold_backup_age_seconds)\` | the daily backup fails or does not run; \`ringfold status\` names the last good one |
 | \`ringfold_store_free_bytes < 5e9\` | the disk will soon be full; then appends fail |
 | \`sum(ringfold_replicas{role="quarantined"}) > 0\` | a disk has damaged data |
 | \`ringfold_gossip_members{health="failed"} > 0\` | a node is down |

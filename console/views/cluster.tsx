@@ -1,4 +1,5 @@
 import { useState } from 'preact/hooks';
+import { ageText } from '../../src/lib/duration.js';
 import { ask, type Cluster, type Member, type Partition } from '../api.js';
 import { counted, numberText, printable, sentence, sizeText } from '../format.js';
 import { Change } from '../parts/dialog.js';
@@ -67,15 +68,23 @@ export function ClusterView() {
   );
 }
 
+function summaryOf({ clusterId, members, partitions, lastBackup }: Cluster): string {
+  const backup = lastBackup === undefined ? [] : [`last backup ${ageText(lastBackup.ageMs)} ago`];
+  return [
+    shortId(clusterId),
+    counted(members.length, 'node'),
+    counted(partitions.length, 'partition'),
+    ...backup,
+  ].join(' · ');
+}
+
 function Overview() {
   const status = useResource<Cluster>('cluster', { refreshMs: REFRESH_MS });
   const cluster = status.value && {
     ...status.value,
     members: status.value.members.filter(({ status }) => status !== 'removed'),
   };
-  const about =
-    cluster &&
-    `${shortId(cluster.clusterId)} · ${counted(cluster.members.length, 'node')} · ${counted(cluster.partitions.length, 'partition')}`;
+  const about = cluster && summaryOf(cluster);
   return (
     <>
       <Heading title="Cluster" about={about}>

@@ -14,6 +14,7 @@ import type {
   MoveRequest,
   NodeView,
   PartitionList,
+  RecordBackupRequest,
   SnapshotPiece,
   SnapshotRequest,
   SplitRequest,
@@ -39,7 +40,10 @@ export interface SnapshotOptions extends SnapshotRequest, CallOptions {}
 
 export interface MovePartitionOptions extends MoveRequest, CallOptions {}
 
+export interface RecordBackupOptions extends RecordBackupRequest, CallOptions {}
+
 export type {
+  LastBackup,
   MemberEvent,
   MemberHealth,
   MemberList,
@@ -124,6 +128,11 @@ export interface AdminClient {
    * @throws INVALID_ARGUMENT: no such partition, or `since` is no position of its history
    */
   snapshot(options: SnapshotOptions): AsyncIterable<SnapshotPiece>;
+  /**
+   * Has the cluster remember a backup as its last good one, which `listMembers` then names. `ringfold backup` calls it.
+   * @throws INVALID_ARGUMENT: another cluster, or one below feature level 7
+   */
+  recordBackup(options: RecordBackupOptions): Promise<void>;
   /** Lets go of the connection; calls under way fail with CLOSED. Idempotent. */
   close(): Promise<void>;
   [Symbol.asyncDispose](): Promise<void>;

@@ -20,6 +20,7 @@ import type {
   BackupCalls,
   DescribeNodeOptions,
   MovePartitionOptions,
+  RecordBackupOptions,
   SnapshotOptions,
   SplitPartitionOptions,
   UpgradeOptions,
@@ -40,6 +41,7 @@ const DESCRIBE_OPTIONS: readonly string[] = [...CALL_OPTIONS, 'nodeId'];
 const UPGRADE_OPTIONS: readonly string[] = [...CALL_OPTIONS, 'checkOnly'];
 const SPLIT_OPTIONS: readonly string[] = [...CALL_OPTIONS, 'partition', 'atHash'];
 const SNAPSHOT_OPTIONS: readonly string[] = [...CALL_OPTIONS, 'partition', 'since', 'removalsOnly'];
+const RECORD_BACKUP_OPTIONS: readonly string[] = [...CALL_OPTIONS, 'clusterId', 'backup'];
 const MOVE_OPTIONS: readonly string[] = [...CALL_OPTIONS, 'partition', 'fromNodeId', 'toNodeId'];
 
 /** The control plane's client over one connection. What each method does is in admin-types.ts. */
@@ -127,6 +129,19 @@ export class GrpcAdminClient implements AdminClient {
       return { partition, atHash };
     };
     return this.call(CLUSTER_ADMIN_SERVICE.splitPartition, options, request, SPLIT_OPTIONS);
+  }
+
+  async recordBackup(options: RecordBackupOptions): Promise<void> {
+    const request = () => {
+      const { clusterId, backup } = options;
+      checkText(clusterId, 'clusterId');
+      checkText(backup?.id, 'backup.id');
+      checkText(backup.location, 'backup.location');
+      if (!Number.isSafeInteger(backup.takenAtMs))
+        throw invalid(`backup.takenAtMs must be a whole number, not ${shown(backup.takenAtMs)}`);
+      return { clusterId, backup };
+    };
+    await this.call(CLUSTER_ADMIN_SERVICE.recordBackup, options, request, RECORD_BACKUP_OPTIONS);
   }
 
   async movePartition(options: MovePartitionOptions): Promise<void> {

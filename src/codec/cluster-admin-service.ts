@@ -5,6 +5,7 @@ import * as requests from './wire/admin-requests.js';
 import * as backups from './wire/backup.js';
 import * as views from './wire/cluster-views.js';
 import { nodeViewFromWire, nodeViewToWire } from './wire/node-view.js';
+import { recordBackupRequestFromWire, recordBackupRequestToWire } from './wire/recorded-backup.js';
 import * as snapshots from './wire/snapshot.js';
 
 const v1 = ringfold.v1;
@@ -48,6 +49,7 @@ const splitRequest = coding(
 );
 const splitView = coding(v1.SplitPartitionResponse, requests.splitViewToWire, requests.splitViewFromWire);
 const moveRequest = coding(v1.MovePartitionRequest, requests.moveRequestToWire, requests.moveRequestFromWire);
+const backupRecord = coding(v1.RecordBackupRequest, recordBackupRequestToWire, recordBackupRequestFromWire);
 const snapshotRequest = coding(
   v1.SnapshotRequest,
   snapshots.snapshotRequestToWire,
@@ -95,6 +97,7 @@ export const CLUSTER_ADMIN_SERVICE = {
   readBackup: serverStream('ReadBackup', readBackup, backupItem),
   keepBackup: unary('KeepBackup', openMoment, empty),
   endBackup: unary('EndBackup', openMoment, empty),
+  recordBackup: unary('RecordBackup', backupRecord, empty),
   listAccounts: unary('ListAccounts', empty, accountList),
   changeAccess: unary('ChangeAccess', accessChange, accountList),
 };

@@ -16,6 +16,7 @@ import { originFromMessage, originToMessage } from './origin.js';
 import { Reader } from './protobuf-runtime.js';
 import { finishedRestoreFromMessage } from './restore-step.js';
 import { accessChangeFromWire, accessChangeToWire, accountsFromWire, accountsToWire } from './wire/access.js';
+import { recordedBackupFromWire } from './wire/recorded-backup.js';
 
 const { ClusterCommand: CommandMessage, ClusterRecordRow, MemberStatus: StatusNumber } = ringfold.internal;
 
@@ -32,6 +33,7 @@ export function encodeClusterRecord(record: ClusterRecord): Uint8Array {
     splits: record.splits as PartitionSplit[],
     moves: record.moves as ReplicaMove[],
     ...accountsToWire(record.accounts),
+    lastBackup: record.lastBackup,
     origins: record.origins?.map(originToMessage),
     restore: record.restore,
     members: record.members.map((member) => ({
@@ -64,6 +66,7 @@ export function decodeClusterRecord(bytes: Uint8Array): ClusterRecord {
     moves: message.moves.map(moveFromMessage),
     members: message.members.map(memberFromMessage),
     accounts: accountsFromWire(message),
+    ...(message.lastBackup && { lastBackup: recordedBackupFromWire(message.lastBackup) }),
     ...(message.origins.length > 0 && { origins: message.origins.map(originFromMessage) }),
     ...(message.restore != null && { restore: finishedRestoreFromMessage(message.restore) }),
   };
@@ -118,6 +121,8 @@ function commandToMessage(command: ClusterCommand): ringfold.internal.IClusterCo
     }
     case 'change_access':
       return { changeAccess: { ...command, change: accessChangeToWire(command.change) } };
+    case 'record_backup':
+      return { recordBackup: command.backup };
     case 'move_replica': {
       const { partition, fromNodeId, toNodeId } = command;
       return { moveReplica: { partition, fromNodeId, toNodeId } };
@@ -165,6 +170,8 @@ function commandFromMessage(message: ringfold.internal.ClusterCommand): ClusterC
         origins: (origins ?? []).map(originFromMessage),
       };
     }
+    case 'recordBackup':
+      return { kind: 'record_backup', backup: recordedBackupFromWire(message.recordBackup) };
     case 'changeAccess': {
       const { change, by, atMs } = message.changeAccess ?? {};
       return {

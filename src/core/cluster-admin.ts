@@ -1,7 +1,7 @@
 /** What a cluster tells its operators and smart clients: the control plane in the words of the domain. */
 
 import type { BackupAdmin } from './backup-admin.js';
-import type { MemberAddresses, MemberStatus } from './cluster/record.js';
+import type { MemberAddresses, MemberStatus, RecordedBackup } from './cluster/record.js';
 import type { CallContext } from './customer-store.js';
 import type { ModelSummary } from './model/model-summary.js';
 import type { ReplicaRole } from './raft/types.js';
@@ -75,11 +75,24 @@ export interface ClusterView {
   readonly featureLevel: number;
   readonly members: readonly MemberView[];
   readonly partitions: readonly PartitionView[];
+  /** Absent: none was recorded. */
+  readonly lastBackup?: LastBackup;
+}
+
+export interface LastBackup extends RecordedBackup {
+  /** By the clock of the node that answers. */
+  readonly ageMs: number;
+}
+
+export interface RecordBackupRequest {
+  /** The cluster that was backed up. */
+  readonly clusterId: string;
+  readonly backup: RecordedBackup;
 }
 
 /** A part of the view, for those who ask for that part alone. */
 export type MemberList = Omit<ClusterView, 'partitions'>;
-export type PartitionList = Omit<ClusterView, 'members' | 'featureLevel'>;
+export type PartitionList = Omit<ClusterView, 'members' | 'featureLevel' | 'lastBackup'>;
 
 export interface NodeView {
   readonly nodeId: string;
@@ -246,4 +259,9 @@ export interface ClusterAdmin {
   snapshot(request: SnapshotRequest, context: CallContext): AsyncIterable<SnapshotPiece>;
   /** Resolves when the move is agreed on, before it is done. @throws INVALID_ARGUMENT, UNAVAILABLE */
   movePartition(request: MoveRequest, context: CallContext): Promise<void>;
+  /**
+   * Has the cluster remember a backup as its last good one.
+   * @throws INVALID_ARGUMENT (another cluster, or one below feature level 7), UNAVAILABLE
+   */
+  recordBackup(request: RecordBackupRequest, context: CallContext): Promise<void>;
 }

@@ -16,3 +16,10 @@ export function parseDurationMs(text: string): number | undefined {
   const durationMs = Math.round(Number(match?.[1]) * (MS_BY_UNIT[match?.[2] || 'ms'] ?? Number.NaN));
   return Number.isSafeInteger(durationMs) ? durationMs : undefined;
 }
+
+/** An age in the largest unit of which it has at least two: `90 s`, `26 h`, `3 d`. */
+export function ageText(ageMs: number): string {
+  const units = { d: 86_400_000, h: 3_600_000, min: 60_000 };
+  const [unit, unitMs] = Object.entries(units).find(([, unitMs]) => ageMs >= 2 * unitMs) ?? ['s', 1000];
+  return `${Math.floor(ageMs / unitMs)} ${unit}`;
+}

@@ -118,6 +118,10 @@ export const NODE_METRICS = {
     'ringfold_store_free_bytes',
     'Free space on the disk of the data directory. Absent with `--ephemeral`.',
   ),
+  backupAgeSeconds: gauge(
+    'ringfold_backup_age_seconds',
+    'Age of the data in the last good backup of the cluster, the same on all nodes. Absent before the first.',
+  ),
   mailboxRequests: gauge('ringfold_mailbox_requests', 'Requests waiting in the queues of all partitions.'),
   mailboxRequestsLongest: gauge(
     'ringfold_mailbox_requests_longest',

@@ -12,6 +12,8 @@ export interface NodeNumbers {
   isStoreStopped: boolean;
   /** Undefined where the store is in memory. */
   storeFreeBytes: number | undefined;
+  /** Undefined until a backup is recorded. */
+  backupAgeMs: number | undefined;
   /** Requests that wait, one number a mailbox. */
   mailboxes: readonly number[];
   waitingAppendBytes: number;
@@ -49,6 +51,7 @@ export function reportNode(report: Report, numbers: NodeNumbers): void {
   report(NODE_METRICS.ready, Number(numbers.isReady));
   report(NODE_METRICS.storeStopped, Number(numbers.isStoreStopped));
   if (storeFreeBytes !== undefined) report(NODE_METRICS.storeFreeBytes, storeFreeBytes);
+  if (numbers.backupAgeMs !== undefined) report(NODE_METRICS.backupAgeSeconds, numbers.backupAgeMs / 1000);
   const waiting = mailboxes.reduce((sum, count) => sum + count, 0);
   report(NODE_METRICS.mailboxRequests, waiting);
   report(NODE_METRICS.mailboxRequestsLongest, Math.max(0, ...mailboxes));

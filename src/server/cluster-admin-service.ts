@@ -9,6 +9,7 @@ import type { BeginBackupRequest, OpenMoment, ReadBackupRequest } from '../core/
 import type {
   ClusterAdmin,
   MoveRequest,
+  RecordBackupRequest,
   SnapshotRequest,
   SplitRequest,
   UpgradeRequest,
@@ -58,6 +59,10 @@ export function clusterAdminHandlers(
     splitPartition: admitted((request: SplitRequest, context) => admin.splitPartition(request, context)),
     movePartition: admitted(async (request: MoveRequest, context) => {
       await admin.movePartition(request, context);
+      return DONE;
+    }),
+    recordBackup: admitted(async (request: RecordBackupRequest, context) => {
+      await admin.recordBackup(request, context);
       return DONE;
     }),
     listAccounts: admitted((_: Empty, context) => accounts.listAccounts(context)),

@@ -149,6 +149,10 @@ const CONTROL: Record<keyof typeof CLUSTER_ADMIN_SERVICE, Row<AdminClient>> = {
   ],
   keepBackup: [['ops'], (admin) => admin.backups.keep({ momentId: 'x', nodeIds: [] })],
   endBackup: [['ops'], (admin) => admin.backups.end({ momentId: 'x', nodeIds: [] })],
+  recordBackup: [
+    ['ops'],
+    (admin) => admin.recordBackup({ clusterId: 'x', backup: { id: 'x', location: 'x', takenAtMs: 1 } }),
+  ],
   listAccounts: [['ops'], (admin) => admin.access.list()],
   changeAccess: [['ops'], (admin) => admin.access.grant('new', {})],
 };

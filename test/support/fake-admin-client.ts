@@ -5,6 +5,7 @@ import type {
   MovePartitionOptions,
   NodeView,
   PartitionList,
+  RecordBackupOptions,
   SnapshotOptions,
   SnapshotPiece,
   SplitPartitionOptions,
@@ -81,6 +82,10 @@ export class FakeAdminClient implements AdminClient {
   async movePartition(options: MovePartitionOptions): Promise<void> {
     const { partition, fromNodeId, toNodeId, ...callOptions } = options;
     await this.#admin.movePartition({ partition, fromNodeId, toNodeId }, this.#context(callOptions));
+  }
+
+  async recordBackup({ clusterId, backup, ...options }: RecordBackupOptions): Promise<void> {
+    await this.#admin.recordBackup({ clusterId, backup }, this.#context(options));
   }
 
   snapshot({ partition, since, removalsOnly, ...options }: SnapshotOptions): AsyncIterable<SnapshotPiece> {

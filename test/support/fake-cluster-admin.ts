@@ -4,6 +4,7 @@ import type {
   MemberEvent,
   MoveRequest,
   NodeView,
+  RecordBackupRequest,
   SnapshotPiece,
   SnapshotRequest,
   SplitRequest,
@@ -108,6 +109,10 @@ export class FakeClusterAdmin implements ClusterAdmin {
 
   async movePartition(request: MoveRequest, context: CallContext): Promise<void> {
     await this.arrived('movePartition', request, context);
+  }
+
+  async recordBackup(request: RecordBackupRequest, context: CallContext): Promise<void> {
+    await this.arrived('recordBackup', request, context);
   }
 
   async *snapshot(request: SnapshotRequest, context: CallContext): AsyncGenerator<SnapshotPiece> {

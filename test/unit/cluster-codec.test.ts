@@ -30,6 +30,7 @@ const commands: Record<ClusterCommand['kind'], ClusterCommand> = {
     accounts: [],
     origins: [],
   },
+  record_backup: { kind: 'record_backup', backup: { id: 'b', location: '/b', takenAtMs: 1_800_000_000_000 } },
   move_replica: { kind: 'move_replica', partition: 0, fromNodeId: 'a', toNodeId: 'b' },
 };
 

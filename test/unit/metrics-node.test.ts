@@ -38,6 +38,7 @@ const NUMBERS: NodeNumbers = {
   isReady: true,
   isStoreStopped: true,
   storeFreeBytes: 91,
+  backupAgeMs: 1500,
   mailboxes: [1, 5, 2],
   waitingAppendBytes: 1001,
   intake: { waitingEvents: 7, stages: [{ name: 'mask', counts: { passed: 3 } }] },

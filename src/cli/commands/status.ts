@@ -122,6 +122,7 @@ function statusJson(status: ClusterStatus, findings: readonly Finding[]): object
   const { clusterId, nodeId, replicationFactor, featureLevel } = status;
   return {
     ...{ clusterId, nodeId, replicationFactor, featureLevel, healthy: !isDegraded(findings), findings },
+    lastBackup: status.lastBackup ?? null,
     members: status.members.map((view) => ({
       ...view.member,
       answered: view.node !== undefined,

@@ -1,4 +1,10 @@
-import type { AdminClient, MemberView, NodeView, PartitionView } from '../../client/admin-types.js';
+import type {
+  AdminClient,
+  LastBackup,
+  MemberView,
+  NodeView,
+  PartitionView,
+} from '../../client/admin-types.js';
 import type { CallOptions } from '../../client/types.js';
 import { RingfoldError } from '../../core/errors.js';
 import { type ModelGap, type ModelSummary, modelGaps } from '../../core/model/model-summary.js';
@@ -32,6 +38,8 @@ export interface ClusterStatus {
   readonly featureLevel: number;
   readonly members: readonly MemberStatusView[];
   readonly partitions: readonly PartitionView[];
+  /** Absent: none was recorded. */
+  readonly lastBackup?: LastBackup;
 }
 
 export interface StatusSource {
@@ -82,9 +90,9 @@ export async function askClusterStatus({
     if (member.health !== 'failed') return describe(member);
     return describeAt(connect, member, { ...callOptions, deadlineMs: missedDeadlineMs });
   });
-  const { clusterId, nodeId, replicationFactor, featureLevel } = list;
+  const { clusterId, nodeId, replicationFactor, featureLevel, lastBackup } = list;
   const { partitions } = table;
-  return { clusterId, nodeId, replicationFactor, featureLevel, partitions, members };
+  return { clusterId, nodeId, replicationFactor, featureLevel, lastBackup, partitions, members };
 }
 
 /** Asks every member about itself, a few at a time. @throws CANCELLED */

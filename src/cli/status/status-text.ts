@@ -1,6 +1,8 @@
 import type { Colors } from 'picocolors/types.js';
 import type { MemberHealth } from '../../core/cluster-admin.js';
 import type { RingfoldError } from '../../core/errors.js';
+import { FEATURE_LEVELS } from '../../core/feature-levels.js';
+import { ageText } from '../../lib/duration.js';
 import { counted, printable } from '../../lib/printable.js';
 import { wrapWords } from '../../lib/wrap-words.js';
 import { type Column, renderTable } from '../output/table.js';
@@ -29,6 +31,8 @@ export function statusText(
   if (findings.length > 0)
     sections.push(findings.map((finding) => findingText(finding, colours, columnsMax)).join('\n'));
   sections.push(memberTable(status, shown, colours), partitionTable(status, shown, colours));
+  // An older cluster does not know of its backups.
+  if (status.featureLevel >= FEATURE_LEVELS.rowBackups) sections.push(backupText(status));
   return sections.join('\n\n');
 }
 
@@ -41,6 +45,11 @@ function heading(
   const present = members.filter(({ member }) => member.status !== 'removed').length;
   const facts = `${counted(present, 'node')} · ${counted(partitions.length, 'partition')}`;
   return `cluster ${colours.bold(printable(shortIds([clusterId])(clusterId)))}  ${verdict}  ${colours.dim(facts)}`;
+}
+
+function backupText({ lastBackup }: ClusterStatus): string {
+  if (lastBackup === undefined) return 'last backup: none';
+  return `last backup: ${ageText(lastBackup.ageMs)} ago, to ${printable(lastBackup.location)}`;
 }
 
 function findingText({ severity, message }: Finding, colours: Colors, columns: number): string {

@@ -226,6 +226,9 @@ export namespace ringfold {
             /** ClusterRecordRow accounts */
             accounts?: (ringfold.v1.IAccount[]|undefined);
 
+            /** ClusterRecordRow lastBackup */
+            lastBackup?: (ringfold.v1.IRecordedBackup|undefined);
+
             /** ClusterRecordRow origins */
             origins?: (ringfold.internal.IOrigin[]|undefined);
 
@@ -274,6 +277,9 @@ export namespace ringfold {
 
             /** ClusterRecordRow accounts. */
             public accounts: ringfold.v1.Account[];
+
+            /** ClusterRecordRow lastBackup. */
+            public lastBackup: ringfold.v1.RecordedBackup;
 
             /** ClusterRecordRow origins. */
             public origins: ringfold.internal.Origin[];
@@ -687,6 +693,9 @@ export namespace ringfold {
             /** ClusterCommand changeAccess */
             changeAccess?: (ringfold.internal.ClusterCommand.IChangeAccess|null|undefined);
 
+            /** ClusterCommand recordBackup */
+            recordBackup?: (ringfold.v1.IRecordedBackup|null|undefined);
+
             /** ClusterCommand finishRestore */
             finishRestore?: (ringfold.internal.ClusterCommand.IFinishRestore|null|undefined);
         }
@@ -742,11 +751,14 @@ export namespace ringfold {
             /** ClusterCommand changeAccess. */
             public changeAccess: (ringfold.internal.ClusterCommand.ChangeAccess|null);
 
+            /** ClusterCommand recordBackup. */
+            public recordBackup: (ringfold.v1.RecordedBackup|null);
+
             /** ClusterCommand finishRestore. */
             public finishRestore: (ringfold.internal.ClusterCommand.FinishRestore|null);
 
             /** ClusterCommand kind. */
-            public kind?: ("found"|"join"|"updateMember"|"drain"|"undrain"|"markDead"|"markAlive"|"remove"|"setReplicationFactor"|"raiseFeatureLevel"|"beginSplit"|"finishSplit"|"moveReplica"|"changeAccess"|"finishRestore");
+            public kind?: ("found"|"join"|"updateMember"|"drain"|"undrain"|"markDead"|"markAlive"|"remove"|"setReplicationFactor"|"raiseFeatureLevel"|"beginSplit"|"finishSplit"|"moveReplica"|"changeAccess"|"recordBackup"|"finishRestore");
 
             /**
              * Encodes the specified ClusterCommand message. Does not implicitly {@link ringfold.internal.ClusterCommand.verify|verify} messages.
@@ -7569,6 +7581,12 @@ export namespace ringfold {
 
             /** ListMembersResponse featureLevel */
             featureLevel?: (number|undefined);
+
+            /** ListMembersResponse lastBackup */
+            lastBackup?: (ringfold.v1.IRecordedBackup|undefined);
+
+            /** ListMembersResponse lastBackupAgeMs */
+            lastBackupAgeMs?: (number|undefined);
         }
 
         /** Represents a ListMembersResponse. */
@@ -7597,6 +7615,12 @@ export namespace ringfold {
 
             /** ListMembersResponse featureLevel. */
             public featureLevel: number;
+
+            /** ListMembersResponse lastBackup. */
+            public lastBackup: ringfold.v1.RecordedBackup;
+
+            /** ListMembersResponse lastBackupAgeMs. */
+            public lastBackupAgeMs: number;
 
             /**
              * Encodes the specified ListMembersResponse message. Does not implicitly {@link ringfold.v1.ListMembersResponse.verify|verify} messages.
@@ -8960,6 +8984,132 @@ export namespace ringfold {
              * @throws {$protobuf.util.ProtocolError} If required fields are missing
              */
             public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.v1.MovePartitionResponse;
+        }
+
+        /** Properties of a RecordedBackup. */
+        interface IRecordedBackup {
+
+            /** RecordedBackup id */
+            id?: (string|undefined);
+
+            /** RecordedBackup location */
+            location?: (string|undefined);
+
+            /** RecordedBackup takenAtMs */
+            takenAtMs?: (number|undefined);
+        }
+
+        /** Represents a RecordedBackup. */
+        class RecordedBackup implements IRecordedBackup {
+
+            /**
+             * Constructs a new RecordedBackup.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: ringfold.v1.IRecordedBackup);
+
+            /** RecordedBackup id. */
+            public id: string;
+
+            /** RecordedBackup location. */
+            public location: string;
+
+            /** RecordedBackup takenAtMs. */
+            public takenAtMs: number;
+
+            /**
+             * Encodes the specified RecordedBackup message. Does not implicitly {@link ringfold.v1.RecordedBackup.verify|verify} messages.
+             * @param message RecordedBackup message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: ringfold.v1.IRecordedBackup, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RecordedBackup message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns RecordedBackup
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.v1.RecordedBackup;
+        }
+
+        /** Properties of a RecordBackupRequest. */
+        interface IRecordBackupRequest {
+
+            /** RecordBackupRequest clusterId */
+            clusterId?: (string|undefined);
+
+            /** RecordBackupRequest backup */
+            backup?: (ringfold.v1.IRecordedBackup|undefined);
+        }
+
+        /** Represents a RecordBackupRequest. */
+        class RecordBackupRequest implements IRecordBackupRequest {
+
+            /**
+             * Constructs a new RecordBackupRequest.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: ringfold.v1.IRecordBackupRequest);
+
+            /** RecordBackupRequest clusterId. */
+            public clusterId: string;
+
+            /** RecordBackupRequest backup. */
+            public backup: ringfold.v1.RecordedBackup;
+
+            /**
+             * Encodes the specified RecordBackupRequest message. Does not implicitly {@link ringfold.v1.RecordBackupRequest.verify|verify} messages.
+             * @param message RecordBackupRequest message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: ringfold.v1.IRecordBackupRequest, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RecordBackupRequest message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns RecordBackupRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.v1.RecordBackupRequest;
+        }
+
+        /** Properties of a RecordBackupResponse. */
+        interface IRecordBackupResponse {
+        }
+
+        /** Represents a RecordBackupResponse. */
+        class RecordBackupResponse implements IRecordBackupResponse {
+
+            /**
+             * Constructs a new RecordBackupResponse.
+             * @param [properties] Properties to set
+             */
+            constructor(properties?: ringfold.v1.IRecordBackupResponse);
+
+            /**
+             * Encodes the specified RecordBackupResponse message. Does not implicitly {@link ringfold.v1.RecordBackupResponse.verify|verify} messages.
+             * @param message RecordBackupResponse message or plain object to encode
+             * @param [writer] Writer to encode to
+             * @returns Writer
+             */
+            public static encode(message: ringfold.v1.IRecordBackupResponse, writer?: $protobuf.Writer): $protobuf.Writer;
+
+            /**
+             * Decodes a RecordBackupResponse message from the specified reader or buffer.
+             * @param reader Reader or buffer to decode from
+             * @param [length] Message length if known beforehand
+             * @returns RecordBackupResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            public static decode(reader: ($protobuf.Reader|Uint8Array), length?: number): ringfold.v1.RecordBackupResponse;
         }
 
         /** Properties of a SnapshotRequest. */

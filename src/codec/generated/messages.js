@@ -543,6 +543,7 @@ export const ringfold = $root.ringfold = (() => {
              * @property {Array.<ringfold.internal.IReplicaMove>|undefined} [moves] ClusterRecordRow moves
              * @property {number|undefined} [foundedPartitionCount] ClusterRecordRow foundedPartitionCount
              * @property {Array.<ringfold.v1.IAccount>|undefined} [accounts] ClusterRecordRow accounts
+             * @property {ringfold.v1.IRecordedBackup|undefined} [lastBackup] ClusterRecordRow lastBackup
              * @property {Array.<ringfold.internal.IOrigin>|undefined} [origins] ClusterRecordRow origins
              * @property {ringfold.internal.IFinishedRestore|undefined} [restore] ClusterRecordRow restore
              */
@@ -658,6 +659,14 @@ export const ringfold = $root.ringfold = (() => {
             ClusterRecordRow.prototype.accounts = $util.emptyArray;
 
             /**
+             * ClusterRecordRow lastBackup.
+             * @member {ringfold.v1.RecordedBackup} lastBackup
+             * @memberof ringfold.internal.ClusterRecordRow
+             * @instance
+             */
+            ClusterRecordRow.prototype.lastBackup = null;
+
+            /**
              * ClusterRecordRow origins.
              * @member {Array.<ringfold.internal.Origin>} origins
              * @memberof ringfold.internal.ClusterRecordRow
@@ -728,6 +737,8 @@ export const ringfold = $root.ringfold = (() => {
                         $root.ringfold.internal.Origin.encode(message.origins[i], writer.uint32(/* id 12, wireType 2 =*/98).fork(), q + 1).ldelim();
                 if (message.restore != null && Object.hasOwnProperty.call(message, "restore"))
                     $root.ringfold.internal.FinishedRestore.encode(message.restore, writer.uint32(/* id 13, wireType 2 =*/106).fork(), q + 1).ldelim();
+                if (message.lastBackup != null && Object.hasOwnProperty.call(message, "lastBackup"))
+                    $root.ringfold.v1.RecordedBackup.encode(message.lastBackup, writer.uint32(/* id 14, wireType 2 =*/114).fork(), q + 1).ldelim();
                 return writer;
             };
 
@@ -841,6 +852,10 @@ export const ringfold = $root.ringfold = (() => {
                             if (!(message.accounts && message.accounts.length))
                                 message.accounts = [];
                             message.accounts.push($root.ringfold.v1.Account.decode(reader, reader.uint32(), undefined, long + 1));
+                            break;
+                        }
+                    case 14: {
+                            message.lastBackup = $root.ringfold.v1.RecordedBackup.decode(reader, reader.uint32(), undefined, long + 1);
                             break;
                         }
                     case 12: {
@@ -1818,6 +1833,7 @@ export const ringfold = $root.ringfold = (() => {
              * @property {number|null|undefined} [finishSplit] ClusterCommand finishSplit
              * @property {ringfold.internal.IReplicaMove|null|undefined} [moveReplica] ClusterCommand moveReplica
              * @property {ringfold.internal.ClusterCommand.IChangeAccess|null|undefined} [changeAccess] ClusterCommand changeAccess
+             * @property {ringfold.v1.IRecordedBackup|null|undefined} [recordBackup] ClusterCommand recordBackup
              * @property {ringfold.internal.ClusterCommand.IFinishRestore|null|undefined} [finishRestore] ClusterCommand finishRestore
              */
 
@@ -1949,6 +1965,14 @@ export const ringfold = $root.ringfold = (() => {
             ClusterCommand.prototype.changeAccess = null;
 
             /**
+             * ClusterCommand recordBackup.
+             * @member {ringfold.v1.RecordedBackup|null} recordBackup
+             * @memberof ringfold.internal.ClusterCommand
+             * @instance
+             */
+            ClusterCommand.prototype.recordBackup = null;
+
+            /**
              * ClusterCommand finishRestore.
              * @member {ringfold.internal.ClusterCommand.FinishRestore|null} finishRestore
              * @memberof ringfold.internal.ClusterCommand
@@ -1961,12 +1985,12 @@ export const ringfold = $root.ringfold = (() => {
 
             /**
              * ClusterCommand kind.
-             * @member {"found"|"join"|"updateMember"|"drain"|"undrain"|"markDead"|"markAlive"|"remove"|"setReplicationFactor"|"raiseFeatureLevel"|"beginSplit"|"finishSplit"|"moveReplica"|"changeAccess"|"finishRestore"|undefined} kind
+             * @member {"found"|"join"|"updateMember"|"drain"|"undrain"|"markDead"|"markAlive"|"remove"|"setReplicationFactor"|"raiseFeatureLevel"|"beginSplit"|"finishSplit"|"moveReplica"|"changeAccess"|"recordBackup"|"finishRestore"|undefined} kind
              * @memberof ringfold.internal.ClusterCommand
              * @instance
              */
             Object.defineProperty(ClusterCommand.prototype, "kind", {
-                get: $util.oneOfGetter($oneOfFields = ["found", "join", "updateMember", "drain", "undrain", "markDead", "markAlive", "remove", "setReplicationFactor", "raiseFeatureLevel", "beginSplit", "finishSplit", "moveReplica", "changeAccess", "finishRestore"]),
+                get: $util.oneOfGetter($oneOfFields = ["found", "join", "updateMember", "drain", "undrain", "markDead", "markAlive", "remove", "setReplicationFactor", "raiseFeatureLevel", "beginSplit", "finishSplit", "moveReplica", "changeAccess", "recordBackup", "finishRestore"]),
                 set: $util.oneOfSetter($oneOfFields)
             });
 
@@ -2016,6 +2040,8 @@ export const ringfold = $root.ringfold = (() => {
                     $root.ringfold.internal.ClusterCommand.ChangeAccess.encode(message.changeAccess, writer.uint32(/* id 14, wireType 2 =*/114).fork(), q + 1).ldelim();
                 if (message.finishRestore != null && Object.hasOwnProperty.call(message, "finishRestore"))
                     $root.ringfold.internal.ClusterCommand.FinishRestore.encode(message.finishRestore, writer.uint32(/* id 15, wireType 2 =*/122).fork(), q + 1).ldelim();
+                if (message.recordBackup != null && Object.hasOwnProperty.call(message, "recordBackup"))
+                    $root.ringfold.v1.RecordedBackup.encode(message.recordBackup, writer.uint32(/* id 16, wireType 2 =*/130).fork(), q + 1).ldelim();
                 return writer;
             };
 
@@ -2107,6 +2133,10 @@ export const ringfold = $root.ringfold = (() => {
                         }
                     case 14: {
                             message.changeAccess = $root.ringfold.internal.ClusterCommand.ChangeAccess.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    case 16: {
+                            message.recordBackup = $root.ringfold.v1.RecordedBackup.decode(reader, reader.uint32(), undefined, long + 1);
                             break;
                         }
                     case 15: {
@@ -21017,6 +21047,8 @@ export const ringfold = $root.ringfold = (() => {
              * @property {number|undefined} [replicationFactor] ListMembersResponse replicationFactor
              * @property {Array.<ringfold.v1.IMember>|undefined} [members] ListMembersResponse members
              * @property {number|undefined} [featureLevel] ListMembersResponse featureLevel
+             * @property {ringfold.v1.IRecordedBackup|undefined} [lastBackup] ListMembersResponse lastBackup
+             * @property {number|undefined} [lastBackupAgeMs] ListMembersResponse lastBackupAgeMs
              */
 
             /**
@@ -21084,6 +21116,22 @@ export const ringfold = $root.ringfold = (() => {
             ListMembersResponse.prototype.featureLevel = 0;
 
             /**
+             * ListMembersResponse lastBackup.
+             * @member {ringfold.v1.RecordedBackup} lastBackup
+             * @memberof ringfold.v1.ListMembersResponse
+             * @instance
+             */
+            ListMembersResponse.prototype.lastBackup = null;
+
+            /**
+             * ListMembersResponse lastBackupAgeMs.
+             * @member {number} lastBackupAgeMs
+             * @memberof ringfold.v1.ListMembersResponse
+             * @instance
+             */
+            ListMembersResponse.prototype.lastBackupAgeMs = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
+
+            /**
              * Encodes the specified ListMembersResponse message. Does not implicitly {@link ringfold.v1.ListMembersResponse.verify|verify} messages.
              * @function encode
              * @memberof ringfold.v1.ListMembersResponse
@@ -21112,6 +21160,10 @@ export const ringfold = $root.ringfold = (() => {
                         $root.ringfold.v1.Member.encode(message.members[i], writer.uint32(/* id 5, wireType 2 =*/42).fork(), q + 1).ldelim();
                 if (message.featureLevel != null && Object.hasOwnProperty.call(message, "featureLevel"))
                     writer.uint32(/* id 6, wireType 0 =*/48).uint32(message.featureLevel);
+                if (message.lastBackup != null && Object.hasOwnProperty.call(message, "lastBackup"))
+                    $root.ringfold.v1.RecordedBackup.encode(message.lastBackup, writer.uint32(/* id 7, wireType 2 =*/58).fork(), q + 1).ldelim();
+                if (message.lastBackupAgeMs != null && Object.hasOwnProperty.call(message, "lastBackupAgeMs"))
+                    writer.uint32(/* id 8, wireType 0 =*/64).uint64(message.lastBackupAgeMs);
                 return writer;
             };
 
@@ -21173,6 +21225,14 @@ export const ringfold = $root.ringfold = (() => {
                         }
                     case 6: {
                             message.featureLevel = reader.uint32();
+                            break;
+                        }
+                    case 7: {
+                            message.lastBackup = $root.ringfold.v1.RecordedBackup.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    case 8: {
+                            message.lastBackupAgeMs = reader.uint64();
                             break;
                         }
                     default:
@@ -24916,6 +24976,357 @@ export const ringfold = $root.ringfold = (() => {
             };
 
             return MovePartitionResponse;
+        })();
+
+        v1.RecordedBackup = (function() {
+
+            /**
+             * Properties of a RecordedBackup.
+             * @memberof ringfold.v1
+             * @interface IRecordedBackup
+             * @property {string|undefined} [id] RecordedBackup id
+             * @property {string|undefined} [location] RecordedBackup location
+             * @property {number|undefined} [takenAtMs] RecordedBackup takenAtMs
+             */
+
+            /**
+             * Constructs a new RecordedBackup.
+             * @memberof ringfold.v1
+             * @classdesc Represents a RecordedBackup.
+             * @implements IRecordedBackup
+             * @constructor
+             * @param {ringfold.v1.IRecordedBackup=} [properties] Properties to set
+             */
+            function RecordedBackup(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * RecordedBackup id.
+             * @member {string} id
+             * @memberof ringfold.v1.RecordedBackup
+             * @instance
+             */
+            RecordedBackup.prototype.id = "";
+
+            /**
+             * RecordedBackup location.
+             * @member {string} location
+             * @memberof ringfold.v1.RecordedBackup
+             * @instance
+             */
+            RecordedBackup.prototype.location = "";
+
+            /**
+             * RecordedBackup takenAtMs.
+             * @member {number} takenAtMs
+             * @memberof ringfold.v1.RecordedBackup
+             * @instance
+             */
+            RecordedBackup.prototype.takenAtMs = $util.Long ? $util.Long.fromBits(0,0,false) : 0;
+
+            /**
+             * Encodes the specified RecordedBackup message. Does not implicitly {@link ringfold.v1.RecordedBackup.verify|verify} messages.
+             * @function encode
+             * @memberof ringfold.v1.RecordedBackup
+             * @static
+             * @param {ringfold.v1.IRecordedBackup} message RecordedBackup message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            RecordedBackup.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.id != null && Object.hasOwnProperty.call(message, "id"))
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.id);
+                if (message.location != null && Object.hasOwnProperty.call(message, "location"))
+                    writer.uint32(/* id 2, wireType 2 =*/18).string(message.location);
+                if (message.takenAtMs != null && Object.hasOwnProperty.call(message, "takenAtMs"))
+                    writer.uint32(/* id 3, wireType 0 =*/24).int64(message.takenAtMs);
+                return writer;
+            };
+
+            /**
+             * Decodes a RecordedBackup message from the specified reader or buffer.
+             * @function decode
+             * @memberof ringfold.v1.RecordedBackup
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {ringfold.v1.RecordedBackup} RecordedBackup
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            RecordedBackup.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.ringfold.v1.RecordedBackup();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.id = reader.string();
+                            break;
+                        }
+                    case 2: {
+                            message.location = reader.string();
+                            break;
+                        }
+                    case 3: {
+                            message.takenAtMs = reader.int64();
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return RecordedBackup;
+        })();
+
+        v1.RecordBackupRequest = (function() {
+
+            /**
+             * Properties of a RecordBackupRequest.
+             * @memberof ringfold.v1
+             * @interface IRecordBackupRequest
+             * @property {string|undefined} [clusterId] RecordBackupRequest clusterId
+             * @property {ringfold.v1.IRecordedBackup|undefined} [backup] RecordBackupRequest backup
+             */
+
+            /**
+             * Constructs a new RecordBackupRequest.
+             * @memberof ringfold.v1
+             * @classdesc Represents a RecordBackupRequest.
+             * @implements IRecordBackupRequest
+             * @constructor
+             * @param {ringfold.v1.IRecordBackupRequest=} [properties] Properties to set
+             */
+            function RecordBackupRequest(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * RecordBackupRequest clusterId.
+             * @member {string} clusterId
+             * @memberof ringfold.v1.RecordBackupRequest
+             * @instance
+             */
+            RecordBackupRequest.prototype.clusterId = "";
+
+            /**
+             * RecordBackupRequest backup.
+             * @member {ringfold.v1.RecordedBackup} backup
+             * @memberof ringfold.v1.RecordBackupRequest
+             * @instance
+             */
+            RecordBackupRequest.prototype.backup = null;
+
+            /**
+             * Encodes the specified RecordBackupRequest message. Does not implicitly {@link ringfold.v1.RecordBackupRequest.verify|verify} messages.
+             * @function encode
+             * @memberof ringfold.v1.RecordBackupRequest
+             * @static
+             * @param {ringfold.v1.IRecordBackupRequest} message RecordBackupRequest message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            RecordBackupRequest.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                if (message.clusterId != null && Object.hasOwnProperty.call(message, "clusterId"))
+                    writer.uint32(/* id 1, wireType 2 =*/10).string(message.clusterId);
+                if (message.backup != null && Object.hasOwnProperty.call(message, "backup"))
+                    $root.ringfold.v1.RecordedBackup.encode(message.backup, writer.uint32(/* id 2, wireType 2 =*/18).fork(), q + 1).ldelim();
+                return writer;
+            };
+
+            /**
+             * Decodes a RecordBackupRequest message from the specified reader or buffer.
+             * @function decode
+             * @memberof ringfold.v1.RecordBackupRequest
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {ringfold.v1.RecordBackupRequest} RecordBackupRequest
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            RecordBackupRequest.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.ringfold.v1.RecordBackupRequest();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    case 1: {
+                            message.clusterId = reader.string();
+                            break;
+                        }
+                    case 2: {
+                            message.backup = $root.ringfold.v1.RecordedBackup.decode(reader, reader.uint32(), undefined, long + 1);
+                            break;
+                        }
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return RecordBackupRequest;
+        })();
+
+        v1.RecordBackupResponse = (function() {
+
+            /**
+             * Properties of a RecordBackupResponse.
+             * @memberof ringfold.v1
+             * @interface IRecordBackupResponse
+             */
+
+            /**
+             * Constructs a new RecordBackupResponse.
+             * @memberof ringfold.v1
+             * @classdesc Represents a RecordBackupResponse.
+             * @implements IRecordBackupResponse
+             * @constructor
+             * @param {ringfold.v1.IRecordBackupResponse=} [properties] Properties to set
+             */
+            function RecordBackupResponse(properties) {
+                if (properties)
+                    for (let keys = Object.keys(properties), i = 0; i < keys.length; ++i)
+                        if (properties[keys[i]] != null && keys[i] !== "__proto__")
+                            this[keys[i]] = properties[keys[i]];
+            }
+
+            /**
+             * Encodes the specified RecordBackupResponse message. Does not implicitly {@link ringfold.v1.RecordBackupResponse.verify|verify} messages.
+             * @function encode
+             * @memberof ringfold.v1.RecordBackupResponse
+             * @static
+             * @param {ringfold.v1.IRecordBackupResponse} message RecordBackupResponse message or plain object to encode
+             * @param {$protobuf.Writer} [writer] Writer to encode to
+             * @returns {$protobuf.Writer} Writer
+             */
+            RecordBackupResponse.encode = function encode(message, writer, q) {
+                if (!writer)
+                    writer = $Writer.create();
+                if (q === undefined)
+                    q = 0;
+                if (q > $util.recursionLimit)
+                    throw Error("max depth exceeded");
+                return writer;
+            };
+
+            /**
+             * Decodes a RecordBackupResponse message from the specified reader or buffer.
+             * @function decode
+             * @memberof ringfold.v1.RecordBackupResponse
+             * @static
+             * @param {$protobuf.Reader|Uint8Array} reader Reader or buffer to decode from
+             * @param {number} [length] Message length if known beforehand
+             * @returns {ringfold.v1.RecordBackupResponse} RecordBackupResponse
+             * @throws {Error} If the payload is not a reader or valid buffer
+             * @throws {$protobuf.util.ProtocolError} If required fields are missing
+             */
+            RecordBackupResponse.decode = function decode(reader, length, error, long) {
+                if (!(reader instanceof $Reader))
+                    reader = $Reader.create(reader);
+                if (long === undefined)
+                    long = 0;
+                if (long > $Reader.recursionLimit)
+                    throw Error("maximum nesting depth exceeded");
+                let end, message;
+                if (length === undefined)
+                    end = reader.len;
+                else {
+                    end = reader.pos + length;
+                    if (end > reader.len)
+                        throw RangeError("index out of range");
+                    length = reader.len;
+                    reader.len = end;
+                }
+                message = new $root.ringfold.v1.RecordBackupResponse();
+                while (reader.pos < end) {
+                    let tag = reader.uint32();
+                    if (tag === error)
+                        break;
+                    switch (tag >>> 3) {
+                    default:
+                        reader.skipType(tag & 7, long);
+                        break;
+                    }
+                }
+                if (length !== undefined) {
+                    if (reader.pos !== end)
+                        throw RangeError("index out of range");
+                    reader.len = length;
+                }
+                return message;
+            };
+
+            return RecordBackupResponse;
         })();
 
         v1.SnapshotRequest = (function() {

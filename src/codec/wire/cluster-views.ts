@@ -11,6 +11,7 @@ import { ringfold } from '../generated/messages.js';
 import { enumCoding } from './enum-coding.js';
 import { memberFromWire, memberToWire } from './member.js';
 import { partitionFromWire, partitionToWire } from './partition-table.js';
+import { recordedBackupFromWire } from './recorded-backup.js';
 
 const { Kind } = ringfold.v1.WatchMembersResponse;
 
@@ -21,16 +22,18 @@ const eventKinds = enumCoding<MemberEvent['kind']>('kind of member event', {
   rejoined: Kind.KIND_REJOINED,
 });
 
-type Heading = Omit<ClusterView, 'members' | 'partitions' | 'featureLevel'>;
+type Heading = Omit<ClusterView, 'members' | 'partitions' | 'featureLevel' | 'lastBackup'>;
 
 export function memberListToWire(list: MemberList): ringfold.v1.IListMembersResponse {
-  const { featureLevel, members } = list;
-  return { ...headingOf(list), featureLevel, members: members.map(memberToWire) };
+  const { featureLevel, members, lastBackup } = list;
+  const backup = { lastBackup, lastBackupAgeMs: lastBackup?.ageMs };
+  return { ...headingOf(list), featureLevel, members: members.map(memberToWire), ...backup };
 }
 
 export function memberListFromWire(message: ringfold.v1.ListMembersResponse): MemberList {
-  const { featureLevel, members } = message;
-  return { ...headingOf(message), featureLevel, members: members.map(memberFromWire) };
+  const { featureLevel, members, lastBackup, lastBackupAgeMs: ageMs } = message;
+  const backup = lastBackup && { lastBackup: { ...recordedBackupFromWire(lastBackup), ageMs } };
+  return { ...headingOf(message), featureLevel, members: members.map(memberFromWire), ...backup };
 }
 
 export function partitionListToWire(list: PartitionList): ringfold.v1.IListPartitionsResponse {

@@ -60,6 +60,8 @@ function changeOf(record: ClusterRecord | undefined, command: ClusterCommand, in
       return withReplicaMoved(record, command, index);
     case 'finish_restore':
       return withRestore(record, command, index);
+    case 'record_backup':
+      return { ...record, index, lastBackup: command.backup };
     case 'change_access':
       return withAccess(record, command, index);
     default:

@@ -4,6 +4,7 @@ import { HASH_SPACE_SIZE } from '../hash.js';
 import { LIMITS } from '../limits.js';
 import { CLUSTER_LIMITS, type ClusterCommand, type MemberProfile } from './commands.js';
 import { ORIGINS_MAX, type Origin } from './origin.js';
+import type { RecordedBackup } from './record.js';
 
 /** Letters, digits, dots, underscores and dashes: ids stand in logs, file names and the ring's keys. */
 const NODE_ID = /^[A-Za-z0-9][A-Za-z0-9._-]*$/;
@@ -50,6 +51,8 @@ function wrongIn(command: ClusterCommand): string | undefined {
       );
     case 'finish_restore':
       return wrongOrigins(command.origins);
+    case 'record_backup':
+      return wrongBackup(command.backup);
     case 'change_access':
       return undefined;
     default:
@@ -77,6 +80,14 @@ function wrongProfile({ nodeId, addresses, zone, featureLevelMax }: MemberProfil
     wrongAddress('peer', addresses.peer) ??
     (zone === '' ? undefined : wrongText('a zone', zone, CLUSTER_LIMITS.zoneBytesMax)) ??
     wrongFeatureLevel(featureLevelMax)
+  );
+}
+
+function wrongBackup({ id, location, takenAtMs }: RecordedBackup): string | undefined {
+  return (
+    wrongText('the id of a backup', id, CLUSTER_LIMITS.backupIdBytesMax) ??
+    wrongText('the location of a backup', location, CLUSTER_LIMITS.backupLocationBytesMax) ??
+    wrongInteger('the time of a backup', takenAtMs, 1, Number.MAX_SAFE_INTEGER)
   );
 }
 

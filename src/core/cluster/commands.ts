@@ -1,7 +1,7 @@
 import type { AccessCommand } from '../access/access-admin.js';
 import type { Account } from '../access/account.js';
 import type { Origin } from './origin.js';
-import type { MemberAddresses, ReplicaMove } from './record.js';
+import type { MemberAddresses, RecordedBackup, ReplicaMove } from './record.js';
 
 /** Bounds of what a cluster agrees on; past them a command is refused. */
 export const CLUSTER_LIMITS = {
@@ -18,6 +18,9 @@ export const CLUSTER_LIMITS = {
   /** A name of the longest kind that DNS has, a colon and a port. */
   addressBytesMax: 261,
   replicationFactorMax: 9,
+  backupIdBytesMax: 64,
+  /** `ringfold backup` shortens a longer one. */
+  backupLocationBytesMax: 4096,
 } as const;
 
 /** What a node says of itself when it becomes a member, and whenever that has changed. */
@@ -70,4 +73,6 @@ export type ClusterCommand =
       readonly accounts: readonly Account[];
       readonly origins: readonly Origin[];
     }
+  /** Replaces the last one whatever their times, so that a clock that was once ahead cannot hide later backups. */
+  | { readonly kind: 'record_backup'; readonly backup: RecordedBackup }
   | ({ readonly kind: 'change_access' } & AccessCommand);

@@ -49,6 +49,15 @@ export interface FinishedRestore {
   readonly hasTakenAccounts: boolean;
 }
 
+/** A backup that was reported as complete and durable. */
+export interface RecordedBackup {
+  readonly id: string;
+  /** Where it is, for people: a directory or an `s3://` address. */
+  readonly location: string;
+  /** It has everything that was acknowledged before this time, by the nodes' clocks. */
+  readonly takenAtMs: number;
+}
+
 /** What the cluster has agreed on: the state of the cluster group. Gossip only proposes changes to it. */
 export interface ClusterRecord {
   readonly clusterId: string;
@@ -70,6 +79,8 @@ export interface ClusterRecord {
   readonly members: readonly Member[];
   /** In order of their names. None: access control is off. */
   readonly accounts: readonly Account[];
+  /** Absent: none was recorded. */
+  readonly lastBackup?: RecordedBackup;
   /** The clusters that this one was restored from, the newest first. Absent: it was never restored. */
   readonly origins?: readonly Origin[];
   /** The restore that has filled the cluster. */

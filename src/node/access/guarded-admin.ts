@@ -33,6 +33,7 @@ export function guardedAdmin(admin: ClusterAdmin, { gate, readLog }: GuardOption
       keep: async (moment, context) => admin.backups.keep(moment, checked(context)),
       end: async (moment, context) => admin.backups.end(moment, checked(context)),
     },
+    recordBackup: async (request, context) => admin.recordBackup(request, checked(context)),
     snapshot(request, context) {
       checked(context);
       readLog?.add(context.principal, 'snapshot', { partition: request.partition });

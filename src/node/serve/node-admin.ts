@@ -7,11 +7,13 @@ import type { ClusterRecord } from '../../core/cluster/record.js';
 import type {
   ClusterAdmin,
   ClusterView,
+  LastBackup,
   MemberEvent,
   MemberView,
   MoveRequest,
   NodeView,
   PartitionView,
+  RecordBackupRequest,
   ReplicaStatus,
   SnapshotPiece,
   SnapshotRequest,
@@ -23,7 +25,7 @@ import type {
 } from '../../core/cluster-admin.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import { FEATURE_LEVEL } from '../../core/feature-levels.js';
+import { FEATURE_LEVEL, FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { ModelSummary } from '../../core/model/model-summary.js';
 import { WakeUp } from '../../lib/wake-up.js';
 import type { Clock } from '../../ports/clock.js';
@@ -54,6 +56,8 @@ export interface NodeAdminOptions {
   /** Resolves when `derived` tells of clashes as they are now, or that takes long. */
   countClashes: () => Promise<void>;
   propose: (command: ClusterCommand) => Promise<void>;
+  /** Rejects if the cluster lacks the feature level. */
+  requireLevel: (featureLevel: number, what: string) => Promise<void>;
   /** Resolves when the running nodes know the feature level. */
   awaitLevel: (featureLevel: number) => Promise<void>;
   transferLeaderHere: (group: number, toNodeId: string) => Promise<void>;
@@ -107,7 +111,7 @@ export class NodeAdmin implements ClusterAdmin {
   async describeCluster(): Promise<ClusterView> {
     const { nodeId } = this.options;
     const { clusterId, replicationFactor, featureLevel } = this.record();
-    const { version } = this;
+    const { version, lastBackup } = this;
     return {
       clusterId,
       nodeId,
@@ -116,7 +120,26 @@ export class NodeAdmin implements ClusterAdmin {
       featureLevel,
       members: this.members(),
       partitions: this.partitions(),
+      ...(lastBackup && { lastBackup }),
     };
+  }
+
+  get lastBackup(): LastBackup | undefined {
+    const backup = this.options.record()?.lastBackup;
+    return (
+      backup && { ...backup, ageMs: Math.max(0, Math.floor(this.options.clock.nowMs()) - backup.takenAtMs) }
+    );
+  }
+
+  async recordBackup({ clusterId, backup }: RecordBackupRequest): Promise<void> {
+    const { clock, propose, requireLevel } = this.options;
+    const ownId = this.record().clusterId;
+    if (clusterId !== ownId)
+      throw new RingfoldError('INVALID_ARGUMENT', `this is cluster ${ownId}, not the one that was backed up`);
+    await requireLevel(FEATURE_LEVELS.rowBackups, 'remember its backups');
+    // A time in the future would keep the age at 0, and an alert silent.
+    const takenAtMs = Math.min(backup.takenAtMs, Math.floor(clock.nowMs()));
+    await propose({ kind: 'record_backup', backup: { ...backup, takenAtMs } });
   }
 
   async describeNode(context: CallContext, otherNodeId?: string): Promise<NodeView> {

@@ -82,6 +82,7 @@ function clusterJson({
   findings,
   members,
   partitions,
+  lastBackup,
 }: Diagnosis): schemas.Cluster {
   const leaders = members.flatMap(({ node }) => node?.replicas ?? []).filter(({ role }) => role === 'leader');
   // If two replicas think that they lead, the later term is right.
@@ -92,6 +93,7 @@ function clusterJson({
     replicationFactor,
     healthy: findings.every(({ severity }) => severity !== 'problem'),
     findings,
+    lastBackup,
     members: members.map(({ member, node }) => ({
       nodeId: member.nodeId,
       address: member.addresses.client,

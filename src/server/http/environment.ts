@@ -44,7 +44,7 @@ export interface ControlPlane {
 
 /** What `ringfold status` finds out. */
 export interface Diagnosis
-  extends Pick<ClusterView, 'clusterId' | 'nodeId' | 'replicationFactor' | 'partitions'> {
+  extends Pick<ClusterView, 'clusterId' | 'nodeId' | 'replicationFactor' | 'partitions' | 'lastBackup'> {
   /** `node` is undefined for a member that does not answer. */
   readonly members: readonly { readonly member: MemberView; readonly node: NodeView | undefined }[];
   readonly findings: readonly { severity: 'problem' | 'warning'; kind: string; message: string }[];

@@ -302,6 +302,10 @@ export const Cluster = named(
     ),
     members: listOf(Member),
     partitions: listOf(Partition),
+    lastBackup: z
+      .object({ id: z.string(), location: z.string(), takenAtMs: count, ageMs: count })
+      .optional()
+      .describe('The last good backup. Absent: none was recorded.'),
   }),
 );
 export const Split = named('Split', z.object({ child: count, atHash: count }));
