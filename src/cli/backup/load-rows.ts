@@ -10,6 +10,7 @@ import { noTotals, type RestoredTotals } from './history-writer.js';
 import type { Backup, Manifest } from './manifest.js';
 import { mergedRows } from './merged-rows.js';
 import { damaged } from './records.js';
+import type { KeepersRestore } from './restore-keepers.js';
 import { RowSender } from './row-sender.js';
 
 export interface LoadOptions {
@@ -17,6 +18,7 @@ export interface LoadOptions {
   /** The oldest first; of format 2. */
   chain: readonly Backup[];
   restoreId: string;
+  keepers: KeepersRestore;
   /** What is to stay out, from its beginning each time. */
   removals?: (() => AsyncIterable<CustomerHistory>) | undefined;
   untilMs?: number | undefined;
@@ -58,6 +60,13 @@ export async function loadRows(options: LoadOptions): Promise<RestoredTotals> {
   }
   await sender.flush();
   if (digest !== undefined) checkDigests(chain.at(-1)!, digest.value);
+  await options.keepers.run({
+    ranges: partitions,
+    async send(hash, content) {
+      await rate?.take(content.length, callOptions.signal);
+      await takeStep(options, { kind: 'keepers', restoreId, hash, content });
+    },
+  });
   return totals;
 }
 

@@ -10,7 +10,6 @@ import {
   type KeyedTotal,
   keeperRowBytes,
 } from '../../core/stream/keepers-chunk.js';
-import { printable } from '../../lib/printable.js';
 import { KeepersPlan, type ListedPart, type ViewFate } from '../../partition/backup/keepers-plan.js';
 import { customerOfTotal, type IsRemoved, keepersWithout } from '../../partition/backup/keepers-section.js';
 import type { Backup, BackupPart } from './manifest.js';
@@ -20,8 +19,8 @@ export interface KeepersRestoreOptions {
   /** The oldest first. */
   chain: readonly Backup[];
   untilMs?: number | undefined;
-  /** The views of the target's model, as its node has encoded them. `all` keeps every view, whatever the model. */
-  views: Uint8Array | 'all';
+  /** The views of the target's model, as its node has encoded them. Without them, every view stays as it is. */
+  views?: Uint8Array | undefined;
   isRemoved?: IsRemoved | undefined;
 }
 
@@ -51,7 +50,7 @@ export class KeepersRestore {
     this.plan = new KeepersPlan({
       parts: sections,
       earlierParts: earlier,
-      views: views === 'all' ? views : listedIn(views),
+      views: views === undefined ? [] : listedIn(views),
     });
     this.sections = sections;
     this.earlier = earlier;
@@ -88,7 +87,7 @@ export class KeepersRestore {
           'even if its writes came after --until and are left out. Where a later event has changed the state or ' +
           'timers of a stream, both are left out, and its unfinished writes too.',
       );
-    return lines.map(printable);
+    return lines;
   }
 
   /** Call it when the target has all rows of customers. It may be repeated after it broke off. */
@@ -97,7 +96,7 @@ export class KeepersRestore {
       const keepers = this.plan.keepersOf(range);
       await target.send(range.start, encodeKeepersChunk({ kind: 'list', keepers }));
     });
-    const sender = new RowSender(target);
+    const sender = new KeeperRowSender(target);
     for (const section of [...(this.earlier ?? []), ...this.sections]) {
       const wanted = section.keepers.filter((keeper) => this.plan.takesRows(keeper, section));
       if (wanted.length === 0) continue;
@@ -125,7 +124,7 @@ export class KeepersRestore {
       case 'rebuilt':
         return `This cluster has another definition of the ${view} than version ${version} in the backup. It ${rebuilt}.`;
       case 'missing':
-        return `This cluster's model has no ${view}, so it is left out.`;
+        return `This cluster's model has no ${view}, so it cannot be read. Its data is restored: to use it, restart the nodes with the right --model.`;
       case 'notTurnedBack':
         return `The ${view} cannot be turned back, and no backup before --until has it. It ${rebuilt}.`;
       case 'fromEarlier': {
@@ -174,7 +173,7 @@ interface WaitingRows {
 }
 
 /** Gathers the rows of one view or consumer at a time into steps for the partitions that they belong to. */
-class RowSender {
+class KeeperRowSender {
   private readonly target: KeepersTarget;
   /** By position in the target's ranges. */
   private waiting = new Map<number, WaitingRows>();

@@ -8,11 +8,14 @@ import { RingfoldError } from '../../core/errors.js';
 import { gapsText, type ModelSummary, modelGaps } from '../../core/model/model-summary.js';
 import { assert } from '../../lib/assert.js';
 import { streamOf } from '../../partition/backup/backup-rows.js';
+import type { IsRemoved } from '../../partition/backup/keepers-section.js';
 import type { RestoredTotals } from './history-writer.js';
 import { type LoadOptions, loadRows, originOf, takeStep } from './load-rows.js';
 import { mergedRows } from './merged-rows.js';
+import { KeepersRestore } from './restore-keepers.js';
 
-export interface RowRestoreOptions extends Omit<LoadOptions, 'restoreId'> {
+export interface RowRestoreOptions extends Omit<LoadOptions, 'restoreId' | 'keepers'> {
+  isRemoved?: IsRemoved | undefined;
   /** Equal for the same removals; null without any. */
   removalsDigest: string | null;
   /** Prints a sentence that the user should read before anything is written. */
@@ -43,10 +46,11 @@ export async function restoreRows(options: RowRestoreOptions): Promise<RowRestor
   if (target.finished !== undefined) return { totals: undefined, finished: target.finished };
   if (target.partitions.some(({ restoredAtIndex }) => restoredAtIndex > 0))
     await onNote('continuing the restore that broke off');
-  for (const note of [modelNote(target.model, model), lockOutNote(accounts)])
+  const keepers = await KeepersRestore.prepare({ ...options, views: target.views });
+  for (const note of [modelNote(target.model, model), ...keepers.lines, lockOutNote(accounts)])
     if (note !== undefined) await onNote(note);
 
-  const totals = await loadRows({ ...options, restoreId });
+  const totals = await loadRows({ ...options, restoreId, keepers });
   const origins = originsAfterRestore(originOf(manifest, untilMs), manifest.origins);
   const { finished } = await takeStep(options, { kind: 'finish', restoreId, accounts, origins });
   assert(finished !== undefined, 'a node answers the last step of a restore when it is finished');

@@ -28,8 +28,8 @@ export interface KeepersPlanOptions {
    * they cannot be turned back.
    */
   readonly earlierParts?: readonly ListedPart[] | undefined;
-  /** The views of the target's model. `all` keeps every view, whatever the model. */
-  readonly views: readonly KeeperDefinition[] | 'all';
+  /** The views of the target's model. */
+  readonly views: readonly KeeperDefinition[];
 }
 
 /** What becomes of a view whose rows are in the backup. */
@@ -41,7 +41,7 @@ const STARTING_MS_MAX = 300_000;
 export class KeepersPlan {
   private readonly options: KeepersPlanOptions;
   private readonly targetViews: ReadonlyMap<string, KeeperDefinition>;
-  /** The target's definitions of the views that the backup lists. */
+  /** The views that the target gets. */
   private readonly views: readonly KeeperDefinition[];
   /** For each consumer, the parts that have it. */
   private readonly consumerParts: ReadonlyMap<string, readonly ListedPart[]>;
@@ -50,8 +50,12 @@ export class KeepersPlan {
     const { parts, views } = options;
     const listed = parts.flatMap(({ keepers }) => keepers.filter(isView));
     this.options = options;
-    this.targetViews = new Map((views === 'all' ? listed : views).map((view) => [view.id, view]));
-    this.views = [...new Set(listed.map(({ id }) => id))].flatMap((id) => this.targetViews.get(id) ?? []);
+    this.targetViews = new Map(views.map((view) => [view.id, view]));
+    // A view that the model lacks altogether stays, as it does when a node starts without its model file.
+    const names = new Set(views.map(withoutVersion));
+    this.views = [...groupBy(listed, ({ id }) => id)].flatMap(
+      ([id, [own]]) => this.targetViews.get(id) ?? (names.has(withoutVersion(own!)) ? [] : own!),
+    );
     const named = parts.flatMap((part) => [...consumersIn(part).keys()].map((name) => ({ name, part })));
     this.consumerParts = new Map(
       [...groupBy(named, ({ name }) => name)].map(([name, all]) => [name, all.map(({ part }) => part)]),
@@ -95,19 +99,14 @@ export class KeepersPlan {
 
   private fateOf(held: readonly BackedUpKeeper[]): ViewFate {
     const { id } = held[0]!;
-    const view = this.targetViews.get(id);
-    if (view === undefined) {
-      const withoutVersion = id.slice(0, id.lastIndexOf('/') + 1);
-      return [...this.targetViews.keys()].some((one) => one.startsWith(withoutVersion))
-        ? 'rebuilt'
-        : 'missing';
-    }
-    if (!held.every((keeper) => fits(keeper, view))) return 'rebuilt';
+    const view = this.views.find((one) => one.id === id);
+    if (view === undefined || !held.every((keeper) => fits(keeper, view))) return 'rebuilt';
     const { earlierParts } = this.options;
     if (earlierParts !== undefined) {
       const isThere = earlierParts.some(({ keepers }) => keepers.some((keeper) => fits(keeper, view)));
       return isThere ? 'fromEarlier' : 'notTurnedBack';
     }
+    if (!this.targetViews.has(id)) return 'missing';
     const isBuiltIn = Number(id.slice(id.lastIndexOf('/') + 1)) >= BUILT_IN_STATE_VERSIONS_FROM;
     const isSame = isBuiltIn || held.every(({ fingerprint }) => fingerprint === view.fingerprint);
     return isSame ? 'restored' : 'redefined';
@@ -162,6 +161,10 @@ export function encodedViewsOf({ indexes, projections }: Model): Uint8Array {
     .filter((view) => isInUse(view, FEATURE_LEVELS.rowBackups))
     .map((view) => ({ ...definitionOf(view), cursor: { fromIndex: 0, sentEvents: 0 }, hasRows: false }));
   return encodeKeepersChunk({ kind: 'list', keepers });
+}
+
+function withoutVersion({ id }: KeeperDefinition): string {
+  return id.slice(0, id.lastIndexOf('/'));
 }
 
 function isView(keeper: KeeperDefinition): boolean {

@@ -4,7 +4,7 @@ import type { ProjectedEvent, Projection } from '../../core/model/derived.js';
 import { encodeKey } from '../../core/model/ordered-key.js';
 import type { TotalChange } from '../../core/stream/log-entry.js';
 import { latin1Text, utf8Bytes } from '../../lib/bytes.js';
-import { decodeRuns, encodeRuns, hasRuns, joinRuns, mergeFor, type Run } from './total-runs.js';
+import { decodeRuns, encodeRuns, hasRuns, joinNearRuns, joinRuns, mergeFor, type Run } from './total-runs.js';
 
 /**
  * @limit node Runs of events between pauses of `expiresAfterMs` that a partition keeps apart for one key. Older ones expire
@@ -94,7 +94,8 @@ export class ExpiringTotals {
     const { value, expiresAtMs } = decodeTotal(row);
     // A total that was stored before the projection had `expiresAfterMs` has no end.
     const lastMs = expiresAtMs === 0 ? nowMs : expiresAtMs - this.expiresAfterMs;
-    const runs = decodeRuns(value, lastMs);
+    // A restore that lacked the projection has left the runs of several partitions side by side.
+    const runs = joinNearRuns(decodeRuns(value, lastMs), this.expiresAfterMs, mergeFor(this.definition, key));
     if (this.keepsRuns || hasRuns(value)) return { key, runs, keepsRuns: true };
     // A plain total does not say when it began, so it takes all earlier events.
     return { key, runs: [{ ...runs[0]!, firstMs: Number.NEGATIVE_INFINITY }], keepsRuns: false };

@@ -74,6 +74,17 @@ export function joinRuns(runs: readonly Run[], merge: Merge): Run {
   }));
 }
 
+/** Joins runs that no long pause divides. @param runs in the order of their beginnings @throws FOLD_FAILED */
+export function joinNearRuns(runs: readonly Run[], expiresAfterMs: number, merge: Merge): Run[] {
+  const apart: Run[] = [];
+  for (const run of runs) {
+    const last = apart.at(-1);
+    if (last === undefined || last.lastMs + expiresAfterMs <= run.firstMs) apart.push(run);
+    else apart[apart.length - 1] = joinRuns([last, run], merge);
+  }
+  return apart;
+}
+
 /** Undefined: there is none. @throws FOLD_FAILED */
 export function totalOfRuns(projection: Projection, key: Uint8Array, runs: readonly Run[]): unknown {
   return runs.length === 0 ? undefined : joinRuns(runs, mergeFor(projection, key)).total;

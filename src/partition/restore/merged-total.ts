@@ -5,7 +5,14 @@ import type { Total } from '../../core/stream/keepers.js';
 import type { KeyedTotal } from '../../core/stream/keepers-chunk.js';
 import { utf8Bytes } from '../../lib/bytes.js';
 import { boundedRuns } from '../keepers/derive-expiring-totals.js';
-import { decodeRuns, encodeRuns, joinRuns, mergeFor, type Run, totalOfRuns } from '../keepers/total-runs.js';
+import {
+  decodeRuns,
+  encodeRuns,
+  joinNearRuns,
+  mergeFor,
+  type Run,
+  totalOfRuns,
+} from '../keepers/total-runs.js';
 
 /**
  * One row for the totals that two partitions had for a key. If `merge` fails, or this node's model lacks the projection,
@@ -47,12 +54,7 @@ function merged(runs: readonly Run[], projection: Projection, key: Uint8Array): 
     const total = totalOfRuns(projection, key, runs);
     return total === undefined ? encodeRuns(runs) : utf8Bytes(JSON.stringify(total));
   }
-  // Within a partition, only a pause of `expiresAfterMs` divides two runs.
-  const apart: Run[] = [];
-  for (const run of runs) {
-    const last = apart.at(-1);
-    if (last === undefined || last.lastMs + expiresAfterMs <= run.firstMs) apart.push(run);
-    else apart[apart.length - 1] = joinRuns([last, run], mergeFor(projection, key));
-  }
-  return encodeRuns(boundedRuns(apart, projection, key));
+  return encodeRuns(
+    boundedRuns(joinNearRuns(runs, expiresAfterMs, mergeFor(projection, key)), projection, key),
+  );
 }
