@@ -62,6 +62,8 @@ export interface ReplicaStatus {
   readonly sizeBytes: number;
   /** Requests that it has served since the node started. */
   readonly operations: number;
+  /** A restore has closed the partition, and is not finished. */
+  readonly isBeingRestored?: true;
 }
 
 export interface ClusterView {

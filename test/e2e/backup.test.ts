@@ -7,6 +7,7 @@ import { connect, connectAdmin } from '../../src/client/index.js';
 import type { Client } from '../../src/client/types.js';
 import type { RunningNode } from '../../src/embedded.js';
 import { collect } from '../support/collect.js';
+import { connectFormat1Admin } from '../support/format-1-admin.js';
 import { runAt, startRealNode } from '../support/real-node.js';
 import { finished, spawnRingfold } from '../support/ringfold-process.js';
 import { canMount, smallDisk } from '../support/small-disk.js';
@@ -34,6 +35,8 @@ async function aNode(partitions: number): Promise<{ node: RunningNode; client: C
 
 const runOn = (node: RunningNode, words: readonly string[], options: Parameters<typeof runAt>[2] = {}) =>
   runAt(node, words, { adminAt: () => connectAdmin(node.controlAddress), ...options });
+const backUpInFormat1 = (node: RunningNode, directory: string) =>
+  runOn(node, ['backup', directory], { adminAt: () => connectFormat1Admin(node.controlAddress) });
 const at = (name: string) => join(directory, name);
 const exported = async (node: RunningNode) => (await runOn(node, ['export'])).stdout;
 const tagged = (tag: string) => ({ type: 'tagged', data: { tag } });
@@ -57,8 +60,7 @@ describe('a backup', () => {
     const { node: copy } = await aNode(3);
     const restored = await runOn(copy, ['restore', at('two')]);
     expect(restored).toMatchObject({ exitCode: 0, stderr: '' });
-    const lines = (text: string) => text.split('\n').map((line) => line.replace(/"version":\d+/, ''));
-    expect(lines(await exported(copy))).toEqual(lines(await exported(node)));
+    expect(await exported(copy)).toBe(await exported(node));
   });
 
   it('keeps the time of a removal whose customer has come back', async () => {
@@ -166,17 +168,18 @@ describe('a backup', () => {
     expect(await refused(manifest((text) => text.replace('"events": ', '"events": 1')))).toContain('damaged');
     expect(
       await refused(
-        manifest((text) => text.replace('"format": 1', '"format": 2')),
+        manifest((text) => text.replace('"format": 2', '"format": 3')),
         EXIT.invalid,
       ),
-    ).toContain('of format 2, and this version of Ringfold knows formats up to 1');
+    ).toContain('of format 3, and this version of Ringfold knows formats up to 2');
     expect(await exported(empty)).toBe('');
   });
 
-  it('is restored into an empty cluster only, and goes on when it has broken off', async () => {
+  it('of format 1 is restored into an empty cluster only, and goes on when it has broken off', async () => {
     const { node, client } = await aNode(2);
     for (let number = 0; number < 20; number++) await client.append(`c${number}`, tagged('a'));
-    await runOn(node, ['backup', at('one')]);
+    const appended = new Date().toISOString();
+    await backUpInFormat1(node, at('one'));
     const used = await runOn(node, ['restore', at('one')]);
     expect(used).toMatchObject({ exitCode: EXIT.invalid, stdout: '' });
     expect(used.stderr).toContain('the cluster has data already');
@@ -186,13 +189,14 @@ describe('a backup', () => {
     await copied.restore(await collect(client.histories({ customerId: 'c1' })));
     const progress = at(`one/restore-${clusterId}.json`);
     await writeFile(progress, '{"nextHashes":[],"untilMs":null,"removalsDigest":null}');
-    const other = await runOn(copy, ['restore', at('one'), '--until', '2026-12-18T10:00Z']);
+    const other = await runOn(copy, ['restore', at('one'), '--until', appended]);
     expect(other.stderr).toContain('this restore was begun without --until');
-    await writeFile(at('removals.jsonl'), '');
+    await writeFile(at('removals.jsonl'), (await runOn(node, ['removals'])).stdout);
     const without = await runOn(copy, ['restore', at('one'), '--removals', at('removals.jsonl')]);
     expect(without.stderr).toContain('this restore was begun without --removals');
     const again = await runOn(copy, ['restore', at('one')]);
-    expect(again).toMatchObject({ exitCode: 0, stderr: 'continuing the restore that broke off\n' });
+    expect(again.exitCode).toBe(0);
+    expect(again.stderr).toMatch(/^continuing the restore that broke off\nThis backup is of format 1/);
     expect(await exported(copy)).toBe(await exported(node));
     expect(await readdir(at('one'))).not.toContain(`restore-${clusterId}.json`);
   });
@@ -350,7 +354,7 @@ describe('what was removed since a backup', () => {
     const { node, client } = await aNode(1);
     await client.append('ana', tagged('a'));
     await client.append('ben', tagged('a'));
-    await runOn(node, ['backup', at('one')]);
+    await backUpInFormat1(node, at('one'));
     await client.remove('ana');
     const removals = at('removals.jsonl');
     const { stdout } = await runOn(node, ['removals']);

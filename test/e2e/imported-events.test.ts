@@ -3,6 +3,7 @@ import { expect, it, onTestFinished, vi } from 'vitest';
 import { connect, connectAdmin } from '../../src/client/index.js';
 import { Consumers } from '../../src/node/consume/consumers.js';
 import { stayAtFeatureLevel } from '../support/consumed-node.js';
+import { connectFormat1Admin } from '../support/format-1-admin.js';
 import { runAt, startRealNode } from '../support/real-node.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 
@@ -25,7 +26,7 @@ async function start() {
     for await (const { imported } of client.read(customerId)) marks.push(imported);
     return marks;
   };
-  return { client, command, marksOf };
+  return { node, client, command, marksOf };
 }
 
 it('an import names the consumers that get its events, and `imported: false` leaves them out', async () => {
@@ -72,7 +73,9 @@ it('before the upgrade a restore says that it drops the marks', async () => {
   await original.command(['import', '-'], FILE);
   await original.client.append('cem', TAGGED);
   const directory = join(await temporaryDirectory(), 'backups');
-  await original.command(['backup', directory]);
+  await runAt(original.node, ['backup', directory], {
+    adminAt: () => connectFormat1Admin(original.node.controlAddress),
+  });
   stayAtFeatureLevel(6);
   expect((await whole.command(['restore', directory])).notes.match(/lose their marks/g)).toHaveLength(1);
   expect((await single.command(['restore', directory, '--customer', 'cem'])).notes).toBe('');

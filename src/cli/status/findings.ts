@@ -27,6 +27,7 @@ export type FindingKind =
   | 'member_suspect'
   | 'member_silent'
   | 'replica_problem'
+  | 'being_restored'
   | 'model_lacks'
   | 'derived_being_built'
   | 'derived_failing'
@@ -46,6 +47,7 @@ export function findingsOf(status: ClusterStatus, idOf: (nodeId: string) => stri
   const found = [
     ...outages,
     ...leaderless(status),
+    ...restoring(status),
     ...members(status, idOf),
     ...damaged(status, idOf),
     ...models(status, idOf),
@@ -83,6 +85,15 @@ function leaderless({ partitions }: ClusterStatus): Finding[] {
   if (numbers.length === 0) return [];
   const message = `no leader for ${counted(numbers.length, 'partition')} (${numberRanges(numbers)}): appends and reads there fail`;
   return [{ severity: 'problem', kind: 'no_leader', message }];
+}
+
+function restoring({ members }: ClusterStatus): Finding[] {
+  const replicas = members.flatMap(({ node }) => node?.replicas ?? []);
+  if (!replicas.some(({ role, isBeingRestored }) => role === 'leader' && isBeingRestored)) return [];
+  const message =
+    'a backup is being restored: appends and reads fail until that is done. If the restore broke off, run the same ' +
+    '`ringfold restore` again';
+  return [{ severity: 'problem', kind: 'being_restored', message }];
 }
 
 function members({ members, featureLevel }: ClusterStatus, idOf: (nodeId: string) => string): Finding[] {

@@ -7805,6 +7805,9 @@ export namespace ringfold {
 
             /** ReplicaStatus operations */
             operations?: (number|undefined);
+
+            /** ReplicaStatus isBeingRestored */
+            isBeingRestored?: (boolean|undefined);
         }
 
         /** Represents a ReplicaStatus. */
@@ -7845,6 +7848,9 @@ export namespace ringfold {
 
             /** ReplicaStatus operations. */
             public operations: number;
+
+            /** ReplicaStatus isBeingRestored. */
+            public isBeingRestored: boolean;
 
             /**
              * Encodes the specified ReplicaStatus message. Does not implicitly {@link ringfold.v1.ReplicaStatus.verify|verify} messages.

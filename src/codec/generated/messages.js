@@ -21637,6 +21637,7 @@ export const ringfold = $root.ringfold = (() => {
              * @property {string|undefined} [problem] ReplicaStatus problem
              * @property {number|undefined} [sizeBytes] ReplicaStatus sizeBytes
              * @property {number|undefined} [operations] ReplicaStatus operations
+             * @property {boolean|undefined} [isBeingRestored] ReplicaStatus isBeingRestored
              */
 
             /**
@@ -21735,6 +21736,14 @@ export const ringfold = $root.ringfold = (() => {
             ReplicaStatus.prototype.operations = $util.Long ? $util.Long.fromBits(0,0,true) : 0;
 
             /**
+             * ReplicaStatus isBeingRestored.
+             * @member {boolean} isBeingRestored
+             * @memberof ringfold.v1.ReplicaStatus
+             * @instance
+             */
+            ReplicaStatus.prototype.isBeingRestored = false;
+
+            /**
              * Encodes the specified ReplicaStatus message. Does not implicitly {@link ringfold.v1.ReplicaStatus.verify|verify} messages.
              * @function encode
              * @memberof ringfold.v1.ReplicaStatus
@@ -21770,6 +21779,8 @@ export const ringfold = $root.ringfold = (() => {
                     writer.uint32(/* id 9, wireType 0 =*/72).uint64(message.sizeBytes);
                 if (message.operations != null && Object.hasOwnProperty.call(message, "operations"))
                     writer.uint32(/* id 10, wireType 0 =*/80).uint64(message.operations);
+                if (message.isBeingRestored != null && Object.hasOwnProperty.call(message, "isBeingRestored"))
+                    writer.uint32(/* id 11, wireType 0 =*/88).bool(message.isBeingRestored);
                 return writer;
             };
 
@@ -21845,6 +21856,10 @@ export const ringfold = $root.ringfold = (() => {
                         }
                     case 10: {
                             message.operations = reader.uint64();
+                            break;
+                        }
+                    case 11: {
+                            message.isBeingRestored = reader.bool();
                             break;
                         }
                     default:

@@ -66,5 +66,6 @@ function replicaStatusFromWire(message: ringfold.v1.ReplicaStatus): ReplicaStatu
   return {
     ...{ partition, replicaId, term, commitIndex, appliedIndex, lagEntries, problem, sizeBytes, operations },
     role: roles.fromWire(message.role),
+    ...(message.isBeingRestored && { isBeingRestored: true }),
   };
 }

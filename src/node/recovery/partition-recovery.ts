@@ -35,6 +35,9 @@ export function indexAfterJump(highestIndex: number): number {
   return (Math.floor(highestIndex / INDEXES_SKIPPED) + 2) * INDEXES_SKIPPED;
 }
 
+/** How far a restore has filled a partition. */
+type Restored = 'partly' | 'wholly' | undefined;
+
 /** Looks one partition over, and mends it. */
 export class PartitionRecovery {
   private readonly recovery: Recovery;
@@ -48,11 +51,18 @@ export class PartitionRecovery {
   private highestVersion = 0;
   /** Entries of its log may be of customers that are in another partition now. */
   private readonly wasSplit: boolean;
+  private readonly restored: Restored;
   /** As far as rows tell. */
   private term = 0;
 
   /** @param range since the partition was split: rows of other hashes are left over from before */
-  constructor(recovery: Recovery, { group, slot, ...rows }: FoundReplica, range: KeyRange | undefined) {
+  constructor(
+    recovery: Recovery,
+    { group, slot, ...rows }: FoundReplica,
+    range: KeyRange | undefined,
+    restored: Restored,
+  ) {
+    this.restored = restored;
     this.recovery = recovery;
     this.number = partitionOf(group);
     this.keys = new SlotKeys(slot);
@@ -77,8 +87,10 @@ export class PartitionRecovery {
       this.useless.set(kind, (this.useless.get(kind) ?? 0) + 1);
       recovery.delete(key);
     };
-    for await (const customer of customersOf(recovery, keys, noteUseless))
-      await this.recoverCustomer(customer);
+    if (this.restored === 'partly') await this.checkPartlyRestored(noteUseless);
+    else
+      for await (const customer of customersOf(recovery, keys, noteUseless))
+        await this.recoverCustomer(customer);
     // Whoever meets a damaged one fails all the same.
     for (const kind of kindsWhere('recover', 'kept', 'rebuilt'))
       for await (const page of recovery.pages(keys.all(kind)))
@@ -104,6 +116,18 @@ export class PartitionRecovery {
       customers: recovery.customers - before.customers,
       events: recovery.events - before.events,
     };
+  }
+
+  /** Missing rows are no loss here, and nothing needs mending: the restore writes all rows again when it continues. */
+  private async checkPartlyRestored(noteUseless: (kind: RowKind, key: Uint8Array) => void): Promise<void> {
+    const { recovery, keys } = this;
+    recovery.log.note(
+      this.where,
+      'its restore is not finished: start the node, and run `ringfold restore` again',
+    );
+    for (const kind of kindsWhere('recover', 'judged'))
+      for await (const page of recovery.pages(keys.all(kind)))
+        for (const { key, damaged } of page) if (damaged) noteUseless(kind, key);
   }
 
   /** The node deletes what customers left behind when they went to another partition, but stops at a damaged row. */
@@ -194,11 +218,11 @@ export class PartitionRecovery {
    * Rows of one entry stand in several tables, but in one batch: only when batches are missing do entries go without
    * a trace but the index that they had. (So do removals that a later one of the same stream has
    * replaced, and deletions of expired values.) What was lost
-   * before the last jump was told then. Of a partition that was split nothing can be told.
+   * before the last jump was told then. Of a partition that was split or restored nothing can be told.
    */
   private countMissingEntries(): void {
     const { log } = this.recovery;
-    if (log.lost.batches === undefined || this.wasSplit) return;
+    if (log.lost.batches === undefined || this.wasSplit || this.restored !== undefined) return;
     let stretch = Math.floor(this.highestIndex / INDEXES_SKIPPED);
     const inLast = (this.highestIndex % INDEXES_SKIPPED) - (this.seen.get(stretch + 1) ?? 0);
     // Each leader begins its term with an entry that leaves no row, and a lone node leads in every term: `mend` sees to it

@@ -6,6 +6,7 @@ import { uuidText } from '../../lib/uuid.js';
 import { FOUNDING_KEY } from '../../partition/keys.js';
 import type { Random } from '../../ports/random.js';
 import { CLUSTER_GROUP } from '../partition-directory.js';
+import { finishedRestoreOf, restorationOf } from './found-restore.js';
 import { PartitionRecovery } from './partition-recovery.js';
 import { checkRaftRows, mendRaftRows, type Standing } from './raft-rows.js';
 import { Recovery, type RecoveryParts } from './recovery.js';
@@ -42,14 +43,18 @@ export async function recoverStore(options: StoreRecoveryOptions): Promise<Recov
   const founding = layout.isEmpty ? undefined : foundingOf(recovery, layout, standing, options);
   const isSuspect = log.problems > 0;
   if (founding !== undefined) await checkRaftRows(recovery, layout, standing);
+  const restore = await finishedRestoreOf(recovery, layout);
   const partitions: RecoveredPartition[] = [];
   for (const replica of layout.replicas) {
     const { group, place } = replica;
     if (group === CLUSTER_GROUP) continue;
     // What went with the row that names the slot is not known.
     const isUnsure = isSuspect || place === 'new';
+    const { phase, restoreId, restoredAtIndex } = await restorationOf(recovery, replica);
+    const isUnfinished = phase === 'filling' && restoreId !== restore?.restoreId;
+    const restored = isUnfinished ? 'partly' : restoredAtIndex > 0 ? 'wholly' : undefined;
     partitions.push(
-      await new PartitionRecovery(recovery, replica, layout.rangeSinceSplit(replica)).run(isUnsure),
+      await new PartitionRecovery(recovery, replica, layout.rangeSinceSplit(replica), restored).run(isUnsure),
     );
   }
   if (standing === 'member' && log.problems > 0) {

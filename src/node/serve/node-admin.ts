@@ -490,6 +490,8 @@ export function statusOf({ group, replicaId, log, subject }: Replica): ReplicaSt
     problem: '',
     sizeBytes,
     operations,
+    ...(subject instanceof PartitionSubject &&
+      subject.partition.restoration.isClosed && { isBeingRestored: true }),
   };
 }
 

@@ -24,6 +24,7 @@ import type {
 } from '../../core/customer-store.js';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
 import type { PartitionMap } from '../../core/partition-map.js';
+import { isBeingRestored } from '../../partition/restore/restoration.js';
 import { hasMovedOn } from '../../partition/split/splitting.js';
 import { hurtCopyError } from '../hurt-copy.js';
 import type { CustomerCalls } from './customer-calls.js';
@@ -253,7 +254,9 @@ export class RoutedCustomerStore implements CustomerStore {
     const error = RingfoldError.from(thrown);
     // Whoever can ask the owner itself is told so; what is wrong with a replica here it cannot go round.
     const isTold = context.isForOwner === true && error.code === 'NOT_OWNER';
-    const owner = codes.has(error.code) && !isTold ? this.options.ownerOf(customer) : undefined;
+    // The replica here may only be behind the end of a restore.
+    const mayHelp = codes.has(error.code) || isBeingRestored(error);
+    const owner = mayHelp && !isTold ? this.options.ownerOf(customer) : undefined;
     if (owner === undefined) throw this.told(error, customer);
     this.options.onProxied();
     return owner;

@@ -87,3 +87,8 @@ export function beingRestored(): RingfoldError {
     { retryAfterMs: RETRY_MS, details: { isBeingRestored: true } },
   );
 }
+
+/** Nothing was done. */
+export function isBeingRestored({ details }: RingfoldError): boolean {
+  return details.isBeingRestored === true;
+}
