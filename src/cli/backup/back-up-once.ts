@@ -6,6 +6,7 @@ import type { Session } from '../session.js';
 import { DirectoryTarget, PipeTarget } from './backup-target.js';
 import type { ByteRate } from './byte-rate.js';
 import type { Backup } from './manifest.js';
+import { recordBackup } from './record-backup.js';
 import { recordRemovals } from './removals/ledgers.js';
 import { sinceOf } from './repository.js';
 import { takeBackup } from './take-backup.js';
@@ -50,6 +51,7 @@ export async function backUpOnce(options: BackUpOptions): Promise<Backup> {
         `(${sizeText(sizeBytes)}, ${(durationMs / 1000).toFixed(1)} s)`;
     const onWarning = (message: string) => session.notes.line(message);
     if (!isPipe) await recordRemovals(backup, { isInRepository, signal: session.stopped, onWarning });
+    await recordBackup(session, admin, backup);
     await (isPipe ? session.notes : session.out).line(text);
     return backup;
   } finally {
