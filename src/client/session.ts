@@ -18,7 +18,6 @@ import type {
 
 interface Position {
   readonly token: string;
-  readonly clusterId: string;
   readonly generation: number;
   readonly index: number;
 }
@@ -29,6 +28,9 @@ export class ClientSession implements Session {
   private readonly nodes: ClusterConnections;
   /** By partition, as the cluster was founded. A token of another part of one has the read ask the leader. */
   private readonly positions = new Map<number, Position>();
+  private clusterId: string | undefined;
+  /** A restored cluster has taken the place of the first one. It has other partitions, so no position holds any more. */
+  private hasChangedCluster = false;
   readonly values: CustomerValues;
 
   /** @param deadlineMs of calls that have none */
@@ -73,7 +75,7 @@ export class ClientSession implements Session {
   /** While it is not known which partition the customer is in, only the newest is fresh enough for certain. */
   freshness(customerId: string): Pick<GetOptions, 'consistency' | 'sessionToken'> {
     const partition = this.nodes.partitionOf(customerId)?.partition;
-    if (partition === undefined) return { consistency: 'linearizable' };
+    if (partition === undefined || this.hasChangedCluster) return { consistency: 'linearizable' };
     const position = this.positions.get(partition);
     // Nothing of it was seen yet: whatever a replica has is fresh enough.
     if (position === undefined) return { consistency: 'eventual' };
@@ -82,11 +84,11 @@ export class ClientSession implements Session {
 
   note(token: string): void {
     const { clusterId, partition, generation, index } = decodeSessionToken(token);
+    this.clusterId ??= clusterId;
+    this.hasChangedCluster ||= clusterId !== this.clusterId;
     const known = this.positions.get(partition);
-    // A restored cluster numbers its logs anew.
-    const isSameLog = known?.clusterId === clusterId && known.generation === generation;
-    if (isSameLog && known.index >= index) return;
-    this.positions.set(partition, { token, clusterId, generation, index });
+    if (known !== undefined && known.generation === generation && known.index >= index) return;
+    this.positions.set(partition, { token, generation, index });
   }
 }
 

@@ -16,7 +16,7 @@ import type { KeyRange } from '../core/key-range.js';
 import type { PartitionMap } from '../core/partition-map.js';
 import type { Cursor, InheritedCursor } from '../core/stream/cursor.js';
 import { OMITTED_MARK } from '../core/stream/history-marks.js';
-import { narrowedCursor, PASSED_ALL } from '../core/stream/inherited-cursor.js';
+import { areWithinBounds, narrowedCursor, PASSED_ALL } from '../core/stream/inherited-cursor.js';
 import {
   type Checkpoint,
   decodeCheckpoint,
@@ -140,6 +140,7 @@ export function decodeShortCheckpoint(
   }
   for (const [partition, encoded] of whole.cursors) cursors.set(partition, decodeCursor(encoded));
   const inherited = inheritedOf(table);
+  if (!areWithinBounds(inherited)) throw invalidCheckpoint();
   const encoded = [...cursors].map(([partition, cursor]): [number, Uint8Array] => {
     // Nobody knows the range of a partition that was split off after the backup. The rest of its parent stands for it.
     const atBackup = origin && rangeOf(partition, map);
@@ -172,7 +173,7 @@ function withInherited(
 ): Cursor {
   const range = cursor.range ?? founded;
   if (all.length === 0 || cursor.fromIndex > 0 || range === undefined) return cursor;
-  return narrowedCursor({ ...cursor, inherited: [...all, ...(cursor.inherited ?? [])] }, range);
+  return narrowedCursor({ ...cursor, inherited: cursor.inherited?.concat(all) ?? all }, range);
 }
 
 function readTable(text: string): ringfold.internal.CursorTable {

@@ -90,6 +90,8 @@ export type PlacedRead<Request> = Request & {
   session?: MarkedPosition;
   /** Where the state of `notModifiedSince` was answered; undefined when that is not known. */
   held?: MarkedPosition;
+  /** A state that was recorded later counts as modified: before a restore, its revision may have been another state. */
+  comparableUntilMs?: number;
 };
 
 /** Of what the leader proposes by itself: the deletion of an expired value, the cut of a stream. */
@@ -902,7 +904,8 @@ export class Partition {
     const sessionToken = this.positions.sessionToken(this.appliedIndex);
     const since = request.notModifiedSince;
     const isSame = since?.revision === revision && since.stateVersion === stateVersion;
-    if (isSame && this.positions.isStateOfHere(since, request.held)) {
+    const isComparable = recordedAtMs <= (request.comparableUntilMs ?? recordedAtMs);
+    if (isSame && isComparable && this.positions.isStateOfHere(since, request.held)) {
       return { status: 'not_modified', revision, stateVersion, recordedAtMs, sessionToken };
     }
     room?.claim(state.length);

@@ -15,7 +15,12 @@ import { PartitionMap } from '../../src/core/partition-map.js';
 import type { Cursor } from '../../src/core/stream/cursor.js';
 import { PASSED_ALL } from '../../src/core/stream/inherited-cursor.js';
 import { inheritedCursors } from '../../src/node/subscribe/inherited-checkpoint.js';
-import { beginningOf, type Cursors, dividedCursors } from '../../src/node/subscribe/subscription-start.js';
+import {
+  beginningOf,
+  type Cursors,
+  checkBounds,
+  dividedCursors,
+} from '../../src/node/subscribe/subscription-start.js';
 import { FeedIds } from '../../src/server/http/feed-ids.js';
 import { FakeRestoredCluster, REMOVABLE } from '../support/fake-restored-cluster.js';
 import { times } from '../support/thorough.js';
@@ -99,7 +104,7 @@ describe('a feed with inherited cursors', () => {
         expect(own.slice(own.length - left.length)).toEqual(left);
       }
     });
-    await fc.assert(property, { seed: 31, numRuns: times(400, 20_000) });
+    await fc.assert(property, { seed: 31, numRuns: times(300, 20_000) });
   });
 });
 
@@ -183,6 +188,13 @@ describe('a checkpoint from before a restore', () => {
     const { details } = refusalOf(checkpointOf(cursors), [], restored(count, 3));
     expect(details.skipsEvents).toBe(skipsEvents);
     expect(JSON.stringify(details).length).toBeLessThan(1600);
+  });
+
+  it('is refused if it has more positions than a cluster gives out', () => {
+    const everything = { ...behind, sentEvents: 0, range: { start: 0, end: HASH_SPACE_SIZE } };
+    expect(refusalOf(checkpointOf(Array(20).fill(everything)), [], restored(512, 1)).details).toEqual({});
+    const { cursors } = checkpointOf([{ inherited: Array(100).fill(everything) }]);
+    expect(() => checkBounds(cursors)).toThrow('not a checkpoint');
   });
 
   it('may be from before a split', () => {

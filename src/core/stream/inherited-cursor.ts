@@ -2,11 +2,17 @@
  * Positions across a restore. A restored partition has a new log, so a position in the source's log is kept beside the new
  * one, and the feed skips what it had passed. See docs/adr/0034-positions-across-a-restore.md.
  */
+import { HASH_SPACE_SIZE } from '../hash.js';
 import { intersectionOf, type KeyRange } from '../key-range.js';
 import type { Cursor, InheritedCursor } from './cursor.js';
 
 /** The `fromIndex` of an inherited cursor that had passed everything in the backup. */
 export const PASSED_ALL = Number.MAX_SAFE_INTEGER;
+
+/** @limit cluster Positions from before restores in a checkpoint. Each restore adds at most one for each partition. */
+const INHERITED_CURSORS_MAX = 32_768;
+/** Each restore adds one layer over the hashes. */
+const LAYERS_MAX = 64;
 
 /** A position in one partition of the cluster that was backed up. */
 export interface SourceCursor {
@@ -52,6 +58,12 @@ export function skippingRestored(cursor: Cursor, { start, end }: KeyRange, resto
   return canSkip ? { fromIndex: restoredAtIndex, sentEvents: 0 } : cursor;
 }
 
+/** Whether a caller's inherited cursors are few enough to be divided among the partitions. */
+export function areWithinBounds(cursors: readonly InheritedCursor[]): boolean {
+  const width = cursors.reduce((sum, { range }) => sum + Math.max(0, range.end - range.start), 0);
+  return cursors.length <= INHERITED_CURSORS_MAX && width <= LAYERS_MAX * HASH_SPACE_SIZE;
+}
+
 function inOriginIndexes(source: SourceCursor): InheritedCursor[] {
   const { cursor, range, restoredAtIndex, indexBase, lastIndex = Number.POSITIVE_INFINITY } = source;
   const { fromIndex, sentEvents, scan } = cursor;
@@ -68,10 +80,9 @@ function inOriginIndexes(source: SourceCursor): InheritedCursor[] {
 }
 
 function within(cursors: readonly InheritedCursor[], target: KeyRange): InheritedCursor[] {
-  return cursors.flatMap((cursor) => {
-    const range = intersectionOf(cursor.range, target);
-    return range === undefined ? [] : { ...cursor, range };
-  });
+  return cursors
+    .filter(({ range }) => range.start < target.end && target.start < range.end && range.start < range.end)
+    .map((cursor) => ({ ...cursor, range: intersectionOf(cursor.range, target)! }));
 }
 
 function hasPassedAny({ fromIndex, sentEvents, scan }: InheritedCursor): boolean {

@@ -116,7 +116,11 @@ export class NodeCustomerStore implements CustomerStore {
 
   get(request: GetRequest, { room }: CallContext): GetResult | Promise<GetResult> {
     const { partition, hash } = this.route(request.customerId);
-    return partition.get(this.placed(request, partition), hash, room);
+    const placed = this.placed(request, partition);
+    const { backupTakenAtMs: comparableUntilMs } = this.options.directory;
+    const isUnproven = request.notModifiedSince !== undefined && !request.notModifiedSince.sessionToken;
+    const needsLimit = isUnproven && comparableUntilMs !== undefined;
+    return partition.get(needsLimit ? { ...placed, comparableUntilMs } : placed, hash, room);
   }
 
   async *read(request: ReadRequest, context: CallContext): AsyncIterable<ReadBatch> {

@@ -1,9 +1,16 @@
 /** Checkpoints of a cluster that this one was restored from. See docs/adr/0034-positions-across-a-restore.md. */
-import { type Checkpoint, decodeCursor, encodeCheckpoint, encodeCursor } from '../../codec/checkpoint.js';
+import {
+  type Checkpoint,
+  decodeCursor,
+  encodeCheckpoint,
+  encodeCursor,
+  invalidCheckpoint,
+} from '../../codec/checkpoint.js';
 import { indexBaseAfter, mapOfOrigin, type Origin, type OriginPart } from '../../core/cluster/origin.js';
 import { RingfoldError } from '../../core/errors.js';
 import { HASH_SPACE_SIZE } from '../../core/hash.js';
 import { intersectionOf, type KeyRange } from '../../core/key-range.js';
+import { LIMITS } from '../../core/limits.js';
 import type { PartitionMap } from '../../core/partition-map.js';
 import { type Cursor, reachedIndex } from '../../core/stream/cursor.js';
 import { FORGOTTEN_MARK, HistoryMarks, OMITTED_MARK } from '../../core/stream/history-marks.js';
@@ -28,6 +35,8 @@ interface Share {
 const REASONS = ['otherHistory', 'newerThanBackup', 'restoredUntil', 'tooOld'] as const;
 type Reason = (typeof REASONS)[number];
 
+/** The ranges of a checkpoint's cursors do not overlap, nor do those of the parts. */
+const SHARES_MAX = 2 * LIMITS.partitionCountMax;
 const ALL_HASHES: KeyRange = { start: 0, end: HASH_SPACE_SIZE };
 /** An error has limited room on the wire, and a checkpoint that is cut off is useless. */
 const OFFER_LENGTH_MAX = 1450;
@@ -56,14 +65,18 @@ export function inheritedCursors(
 
 function sharesOf({ cursors }: Checkpoint, origin: Origin): Share[] {
   const map = mapOfOrigin(origin);
-  return [...cursors].flatMap(([number, encoded]) => {
+  const shares: Share[] = [];
+  for (const [number, encoded] of cursors) {
     const cursor = decodeCursor(encoded);
     const whole = cursor.range ?? map.foundedRange(number);
-    return origin.parts.flatMap((part) => {
-      const range = whole && intersectionOf(whole, part);
-      return range === undefined ? [] : { cursor, range, part };
-    });
-  });
+    if (whole === undefined) throw invalidCheckpoint();
+    for (const part of origin.parts) {
+      const range = intersectionOf(whole, part);
+      if (range !== undefined) shares.push({ cursor, range, part });
+    }
+    if (shares.length > SHARES_MAX) throw invalidCheckpoint();
+  }
+  return shares;
 }
 
 function reasonToRefuse({ cursor, part }: Share, { untilMs }: Origin): Reason | undefined {
@@ -194,7 +207,7 @@ function ofUnknownCluster(clusterId: string, ownClusterId: string): RingfoldErro
   return new RingfoldError(
     'INVALID_CHECKPOINT',
     `the checkpoint is of cluster ${clusterId}, this is cluster ${ownClusterId}. Check the address. If this cluster is ` +
-      'to be restored from that one, wait for the restore. An import, or a backup of format 1, keeps no checkpoints: ' +
+      'to be restored from that one, subscribe again after the restore. An import, or a backup of format 1, keeps no checkpoints: ' +
       'subscribe from now to skip the stored events, or from the beginning to receive them all again',
     { details: { reason: 'otherCluster' } },
   );

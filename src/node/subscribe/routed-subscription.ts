@@ -10,6 +10,7 @@ import { SubscriptionSources, type SubscriptionSourcesOptions } from './subscrip
 import {
   beginningOf,
   type Cursors,
+  checkBounds,
   checkSplitsAreKnown,
   dividedCursors,
   wantedPartitions,
@@ -110,6 +111,7 @@ export class RoutedSubscription {
     const clusterId = this.options.clusterId();
     const checkpoint =
       start.kind === 'beginning' ? { clusterId, cursors: new Map() } : decodeCheckpoint(start.checkpoint);
+    checkBounds(checkpoint.cursors);
     const isInherited = checkpoint.clusterId !== clusterId;
     const isKnown =
       !isInherited || this.options.origins().some((one) => one.clusterId === checkpoint.clusterId);

@@ -1,10 +1,10 @@
-import { decodeCheckpoint, decodeCursor, encodeCursor } from '../../codec/checkpoint.js';
+import { decodeCheckpoint, decodeCursor, encodeCursor, invalidCheckpoint } from '../../codec/checkpoint.js';
 import { RingfoldError } from '../../core/errors.js';
 import { isSameRange, type KeyRange } from '../../core/key-range.js';
 import type { PartitionMap } from '../../core/partition-map.js';
 import { type Cursor, reachedIndex } from '../../core/stream/cursor.js';
 import { type HistoryMarks, OMITTED_MARK } from '../../core/stream/history-marks.js';
-import { narrowedCursor } from '../../core/stream/inherited-cursor.js';
+import { areWithinBounds, narrowedCursor } from '../../core/stream/inherited-cursor.js';
 import type { Partition } from '../../partition/partition.js';
 import type { Clock } from '../../ports/clock.js';
 import { HURT_CODES } from './blamed-partitions.js';
@@ -52,6 +52,12 @@ export function dividedCursors(cursors: Cursors, map: PartitionMap): Map<number,
 
 function partOf(cursor: Cursor, range: KeyRange): Cursor {
   return { ...narrowedCursor(cursor, range), range };
+}
+
+/** @throws INVALID_CHECKPOINT for more cursors than any cluster gives out: dividing them would take too long */
+export function checkBounds(cursors: Cursors): void {
+  const inherited = [...cursors.values()].flatMap((encoded) => decodeCursor(encoded).inherited ?? []);
+  if (!areWithinBounds(inherited)) throw invalidCheckpoint();
 }
 
 /** @throws UNAVAILABLE when one of the cursors is of a split that is not known here: its new partition would be missed */
