@@ -1,5 +1,6 @@
 import { createCipheriv } from 'node:crypto';
 import {
+  CreateMultipartUploadCommand,
   ListMultipartUploadsCommand,
   ListObjectsV2Command,
   PutBucketVersioningCommand,
@@ -136,6 +137,15 @@ describe.skipIf(MINIO_PATH === undefined)('S3', () => {
       expect(await run(['backup', 'verify', repository])).toMatchObject({ exitCode: 0 });
     });
 
+    it('is restored with credentials that may only read', async () => {
+      await runOn(shop, ['backup', `${repository}/one`]);
+      await runOn(shop, ['backup', `${repository}/two`, '--since', `${repository}/one`]);
+      proxy.faultOf = (request) => (request.startsWith('GET') ? undefined : 'refuse');
+      const copy = await startRealNode({ partitions: 1 });
+      onTestFinished(() => copy.stop());
+      expect(await runOn(copy, ['restore', `${repository}/two`])).toMatchObject({ exitCode: 0 });
+    });
+
     it('has nothing left of a backup that failed', async () => {
       failInTurn([/^PUT .*manifest/, 'refuse']);
       expect(await runOn(shop, ['backup', repository])).toMatchObject({ exitCode: EXIT.denied, stdout: '' });
@@ -190,6 +200,18 @@ describe.skipIf(MINIO_PATH === undefined)('S3', () => {
       await file.discard();
       expect(await uploadsOf('large')).toEqual([]);
       expect(await keys()).toEqual([]);
+    });
+
+    it('of a killed backup is deleted by the next backup there', async () => {
+      const [killed, running] = ['one', 'one-more'].map((name) => `${name}/range-00000000.backup`) as [
+        string,
+        string,
+      ];
+      for (const Key of [killed, running])
+        await minio.client.send(new CreateMultipartUploadCommand({ Bucket, Key }));
+      await runOn(shop, ['backup', `s3://${Bucket}/one`]);
+      expect(await uploadsOf(killed)).toEqual([]);
+      expect(await uploadsOf(running)).toHaveLength(1);
     });
 
     it('is not mixed with the file that replaces it', async () => {

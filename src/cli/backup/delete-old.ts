@@ -15,6 +15,8 @@ export interface DeletionContext {
   signal: AbortSignal;
   /** Says why something stays. */
   note: (line: string) => Promise<void>;
+  /** Gets the ids of the backups that turn out not to be restorable. */
+  unrestorable: Set<string>;
 }
 
 /** A program that copies a backup into the repository takes no lock, and needs less time than this. */
@@ -60,7 +62,7 @@ function unneeded(backups: readonly Backup[], candidates: readonly Backup[]): Ba
 
 /** Reads every byte of the chain, which is affordable because it happens about once for each full backup. */
 async function newestRestorable(
-  { repository, signal, note }: DeletionContext,
+  { repository, signal, note, unrestorable }: DeletionContext,
   backups: readonly Backup[],
 ): Promise<Backup | undefined> {
   const checked = new Map<string, Promise<void>>();
@@ -74,6 +76,7 @@ async function newestRestorable(
       return backup;
     } catch (thrown) {
       const fault = faultOf(thrown);
+      unrestorable.add(backup.manifest.id);
       if (backup === backups.at(-1))
         await note(`older backups stay, because ${backup.directory} cannot be restored: ${fault}`);
     }

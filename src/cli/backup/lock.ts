@@ -176,12 +176,15 @@ export class Lock {
     const excluding: readonly string[] = EXCLUDED_BY[kind];
     for (const { name, modifiedAtMs } of files) {
       if (name === this.name || !excluding.includes(LOCK_FILE.exec(name)?.[1] ?? '')) continue;
-      const text = await readText(join(directory, name));
-      if (text === undefined) continue;
-      const holder = parseHolder(text);
-      const hasEnded = holder !== undefined && isHere(holder) && !isAlive(holder.pid);
-      if (!hasEnded && nowMs - modifiedAtMs <= LOCK_EXPIRY_MS) return { name, modifiedAtMs, holder };
-      await deleteFile(join(directory, name));
+      const file = join(directory, name);
+      if (nowMs - modifiedAtMs <= LOCK_EXPIRY_MS) {
+        const text = await readText(file).catch((thrown) => unlessRefused(thrown, ''));
+        if (text === undefined) continue;
+        const holder = parseHolder(text);
+        if (holder === undefined || !isHere(holder) || isAlive(holder.pid))
+          return { name, modifiedAtMs, holder };
+      }
+      await deleteFile(file).catch((thrown) => unlessRefused(thrown, undefined));
     }
     return undefined;
   }
@@ -217,6 +220,13 @@ export class Lock {
 
 function inUse(directory: string, message: string): RingfoldError {
   return new RingfoldError('DATA_DIRECTORY_IN_USE', message, { details: { backup: directory } });
+}
+
+/** The lock file of another user may be unreadable, and credentials may lack the right to delete. It expires all the same. */
+function unlessRefused<Result>(thrown: unknown, result: Result): Result {
+  const { code } = RingfoldError.from(thrown);
+  if (code === 'INVALID_ARGUMENT' || code === 'PERMISSION_DENIED') return result;
+  throw thrown;
 }
 
 function parseHolder(text: string): Holder | undefined {

@@ -13,7 +13,7 @@ import { type Lock, withLock } from './lock.js';
 import type { Backup } from './manifest.js';
 import { pause } from './pause.js';
 import { isRegular, regularName } from './regular-name.js';
-import { chainIn, readRepository, startOf } from './repository.js';
+import { chainIn, type Repository, readRepository, startOf } from './repository.js';
 import { scrubAndReport } from './scrub/scrub-and-report.js';
 
 export interface RegularBackupOptions {
@@ -63,6 +63,8 @@ class Schedule {
   /** The last backup that this process has made or waited for. */
   #previous: Backup | undefined;
   readonly #reportedUnreadable = new Set<string>();
+  /** `--keep` reads more of a chain than the check before a backup does. */
+  readonly #unrestorable = new Set<string>();
 
   constructor(options: RegularBackupOptions) {
     this.#options = options;
@@ -96,6 +98,7 @@ class Schedule {
 
   async #runLocked(lock: Lock): Promise<number> {
     const { session, admin, directory, everyMs } = this.#options;
+    const startedAtMs = Date.now();
     const { clusterId } = await admin.listPartitions(session.callOptions);
     const repository = await readRepository(directory);
     for (const { directory, error } of repository.unreadable) {
@@ -106,12 +109,19 @@ class Schedule {
     const newest = regular.findLast(({ manifest }) => manifest.clusterId === clusterId);
     await this.#reportOtherCluster(this.#previous ?? regular.at(-1), clusterId);
     if (newest !== undefined && (await this.#isRecent(newest))) return startOf(newest) + everyMs;
-    // Continuing a chain checks it, and reports what is wrong with it.
-    const chain = newest && (await chainIn(repository, newest).catch((thrown) => void faultOf(thrown)));
-    const made = await this.#backUp((chain?.length ?? 0) < CHAIN_LENGTH_MAX ? newest : undefined);
+    const made = await this.#backUp(
+      newest && (await this.#canContinue(repository, newest)) ? newest : undefined,
+    );
     this.#previous = made;
     await this.#reportingFailure('old backups stay', () => this.#cleanUp(made, lock));
-    return startOf(made) + everyMs;
+    return startedAtMs + everyMs;
+  }
+
+  async #canContinue(repository: Repository, backup: Backup): Promise<boolean> {
+    if (this.#unrestorable.has(backup.manifest.id)) return false;
+    // The backup itself checks the chain, and reports what is wrong with it.
+    const chain = await chainIn(repository, backup).catch((thrown) => void faultOf(thrown));
+    return chain === undefined || chain.length < CHAIN_LENGTH_MAX;
   }
 
   /** Whether an earlier run or another process has made the backup of this interval. */
@@ -151,7 +161,8 @@ class Schedule {
   async #cleanUp(made: Backup, lock: Lock): Promise<void> {
     const { session, directory, keepMs } = this.#options;
     const repository = await readRepository(directory);
-    const context = { repository, lock, signal: session.stopped, note: (line: string) => this.#note(line) };
+    const note = (line: string) => this.#note(line);
+    const context = { repository, lock, signal: session.stopped, note, unrestorable: this.#unrestorable };
     await deleteUnfinished(context);
     if (keepMs !== undefined) await deleteOld(context, Math.min(Date.now() - keepMs, startOf(made)));
   }

@@ -61,6 +61,11 @@ export class S3Connection {
     return new S3Connection(client, server, stopped);
   }
 
+  /** Whether an endpoint other than that of AWS is configured. */
+  get isCustom(): boolean {
+    return this.#server.endpoint !== undefined;
+  }
+
   /**
    * @param location for messages
    * @param request must be safe to repeat

@@ -5,6 +5,7 @@ import {
   ListMultipartUploadsCommand,
   ListObjectsV2Command,
   type ListObjectsV2CommandOutput,
+  type MultipartUpload,
 } from '@aws-sdk/client-s3';
 import type { DirectoryEntry, FileReader, FileStore, FileWriter } from '../file-store.js';
 import { join } from '../locations.js';
@@ -85,25 +86,14 @@ export class S3Store implements FileStore {
   }
 
   async deleteDrafts(directory: string): Promise<void> {
-    const [{ Bucket }, Prefix] = [addressOf(directory), prefixOf(directory)];
-    let markers = {};
-    for (;;) {
-      const page = await this.#connection.send(directory, async (client, options) => {
-        try {
-          return await client.send(new ListMultipartUploadsCommand({ Bucket, Prefix, ...markers }), options);
-        } catch (thrown) {
-          // This listing needs a right of its own, and unfinished uploads cost space but harm no backup.
-          if (isNotOffered(thrown)) return undefined;
-          throw thrown;
-        }
-      });
-      for (const { Key, UploadId } of page?.Uploads ?? []) {
-        const name = Key!.slice(Prefix.length);
-        if (Key!.startsWith(Prefix) && !name.includes('/'))
-          await abortUpload(this.#connection, join(directory, name), UploadId!);
-      }
-      if (!page?.IsTruncated || !page.Uploads?.length) return;
-      markers = { KeyMarker: page.NextKeyMarker, UploadIdMarker: page.NextUploadIdMarker };
+    const prefix = prefixOf(directory);
+    let uploads = await this.#uploads(directory, prefix);
+    // MinIO finds uploads by their whole key or without a prefix, but not by a part of the key.
+    if (uploads.length === 0 && this.#connection.isCustom)
+      uploads = await this.#uploads(directory, undefined);
+    for (const { Key, UploadId } of uploads) {
+      const name = Key!.slice(prefix.length);
+      if (!name.includes('/')) await abortUpload(this.#connection, join(directory, name), UploadId!);
     }
   }
 
@@ -120,6 +110,26 @@ export class S3Store implements FileStore {
         throw thrown;
       }
     });
+  }
+
+  /** Returns the unfinished uploads below a directory. */
+  async #uploads(directory: string, Prefix: string | undefined): Promise<MultipartUpload[]> {
+    const [{ Bucket }, prefix] = [addressOf(directory), prefixOf(directory)];
+    const uploads: MultipartUpload[] = [];
+    for (let markers = {}; ; ) {
+      const page = await this.#connection.send(directory, async (client, options) => {
+        try {
+          return await client.send(new ListMultipartUploadsCommand({ Bucket, Prefix, ...markers }), options);
+        } catch (thrown) {
+          // This listing needs a right of its own, and unfinished uploads cost space but harm no backup.
+          if (isNotOffered(thrown)) return undefined;
+          throw thrown;
+        }
+      });
+      uploads.push(...(page?.Uploads ?? []).filter(({ Key }) => Key!.startsWith(prefix)));
+      if (!page?.IsTruncated || !page.NextUploadIdMarker) return uploads;
+      markers = { KeyMarker: page.NextKeyMarker, UploadIdMarker: page.NextUploadIdMarker };
+    }
   }
 
   async *#pages(location: string, Prefix: string): AsyncGenerator<ListObjectsV2CommandOutput> {
