@@ -7,6 +7,7 @@ import type {
 import { compareBytes, hexText } from '../../lib/bytes.js';
 import type { Backup, BackupPart } from './manifest.js';
 import { type HashWindow, readPart } from './read-part.js';
+import { appendsOf, DeferredAppends } from './removals/removed-appends.js';
 
 export interface MergeOptions {
   /** The oldest first; each continues the one before. */
@@ -38,7 +39,9 @@ export async function* mergedHistories(options: MergeOptions): AsyncGenerator<Cu
       const hash = Math.min(...(await Promise.all(cursors.map((cursor) => cursor.hash()))));
       if (hash === Number.POSITIVE_INFINITY) return;
       const gone = new RemovedCustomers();
+      const goneLater = new RemovedCustomers();
       const removedAppends: CustomerHistory[] = [];
+      const withoutDigests = new DeferredAppends();
       for (const [at, cursor] of backups.entries()) {
         for await (const history of cursor.removalsOf(hash)) {
           gone.add(history);
@@ -48,6 +51,7 @@ export async function* mergedHistories(options: MergeOptions): AsyncGenerator<Cu
       }
       for await (const history of later?.restOf(hash) ?? []) {
         gone.add(history);
+        goneLater.add(history);
         if (history.removals.length > 0) yield { ...history, removedAppends: [] };
         if (history.removedAppends.length > 0) removedAppends.push({ ...history, removals: [] });
       }
@@ -55,7 +59,12 @@ export async function* mergedHistories(options: MergeOptions): AsyncGenerator<Cu
       for (const [at, cursor] of backups.entries()) {
         const sinceIndex = partOf(chain[at]!, hash).sinceIndex ?? -1;
         for await (const history of cursor.restOf(hash)) {
-          if (history.removedAppends.length > 0) yield history;
+          const { removedAppends: appends } = history;
+          if (appends.some(({ requestDigest }) => requestDigest.length > 0)) yield history;
+          else if (appends.length > 0) yield* withoutDigests.add(history, appends);
+          // A ledger has no append ids, so those of the events that it removes must stay.
+          const taken = goneLater.taken(history);
+          if (taken.length > 0) yield* withoutDigests.add({ ...history, customerId: '' }, appendsOf(taken));
           const events = at <= eventsAt ? gone.without(history, at, untilMs) : [];
           if (events.length > 0) yield { ...history, events, values: undefined };
           if (history.values === undefined || at > valuesAt) continue;
@@ -72,6 +81,7 @@ export async function* mergedHistories(options: MergeOptions): AsyncGenerator<Cu
         }
       }
       yield* removedAppends;
+      yield* withoutDigests.take();
     }
   } finally {
     await Promise.all(cursors.map((cursor) => cursor.close()));
@@ -124,7 +134,18 @@ class RemovedCustomers {
       const key = `${customer} ${aggregateType}`;
       this.#lastRevisions.set(key, Math.max(lastRevision, this.#lastRevisions.get(key) ?? -1));
     }
-    if (removedValueVersion > 0) this.#valueVersions.set(customer, removedValueVersion);
+    if (removedValueVersion > (this.#valueVersions.get(customer) ?? 0))
+      this.#valueVersions.set(customer, removedValueVersion);
+  }
+
+  /** The events of a history that are removed. */
+  taken({ customerDigest, events }: CustomerHistory): readonly RecordedEvent[] {
+    if (this.#lastRevisions.size === 0) return [];
+    const customer = hexText(customerDigest);
+    return events.filter(
+      ({ aggregateType, revision }) =>
+        revision <= (this.#lastRevisions.get(`${customer} ${aggregateType}`) ?? -1),
+    );
   }
 
   /** The latest of each stream counts: what came before its revision is in it. Of those that are too late, the first. */

@@ -142,7 +142,8 @@ function continued(before: HashHeads, changes: HashHeads): HashHeads {
     heads.set(digest, {
       key: change.key ?? key,
       record: change.record,
-      tombstone: change.tombstone ?? tombstone,
+      // A customer's row comes with its tombstone. An earlier one is then from a scrub that this backup has missed.
+      tombstone: change.record === undefined ? (change.tombstone ?? tombstone) : change.tombstone,
       cuts: new Map([...cuts, ...change.cuts]),
       values: new Map([...values, ...change.values]),
     });

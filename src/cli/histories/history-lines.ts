@@ -162,6 +162,8 @@ const REMOVED = z.strictObject({
     appends: z.array(z.tuple([uuid, revision, revision, hex])),
     valuesUpTo: revision.optional(),
   }),
+  /** The marks on the first and last line of `ringfold removals`. */
+  ...{ begin: z.unknown().optional(), end: z.unknown().optional() },
 });
 
 const APPENDS = z.strictObject({

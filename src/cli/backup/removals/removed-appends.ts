@@ -1,5 +1,8 @@
-import type { RecordedEvent, RemovedAppend } from '../../../core/customer-store.js';
+import type { CustomerHistory, RecordedEvent, RemovedAppend } from '../../../core/customer-store.js';
 import { compareBytes, NO_BYTES } from '../../../lib/bytes.js';
+
+/** Beyond it, an append id may lose its digest: a retry with other events then counts as a repeat. */
+const DEFERRED_APPENDS_MAX = 10_000;
 
 /** What stays of removed events, so that a late retry brings nothing back. Format 1 has no digests of their requests. */
 export function appendsOf(events: readonly RecordedEvent[]): RemovedAppend[] {
@@ -10,4 +13,30 @@ export function appendsOf(events: readonly RecordedEvent[]): RemovedAppend[] {
     else appends.push({ appendId, firstRevision: revision, lastRevision: revision, requestDigest: NO_BYTES });
   }
   return appends;
+}
+
+/** A cluster keeps the first row that it gets for an append id. So ids without a digest wait, in case a later backup has it. */
+export class DeferredAppends {
+  #histories: CustomerHistory[] = [];
+  #count = 0;
+
+  /** Returns the histories that cannot wait any longer. */
+  add(owner: CustomerHistory, removedAppends: readonly RemovedAppend[]): CustomerHistory[] {
+    const { customerId, customerHash, customerDigest } = owner;
+    this.#histories.push({
+      customerId,
+      customerHash,
+      customerDigest,
+      removals: [],
+      removedAppends,
+      events: [],
+    });
+    this.#count += removedAppends.length;
+    return this.#count > DEFERRED_APPENDS_MAX ? this.take() : [];
+  }
+
+  take(): CustomerHistory[] {
+    this.#count = 0;
+    return this.#histories.splice(0);
+  }
 }
