@@ -13,7 +13,7 @@ export interface BeginBackupRequest {
   readonly clusterId: string;
   /** Partitions that end at or before this hash are left out. */
   readonly fromHash: number;
-  /** The parts have no rows, only progress and summaries. This also works during a restore. */
+  /** The parts leave out the customers' rows. This also works during a restore. */
   readonly digestsOnly?: boolean;
 }
 

@@ -1,13 +1,11 @@
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { digestsOfCluster } from '../../src/cli/backup/cluster-digests.js';
 import { openBackup } from '../../src/cli/backup/repository.js';
 import type { BackupMoment, OpenPart } from '../../src/core/backup-admin.js';
 import type { TakeRequest } from '../../src/core/consumers.js';
 import type { RingfoldNode } from '../../src/node/node.js';
 import { streamOf } from '../../src/partition/backup/backup-rows.js';
-import { sumDigests } from '../../src/partition/backup/row-digest.js';
 import { collect } from '../support/collect.js';
 import { run } from '../support/command-line.js';
 import { MAIL, stayAtFeatureLevel } from '../support/consumed-node.js';
@@ -83,9 +81,6 @@ describe('a backup of one node', () => {
     expect(await ordersIn(second)).toEqual([...CUSTOMERS.slice(1), ...CUSTOMERS.slice(1)].sort());
     const { parts } = (await openBackup(second)).manifest;
     expect(parts).toHaveLength(3);
-    expect(await digestsOfCluster(backupAdminOf(() => node))).toEqual(
-      sumDigests(parts.map((part) => part.digests!)),
-    );
   });
 
   it('has the accounts, in files that only the owner can read', async () => {

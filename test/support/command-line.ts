@@ -18,6 +18,9 @@ export interface CommandLineOptions {
   environment?: Record<string, string>;
   interrupted?: AbortSignal;
   outputFailed?: AbortSignal;
+  /** Real connections, in place of `client` and `adminAt`. */
+  connect?: RunParts['connect'];
+  connectAdmin?: RunParts['connectAdmin'];
   startNode?: RunParts['startNode'];
   recover?: RunParts['recover'];
   launchNode?: RunParts['launchNode'];
@@ -63,10 +66,11 @@ export async function run(
       if (options.connectError !== undefined) throw options.connectError;
       address = connectOptions.address;
       connections.push(connectOptions);
-      return client;
+      return options.connect?.(connectOptions) ?? client;
     },
     connectAdmin: (connectOptions) => {
       connections.push(connectOptions);
+      if (options.connectAdmin !== undefined) return options.connectAdmin(connectOptions);
       if (options.adminAt === undefined) throw new Error('not in this test');
       return options.adminAt(connectOptions.address!);
     },

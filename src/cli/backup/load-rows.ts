@@ -4,14 +4,14 @@ import type { RestoreAnswer, RestoreStep } from '../../core/backup-restore.js';
 import { indexBaseAfter, type Origin } from '../../core/cluster/origin.js';
 import { HASH_SPACE_SIZE } from '../../core/hash.js';
 import type { BackupRow } from '../../partition/backup/backup-rows.js';
-import { type Digests, differingKinds, RowDigest, sumDigests } from '../../partition/backup/row-digest.js';
+import { RowDigest } from '../../partition/backup/row-digest.js';
 import type { ByteRate } from './byte-rate.js';
 import { noTotals, type RestoredTotals } from './history-writer.js';
 import type { Backup, Manifest } from './manifest.js';
 import { mergedRows } from './merged-rows.js';
-import { damaged } from './records.js';
 import type { KeepersRestore } from './restore-keepers.js';
 import { RowSender } from './row-sender.js';
+import { checkDigests } from './verify-backup.js';
 
 export interface LoadOptions {
   client: Pick<Client, 'restoreBackup'>;
@@ -59,7 +59,8 @@ export async function loadRows(options: LoadOptions): Promise<RestoredTotals> {
     if (rows.length > 0) onProgress?.(rows[0]!.hash / HASH_SPACE_SIZE, totals.events);
   }
   await sender.flush();
-  if (digest !== undefined) checkDigests(chain.at(-1)!, digest.value);
+  if (digest !== undefined)
+    checkDigests(chain.at(-1)!, digest.value, '. The cluster stays closed: start a new one');
   await options.keepers.run({
     ranges: partitions,
     async send(hash, content) {
@@ -94,14 +95,4 @@ function count({ kind, value }: BackupRow, totals: RestoredTotals): void {
   else if (kind === 'customer')
     for (const { firstRevision, lastRevision } of decodeCustomerRecord(value).streams)
       totals.events += lastRevision - firstRevision + 1;
-}
-
-function checkDigests({ directory, manifest }: Backup, sent: Digests): void {
-  const kinds = differingKinds(sumDigests(manifest.parts.map(({ digests = {} }) => digests)), sent);
-  if (kinds.length === 0) return;
-  throw damaged(
-    directory,
-    `does not add up to what its manifest describes (rows of kind ${kinds.join(', ')}). The cluster stays closed: ` +
-      'start a new one',
-  );
 }

@@ -4,8 +4,10 @@ import { decodeCustomerRecord, decodeTombstone } from '../../codec/rows.js';
 import { RingfoldError } from '../../core/errors.js';
 import { type BackupRow, compareRows } from '../../partition/backup/backup-rows.js';
 import { isNewSince } from '../../partition/backup/part-rows.js';
+import { type Digests, differingKinds, RowDigest, sumDigests } from '../../partition/backup/row-digest.js';
 import { join } from './files.js';
 import { type Backup, type BackupPart, ROW_FORMAT } from './manifest.js';
+import { mergedRows } from './merged-rows.js';
 import { readKeepers, readPart, readRows } from './read-part.js';
 import { damaged } from './records.js';
 
@@ -49,6 +51,26 @@ export async function verifyBackup(
       );
     onPart(at + 1, parts.length);
   }
+}
+
+/** Checks that a chain of format 2 adds up to the rows that the cluster had at its last backup. @throws STORAGE_DAMAGED */
+export async function verifyChainDigests(chain: readonly Backup[], signal: AbortSignal): Promise<void> {
+  const digest = new RowDigest();
+  for await (const rows of mergedRows({ chain })) {
+    if (signal.aborted) throw new RingfoldError('CANCELLED', 'stopped while reading');
+    for (const row of rows) digest.add(row);
+  }
+  checkDigests(chain.at(-1)!, digest.value);
+}
+
+/** Compares rows with the digests that the nodes took at the time of the backup. @throws STORAGE_DAMAGED */
+export function checkDigests({ directory, manifest }: Backup, found: Digests, consequence = ''): void {
+  const kinds = differingKinds(sumDigests(manifest.parts.map(({ digests = {} }) => digests)), found);
+  if (kinds.length > 0)
+    throw damaged(
+      directory,
+      `does not add up to what its manifest describes (rows of kind ${kinds.join(', ')})${consequence}`,
+    );
 }
 
 async function countHistories(backup: Backup, part: BackupPart): Promise<Counts> {

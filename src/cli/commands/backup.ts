@@ -1,18 +1,15 @@
-import { rm } from 'node:fs/promises';
 import { type Command, InvalidArgumentError, Option } from 'commander';
 import type { AdminClient } from '../../client/admin-types.js';
 import { RingfoldError } from '../../core/errors.js';
 import { parseDurationMs } from '../../lib/duration.js';
-import { counted } from '../../lib/printable.js';
-import { parseSizeBytes, sizeText } from '../../lib/size.js';
-import type { Backup } from '../backup/manifest.js';
+import { parseSizeBytes } from '../../lib/size.js';
 import { addControlOption, type ControlOptions, withAdmin } from '../control-session.js';
 import { EXIT, type ExitCode } from '../exit-codes.js';
-import { startProgress } from '../output/progress.js';
 import type { ProgramParts } from '../program-parts.js';
 import { type Session, setAction } from '../session.js';
 import { addListCommand } from './backup-list.js';
 import { addScrubCommand, parseAge } from './backup-scrub.js';
+import { addVerifyCommand } from './backup-verify.js';
 
 interface BackupCommandOptions extends ControlOptions {
   since?: string;
@@ -52,13 +49,7 @@ export function addBackupCommand(program: Command, parts: ProgramParts): void {
 
   addListCommand(backup, parts);
   addScrubCommand(backup, parts);
-
-  const verify = backup
-    .command('verify')
-    .description('Read a backup, and check that it is complete.')
-    .argument('<directory>', 'directory, file, s3://bucket/prefix, or - for stdin')
-    .addHelpText('after', VERIFY_EXAMPLES);
-  setAction<object, [string]>(verify, parts, (session, _, directory) => verifyAll(session, directory));
+  addVerifyCommand(backup, parts);
 }
 
 /** For a command that reads or writes backups, and the commands below it. */
@@ -86,13 +77,6 @@ If a directory is named like a command, write ./list.
 
 The cluster serves requests all the time. A backup that continues another one
 needs it for a restore. docs/operations.md describes backups.`;
-
-const VERIFY_EXAMPLES = `
-Examples:
-  $ ringfold backup verify tuesday
-  $ ssh storage 'cat ringfold.backup' | ringfold backup verify -
-
-If the backup continues earlier ones, these are checked too.`;
 
 function parseInterval(text: string): number {
   const durationMs = parseDurationMs(text);
@@ -161,52 +145,5 @@ async function backUp(
   const { backUpOnce } = await import('../backup/back-up-once.js');
   const base = since === undefined ? undefined : await openBackup(since);
   await backUpOnce({ session, admin, directory, base, rate });
-  return EXIT.ok;
-}
-
-async function verifyAll(session: Session, directory: string): Promise<ExitCode> {
-  const { openChain } = await import('../backup/repository.js');
-  const { isStreamed, spoolBackup } = await import('../backup/spool.js');
-  if (!(await isStreamed(directory))) return await verifyChain(session, await openChain(directory));
-  const spool = await spoolBackup(directory, session);
-  try {
-    return await verifyChain(session, await openChain(spool), directory);
-  } finally {
-    await rm(spool, { recursive: true });
-  }
-}
-
-/** @param streamedFrom what the user has named, when the backup is in a temporary directory */
-async function verifyChain(
-  session: Session,
-  chain: readonly Backup[],
-  streamedFrom?: string,
-): Promise<ExitCode> {
-  const { contentsOf, verifyBackup } = await import('../backup/verify-backup.js');
-  const progress = startProgress(session, 'verify', 100 * chain.length);
-  try {
-    for (const [at, backup] of chain.entries()) {
-      await verifyBackup(backup, (done, count) => {
-        if (session.stopped.aborted) throw new RingfoldError('CANCELLED', 'stopped while reading');
-        progress.update(100 * (at + done / count), streamedFrom ?? backup.directory);
-      });
-    }
-  } finally {
-    progress.stop();
-  }
-  const line = (backup: Backup) => {
-    const { events, values, sizeBytes } = contentsOf(backup);
-    const { startedAt, since } = backup.manifest;
-    const directory = streamedFrom ?? backup.directory;
-    if (session.settings.json)
-      return JSON.stringify({
-        ...{ directory, startedAt },
-        ...contentsOf(backup),
-        incremental: since !== undefined,
-      });
-    const what = `${counted(events, 'event')}, ${counted(values, 'value')}, ${sizeText(sizeBytes)}`;
-    return `${directory === '-' ? 'stdin' : directory}: ${since === undefined ? 'complete' : 'complete, continues the one before'} (${startedAt}, ${what})`;
-  };
-  for (const backup of chain) await session.out.line(line(backup));
   return EXIT.ok;
 }

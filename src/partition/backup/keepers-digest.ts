@@ -3,33 +3,29 @@ import { decodeKeepersChunk } from '../../codec/keepers-chunk.js';
 import type { KindDigest } from './row-digest.js';
 
 /** By the id of a view or consumer. Undefined: the view is only listed, since a restore rebuilds it. */
-export type KeepersDigest = ReadonlyMap<string, KindDigest | undefined>;
+export type KeepersDigest = Map<string, KindDigest | undefined>;
 
 /**
- * Counts and checksums of one section's rows. They survive a restore into the same range for as long as the partition
+ * Adds a record of a section to its counts and checksums. They survive a restore into the same range for as long as the partition
  * stays closed: then it counts no event and sends no write.
  */
-export async function keepersDigestOf(records: AsyncIterable<Uint8Array>): Promise<KeepersDigest> {
-  const digests = new Map<string, KindDigest | undefined>();
-  for await (const record of records) {
-    const chunk = decodeKeepersChunk(record);
-    if (chunk.kind === 'list') {
-      for (const { id, hasRows } of chunk.keepers)
-        digests.set(id, hasRows ? { rows: 0, checksum: 0 } : undefined);
-      continue;
-    }
-    const rows = [
-      ...chunk.customers.map(({ customerId, keys }) => [customerId, ...keys]),
-      ...chunk.totals.map(({ key, value, expiresAtMs }) => [key, value, String(expiresAtMs)]),
-    ];
-    const { rows: count = 0, checksum = 0 } = digests.get(chunk.keeperId) ?? {};
-    const checksums = rows.map((fields) => fields.reduce<number>((sum, field) => crc32(field, sum), 0));
-    digests.set(chunk.keeperId, {
-      rows: count + rows.length,
-      checksum: checksums.reduce((sum, one) => (sum + one) >>> 0, checksum),
-    });
+export function addKeepersRecord(digests: KeepersDigest, record: Uint8Array): void {
+  const chunk = decodeKeepersChunk(record);
+  if (chunk.kind === 'list') {
+    for (const { id, hasRows } of chunk.keepers)
+      digests.set(id, hasRows ? { rows: 0, checksum: 0 } : undefined);
+    return;
   }
-  return digests;
+  const rows = [
+    ...chunk.customers.map(({ customerId, keys }) => [customerId, ...keys]),
+    ...chunk.totals.map(({ key, value, expiresAtMs }) => [key, value, String(expiresAtMs)]),
+  ];
+  const { rows: count = 0, checksum = 0 } = digests.get(chunk.keeperId) ?? {};
+  const checksums = rows.map((fields) => fields.reduce<number>((sum, field) => crc32(field, sum), 0));
+  digests.set(chunk.keeperId, {
+    rows: count + rows.length,
+    checksum: checksums.reduce((sum, one) => (sum + one) >>> 0, checksum),
+  });
 }
 
 /** The ids of the views and consumers whose rows a restore has lost or changed. */

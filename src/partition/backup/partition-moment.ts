@@ -71,7 +71,7 @@ export class PartitionMoment {
         }
       }
       yield part.takeChunk();
-      if (!digestsOnly) for await (const record of this.keepers.records()) yield { kind: 'keepers', record };
+      for await (const record of this.keepers.records()) yield { kind: 'keepers', record };
     } catch (thrown) {
       throw this.isClosed ? thrown : this.partition.noteDamage(thrown);
     }
