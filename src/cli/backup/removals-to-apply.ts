@@ -108,21 +108,28 @@ async function gather(
   };
 }
 
-/** Says what `restore --customer` undoes. Returns undefined if the repository knows no removal after the backup. */
+/**
+ * Says what `restore --customer` undoes. Returns undefined if the repository knows no removal after the backup.
+ * `isScrubbed`: the backup no longer has the removed data.
+ */
 export async function removalNote(
   chain: readonly Backup[],
   customerId: string,
   signal: AbortSignal,
-): Promise<string | undefined> {
+): Promise<{ text: string; isScrubbed: boolean } | undefined> {
   const digest = customerDigest(customerId);
+  const ownOf = async (customers: RemovedCustomers) =>
+    (await new HashLookup(customers).at(customerHash('', customerId))).find((one) => one.digest === digest);
   const found = await withScratch(async (scratch) => {
     const later = await removalsAfter({ chain, scratch, signal, lines: [] }, true);
-    return (await new HashLookup(later).at(customerHash('', customerId))).find(
-      (one) => one.digest === digest,
-    );
+    const own = await ownOf(later);
+    if (own === undefined) return undefined;
+    // Only a scrub puts a later removal into a backup.
+    const left = await ownOf(without(later, await removalsInChain(chain, scratch, signal)));
+    return { ...own, isScrubbed: left === undefined };
   });
   if (found === undefined) return undefined;
-  const { streams, values } = found;
+  const { streams, values, isScrubbed } = found;
   const aggregates = [...new Set(streams.map(({ aggregate }) => aggregate))];
   const what = values.length > 0 ? customerId : `The ${aggregates.join(' and ')} events of ${customerId}`;
   const last = streams.toSorted((one, other) => one.removedAtMs - other.removedAtMs).at(-1);
@@ -130,7 +137,10 @@ export async function removalNote(
     last?.audit === undefined
       ? `before ${momentText((last ?? values.at(-1)!).removedAtMs)}`
       : `by ${last.audit.actor} at ${momentText(last.audit.atMs)}`;
-  return `${what} ${values.length > 0 ? 'was' : 'were'} removed after this backup, ${when}.`;
+  return {
+    text: `${what} ${values.length > 0 ? 'was' : 'were'} removed after this backup, ${when}.`,
+    isScrubbed,
+  };
 }
 
 /** @param isForInformation a damaged ledger is then reported, and not refused */

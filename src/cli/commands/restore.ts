@@ -100,14 +100,16 @@ async function restoreOne(
     }),
   );
   const name = printable(customerId);
+  if (removal?.isScrubbed)
+    await notes.prose(`${printable(removal.text)} A scrub has erased that data from the backup.`);
   if (totals === undefined) {
     const message = `${chain.at(-1)!.directory} does not have ${name}${until === undefined ? '' : ' at that time'}. Ids are case-sensitive. If the customer was removed, use an earlier backup that was not scrubbed.`;
     if (settings.json) await out.line('null');
-    else await notes.prose(message);
+    else if (!removal?.isScrubbed) await notes.prose(message);
     return EXIT.notFound;
   }
-  if (removal !== undefined && totals.events + totals.values > 0)
-    await notes.prose(`${printable(removal)} This restore has brought that data back.`);
+  if (removal?.isScrubbed === false && totals.events + totals.values > 0)
+    await notes.prose(`${printable(removal.text)} This restore has brought that data back.`);
   await out.line(settings.json ? JSON.stringify({ customerId, ...totals }) : customerText(name, totals));
   if (totals.movedEvents > 0 && !settings.json)
     await notes.prose('Consumers, subscribers and projections take these events for new ones.');

@@ -129,7 +129,7 @@ const time = z.string().transform((text, context) => {
   return z.NEVER;
 });
 const revision = z.int().min(0);
-/** The node refuses one that is too high, and names the bound. */
+/** A line with one that is too high is still a line of an export, and is refused as such. */
 const version = z.number().min(0).refine(Number.isInteger);
 const hex = z.hex().transform((text) => Buffer.from(text, 'hex'));
 const uuid = z.string().transform((text, context) => {

@@ -1,18 +1,20 @@
 import type { CallOptions, NewEvent, RestoreOutcome } from '../../client/types.js';
-import type { RecordedEvent } from '../../core/customer-store.js';
+import type { CustomerHistory, RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
+import { LIMITS } from '../../core/limits.js';
 import { utf8Text } from '../../lib/bytes.js';
 import { uuidText } from '../../lib/uuid.js';
 import { parseHistoryLine } from '../histories/history-lines.js';
 import type { Fate, Fates } from './fate.js';
 import type { ImportStore } from './import-store.js';
-import type { ImportedAppend, NumberedAppend } from './imported-append.js';
+import { BadLine, type ImportedAppend, type NumberedAppend } from './imported-append.js';
 
-/** What a line of an export says; undefined for any other line. */
+/** What a line of an export says; undefined for any other line. @throws BadLine */
 export function storedAppend(text: string): ImportedAppend | undefined {
   const stored = parseHistoryLine(text);
   if (stored === undefined) return undefined;
+  checkVersions(stored);
   const [event] = stored.events;
   return {
     customerId: stored.customerId,
@@ -24,6 +26,19 @@ export function storedAppend(text: string): ImportedAppend | undefined {
     stored,
     sizeBytes: text.length,
   };
+}
+
+/** The node checks this too, but a number beyond 2^53 would make the whole request undecodable. */
+function checkVersions({ values = [], knownAppends = [] }: CustomerHistory): void {
+  const versions = [
+    ...values.map(({ version }) => version),
+    ...knownAppends.map(({ valueVersion }) => valueVersion),
+  ];
+  const tooHigh = versions.find((version) => version > LIMITS.restoredVersionMax);
+  if (tooHigh !== undefined)
+    throw new BadLine(
+      `${tooHigh} is no version of a value: use one up to ${LIMITS.restoredVersionMax}, or 0 for a new one`,
+    );
 }
 
 /** For a cluster that cannot store it as it was yet, or where it is to be appended anew. */
