@@ -236,11 +236,11 @@ export class CustomerRows {
   /** Puts the rows of a backup, which were checked before they were proposed. */
   putRestored(batch: RowBatch, rows: readonly RestoredRow[]): void {
     for (const row of rows) {
-      const key = this.keys.moved(row.key);
+      const key = this.keys.own(row.key);
       batch.put(key, row.value);
       if (key[1] === ROW_KINDS.commit) continue;
       if (key[1] === ROW_KINDS.appendId) this.appendIds.add(key, key.length - APPEND_ID_BYTES);
-      this.staged.putRestored({ key, value: row.value });
+      this.staged.putRestored(key === row.key ? row : { key, value: row.value });
     }
   }
 

@@ -43,6 +43,7 @@ import { HASH_SPACE_SIZE } from '../core/hash.js';
 import type { KeyRange } from '../core/key-range.js';
 import { APPEND_ID_BYTES } from '../core/limits.js';
 import { cellOf, type KeeperRowKind, ROW_KINDS, type RowKind } from '../core/row-kinds.js';
+import { asBuffer } from '../lib/bytes.js';
 import type { Digest } from '../ports/digest.js';
 import type { ByteRange } from '../ports/storage.js';
 
@@ -152,6 +153,12 @@ export class SlotKeys {
     const moved = Buffer.from(key);
     moved.writeUInt32BE(this.slot, 2);
     return moved;
+  }
+
+  /** As `moved`, without a copy if the key is in this slot already. */
+  own(key: Uint8Array): Buffer {
+    const bytes = asBuffer(key);
+    return bytes.readUInt32BE(2) === this.slot ? bytes : this.moved(key);
   }
 
   /** Of an index or projection, whose number comes before what `rest` is made of. */
@@ -315,7 +322,9 @@ export class SlotKeys {
 
   /** The key that `afterSlot` says this of. */
   withRest(kind: RowKind, rest: Uint8Array): Buffer {
-    return Buffer.concat([this.key(kind, 0), rest]);
+    const key = this.key(kind, rest.length);
+    key.set(rest, PREFIX_BYTES);
+    return key;
   }
 
   private endOf(kind: RowKind): Buffer {

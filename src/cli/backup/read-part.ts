@@ -9,7 +9,8 @@ import type { Backup, BackupPart } from './manifest.js';
 import { type BackupRecord, CHUNK_HEADER_BYTES, damaged, readRecord } from './records.js';
 import { readBackup } from './repository.js';
 
-const decompress = promisify(inflate);
+/** Zlib would otherwise return a chunk in pieces of 16 KiB, each with a trip to a thread. */
+const decompress = (packed: Buffer) => promisify(inflate)(packed, { chunkSize: 256 * 1024 });
 
 /** So many are read and decompressed ahead. */
 const CHUNKS_AHEAD = 2;

@@ -176,7 +176,7 @@ export type RestorationStep =
 export type SetChanges = Omit<SetEntry, keyof EntryBase>;
 
 export interface RestoredRow {
-  /** As in slot 0. */
+  /** In the leader's slot. Each replica puts its own there. */
   key: Uint8Array;
   value: Uint8Array;
 }

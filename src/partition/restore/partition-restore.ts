@@ -69,7 +69,7 @@ export class PartitionRestore {
         return await propose({ kind: 'begin', indexBase: step.indexBase, versionsUntil: step.versionsUntil });
       case 'rows': {
         this.checkFilling(restoreId);
-        const options = { range: keys.range, model, restoredAtIndex, sourceIndexBase: step.sourceIndexBase };
+        const options = { keys, model, restoredAtIndex, sourceIndexBase: step.sourceIndexBase };
         return await propose({ kind: 'rows', rows: restoredRows(step.rows, options) });
       }
       case 'keepers':

@@ -1,5 +1,4 @@
 import {
-  decodeAppendRecord,
   decodeCommit,
   decodeCustomerRecord,
   decodeFoldedState,
@@ -9,7 +8,6 @@ import {
 import type { CutVersion } from '../../core/backup-restore.js';
 import { RingfoldError } from '../../core/errors.js';
 import { customerHash } from '../../core/hash.js';
-import type { KeyRange } from '../../core/key-range.js';
 import { APPEND_ID_BYTES } from '../../core/limits.js';
 import type { Model } from '../../core/model/model.js';
 import { checkAggregateType, checkCustomerId, checkEventType, checkValueName } from '../../core/names.js';
@@ -21,13 +19,14 @@ import { stampRow } from '../backup/stamp-row.js';
 import {
   type CustomerAddress,
   customerAddress,
+  hashOf,
   parseCustomerKey,
   parseStreamKey,
-  SlotKeys,
+  type SlotKeys,
 } from '../keys.js';
 
 export interface RestoredRowsOptions {
-  range: KeyRange;
+  keys: SlotKeys;
   model: Model;
   restoredAtIndex: number;
   sourceIndexBase: number;
@@ -41,10 +40,9 @@ export const RESTORED_NUMBER_MAX = 2 ** 52;
 
 /** The range of a `Date`. */
 const TIME_MS_MAX = 8.64e15;
-/** A customer's hash and digest. */
-const DIGEST_KEY_BYTES = 20;
+/** Format, kind and slot, then a customer's hash and digest. */
+const DIGEST_KEY_BYTES = 6 + 4 + 16;
 const REVISION_BYTES = 8;
-const ANY_SLOT = new SlotKeys(0);
 
 /**
  * Turns packed rows of a backup into those that a partition stores. Every replica has to apply and read them, so each is
@@ -84,7 +82,8 @@ export function checkCutVersion({ aggregateType, stateVersion }: CutVersion, mod
   );
 }
 
-class RowBuilder {
+/** Checks rows, and adds those that are rebuilt from them. Stamping decodes each value once more. */
+class RowBuilder implements Record<BackupRowKind, (key: Buffer, value: Uint8Array) => void> {
   readonly rows: RestoredRow[] = [];
   private readonly options: RestoredRowsOptions;
   /** The key of the last commit. The next one is usually of the same stream. */
@@ -95,97 +94,96 @@ class RowBuilder {
   }
 
   add(row: BackupRow): void {
-    const { range, restoredAtIndex, sourceIndexBase } = this.options;
-    check(row.hash >= range.start && row.hash < range.end, 'a row belongs to another partition');
-    const key = storeKeyOf(row, ANY_SLOT);
+    const { keys, restoredAtIndex, sourceIndexBase } = this.options;
+    check(keys.has(row.hash), 'a row belongs to another partition');
+    const key = storeKeyOf(row, keys);
     const value = stampRow(row, restoredAtIndex, sourceIndexBase);
-    this.checks[row.kind](row, key, value);
+    this[row.kind](key, value);
     this.rows.push({ key, value });
   }
 
-  /** They also add the rows that are rebuilt from the checked one. */
-  private readonly checks: Record<BackupRowKind, (row: BackupRow, key: Buffer, value: Uint8Array) => void> = {
-    tombstone(row, _, value) {
-      check(row.key.length === DIGEST_KEY_BYTES, 'a tombstone has a wrong key');
-      const { streams, cuts = [] } = decodeTombstone(value);
-      for (const stream of [...streams, ...cuts]) checkStream(stream);
-    },
+  tombstone(key: Buffer, value: Uint8Array): void {
+    check(key.length === DIGEST_KEY_BYTES, 'a tombstone has a wrong key');
+    const { streams, cuts = [] } = decodeTombstone(value);
+    for (const stream of [...streams, ...cuts]) checkStream(stream);
+  }
 
-    customer({ hash }, key, value) {
-      const address = addressOf(parseCustomerKey(key), hash);
-      check(key.equals(ANY_SLOT.customer(address)), 'a customer has a wrong key');
-      const { streams, values } = decodeCustomerRecord(value);
-      for (const stream of streams) {
-        checkStream(stream);
-        check(stream.firstRevision <= stream.lastRevision, 'a stream ends before it begins');
-      }
-      for (const { name, version, expiresAtMs } of values) {
-        checkValueName(name);
-        checkNumbers(version, expiresAtMs);
-      }
-    },
-
-    cut: ({ hash }, key, value) => {
-      const { address, name: aggregateType } = placeOf(key, hash);
-      check(key.equals(ANY_SLOT.cut(address, aggregateType)), 'a state has a wrong key');
-      const { revision, stateVersion, recordedAtMs, state } = decodeFoldedState(value);
-      checkStream({ aggregateType, lastRevision: revision, lastRecordedAtMs: recordedAtMs });
-      JSON.parse(utf8Text(state));
-      checkCutVersion({ aggregateType, stateVersion }, this.options.model);
-      this.rows.push({ key: ANY_SLOT.cutVersion(aggregateType, stateVersion), value: NO_BYTES });
-    },
-
-    value: ({ hash }, key, value) => {
-      const { address, name } = placeOf(key, hash);
+  customer(key: Buffer, value: Uint8Array): void {
+    const address = addressOf(parseCustomerKey(key), key);
+    check(key.equals(this.options.keys.customer(address)), 'a customer has a wrong key');
+    const { streams, values } = decodeCustomerRecord(value);
+    for (const stream of streams) {
+      checkStream(stream);
+      check(stream.firstRevision <= stream.lastRevision, 'a stream ends before it begins');
+    }
+    for (const { name, version, expiresAtMs } of values) {
       checkValueName(name);
-      check(key.equals(ANY_SLOT.value(address, name)), 'a value has a wrong key');
-      const { version, expiresAtMs } = decodeStoredValue(value);
       checkNumbers(version, expiresAtMs);
-      if (expiresAtMs > 0)
-        this.rows.push({ key: ANY_SLOT.expiry(address, name, expiresAtMs), value: NO_BYTES });
-    },
+    }
+  }
 
-    commit: ({ hash }, key, value) => {
-      this.checkCommitKey(key, hash);
-      const { recordedAtMs, appendId, events } = decodeCommit(value);
-      check(events.length > 0 && appendId.length === APPEND_ID_BYTES, 'a commit lacks its events or its id');
-      checkTime(recordedAtMs);
-      for (const { type, data, metadata, occurredAtMs } of events) {
-        checkEventType(type);
-        checkTime(occurredAtMs);
-        JSON.parse(utf8Text(data));
-        if (metadata.length > 0) JSON.parse(utf8Text(metadata));
-      }
-    },
+  cut(key: Buffer, value: Uint8Array): void {
+    const { keys, model } = this.options;
+    const { address, name: aggregateType } = placeOf(key);
+    check(key.equals(keys.cut(address, aggregateType)), 'a state has a wrong key');
+    const { revision, stateVersion, recordedAtMs, state } = decodeFoldedState(value);
+    checkStream({ aggregateType, lastRevision: revision, lastRecordedAtMs: recordedAtMs });
+    JSON.parse(utf8Text(state));
+    checkCutVersion({ aggregateType, stateVersion }, model);
+    this.rows.push({ key: keys.cutVersion(aggregateType, stateVersion), value: NO_BYTES });
+  }
 
-    appendId(row, _, value) {
-      check(row.key.length === DIGEST_KEY_BYTES + APPEND_ID_BYTES, 'an append id has a wrong key');
-      const { firstRevision, lastRevision } = decodeAppendRecord(value);
-      checkNumbers(firstRevision, lastRevision);
-    },
-  };
+  value(key: Buffer, value: Uint8Array): void {
+    const { keys } = this.options;
+    const { address, name } = placeOf(key);
+    checkValueName(name);
+    check(key.equals(keys.value(address, name)), 'a value has a wrong key');
+    const { version, expiresAtMs } = decodeStoredValue(value);
+    checkNumbers(version, expiresAtMs);
+    if (expiresAtMs > 0) this.rows.push({ key: keys.expiry(address, name, expiresAtMs), value: NO_BYTES });
+  }
 
-  private checkCommitKey(key: Buffer, hash: number): void {
-    const { commitKey: last } = this;
-    const streamEnd = key.length - REVISION_BYTES;
-    this.commitKey = key;
-    if (last.length !== key.length || key.compare(last, 0, streamEnd, 0, streamEnd) !== 0) {
-      const { address, name, firstRevision } = placeOf(key, hash);
+  commit(key: Buffer, value: Uint8Array): void {
+    if (!isOfSameStream(key, this.commitKey)) {
+      const { address, name, firstRevision } = placeOf(key);
       checkAggregateType(name);
       checkNumbers(firstRevision);
-      check(key.equals(ANY_SLOT.commit(address, name, firstRevision)), 'a commit has a wrong key');
+      check(key.equals(this.options.keys.commit(address, name, firstRevision)), 'a commit has a wrong key');
     }
-    checkNumbers(key.readUInt32BE(streamEnd) * 2 ** 32);
+    this.commitKey = key;
+    checkNumbers(key.readUInt32BE(key.length - REVISION_BYTES) * 2 ** 32);
+    const { recordedAtMs, appendId, events } = decodeCommit(value);
+    check(events.length > 0 && appendId.length === APPEND_ID_BYTES, 'a commit lacks its events or its id');
+    checkTime(recordedAtMs);
+    for (const { type, data, metadata, occurredAtMs } of events) {
+      checkEventType(type);
+      checkTime(occurredAtMs);
+      JSON.parse(utf8Text(data));
+      if (metadata.length > 0) JSON.parse(utf8Text(metadata));
+    }
+  }
+
+  appendId(key: Buffer): void {
+    check(key.length === DIGEST_KEY_BYTES + APPEND_ID_BYTES, 'an append id has a wrong key');
   }
 }
 
-function placeOf(key: Buffer, hash: number) {
+/** A loop is faster than `Buffer.compare` for so few bytes. */
+function isOfSameStream(commitKey: Buffer, other: Buffer): boolean {
+  if (commitKey.length !== other.length) return false;
+  for (let at = commitKey.length - REVISION_BYTES - 1; at >= 0; at--)
+    if (commitKey[at] !== other[at]) return false;
+  return true;
+}
+
+function placeOf(key: Buffer) {
   const parts = parseStreamKey(key);
-  const address = addressOf(parts, hash);
+  const address = addressOf(parts, key);
   return { address, name: parts!.aggregateType, firstRevision: parts!.firstRevision };
 }
 
-function addressOf(parts: { space: string; customerId: string } | undefined, hash: number): CustomerAddress {
+function addressOf(parts: { space: string; customerId: string } | undefined, key: Buffer): CustomerAddress {
+  const hash = hashOf(key);
   check(parts !== undefined && parts.space === '', 'a key names no customer');
   checkCustomerId(parts.customerId);
   check(customerHash('', parts.customerId) === hash, "a key has another hash than its customer's");
