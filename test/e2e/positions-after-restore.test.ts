@@ -16,6 +16,7 @@ import { collect } from '../support/collect.js';
 import { askHttp, messagesIn, openHttp } from '../support/http-api.js';
 import { runAt, startRealNode } from '../support/real-node.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
+import { waitUntil } from '../support/wait-until.js';
 
 type Cluster = RunningNode & { client: Client };
 
@@ -189,6 +190,34 @@ describe('a client that meets the restored cluster at the same address', () => {
       expect((await client.get('ana', { notModifiedSince })).status).toBe('found');
     const notModifiedSince = { revision: kept.revision, stateVersion };
     expect((await client.get('ben', { notModifiedSince })).status).toBe('not_modified');
+  });
+});
+
+describe('a consumer after a restore', () => {
+  it.each([0, 1])('repeats nothing when it asks for another type (%i appends behind)', async (behind) => {
+    const handled: string[] = [];
+    const handleUntil = async ({ client }: Cluster, eventTypes: string[], last: string) => {
+      await using _ = client.consume(
+        'mail',
+        { from: 'beginning', eventTypes },
+        ({ customerId, revision }) => {
+          handled.push(`${customerId} ${revision}`);
+        },
+      );
+      await waitUntil(async () => handled.includes(last) && (await lagOf(client)) === 0);
+    };
+    const lagOf = async (client: Client) => (await client.consumers.list())[0]?.appendsBehind;
+    const old = await started(2);
+    const all = await tagged(old, 'a', 6);
+    await handleUntil(old, ['tagged'], 'a5 1');
+    if (behind > 0) await old.client.append('ana', { type: 'registered', data: {} });
+    const node = await restored(await backUp(old), 1);
+
+    if (behind === 0) expect(await lagOf(node.client)).toBe(0);
+    await waitUntil(async () => (await lagOf(node.client)) === 0);
+    all.push(...(await tagged(node, 'b', 1)));
+    await handleUntil(node, ['tagged', 'untagged'], 'b0 1');
+    expect(handled.sort()).toEqual(all.sort());
   });
 });
 

@@ -27,12 +27,12 @@ interface Log {
   index: number;
 }
 
-const KEYS = new SlotKeys(0);
+export const KEYS = new SlotKeys(0);
 const EVENT = { type: 'noted', version: 1, data: NO_BYTES, metadata: NO_BYTES, occurredAtMs: 0 };
 /** Only this aggregate is ever removed. */
 export const REMOVABLE = 'customer';
 
-/** The rows and logs of a cluster without its nodes, for thousands of restores a second. The feeds are real. */
+/** The rows and logs of a cluster without its nodes; the feeds are real. */
 export class FakeRestoredCluster {
   readonly clusterId: string;
   readonly map: PartitionMap;
@@ -90,16 +90,20 @@ export class FakeRestoredCluster {
     if (!isFromLedger) log.tail.remove({ index, removals: [removal] });
   }
 
-  async feed(partition: number, cursor: Cursor, removals: boolean): Promise<Feed> {
-    const log = this.logs[partition]!;
+  async storage(): Promise<Storage> {
     const store = new SortedStore();
     await store.open();
     const batch = store.batch();
     for (const { key, value } of this.rows.values()) batch.put(key, value);
     await batch.write();
+    return store as unknown as Storage;
+  }
+
+  async feed(partition: number, cursor: Cursor, removals: boolean): Promise<Feed> {
+    const log = this.logs[partition]!;
     const source = {
       partition,
-      storage: store as unknown as Storage,
+      storage: await this.storage(),
       keys: Object.assign(new SlotKeys(0), { range: log.range }),
       tail: () => log.tail,
       appliedIndex: () => log.index,

@@ -21,8 +21,9 @@ import {
   checkBounds,
   dividedCursors,
 } from '../../src/node/subscribe/subscription-start.js';
+import { firstUnreadRevision } from '../../src/partition/consumers/unread-events.js';
 import { FeedIds } from '../../src/server/http/feed-ids.js';
-import { FakeRestoredCluster, REMOVABLE } from '../support/fake-restored-cluster.js';
+import { FakeRestoredCluster, KEYS, REMOVABLE } from '../support/fake-restored-cluster.js';
 import { times } from '../support/thorough.js';
 
 class Subscriber {
@@ -36,14 +37,17 @@ class Subscriber {
     this.wantsRemovals = wantsRemovals;
   }
 
-  async read(cluster: FakeRestoredCluster, partition: number, countMax: number): Promise<void> {
+  cursorIn(cluster: FakeRestoredCluster, partition: number): Cursor {
     if (this.clusterId !== cluster.clusterId) {
       const inherited = inheritedCursors({ clusterId: this.clusterId, cursors: this.cursors }, [], cluster);
       this.cursors = dividedCursors(inherited, cluster.map);
       this.clusterId = cluster.clusterId;
     }
-    const cursor = decodeCursor(this.cursors.get(partition) ?? beginningOf(partition, cluster.map));
-    const feed = await cluster.feed(partition, cursor, this.wantsRemovals);
+    return decodeCursor(this.cursors.get(partition) ?? beginningOf(partition, cluster.map));
+  }
+
+  async read(cluster: FakeRestoredCluster, partition: number, countMax: number): Promise<void> {
+    const feed = await cluster.feed(partition, this.cursorIn(cluster, partition), this.wantsRemovals);
     const end = this.received.length + countMax;
     while (feed.isBehind) {
       const { removals, events } = await feed.step();
@@ -58,6 +62,19 @@ class Subscriber {
       }
       this.cursors.set(partition, feed.encodedCursor);
     }
+  }
+}
+
+/** A consumer asks this before it fires a timer. */
+async function expectUnreadKnown(subscriber: Subscriber, cluster: FakeRestoredCluster): Promise<void> {
+  const rows = { storage: await cluster.storage(), keys: KEYS };
+  for (const [name, { first, end }] of cluster.streams) {
+    const [customerId, aggregateType] = name.split(' ') as [string, string];
+    const cursor = subscriber.cursorIn(cluster, cluster.map.numberOf(customerHash('', customerId)));
+    const stream = { customerId, aggregateType, firstRevision: first, lastRevision: end - 1 };
+    let unread = first;
+    while (subscriber.received.includes(`${name} ${unread}`)) unread++;
+    expect(await firstUnreadRevision(rows, stream, cursor)).toBe(unread);
   }
 }
 
@@ -93,6 +110,7 @@ describe('a feed with inherited cursors', () => {
           else await subscriber.read(cluster, step.read % partitions, step.count);
         }
       }
+      await expectUnreadKnown(subscriber, cluster!);
       for (const number of cluster!.map.inOrder) await subscriber.read(cluster!, number, 1000);
 
       const { received } = subscriber;

@@ -128,6 +128,7 @@ export class LocalMoments {
   private async open(momentId: string): Promise<OpenPart[]> {
     const { held, parts } = this.get(momentId);
     const { writes, ownNodeId: nodeId } = this.options;
+    await Promise.all(held.map(({ hold }) => hold.positionsSaved));
     await Promise.all(held.map(async ({ log }) => log.readBarrier()));
     // Between two batches, all scans see the store at the same applied index.
     await writes.write(() => {

@@ -52,7 +52,7 @@ export class Consumption {
   private unreadSinceMs: number | undefined;
   /** Every event that was recorded before this time is applied. */
   private recordedUntilMs = 0;
-  /** Timers that wait for the next entry to move that time. */
+  /** Wait for the next entry: timers, since it moves that time, and backups. */
   private barrierWaiters: (() => void)[] = [];
   /** Everything before it is dealt with. */
   private position = BEGINNING;
@@ -155,6 +155,7 @@ export class Consumption {
     this.reader = reader;
     this.adapt();
     const stopFollowing = this.options.follow(this.pacer.wake);
+    const stopSaving = this.options.holds.onHold(() => this.savePosition());
     this.resumeAll().catch(this.fail);
     try {
       while (!this.isEnded) {
@@ -163,6 +164,7 @@ export class Consumption {
       }
     } finally {
       stopFollowing();
+      stopSaving();
       reader.close();
     }
   }
@@ -211,6 +213,13 @@ export class Consumption {
       this.checkServing();
     }
     return this.recordedUntilMs;
+  }
+
+  /** Positions are saved at intervals. A backup must not miss the last one, or its restore repeats those events. */
+  private async savePosition(): Promise<void> {
+    if (this.isEnded || !this.saved.isOutdated) return;
+    this.pacer.wake();
+    await new Promise<void>((resolve) => this.barrierWaiters.push(resolve));
   }
 
   private get restMs(): number {

@@ -5,6 +5,8 @@ import type { Clock } from '../../ports/clock.js';
 export interface OutboxHold {
   /** False once it has expired or was released, and when the partition was split or replaced. */
   readonly isUnbroken: boolean;
+  /** Resolves when the consumers have saved what they had handled when the hold began. */
+  readonly positionsSaved: Promise<unknown>;
   /** Idempotent. */
   release(): void;
 }
@@ -23,6 +25,7 @@ export interface OutboxHoldsOptions {
 export class OutboxHolds {
   private readonly options: OutboxHoldsOptions;
   private readonly ends = new Set<Promise<void>>();
+  private readonly savers = new Set<() => Promise<void>>();
 
   constructor(options: OutboxHoldsOptions) {
     this.options = options;
@@ -31,6 +34,12 @@ export class OutboxHolds {
   /** Resolves when one of the holds has ended; undefined if there is none. */
   get released(): Promise<void> | undefined {
     return this.ends.values().next().value;
+  }
+
+  /** Calls `savePosition` when a hold begins; returns how to stop that. */
+  onHold(savePosition: () => Promise<void>): () => void {
+    this.savers.add(savePosition);
+    return () => this.savers.delete(savePosition);
   }
 
   hold(durationMs: number): OutboxHold {
@@ -51,6 +60,7 @@ export class OutboxHolds {
       get isUnbroken() {
         return ends.has(end) && options.range() === range && !options.isRetired();
       },
+      positionsSaved: Promise.all([...this.savers].map((save) => save())),
       release,
     };
   }

@@ -39,6 +39,7 @@ export class SavedPosition {
   private savedIndex = 0;
   private savedAtMs = 0;
   private hasFinished = false;
+  private isSaving = false;
 
   constructor(options: ConsumptionOptions) {
     this.options = options;
@@ -70,6 +71,11 @@ export class SavedPosition {
     this.hasFinished = true;
   }
 
+  /** Some event is dealt with, and the log does not say so yet. */
+  get isOutdated(): boolean {
+    return this.hasFinished || this.isSaving;
+  }
+
   /** Time until the position is to be saved; infinite while it stands still. */
   dueInMs({ fromIndex, scan }: Cursor): number {
     const waitedMs = this.options.clock.monotonicMs() - this.savedAtMs;
@@ -87,6 +93,7 @@ export class SavedPosition {
   ): Promise<void> {
     const { settings, clock, propose, whenApplied } = this.options;
     this.hasFinished = false;
+    this.isSaving = true;
     const fingerprint = fingerprintOf(filter, this.beginning);
     // An aggregate that the filter has dropped keeps its states, timers and parked events.
     const aggregateTypes = new Set([
@@ -109,6 +116,7 @@ export class SavedPosition {
     if (!outcome.isApplied)
       throw new RingfoldError('UNAVAILABLE', 'another node has gone further with the consumer');
     await whenApplied(outcome.index);
+    this.isSaving = false;
     this.readRecords();
   }
 
