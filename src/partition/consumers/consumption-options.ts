@@ -31,7 +31,7 @@ export interface ConsumptionOptions extends ConsumptionGroup {
   storage: Storage;
   keys: SlotKeys;
   clock: Clock;
-  holds: Pick<OutboxHolds, 'released'>;
+  holds: Pick<OutboxHolds, 'released' | 'onHold'>;
   /** What is durable. */
   keepers: () => Keepers;
   row: (key: Uint8Array) => Uint8Array | undefined;
