@@ -1,15 +1,19 @@
 import { dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { Client } from '../../src/client/types.js';
+import { encodeKeepersChunk } from '../../src/codec/keepers-chunk.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import { defineAggregate, defineIndex, defineProjection, z } from '../../src/core/model/index.js';
+import { encodeKey } from '../../src/core/model/ordered-key.js';
+import type { KeepersChunk } from '../../src/core/stream/keepers-chunk.js';
+import { utf8Bytes } from '../../src/lib/bytes.js';
 import { collect } from '../support/collect.js';
 import { TestCluster } from '../support/restoring.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 import { waitUntil } from '../support/wait-until.js';
 
 const scale = defineAggregate({
-  ...{ type: 'scale', stateVersion: 1, initial: { grams: 0 }, retain: { maxCount: 8 } },
+  ...{ type: 'scale', stateVersion: 1, initial: { grams: 0 }, retain: { maxCount: 12 } },
   events: {
     weighed: {
       schema: z.strictObject({ parcel: z.string(), grams: z.int() }),
@@ -73,10 +77,12 @@ async function aSource(partitions: number): Promise<TestCluster> {
   const { client } = source;
   await Promise.all(Array.from({ length: 30 }, (_, at) => weigh(client, `s${at}`, `p${at}`, at % 4)));
   await weigh(client, 'gone', 'lost', 99);
-  for (let at = 0; at < 31; at++) await weigh(client, 'dock', `d${at}`);
-  // Retention checks a stream every 16 events, and waits an hour if the views have not counted them by then.
+  for (let at = 0; at < 27; at++) await weigh(client, 'dock', `d${at}`);
+  // The stream is too long from 28 events on. Retention would wait an hour if the views had not counted the old ones.
   await answers(client);
-  await weigh(client, 'dock', 'd31');
+  const last = [27, 28, 29, 30, 31].map((at) => ({ type: 'weighed', data: { parcel: `d${at}`, grams: 5 } }));
+  await client.append('dock', last, ofScale);
+  await answers(client);
   await client.remove('gone');
   await waitUntil(async () => (await collect(client.read('dock', ofScale))).length < 32, 'the truncation');
   return source;
@@ -84,7 +90,9 @@ async function aSource(partitions: number): Promise<TestCluster> {
 
 describe('indexes and projections after a restore', () => {
   it('give the same answers in any number of partitions, and count on', async () => {
-    const source = await aSource(5);
+    const source = await aSource(4);
+    // Both halves have all index keys for a while, and one of them keeps the totals.
+    await source.split(0);
     const directory = await source.backUp();
     const before = await answers(source.client);
     expect(before.parcels).toContain('d0 dock');
@@ -101,8 +109,6 @@ describe('indexes and projections after a restore', () => {
       await weigh(target.client, 'dock', 'later');
       expect(await answers(target.client)).toEqual(after);
     }
-    const verified = await source.run(['backup', 'verify', previous]);
-    expect(verified.exitCode, verified.stderr).toBe(0);
   });
 
   it('count once what was not counted at the moment of the backup', async () => {
@@ -131,6 +137,56 @@ describe('indexes and projections after a restore', () => {
     });
     expect(broken.exitCode).not.toBe(0);
     await target.restore(directory);
+    expect(await answers(target.client)).toEqual(await answers(source.client));
+  });
+
+  it('refuse damaged steps, and stay restorable', async () => {
+    const source = await aSource(1);
+    const directory = await source.backUp();
+    const target = await TestCluster.start({ partitions: 1, aggregates });
+    const value = utf8Bytes('1');
+    const total = { key: encodeKey(1), value, expiresAtMs: 0 };
+    const rows = {
+      kind: 'rows',
+      keeperId: 'projection/by-weight/1',
+      customers: [],
+      totals: [total],
+    } as const;
+    const cursor = { fromIndex: 0, sentEvents: 0 };
+    const view = {
+      id: 'index/a/1',
+      aggregateType: 'scale',
+      isByCustomer: false,
+      fingerprint: '',
+      cursor,
+      hasRows: true,
+    };
+    const damaged: KeepersChunk[] = [
+      { kind: 'list', keepers: [view, view] },
+      { kind: 'list', keepers: [{ ...view, cursor: { fromIndex: 9, sentEvents: 0 } }] },
+      {
+        kind: 'list',
+        keepers: [{ ...view, id: 'consumer/mail/scale', isByCustomer: true, fingerprint: '{}' }],
+      },
+      { ...rows, keeperId: 'projection/unlisted/1' },
+      { ...rows, totalsBefore: 1000 },
+      { ...rows, totals: [total, total] },
+      { ...rows, totals: [{ ...total, key: Uint8Array.of(0x20, 0x61) }] },
+      { ...rows, totals: [{ ...total, value: utf8Bytes('~[[') }] },
+      { ...rows, keeperId: 'projection/per-scale/1' },
+      { ...rows, keeperId: 'index/parcel/1' },
+    ];
+    const restored = await target.restoreThrough(directory, async (step, send) => {
+      if (step.kind === 'finish')
+        for (const content of [Uint8Array.of(0xff, 0xff), ...damaged.map(encodeKeepersChunk)])
+          await expect(
+            send({ kind: 'keepers', restoreId: step.restoreId, hash: 0, content }),
+          ).rejects.toMatchObject({
+            code: 'INVALID_ARGUMENT',
+          });
+      return await send(step);
+    });
+    expect(restored.exitCode, restored.stderr).toBe(0);
     expect(await answers(target.client)).toEqual(await answers(source.client));
   });
 

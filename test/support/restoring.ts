@@ -40,6 +40,13 @@ export class TestCluster {
     return (await admin.listPartitions()).partitions;
   }
 
+  async split(partition: number): Promise<void> {
+    const before = await this.partitions();
+    const result = await this.run(['partitions', 'split', String(partition)]);
+    expect(result.exitCode, result.stderr).toBe(0);
+    await waitUntil(async () => (await this.partitions()).length > before.length, 'the split');
+  }
+
   /** Resolves with the directory. */
   async backUp(options: { since?: string } = {}): Promise<string> {
     const directory = join(await temporaryDirectory(), 'backup');
