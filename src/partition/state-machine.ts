@@ -238,10 +238,11 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
   ): Outcome {
     const { keys } = this.options;
     const { customerId } = address;
+    const isHistory = outcome.kind === 'restored';
     for (const { aggregateType, firstRevision, commit } of commits) {
       const row = encodeCommit(commit);
       batch.put(keys.commit(address, aggregateType, firstRevision), row);
-      const tailCommit = { customerId, aggregateType, firstRevision, index, row };
+      const tailCommit = { customerId, aggregateType, firstRevision, index, row, isHistory };
       this.applied.push({ kind: 'commit', entry: tailCommit });
       if (
         this.options.retention.isDue(aggregateType, firstRevision, firstRevision + commit.events.length - 1)

@@ -11,6 +11,8 @@ export interface TailCommit {
   index: number;
   /** The value of its commit row: bytes, since thousands of decoded commits would burden the garbage collector. */
   row: Uint8Array;
+  /** It came from an export with its own time, so commits before it may have been recorded later. */
+  isHistory?: boolean;
 }
 
 /** The streams that one entry has removed, by aggregate type. */
@@ -125,13 +127,17 @@ export class Tail {
 
   /** After the commits that were recorded before this time; undefined: the store has to be asked. */
   indexBefore(recordedFromMs: number): number | undefined {
+    let index: number | undefined;
     for (let place = this.entries.size - 1; place >= 0; place--) {
       const entry = this.entries.at(place)!;
-      if (!isRemoval(entry) && recordedAtOf(entry) < recordedFromMs) return entry.index;
+      if (isRemoval(entry)) continue;
+      index = recordedAtOf(entry) < recordedFromMs ? (index ?? entry.index) : undefined;
+      if (index !== undefined && !entry.isHistory) return index;
     }
     const { lastDropped, sinceMs } = this;
+    if (lastDropped?.isHistory) return undefined;
     const isKnown = (lastDropped === undefined ? sinceMs : recordedAtOf(lastDropped)) < recordedFromMs;
-    return isKnown ? this.startIndex : undefined;
+    return isKnown ? (index ?? this.startIndex) : undefined;
   }
 
   private replace(entries: TailEntry[]): void {
