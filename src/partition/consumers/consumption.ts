@@ -155,7 +155,7 @@ export class Consumption {
     this.reader = reader;
     this.adapt();
     const stopFollowing = this.options.follow(this.pacer.wake);
-    const stopSaving = this.options.holds.onHold(() => this.savePosition());
+    const stopSaving = this.options.holds.onHold(() => this.savePosition().catch(this.fail));
     this.resumeAll().catch(this.fail);
     try {
       while (!this.isEnded) {
@@ -217,9 +217,24 @@ export class Consumption {
 
   /** Positions are saved at intervals. A backup must not miss the last one, or its restore repeats those events. */
   private async savePosition(): Promise<void> {
-    if (this.isEnded || !this.saved.isOutdated) return;
+    if (this.isEnded) return;
+    const written = this.window.doneAhead.flatMap((place) => this.recordDone(place) ?? []);
+    if (written.length === 0 && !this.saved.isOutdated) return;
     this.pacer.wake();
-    await new Promise<void>((resolve) => this.barrierWaiters.push(resolve));
+    await Promise.all([...written, new Promise<void>((resolve) => this.barrierWaiters.push(resolve))]);
+  }
+
+  /** An event that has led to nothing leaves no row, and the position cannot say that it is done before earlier ones. */
+  private recordDone(place: Place): Promise<unknown> | undefined {
+    const { customerId, aggregateType, revision } = place.event;
+    const name = { customerId, aggregateType };
+    const isRemoved =
+      revision < (this.options.firstRevisionOf(customerId, aggregateType) ?? Number.POSITIVE_INFINITY);
+    const stream = this.ledger.get(name);
+    if (isRemoved || stream.waiting !== undefined || revision < stream.nextRevision) return undefined;
+    const written = this.ledger.change(name, { ...stream, nextRevision: revision + 1 });
+    this.ledger.forgetLater(name, place);
+    return written;
   }
 
   private get restMs(): number {
@@ -247,7 +262,7 @@ export class Consumption {
       this.unreadSinceMs = event.recordedAtMs;
       return false;
     }
-    const place = this.window.add(after, event.recordedAtMs, messageSizeBytes(event));
+    const place = this.window.add(after, event, messageSizeBytes(event));
     if (isHistory) this.pass(place);
     else {
       this.dispatcher.addEvent(event, place);

@@ -1,3 +1,4 @@
+import type { RecordedEvent } from '../../core/customer-store.js';
 import type { Cursor } from '../../core/stream/cursor.js';
 import { Queue } from '../../lib/queue.js';
 
@@ -10,7 +11,7 @@ const WINDOW_BYTES_MAX = 16 * 1024 * 1024;
 export interface Place {
   /** After the event. */
   readonly cursor: Cursor;
-  readonly recordedAtMs: number;
+  readonly event: RecordedEvent;
   readonly sizeBytes: number;
   isDone: boolean;
   /** The position has passed it. */
@@ -41,11 +42,23 @@ export class Window {
 
   /** Of the oldest event; undefined: there is none. */
   get oldestRecordedAtMs(): number | undefined {
-    return this.places.first?.recordedAtMs;
+    return this.places.first?.event.recordedAtMs;
   }
 
-  add(cursor: Cursor, recordedAtMs: number, sizeBytes: number): Place {
-    const place = { cursor, recordedAtMs, sizeBytes, isDone: false, isPassed: false };
+  /** The places that are done although the position has not passed them, newest first. */
+  get doneAhead(): Place[] {
+    const places = this.places.slice();
+    const firstOpen = places.findIndex(({ isDone }) => !isDone);
+    return firstOpen === -1
+      ? []
+      : places
+          .slice(firstOpen)
+          .filter(({ isDone }) => isDone)
+          .reverse();
+  }
+
+  add(cursor: Cursor, event: RecordedEvent, sizeBytes: number): Place {
+    const place = { cursor, event, sizeBytes, isDone: false, isPassed: false };
     this.places.push(place);
     this.sizeBytes += sizeBytes;
     return place;
