@@ -30,9 +30,11 @@ import {
   s3Environment,
   startMinio,
 } from '../support/minio.js';
+import { checkedRowsOf } from '../support/node-backups.js';
 import { startRealNode } from '../support/real-node.js';
 import { type S3Fault, type S3Proxy, startS3Proxy } from '../support/s3-proxy.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
+import { filesWith } from '../support/unpacked-backups.js';
 
 const MIB = 1024 * 1024;
 const never = new AbortController().signal;
@@ -73,6 +75,30 @@ describe.skipIf(MINIO_PATH === undefined)('S3', () => {
     (await minio.client.send(new ListMultipartUploadsCommand({ Bucket, Prefix }))).Uploads ?? [];
   const noise = (sizeBytes: number) =>
     createCipheriv('aes-128-ctr', Buffer.alloc(16, 7), Buffer.alloc(16)).update(Buffer.alloc(sizeBytes));
+
+  it('is scrubbed, also of what killed processes have left, with a warning if the bucket keeps old versions', async () => {
+    await runOn(shop, ['append', 'forget-me', 'tagged', '{"tag":"a private matter"}']);
+    await runOn(shop, ['backup', `${repository}/one`]);
+    await runOn(shop, ['backup', `${repository}/two`, '--since', `${repository}/one`]);
+    await runOn(shop, ['remove', 'forget-me', '--yes']);
+    await runOn(shop, ['backup', `${repository}/three`]);
+    const Key = 'shop ü+1/one/range-00000000.7.backup';
+    await minio.client.send(new CreateMultipartUploadCommand({ Bucket, Key }));
+    expect(await filesWith(repository, 'a private matter')).toHaveLength(1);
+    const words = ['backup', 'scrub', repository, '--removed-before', '0s'];
+    const scrubbed = await run(words);
+    expect(scrubbed).toMatchObject({ exitCode: 0, stderr: '' });
+    expect(scrubbed.stdout).toContain('3 backups checked: 2 rewritten');
+    for (const text of ['forget-me', 'a private matter'])
+      expect(await filesWith(repository, text)).toEqual([]);
+    expect(await uploadsOf(Key)).toEqual([]);
+    await checkedRowsOf(`${repository}/two`);
+
+    await minio.client.send(
+      new PutBucketVersioningCommand({ Bucket, VersioningConfiguration: { Status: 'Enabled' } }),
+    );
+    expect((await run(words)).stderr).toContain('the bucket keeps old versions');
+  });
 
   describe('a repository', () => {
     it('takes a chain and restores it, although the store throttles, drops connections and has short pages', async () => {

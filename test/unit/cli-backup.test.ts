@@ -198,6 +198,6 @@ describe('regular backups', () => {
     const [first, second, ...more] = await backupsIn(directory);
     expect(second?.manifest.since).toMatchObject({ id: first?.manifest.id });
     expect(more).toEqual([]);
-    expect(await readdir(directory)).toHaveLength(2);
+    expect((await readdir(directory)).filter((name) => !name.endsWith('.ledger'))).toHaveLength(2);
   });
 });

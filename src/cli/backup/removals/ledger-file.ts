@@ -28,13 +28,14 @@ export interface Ledger extends LedgerHeader {
   readonly customers: Kept<RemovedCustomer>;
 }
 
+/** It is a hidden file, so that `ls | tail -1` still names the newest backup. */
 export function ledgerFile(repository: string, clusterId: string): string {
-  return join(repository, `removals-${encodeURIComponent(clusterId)}.ledger`);
+  return join(repository, `.removals-${encodeURIComponent(clusterId)}.ledger`);
 }
 
 /** Returns undefined for the name of any other file. */
 export function clusterOfLedger(name: string): string | undefined {
-  return /^removals-([\w.-]+)\.ledger$/.exec(name)?.[1];
+  return /^\.removals-([\w.-]+)\.ledger$/.exec(name)?.[1];
 }
 
 /** Returns undefined if there is none. @throws STORAGE_DAMAGED */
