@@ -1,15 +1,18 @@
+import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { openBackup } from '../../src/cli/backup/repository.js';
 import { type Client, connect } from '../../src/client/index.js';
 import { LocalCluster } from '../support/local-cluster.js';
 import { Release, ReleasedHosts } from '../support/releases.js';
-import { runRingfold } from '../support/ringfold-process.js';
+import { finished, runRingfold, spawnRingfold } from '../support/ringfold-process.js';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 
 const PATIENTLY = { deadlineMs: 60_000 };
 const SOON = { timeout: 60_000, interval: 100 };
 const CUSTOMERS_PER_STEP = 8;
 const TOTAL = { amountMinor: 1200, currency: 'EUR' };
 
-it('keeps indexes, values and consumers of the second release working through an upgrade, and the way back', {
+it('keeps indexes, values, consumers and backups of the second release working through an upgrade, and the way back', {
   timeout: 600_000,
 }, async (test) => {
   const release = await Release.build('second');
@@ -64,8 +67,25 @@ it('keeps indexes, values and consumers of the second release working through an
       { type: 'order-placed', data: { orderId: 'B-1', itemCount: 1, total: TOTAL, items } },
       PATIENTLY,
     );
+  const backups = await temporaryDirectory();
+  /** Returns the format of the backup, and whether it is a full one. */
+  const backUp = async (build: 'released' | 'new', name: string, base?: string) => {
+    const since = base === undefined ? [] : ['--since', join(backups, base)];
+    const words = [
+      'backup',
+      join(backups, name),
+      ...since,
+      '--control',
+      cluster.nodes[0]!.process.controlAddress,
+    ];
+    const result = await finished(spawnRingfold(words, build === 'new' ? [] : release.wrapper));
+    expect(result).toMatchObject({ exitCode: 0 });
+    const { manifest } = await openBackup(join(backups, name));
+    return { format: manifest.format, isFull: manifest.since === undefined };
+  };
 
   await use();
+  expect(await backUp('new', 'first')).toEqual({ format: 1, isFull: true });
   await roll('new');
   await expect(orderWithItems()).rejects.toThrow('ringfold upgrade');
   await roll('released');
@@ -73,6 +93,8 @@ it('keeps indexes, values and consumers of the second release working through an
   const control = cluster.nodes[0]!.process.controlAddress;
   expect(await runRingfold('upgrade', '--control', control)).toMatchObject({ exitCode: 0 });
   await use();
+  expect(await backUp('released', 'second', 'first')).toEqual({ format: 1, isFull: false });
+  expect(await backUp('new', 'third', 'second')).toEqual({ format: 2, isFull: true });
 
   for (const id of customers) expect(await current.get(id, PATIENTLY)).toMatchObject({ revision: 2n });
   await expect.poll(() => found(current, 'phone', '+49305551001'), SOON).toEqual(['customer-0']);

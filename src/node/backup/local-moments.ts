@@ -127,16 +127,18 @@ export class LocalMoments {
 
   private async open(momentId: string): Promise<OpenPart[]> {
     const { held, parts } = this.get(momentId);
-    const { writes, ownNodeId: nodeId } = this.options;
+    const { storage, writes, ownNodeId: nodeId } = this.options;
     await Promise.all(held.map(({ hold }) => hold.positionsSaved));
     await Promise.all(held.map(async ({ log }) => log.readBarrier()));
-    // Between two batches, all scans see the store at the same applied index.
-    await writes.write(() => {
+    const openScans = () => {
       this.get(momentId);
       for (const { partition } of held)
         if (!parts.has(partition.number))
           parts.set(partition.number, new PartitionMoment(partition, this.options));
-    });
+    };
+    // Between two batches, all scans see the store at the same applied index. A full disk takes no more batches.
+    if (storage.state === 'stopped') openScans();
+    else await writes.write(openScans);
     return [...parts].map(([partition, { position }]) => ({ partition, nodeId, ...position }));
   }
 
