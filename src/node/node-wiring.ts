@@ -510,8 +510,9 @@ export class NodeWiring {
       ...{ ownNodeId, clock, storage: this.storage, writes: this.writer },
       partition: (number) => this.local.partition(number),
       leadingLog: (number) => {
-        const replica = this.groups.replicas.get(groupOf(number));
-        return replica?.isLeader ? replica.log : undefined;
+        // A log that a full disk has stopped still answers reads, if it has no other voter.
+        const log = this.groups.replicas.get(groupOf(number))?.log;
+        return log?.raft.role === 'leader' ? log : undefined;
       },
       stopping: this.stopping.signal,
     });

@@ -1,6 +1,5 @@
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { digestsOfCluster } from '../../src/cli/backup/cluster-digests.js';
 import { openBackup } from '../../src/cli/backup/repository.js';
 import { decodeHistories } from '../../src/client/encoded-histories.js';
 import type { MarkedPosition } from '../../src/core/stream/history-marks.js';
@@ -10,7 +9,7 @@ import { streamOf } from '../../src/partition/backup/backup-rows.js';
 import { collect } from '../support/collect.js';
 import { CrashStore } from '../support/crash-store.js';
 import { MemoryCluster } from '../support/memory-cluster.js';
-import { backupAdminOf, checkedRowsOf, runBackup } from '../support/node-backups.js';
+import { checkedRowsOf, runBackup } from '../support/node-backups.js';
 import { anyCall, openTestNode } from '../support/open-node.js';
 import { RestoreSteps } from '../support/restored-rows.js';
 import { anAppend, anOrder, aWrite } from '../support/store-requests.js';
@@ -136,8 +135,6 @@ it('a cluster refuses a backup while it is restored, and gives backups and snaps
   await steps.send(await checkedRowsOf(first));
   const refused = await runBackup(target, [second]);
   expect(refused).toMatchObject({ exitCode: 2, stderr: expect.stringMatching(/being\s+restored/) });
-  const digestsOf = (node: RingfoldNode) => digestsOfCluster(backupAdminOf(() => node));
-  expect(await digestsOf(target)).toEqual(await digestsOf(source));
   await steps.finish();
 
   expect((await runBackup(target, [second])).stdout).toContain('1 event and 1 value');

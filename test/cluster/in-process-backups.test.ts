@@ -178,6 +178,14 @@ describe('a backup of one node', () => {
 });
 
 describe('the open moments of a node', () => {
+  it('end when a reader leaves in the middle of a part', async () => {
+    const node = await nodeWithOrders();
+    const moment = await begin(node);
+    const request = { ...moment.parts[0]!, clusterId: node.record!.clusterId, momentId: moment.momentId };
+    for await (const _ of node.admin.backups.read(request, anyCall)) break;
+    await expect(read(node, moment, 1)).rejects.toThrow('no longer has the moment');
+  });
+
   it('are bounded, and end after a minute of silence unless they are kept', async () => {
     const clock = new ManualClock();
     const node = await nodeWithOrders({ clock });

@@ -45,6 +45,7 @@ export function backupAdminOf(node: () => RingfoldNode, hooks: BackupHooks = {})
       keep: (moment) => node().admin.backups.keep(moment, anyCall),
       end: (moment) => node().admin.backups.end(moment, anyCall),
     },
+    recordBackup: ({ clusterId, backup }) => node().admin.recordBackup({ clusterId, backup }),
     close: async () => undefined,
   };
   return admin as AdminClient;

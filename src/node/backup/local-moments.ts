@@ -86,6 +86,7 @@ export class LocalMoments {
     const part = moment.parts.get(partition);
     if (part === undefined || part.isRead)
       throw new RingfoldError('UNAVAILABLE', `the backup has read partition ${partition} already`);
+    let isComplete = false;
     try {
       for await (const item of part.read(request.since, moment.digestsOnly)) {
         this.keep(momentId);
@@ -94,6 +95,7 @@ export class LocalMoments {
         if (this.options.clock.monotonicMs() >= deadlineMs)
           throw new RingfoldError('DEADLINE_EXCEEDED', 'the deadline passed before the part was read');
       }
+      isComplete = true;
     } catch (thrown) {
       // Scans that were closed under their reader fail in ways of their own.
       this.get(momentId);
@@ -101,7 +103,8 @@ export class LocalMoments {
     } finally {
       moment.parts.delete(partition);
       await part.close();
-      if (moment.parts.size === 0) await this.end(momentId);
+      // A part cannot be read again, so the other parts are of no use after one has broken off.
+      if (!isComplete || moment.parts.size === 0) await this.end(momentId);
     }
   }
 
