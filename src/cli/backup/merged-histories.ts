@@ -92,7 +92,9 @@ export async function* mergedHistories(options: MergeOptions): AsyncGenerator<Cu
 export function valuesBackupAt(chain: readonly Backup[], untilMs: number): number {
   return Math.max(
     0,
-    chain.findLastIndex(({ manifest }) => Date.parse(manifest.finishedAt) <= untilMs),
+    chain.findLastIndex(({ manifest }) =>
+      manifest.parts.every(({ takenAt }) => Date.parse(takenAt) <= untilMs),
+    ),
   );
 }
 
