@@ -199,7 +199,44 @@ const cut: fc.Arbitrary<LogEntry> = fc
   })
   .map((made) => ({ ...made, before: { ...made.before, revision: made.firstRevision - 1 } }));
 
-const entry = fc.oneof(append, append, remove, cut, restoreOf(true), restoreOf(true), restoreOf(false), set);
+const restoredVersion = fc.integer({ min: 1, max: 60 });
+
+/** An imported value, or imported append ids. Both may raise the versions of later values. */
+const keptVersion: fc.Arbitrary<LogEntry> = fc.oneof(
+  fc.record({
+    ...{
+      ...common,
+      kind: fc.constant('append' as const),
+      isStamped: fc.constant(true),
+      streams: fc.constant([]),
+    },
+    ...{ appendId, requestDigest: fc.constant(Buffer.alloc(0)), values: fc.tuple(value), restoredVersion },
+  }),
+  fc
+    .tuple(
+      fc.boolean().chain(restoreOf),
+      fc.array(
+        fc.record({
+          ...{ appendId, requestDigest: fc.constant(Buffer.alloc(16, 1)) },
+          ...{ valueVersion: restoredVersion, hasNoEvents: fc.boolean() },
+        }),
+        { maxLength: 2 },
+      ),
+    )
+    .map(([entry, knownAppends]) => ({ ...entry, commit: undefined, knownAppends })),
+);
+
+const entry = fc.oneof(
+  append,
+  append,
+  remove,
+  cut,
+  restoreOf(true),
+  restoreOf(true),
+  restoreOf(false),
+  set,
+  keptVersion,
+);
 
 /** As a leader does that knows what it has derived before. */
 function countersRight(entries: readonly LogEntry[]): LogEntry[] {

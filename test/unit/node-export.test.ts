@@ -62,6 +62,28 @@ describe('an export', () => {
     expect(rest.map(({ cursor }) => cursor)).toEqual(all.slice(1).map(({ cursor }) => cursor));
   });
 
+  it('has each append id of values once, wherever it goes on', async () => {
+    const putsEach = 1100;
+    const customerIds = ['ada', 'bob', 'cid', 'dan', 'eve', 'fay'];
+    await node.close();
+    node = await openTestNode({ settings: { partitions: 1, mailboxRequestsMax: putsEach } });
+    for (const id of customerIds) {
+      const put = () => node.store.write(aWrite(id, [{ name: 'seen', value: 1 }]), anyCall);
+      await Promise.all(Array.from({ length: putsEach }, put));
+    }
+    const idsIn = (pieces: ExportPiece[]) =>
+      pieces.flatMap(({ customers }) =>
+        customers.flatMap(({ customerId, knownAppends = [] }) =>
+          knownAppends.map(({ valueVersion }) => `${customerId} ${valueVersion}`),
+        ),
+      );
+    const [first, ...rest] = await piecesOf({});
+    expect(new Set(idsIn([first!, ...rest])).size).toBe(putsEach * customerIds.length);
+    expect(idsIn(rest).length).toBeGreaterThan(0);
+    expect(idsIn(await piecesOf({ after: first!.cursor }))).toEqual(idsIn(rest));
+    expect(idsIn(await piecesOf({ customerId: 'bob' }))).toHaveLength(putsEach);
+  });
+
   it('goes on after a cursor of a store that is divided otherwise', async () => {
     const hashOf = (customerId: string) => customerHash('', customerId);
     const ids = Array.from({ length: 20 }, (_, at) => `c${at}`).sort((a, b) => hashOf(a) - hashOf(b));

@@ -152,14 +152,16 @@ describe('append ids', () => {
     expect(await orderIds()).toEqual(['3']);
   });
 
-  it('that are lost are rebuilt, and answered without a comparison', async () => {
+  it('that are lost are rebuilt, and a retry is compared with the events', async () => {
     await hurt.damage(ada.appendId(appendIdOf(1)));
     const looked = await hurt.look();
     expect(verdictOf(looked)).toEqual({ healthy: false, lost: { appendIds: 1 } });
     await hurt.accept();
     expect(await append(1)).toMatchObject({ repeated: true, firstRevision: 1, lastRevision: 1 });
     const other = anAppend('ada', [anOrder('other')], { appendId: appendIdOf(1) });
-    expect(await hurt.use(({ store }) => store.append(other, anyCall))).toMatchObject({ repeated: true });
+    await expect(hurt.use(({ store }) => store.append(other, anyCall))).rejects.toMatchObject({
+      code: 'APPEND_ID_REUSED',
+    });
     const compared = anAppend('ada', [anOrder('other')], { appendId: appendIdOf(2) });
     await expect(hurt.use(({ store }) => store.append(compared, anyCall))).rejects.toMatchObject({
       code: 'APPEND_ID_REUSED',
