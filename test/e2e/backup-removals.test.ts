@@ -1,12 +1,13 @@
-import { cp, readdir, readFile, rm, writeFile } from 'node:fs/promises';
+import { cp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { diskStore } from '../../src/cli/backup/disk-store.js';
 import { EXIT } from '../../src/cli/exit-codes.js';
 import { connect, connectAdmin } from '../../src/client/index.js';
 import type { Client } from '../../src/client/types.js';
+import { RingfoldError } from '../../src/core/errors.js';
 import { defineAggregate, defineIndex, defineProjection, z } from '../../src/core/model/index.js';
-import type { RunningNode } from '../../src/embedded.js';
+import { type RunningNode, startNode } from '../../src/embedded.js';
 import { collect } from '../support/collect.js';
 import { type CommandLineOptions, run } from '../support/command-line.js';
 import { FakeMembers } from '../support/fake-members.js';
@@ -72,6 +73,15 @@ async function aCluster({
 async function restoredFrom(backup: string, ...words: string[]): Promise<Cluster & { stderr: string }> {
   const copy = await aCluster({ partitions: 3 });
   return { ...copy, stderr: (await copy.must('restore', at(backup), ...words)).stderr };
+}
+
+async function expectGood(backup: string): Promise<void> {
+  const result = await run(['backup', 'verify', at(backup), '--restore'], {
+    startNode,
+    connect,
+    connectAdmin,
+  });
+  expect(result.exitCode, result.stderr).toBe(EXIT.ok);
 }
 
 const tagged = (tag: string) => ({ type: 'tagged', data: { tag } });
@@ -252,6 +262,17 @@ describe('the ledger', () => {
     expect(await statusOf(await restoredFrom('monday'), 'ana')).toBe('removed');
   });
 
+  it('is not needed where only the backup itself may be read, and the restore says so', async () => {
+    const { list } = diskStore;
+    vi.spyOn(diskStore, 'list').mockImplementation(async (path) => {
+      if (path === directory) throw new RingfoldError('INVALID_ARGUMENT', `${path}: no permission`);
+      return await list(path);
+    });
+    const source = await afterRemoval();
+    expect((await source.must('backup', at('tuesday'))).stderr).toBe('');
+    expect((await restoredFrom('monday')).stderr).toContain('the directory above it cannot be read');
+  });
+
   it('lets a mistaken removal be undone for good', async () => {
     const source = await afterRemoval();
     await source.client.append('eve', tagged('too late for monday'));
@@ -339,7 +360,8 @@ describe('a scrub', () => {
     await scrub(source);
     for (const text of ['person-ana', 'secret of ana', 'secret of ben'])
       expect(await filesWith(directory, text)).toEqual([]);
-    await source.must('backup', 'verify', at('monday'));
+    await expectGood('monday');
+    await expectGood('tuesday');
     await expectAnswers(await restoredFrom('monday', '--ignore-ledger'));
     expect(await (await restoredFrom('tuesday')).client.consumers.inventory('echo')).toMatchObject({
       kept: { states: 2, timers: 2 },
@@ -369,6 +391,7 @@ describe('a scrub', () => {
     await writeFile(part, bytes);
     const unscrubbed = join(await temporaryDirectory(), 'tuesday');
     await cp(at('tuesday'), unscrubbed, { recursive: true });
+    await symlink('monday', at('oldest'));
     await source.must('backup', 'scrub', at('monday'), '--removed-before', '0s');
     expect(await filesWith(directory, 'of ben')).toEqual([]);
     // A copy from before the scrub continues the scrubbed backup.
@@ -376,6 +399,20 @@ describe('a scrub', () => {
     const copy = await restoredFrom('old-tuesday');
     expect(await statusOf(copy, 'ben')).toBe('removed');
     expect(await copy.client.values.list('ben')).toEqual([]);
+  });
+
+  it('fails when the only backup that may know a removal is damaged', async () => {
+    const source = await afterRemoval({ partitions: 1 });
+    await source.must('backup', at('tuesday'));
+    await rm(ledgerOf(source));
+    await rm(at('tuesday', 'range-00000000.backup'));
+    expect(await source.run('backup', 'scrub', directory, '--removed-before', '0s')).toMatchObject({
+      exitCode: EXIT.storage,
+      stderr: expect.stringContaining('its removals are unknown'),
+    });
+    expect((await restoredFrom('monday')).stderr).toContain(
+      `Removals that only ${at('tuesday')} knows are missing`,
+    );
   });
 
   it('makes a restore that runs beside it fail with the cause, and that restore can go on', async () => {

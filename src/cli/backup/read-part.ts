@@ -109,7 +109,7 @@ async function openPart({ directory, manifest }: Backup, part: BackupPart, offse
     throw new RingfoldError(
       'DATA_DIRECTORY_IN_USE',
       `\`ringfold backup scrub\` has rewritten ${directory} meanwhile. The backup is good: run the same command again`,
-      { cause },
+      { cause, details: { backup: directory } },
     );
   }
 }

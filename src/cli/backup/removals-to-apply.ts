@@ -10,7 +10,7 @@ import { faultOf } from './check-chain.js';
 import { list, parentOf } from './files.js';
 import { type Backup, isPartFile } from './manifest.js';
 import { affectedCustomers } from './removals/affected-customers.js';
-import { Ledgers, momentOf } from './removals/ledgers.js';
+import { Ledgers, momentOf, repositoryOf } from './removals/ledgers.js';
 import {
   countOf,
   HashLookup,
@@ -27,7 +27,6 @@ import { indexRemovals } from './removals/removal-index.js';
 import { type Kept, Scratch, withScratch } from './removals/scratch.js';
 import { removalsInChain } from './removals/tombstones.js';
 import { openRemovalsFile, type RemovalsFile } from './removals-file.js';
-import { readRepository } from './repository.js';
 
 export interface RemovalsRequest {
   /** The oldest first. */
@@ -149,8 +148,13 @@ async function removalsAfter(context: Context, isForInformation: boolean): Promi
   const backup = chain.at(-1)!;
   const { clusterId } = backup.manifest;
   const repository = parentOf(backup.directory);
+  const backups = await backupsBeside(backup, lines);
+  if (backups === undefined) return await scratch.keep([]);
   const ledgers = new Ledgers({
-    ...{ repository, backups: await backupsBeside(backup, lines), scratch, signal },
+    repository,
+    backups,
+    scratch,
+    signal,
     onWarning: (message) => lines.push(message),
   });
   const tolerated = (thrown: unknown) => {
@@ -167,8 +171,16 @@ async function removalsAfter(context: Context, isForInformation: boolean): Promi
   return await scratch.keep(newerThan(backup, all));
 }
 
-async function backupsBeside(backup: Backup, lines: string[]): Promise<readonly Backup[]> {
-  const { backups, unreadable } = await readRepository(parentOf(backup.directory));
+async function backupsBeside(backup: Backup, lines: string[]): Promise<readonly Backup[] | undefined> {
+  const repository = await repositoryOf(backup);
+  if (repository instanceof RingfoldError) {
+    lines.push(
+      'Warning: customers that were removed after this backup come back unless --removals lists them, because the ' +
+        `directory above it cannot be read: ${repository.message}`,
+    );
+    return undefined;
+  }
+  const { backups, unreadable } = repository;
   for (const { directory, error } of unreadable) {
     const entries = await list(directory).catch(() => []);
     if (entries.some(({ name }) => isPartFile(name)))

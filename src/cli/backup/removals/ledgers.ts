@@ -5,7 +5,7 @@ import { faultOf } from '../check-chain.js';
 import { deleteFile, join, kindOf, list, nameOf, parentOf } from '../files.js';
 import { withLock } from '../lock.js';
 import type { Backup } from '../manifest.js';
-import { readRepository } from '../repository.js';
+import { type Repository, readRepository } from '../repository.js';
 import {
   clusterOfLedger,
   type Ledger,
@@ -146,6 +146,17 @@ export class Ledgers {
   }
 }
 
+/** Returns the refusal if the user may read only the backup itself. @throws when the store fails */
+export async function repositoryOf({ directory }: Backup): Promise<Repository | RingfoldError> {
+  try {
+    return await readRepository(parentOf(directory));
+  } catch (thrown) {
+    const error = RingfoldError.from(thrown);
+    if (error.code === 'PERMISSION_DENIED' || error.code === 'INVALID_ARGUMENT') return error;
+    throw error;
+  }
+}
+
 export interface RecordOptions {
   /** The user has named the parent directory as a repository. */
   isInRepository: boolean;
@@ -163,7 +174,9 @@ export async function recordRemovals(backup: Backup, options: RecordOptions): Pr
   const repository = parentOf(backup.directory);
   const related = new Set([clusterId, ...origins.map((origin) => origin.clusterId)]);
   try {
-    const { backups } = await readRepository(repository);
+    const found = isInRepository ? await readRepository(repository) : await repositoryOf(backup);
+    if (found instanceof RingfoldError) return;
+    const { backups } = found;
     const isNeeded =
       isInRepository ||
       backups.some(({ manifest }) => manifest.id !== id && related.has(manifest.clusterId)) ||

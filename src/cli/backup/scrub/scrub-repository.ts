@@ -4,10 +4,11 @@ import { RingfoldError } from '../../../core/errors.js';
 import { absolute, kindOf, list, nameOf, parentOf, resolve } from '../files.js';
 import { type Lock, withLock } from '../lock.js';
 import { type Backup, HISTORY_FORMAT, isPartFile, manifestText } from '../manifest.js';
+import { damaged } from '../records.js';
 import { Ledgers } from '../removals/ledgers.js';
 import { newerThan, type Removal, type RemovedCustomer, select } from '../removals/removal.js';
 import { type Kept, type Scratch, withScratch } from '../removals/scratch.js';
-import { readBackup, readRepository } from '../repository.js';
+import { openBackup, readBackup, readRepository } from '../repository.js';
 import { Chains } from './chains.js';
 import {
   deleteLeftovers,
@@ -143,20 +144,32 @@ class Scrub {
         const error = RingfoldError.from(thrown);
         if (error.code !== 'STORAGE_DAMAGED' && error.code !== 'INVALID_ARGUMENT') throw error;
         this.#report.failures.push({ directory, error });
-        for (const { id } of chains.of(backup).map((one) => one.manifest))
+        for (const { id } of chains
+          .of(backup)
+          .slice(0, -1)
+          .map((one) => one.manifest))
           if (!blocked.has(id)) blocked.set(id, directory);
       } finally {
         rows.forget(backup);
       }
     }
+    const { failures } = this.#report;
+    for (const { directory, manifest } of backups)
+      if (!ledger.backupIds.includes(manifest.id) && !failures.some((one) => one.directory === directory))
+        failures.push({
+          directory,
+          error: damaged(directory, 'cannot be read, so its removals are unknown'),
+        });
     await this.#warnOfBasesElsewhere(backups, chains, due);
     if (scrubbed.size !== ledger.scrubbed.length || ledger.scrubbed.some((one) => !scrubbed.has(one)))
       await ledgers.update(clusterId, [...scrubbed]);
   }
 
   /** Returns the backup as it is afterwards. */
-  async #scrubBackup(backup: Backup, chains: Chains, due: Due, rows: RowChanges): Promise<Backup> {
+  async #scrubBackup({ directory }: Backup, chains: Chains, due: Due, rows: RowChanges): Promise<Backup> {
     const { signal, onRewritten } = this.#options;
+    // Through a symbolic link, this scrub may have rewritten the backup already.
+    const backup = await openBackup(directory);
     return await withScratch(async (scratch) => {
       const changes =
         backup.manifest.format === HISTORY_FORMAT
