@@ -111,6 +111,10 @@ const DATA: Record<string, Row<Client>> = {
   ],
   export: [['auditor', 'ops'], (client) => collect(client.histories())],
   restore: [['ops'], (client) => client.restore([HISTORY]).then(throwFirstError)],
+  'restore a backup': [
+    ['ops'],
+    (client) => client.restoreBackup({ kind: 'check', restoreId: 'monday', cutVersions: [] }),
+  ],
   consume: [['worker'], consumeOne],
   'list consumers': [['worker', 'ops'], (client) => client.consumers.list(), 'GET /v1/consumers'],
   retry: [['worker', 'ops'], (client) => client.consumers.retry('mail'), 'POST /v1/consumers/{name}/retry'],

@@ -135,6 +135,7 @@ describe('a restore that is killed', () => {
         },
       });
       expect(first).toMatchObject({ exitCode: EXIT.interrupted, stdout: '' });
+      expect(first.stderr).toContain('Run the same command again');
       if (kind !== 'finish') {
         await expect(clientWith().get('guest-1', { deadlineMs: 190 })).rejects.toThrow('run the same');
         const { stdout: status, exitCode } = await command(['status']);
@@ -148,6 +149,24 @@ describe('a restore that is killed', () => {
       expect((await command(['export'], { token: tokens.ops })).stdout).toBe(exported);
     },
   );
+});
+
+it('a restore learns of its success when the answer is lost and its many accounts lock it out', async () => {
+  const { command, clientWith } = await target();
+  const { stdout, exitCode } = await command(['restore', backups.guarded], {
+    async onStep(step, take) {
+      if (step.kind !== 'finish') return await take();
+      const [account] = step.accounts;
+      const others = Array.from({ length: 100 }, (_, at) => ({
+        ...{ name: `team-${at}`, commonName: `team-${at}`, tokens: [] },
+        rights: { ...account!.rights, values: ['v'.repeat(2000)] },
+      }));
+      const large = { ...step, accounts: [...step.accounts, ...others] };
+      await clientWith().restoreBackup(large);
+      return await clientWith().restoreBackup(large);
+    },
+  });
+  expect([exitCode, stdout]).toEqual([0, expect.stringContaining('58 events')]);
 });
 
 describe('--until', () => {

@@ -3,7 +3,7 @@ import { decodeCustomerRecord, decodeTombstone } from '../../codec/rows.js';
 import type { RestoreAnswer, RestoreStep } from '../../core/backup-restore.js';
 import { indexBaseAfter, type Origin } from '../../core/cluster/origin.js';
 import { HASH_SPACE_SIZE } from '../../core/hash.js';
-import type { BackupRow } from '../../partition/backup/backup-rows.js';
+import { type BackupRow, packedSizeBytes } from '../../partition/backup/backup-rows.js';
 import { RowDigest } from '../../partition/backup/row-digest.js';
 import type { ByteRate } from './byte-rate.js';
 import { noTotals, type RestoredTotals } from './history-writer.js';
@@ -44,17 +44,19 @@ export async function loadRows(options: LoadOptions): Promise<RestoredTotals> {
   const { partitions } = await takeStep(options, { kind: 'begin', restoreId, ...bases });
 
   const sender = new RowSender(partitions, async (hash, rows) => {
-    await rate?.take(rows.length, callOptions.signal);
     await takeStep(options, { kind: 'rows', restoreId, hash, rows, sourceIndexBase: source.indexBase });
   });
   const totals = noTotals();
   // The manifest describes the backup as it is, so it says nothing about one that is restored in part.
   const digest = removals === undefined && untilMs === undefined ? new RowDigest() : undefined;
   for await (const rows of mergedRows({ chain, removals: removals?.(), untilMs })) {
+    let sizeBytes = 0;
     for (const row of rows) {
       digest?.add(row);
       count(row, totals);
+      sizeBytes += packedSizeBytes(row);
     }
+    await rate?.take(sizeBytes, callOptions.signal);
     await sender.add(rows);
     if (rows.length > 0) onProgress?.(rows[0]!.hash / HASH_SPACE_SIZE, totals.events);
   }

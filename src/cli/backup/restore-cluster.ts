@@ -11,7 +11,7 @@ import { noTotals, type RestoredTotals } from './history-writer.js';
 import { type Backup, ROW_FORMAT } from './manifest.js';
 import { checkPart } from './read-part.js';
 import { removalsToApply } from './removals-to-apply.js';
-import { type RestoreOptions, restoreBackup } from './restore-backup.js';
+import { type RestoreOptions, restoreHistories } from './restore-histories.js';
 import { RestoreProgress } from './restore-progress.js';
 import { restoreRows } from './restore-rows.js';
 import { restoreTarget } from './restore-target.js';
@@ -41,7 +41,7 @@ const FORMAT_1_NOTE =
   'This backup is of format 1. It has no accounts, so a cluster without its own is open to all until you run ' +
   '`ringfold access grant`. It has no consumers either: they begin anew, without states and timers, and old ' +
   'checkpoints are refused. Indexes and totals are rebuilt without the events that retention or a removal has taken. ' +
-  'Retries of earlier value writes are not recognised.';
+  'Retries of earlier value writes are not recognised, and an old append id with other events counts as a repeat.';
 
 /** Restores a whole backup into a new cluster, and reports it. Every check comes before the first write. */
 export async function restoreCluster(
@@ -79,7 +79,7 @@ async function restoreWithProgress(session: Session, client: Client, what: Selec
     const options = { ...what, callOptions, onProgress };
     if (manifest.format === ROW_FORMAT) return await restoreRows({ ...options, client, onNote });
     const selection = { untilMs: what.untilMs ?? null, removalsDigest: what.removalsDigest };
-    const totals = await restoreBackup({
+    const totals = await restoreHistories({
       ...options,
       client: restoreTarget(client, session),
       progress: new RestoreProgress(directory, await client.clusterId(callOptions), selection),

@@ -1,12 +1,11 @@
 import { createHash } from 'node:crypto';
 import { decodeFoldedState } from '../../codec/rows.js';
 import { type Account, isExpired } from '../../core/access/account.js';
-import type { CutVersion, RestoreAnswer } from '../../core/backup-restore.js';
+import type { CutVersion, RestoreAnswer, RestoreStep } from '../../core/backup-restore.js';
 import { originsAfterRestore } from '../../core/cluster/origin.js';
 import type { FinishedRestore } from '../../core/cluster/record.js';
 import { RingfoldError } from '../../core/errors.js';
 import { gapsText, type ModelSummary, modelGaps } from '../../core/model/model-summary.js';
-import { assert } from '../../lib/assert.js';
 import { streamOf } from '../../partition/backup/backup-rows.js';
 import type { IsRemoved } from '../../partition/backup/keepers-section.js';
 import type { RestoredTotals } from './history-writer.js';
@@ -29,6 +28,8 @@ export interface RowRestore {
 }
 
 const RESTORE_ID_LENGTH = 32;
+const BROKE_OFF_NOTE =
+  'The restore broke off, and the cluster stays closed until it is complete. Run the same command again.';
 
 /**
  * Restores a backup of format 2 into a cluster that is empty, or that the same restore has begun to fill.
@@ -50,11 +51,26 @@ export async function restoreRows(options: RowRestoreOptions): Promise<RowRestor
   for (const note of [modelNote(target.model, model), ...keepers.lines, lockOutNote(accounts)])
     if (note !== undefined) await onNote(note);
 
-  const totals = await loadRows({ ...options, restoreId, keepers });
-  const origins = originsAfterRestore(originOf(manifest, untilMs), manifest.origins);
-  const { finished } = await takeStep(options, { kind: 'finish', restoreId, accounts, origins });
-  assert(finished !== undefined, 'a node answers the last step of a restore when it is finished');
-  return { totals, finished };
+  try {
+    const totals = await loadRows({ ...options, restoreId, keepers });
+    const origins = originsAfterRestore(originOf(manifest, untilMs), manifest.origins);
+    return { totals, finished: await finish(options, { kind: 'finish', restoreId, accounts, origins }) };
+  } catch (thrown) {
+    // A refusal or a damaged backup has a remedy of its own. The output may be gone after an interruption.
+    if (!['INVALID_ARGUMENT', 'STORAGE_DAMAGED'].includes(RingfoldError.from(thrown).code))
+      await onNote(BROKE_OFF_NOTE).catch(() => undefined);
+    throw thrown;
+  }
+}
+
+async function finish(options: RowRestoreOptions, step: RestoreStep): Promise<FinishedRestore> {
+  const { finished } = await takeStep(options, step).catch((thrown: unknown) => {
+    if (RingfoldError.from(thrown).code !== 'UNAUTHENTICATED') throw thrown;
+    // An earlier attempt may have brought the accounts. Without a token, a node then reads only short requests.
+    return takeStep(options, { kind: 'check', restoreId: step.restoreId, cutVersions: [] });
+  });
+  if (finished !== undefined) return finished;
+  throw new RingfoldError('UNAVAILABLE', "the nodes do not agree yet on the cluster's accounts");
 }
 
 async function checkTarget(options: RowRestoreOptions, restoreId: string): Promise<RestoreAnswer> {
@@ -96,7 +112,7 @@ function modelNote(target: ModelSummary, source: ModelSummary): string | undefin
   if (gaps.length === 0) return undefined;
   return (
     `Warning: the cluster that was backed up had ${gapsText(gaps)}, which this cluster's model lacks. All events are ` +
-    'restored, but calls that need those parts fail until you restart the nodes with the right --model.'
+    'restored, but calls that need those parts fail. If you forgot --model, restore into a new cluster that has it.'
   );
 }
 

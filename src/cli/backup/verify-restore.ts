@@ -17,7 +17,7 @@ import { type Backup, ROW_FORMAT } from './manifest.js';
 import { pause } from './pause.js';
 import { readKeepers } from './read-part.js';
 import { damaged } from './records.js';
-import { restoreBackup } from './restore-backup.js';
+import { restoreHistories } from './restore-histories.js';
 import { KeepersRestore } from './restore-keepers.js';
 import { RestoreProgress } from './restore-progress.js';
 import { type ScratchNode, withScratchNode } from './scratch-node.js';
@@ -44,7 +44,7 @@ export async function verifyRestore(
     progress.update(100 * share, counted(events, 'event'));
   try {
     await withScratchNode(parts, foundedPartitionCount, async (node) => {
-      if (format !== ROW_FORMAT) return await restoreHistories(node, chain, callOptions, onProgress);
+      if (format !== ROW_FORMAT) return await restoreFormat1(node, chain, callOptions, onProgress);
       for (const { start } of newest.manifest.parts) await splitAt(node.admin, start, stopped);
       const keepers = await KeepersRestore.prepare({ chain });
       await loadRows({
@@ -62,13 +62,13 @@ export async function verifyRestore(
   }
 }
 
-async function restoreHistories(
+async function restoreFormat1(
   { client, directory }: ScratchNode,
   chain: readonly Backup[],
   callOptions: CallOptions,
   onProgress: (share: number, events: number) => void,
 ): Promise<void> {
-  await restoreBackup({
+  await restoreHistories({
     ...{ client, chain, callOptions, onProgress, removals: undefined, untilMs: undefined },
     progress: new RestoreProgress(directory, 'scratch', { untilMs: null, removalsDigest: null }),
     rate: new ByteRate(Number.POSITIVE_INFINITY),

@@ -35,7 +35,7 @@ const NOTE_INTERVAL_MS = 5000;
  *
  * @throws INVALID_ARGUMENT when the backup is damaged, or the cluster has data
  */
-export async function restoreBackup(options: RestoreOptions): Promise<RestoredTotals> {
+export async function restoreHistories(options: RestoreOptions): Promise<RestoredTotals> {
   const { client, progress, callOptions } = options;
   const ranges = equalKeyRanges(WRITER_COUNT);
   const begun = await progress.read();
