@@ -188,7 +188,9 @@ describe('regular backups', () => {
     const members = emptyCluster(() => {
       snapshots++;
       if (snapshots === 3) throw new RingfoldError('INTERNAL', 'for a test');
-      if (snapshots === 5) setTimeout(() => stop.abort(), 100);
+      if (snapshots < 6) return;
+      stop.abort();
+      throw new RingfoldError('CANCELLED', 'stopped');
     });
     const words = ['backup', directory, '--every', '1s', '--keep', '7d'];
     const result = await run(words, { adminAt: members.at, interrupted: stop.signal });

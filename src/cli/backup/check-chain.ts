@@ -4,6 +4,10 @@ import type { Backup } from './manifest.js';
 import { checkPart } from './read-part.js';
 import { damaged, readRecord } from './records.js';
 
+/** A small file counts as this much, because each one takes a request. */
+const FILE_COST_BYTES = 256 * 1024;
+const FILES_AT_ONCE = 4;
+
 /** Checks that every part is there and has its size, with one listing. @throws STORAGE_DAMAGED */
 export async function checkFiles({ directory, manifest }: Backup): Promise<void> {
   const files = (await list(directory)).filter((entry) => entry.kind === 'file');
@@ -32,11 +36,21 @@ export async function checkChain(
     .flatMap((backup) => backup.manifest.parts.map((part) => ({ backup, part, order: Math.random() })))
     .sort((a, b) => a.order - b.order);
   let leftBytes = sizeBytesMax;
-  for (const { backup, part } of parts) {
-    if (signal.aborted) throw new RingfoldError('CANCELLED', 'stopped while checking a backup');
-    if (part.sizeBytes > leftBytes) return await checkStart(join(backup.directory, part.file), leftBytes);
-    await checkPart(backup, part);
-    leftBytes -= part.sizeBytes;
+  const checkParts = async () => {
+    for (let next = parts.pop(); next !== undefined && leftBytes > 0; next = parts.pop()) {
+      if (signal.aborted) throw new RingfoldError('CANCELLED', 'stopped while checking a backup');
+      const { backup, part } = next;
+      const allowedBytes = leftBytes;
+      leftBytes -= Math.max(part.sizeBytes, FILE_COST_BYTES);
+      if (part.sizeBytes <= allowedBytes) await checkPart(backup, part);
+      else await checkStart(join(backup.directory, part.file), allowedBytes);
+    }
+  };
+  try {
+    await Promise.all(Array.from({ length: FILES_AT_ONCE }, checkParts));
+  } finally {
+    // After a failure, the other readers begin no further file.
+    parts.length = 0;
   }
 }
 

@@ -44,6 +44,8 @@ const LOCK_EXPIRY_MS = 60_000;
 const TRUSTED_MS = 45_000;
 const POLL_MS_MIN = 25;
 const POLL_MS_MAX = 2000;
+/** A process that waits for a lock gets it if it is free for this long. */
+export const HANDOVER_MS = 2 * POLL_MS_MAX;
 /** Two processes that arrive together both step back. A rival that is still there after so many attempts holds the lock. */
 const ATTEMPTS_MIN = 4;
 

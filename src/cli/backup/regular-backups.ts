@@ -9,7 +9,7 @@ import type { ByteRate } from './byte-rate.js';
 import { faultOf } from './check-chain.js';
 import { deleteOld, deleteUnfinished } from './delete-old.js';
 import { join, list, makeDirectory } from './files.js';
-import { type Lock, withLock } from './lock.js';
+import { HANDOVER_MS, type Lock, withLock } from './lock.js';
 import type { Backup } from './manifest.js';
 import { pause } from './pause.js';
 import { isRegular, regularName } from './regular-name.js';
@@ -38,12 +38,12 @@ export async function backUpRegularly(options: RegularBackupOptions): Promise<Ex
   await checkLocation(directory);
   const schedule = new Schedule(options);
   while (!session.stopped.aborted) {
+    const startedAtMs = Date.now();
     const dueAtMs = await schedule.runRound();
-    await pause(
-      Math.min(everyMs, dueAtMs - Date.now()),
-      session.stopped,
-      'stopped while waiting for the next backup',
-    );
+    // When rounds take longer than the interval, a process that waits for the lock must still get its turn.
+    const gapMs = Math.min(HANDOVER_MS, (Date.now() - startedAtMs) / 4);
+    const waitMs = Math.max(gapMs, Math.min(everyMs, dueAtMs - Date.now()));
+    await pause(waitMs, session.stopped, 'stopped while waiting for the next backup');
   }
   return EXIT.interrupted;
 }
