@@ -39,7 +39,7 @@ async function start(partitions = 1) {
     const { value, version } = (await client.values.get('ida', 'cart')) ?? {};
     return { value, version };
   };
-  return { client, ringfold, cart };
+  return { node, client, ringfold, cart };
 }
 
 /** A customer whose value was put twice. */
@@ -107,6 +107,20 @@ describe('ringfold restore --customer', () => {
     await copy.ringfold(['restore', at('three')]);
     expect(await copy.cart()).toEqual(before);
   });
+});
+
+it('a chain has an append id once that an import has completed between its backups', async () => {
+  const source = await startWithIda();
+  const lines = (await runAt(source.node, ['export'])).stdout;
+  const { node, ringfold } = await start();
+  await runAt(node, ['import', '-'], { stdin: lines.replace(/^\{"appends".*\n/gm, '') });
+  await ringfold(['backup', source.at('one')]);
+  await runAt(node, ['import', '-'], { stdin: lines });
+  await ringfold(['backup', source.at('two'), '--since', source.at('one')]);
+  await ringfold(['backup', 'verify', source.at('two')]);
+  const copy = await start();
+  await copy.ringfold(['restore', source.at('two')]);
+  expect((await runAt(copy.node, ['export'])).stdout).toBe(lines);
 });
 
 describe.each([6, 7])('a whole backup of feature level %d', (level) => {

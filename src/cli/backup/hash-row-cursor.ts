@@ -1,4 +1,5 @@
-import type { BackupRow } from '../../partition/backup/backup-rows.js';
+import { latin1Text } from '../../lib/bytes.js';
+import { type BackupRow, compareRows } from '../../partition/backup/backup-rows.js';
 
 /** Takes rows hash by hash from pages that are in the order of a backup. */
 export class HashRowCursor {
@@ -33,10 +34,20 @@ export class HashRowCursor {
     return heads;
   }
 
-  /** Takes rows of a hash, at most to the end of the page. */
-  async takePage(hash: number): Promise<BackupRow[]> {
+  /** The next row; undefined at the end. */
+  get next(): BackupRow | undefined {
+    return this.#page[this.#at];
+  }
+
+  /** The last row that is loaded; undefined at the end. */
+  get lastLoaded(): BackupRow | undefined {
+    return this.next && this.#page.at(-1);
+  }
+
+  /** Takes rows of a hash as long as they pass the test, at most to the end of the page. */
+  async takePage(hash: number, test?: (row: BackupRow) => boolean): Promise<BackupRow[]> {
     const start = this.#at;
-    while (this.hash === hash) this.#at++;
+    while (this.hash === hash && (test === undefined || test(this.next!))) this.#at++;
     const rows = this.#page.slice(start, this.#at);
     if (this.#at === this.#page.length) await this.load();
     return rows;
@@ -45,6 +56,27 @@ export class HashRowCursor {
   async close(): Promise<void> {
     await this.#pages.return?.();
   }
+}
+
+/**
+ * Takes a page of the append ids of a hash from the backups of a chain, whose commits are taken already. An import may complete
+ * the row of an id, so the last backup that has it counts.
+ *
+ * @param isWanted leaves rows out, before they replace earlier ones
+ */
+export async function takeAppendIds(
+  cursors: readonly HashRowCursor[],
+  hash: number,
+  isWanted: (row: BackupRow, cursor: HashRowCursor) => boolean,
+): Promise<BackupRow[]> {
+  const holders = cursors.filter((cursor) => cursor.hash === hash);
+  // Up to this row, every cursor has loaded all that it has.
+  const last = holders.map((cursor) => cursor.lastLoaded!).sort(compareRows)[0]!;
+  const rows = new Map<string, BackupRow>();
+  for (const cursor of holders)
+    for (const row of await cursor.takePage(hash, (next) => compareRows(next, last) <= 0))
+      if (isWanted(row, cursor)) rows.set(latin1Text(row.key), row);
+  return [...rows.values()];
 }
 
 function isHistory({ kind }: BackupRow): boolean {

@@ -10,7 +10,7 @@ import {
   type HashHeads,
   NO_HEADS,
 } from './customer-heads.js';
-import { HashRowCursor } from './hash-row-cursor.js';
+import { HashRowCursor, takeAppendIds } from './hash-row-cursor.js';
 import type { Backup } from './manifest.js';
 import {
   HashCursor,
@@ -111,17 +111,20 @@ async function* rowsOfHash(
   const { rows, live } = encodeHeads(hash, heads);
   if (until === undefined) yield rows;
 
+  const isKept = (row: BackupRow) => until?.keeps(row) ?? live.isLive(row);
+  const isCommit = (row: BackupRow | undefined) => row?.kind === 'commit';
+  for (const cursor of holders)
+    while (cursor.hash === hash && isCommit(cursor.next))
+      yield (await cursor.takePage(hash, isCommit)).filter(isKept);
+
   const removedAppends = removedAppendRows(hash, removed);
-  for (const cursor of holders) {
-    const isRepeatedLater = (row: BackupRow) =>
-      row.kind === 'appendId' && cursor !== cursors.at(-1) && decodeAppendRecord(row.value).index === 0;
-    while (cursor.hash === hash) {
-      const kept = (await cursor.takePage(hash)).filter(
-        (row) => !isRepeatedLater(row) && (until?.keeps(row) ?? live.isLive(row)),
-      );
-      if (removedAppends.size > 0) for (const { key } of kept) removedAppends.delete(latin1Text(key));
-      yield kept;
-    }
+  // Every part repeats the append ids of index 0.
+  const isCurrent = (row: BackupRow, cursor: HashRowCursor) =>
+    cursor === cursors.at(-1) || decodeAppendRecord(row.value).index > 0;
+  while (holders.some((cursor) => cursor.hash === hash)) {
+    const kept = (await takeAppendIds(holders, hash, isCurrent)).filter(isKept);
+    if (removedAppends.size > 0) for (const { key } of kept) removedAppends.delete(latin1Text(key));
+    yield kept;
   }
   if (until !== undefined) yield encodeHeads(hash, until.heads).rows;
   yield [...removedAppends.values()];
