@@ -138,7 +138,11 @@ export type RowKind = keyof typeof TABLE;
 
 type Column = keyof typeof COLUMNS;
 type Cell<K extends RowKind, C extends Column> = (typeof TABLE)[K][(typeof COLUMNS)[C]];
-type KindsWhere<C extends Column, Value> = { [K in RowKind]: Cell<K, C> extends Value ? K : never }[RowKind];
+
+/** The kinds that have a value in a column. A `Record` of them does not compile until it handles a new kind. */
+export type KindsWhere<C extends Column, Value> = {
+  [K in RowKind]: Cell<K, C> extends Value ? K : never;
+}[RowKind];
 
 const ALL_KINDS = Object.keys(TABLE) as readonly RowKind[];
 

@@ -8,8 +8,7 @@ import { Cluster, World } from '../support/random-use/world.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 import { times } from '../support/thorough.js';
 
-const FIRST_SEED = Number(process.env.RINGFOLD_SEED ?? 1);
-const SEEDS = Array.from({ length: times(2, 30) }, (_, at) => FIRST_SEED + at);
+const SEEDS = Array.from({ length: times(2, 30) }, (_, at) => at + 1);
 const CUSTOMERS = 8;
 const GENERATIONS = 2;
 

@@ -4,6 +4,7 @@ import { encodeKeepersChunk } from '../../codec/keepers-chunk.js';
 import { decodeCustomerRecord } from '../../codec/rows.js';
 import { customerHash } from '../../core/hash.js';
 import type { KeyRange } from '../../core/key-range.js';
+import type { KindsWhere } from '../../core/row-kinds.js';
 import { inheritCursor } from '../../core/stream/inherited-cursor.js';
 import type { KeeperRecord } from '../../core/stream/keepers.js';
 import {
@@ -43,7 +44,9 @@ export class KeepersMoment {
   private readonly range: KeyRange;
   /** By the number in the keys of their rows. */
   private readonly keepers: ReadonlyMap<number, Omit<BackedUpKeeper, 'hasRows'>>;
-  private readonly scans: Record<'cutVersion' | 'customerKeys' | 'total', RowScan> | undefined;
+  private readonly scans:
+    | Record<'cutVersion' | Exclude<KindsWhere<'backup', 'keepers'>, 'keepers'>, RowScan>
+    | undefined;
   private closed: Promise<unknown> | undefined;
 
   constructor(options: KeepersMomentOptions) {
