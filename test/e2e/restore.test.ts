@@ -170,6 +170,19 @@ it('a restore learns of its success when the answer is lost and its many account
 });
 
 describe('--until', () => {
+  it('says what it cannot turn back before it writes', async () => {
+    const { command } = await target();
+    const { parts } = (await openBackup(backups.open)).manifest;
+    const firstEventAt = parts.map((part) => part.firstEventAt!).toSorted()[0]!;
+    const { stderr } = await command(['restore', backups.open, '--until', firstEventAt], {
+      onStep: (step, take) =>
+        step.kind === 'check' ? take() : Promise.reject(new RingfoldError('CANCELLED', 'killed')),
+    });
+    expect(stderr).toMatch(
+      /Values cannot be turned back.*which is after --until.*Removals are not turned back/,
+    );
+  });
+
   it.each([2, 1])(
     'outside a backup of format %i is refused, and the corrected command works',
     async (format) => {

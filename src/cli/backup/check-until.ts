@@ -1,5 +1,6 @@
 import { RingfoldError } from '../../core/errors.js';
-import { type Backup, ROW_FORMAT } from './manifest.js';
+import { type Backup, type BackupPart, ROW_FORMAT } from './manifest.js';
+import { valuesBackupAt } from './merged-histories.js';
 import { readPart } from './read-part.js';
 
 /**
@@ -33,6 +34,30 @@ export async function checkUntil(chain: readonly Backup[], untilMs: number): Pro
     `--until ${timeText(untilMs)} is before the first event of this backup, which reaches from ${timeText(firstMs)} ` +
       `to ${timeText(reachOf(chain))}. Nothing was written. Name a time between these two`,
   );
+}
+
+/** Returns what `--until` cannot turn back exactly, as far as the backup has any of it. Views and consumers have their own notes. */
+export function untilNotes(chain: readonly Backup[], untilMs: number): string[] {
+  const has = (count: (part: BackupPart) => number | undefined) =>
+    chain.some(({ manifest }) => manifest.parts.some((part) => (count(part) ?? 0) > 0));
+  const notes: string[] = [];
+  if (has(({ values }) => values)) {
+    const valuesMs = reachOf(chain.slice(0, valuesBackupAt(chain, untilMs) + 1));
+    notes.push(
+      `Values cannot be turned back. They are restored as they were in the backup of ${timeText(valuesMs)}, which is ` +
+        `${valuesMs > untilMs ? 'after' : 'not after'} --until.`,
+    );
+  }
+  if (has(({ digests }) => digests?.cut?.rows))
+    notes.push(
+      'A stream that retention has truncated ends where the backups have its events or a state, which can be before or ' +
+        'after --until.',
+    );
+  if (has(({ removals }) => removals))
+    notes.push(
+      'Removals are not turned back: what the backup knows as removed stays removed, even if that was after --until.',
+    );
+  return notes;
 }
 
 /** Partitions are read at different moments, and only the earliest holds for all of them. */

@@ -6,7 +6,7 @@ import type { IsRemoved } from '../../partition/backup/keepers-section.js';
 import { startProgress } from '../output/progress.js';
 import type { Session } from '../session.js';
 import { ByteRate } from './byte-rate.js';
-import { checkUntil } from './check-until.js';
+import { checkUntil, untilNotes } from './check-until.js';
 import { noTotals, type RestoredTotals } from './history-writer.js';
 import { type Backup, ROW_FORMAT } from './manifest.js';
 import { checkPart } from './read-part.js';
@@ -55,7 +55,8 @@ export async function restoreCluster(
   for (const backup of chain) for (const part of backup.manifest.parts) await checkPart(backup, part);
   const removals = await removalsToApply({ chain, file, ignoreLedger, isStreamed, signal: session.stopped });
   try {
-    for (const line of removals.lines) await session.notes.prose(printable(line));
+    const lines = [...(untilMs === undefined ? [] : untilNotes(chain, untilMs)), ...removals.lines];
+    for (const line of lines) await session.notes.prose(printable(line));
     const { read, isRemoved, digest: removalsDigest } = removals;
     const selection = { chain, untilMs, removals: read, isRemoved, removalsDigest, rate: new ByteRate(rate) };
     const restored = await session.withClient((client) => restoreWithProgress(session, client, selection));
