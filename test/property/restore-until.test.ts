@@ -3,13 +3,23 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { systemClock } from '../../src/adapters/system-clock.js';
 import { createModel, defineAggregate, z } from '../../src/core/model/index.js';
+import { utf8Text } from '../../src/lib/bytes.js';
 import type { RingfoldNode } from '../../src/node/node.js';
 import { run } from '../support/command-line.js';
 import type { FakeClient } from '../support/fake-client.js';
 import { runBackup } from '../support/node-backups.js';
 import { anyCall, openTestNode } from '../support/open-node.js';
-import { anAppend, anEvent, appendIdOf, aWrite, stateOf, valuesOf } from '../support/store-requests.js';
+import {
+  anAppend,
+  anEvent,
+  appendIdOf,
+  aWrite,
+  eventsOf,
+  stateOf,
+  valuesOf,
+} from '../support/store-requests.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
+import { times } from '../support/thorough.js';
 
 const counter = (type: string, more = {}) =>
   defineAggregate({
@@ -91,10 +101,13 @@ it('--until keeps the events before a time, and later removals, and forgets the 
             await node.start({ client: 'localhost:1', control: 'localhost:2' });
           const repository = await temporaryDirectory();
           let last: string | undefined;
+          const unseen = new Set<number>();
           for (const [at, made] of steps.entries()) {
             nowMs = startMs + at * STEP_MS;
-            if (made.kind === 'append') await append(source, made, at);
-            else if (made.kind === 'remove') await source.store.remove(made, anyCall);
+            if (made.kind === 'append') {
+              await append(source, made, at);
+              unseen.add(at);
+            } else if (made.kind === 'remove') await source.store.remove(made, anyCall);
             else if (made.kind === 'put')
               await source.store.write(aWrite(made.customerId, [{ name: 'note', value: `${at}` }]), anyCall);
             else {
@@ -105,6 +118,9 @@ it('--until keeps the events before a time, and later removals, and forgets the 
                   .exitCode,
               ).toBe(0);
               last = directory;
+              for (const id of CUSTOMERS)
+                for (const { data } of await eventsOf(source.store, id, { aggregateType: 'short' }))
+                  unseen.delete(JSON.parse(utf8Text(data)).step);
             }
           }
           const client = {
@@ -124,6 +140,8 @@ it('--until keeps the events before a time, and later removals, and forgets the 
                 (one) =>
                   one.kind === 'remove' && one.customerId === id && (one.aggregateType ?? type) === type,
               );
+          const hasStream = (id: string, type: string) =>
+            steps.some((one) => one.kind === 'append' && one.customerId === id && one.aggregateType === type);
           const backups = steps.flatMap(({ kind }, at) => (kind === 'backup' ? at : []));
           const valuesStep = backups.findLast((at) => at <= untilStep) ?? backups[0]!;
           for (const id of CUSTOMERS) {
@@ -148,7 +166,10 @@ it('--until keeps the events before a time, and later removals, and forgets the 
               expect(found).toEqual(type === 'whole' ? inTime : living.slice(0, found.length));
               reached.add(`${type} ${Math.sign(found.length - inTime.length)}`);
               for (const { made, at } of appends) await append(copy, made, at);
-              expect(await stepsIn(copy, id, type)).toEqual(living);
+              const retried = await stepsIn(copy, id, type);
+              // The id of an append that no backup has seen may be taken for one of the customer's other stream.
+              const mayBeKept = (at: number) => type === 'short' && unseen.has(at) && hasStream(id, 'whole');
+              expect(retried).toEqual(living.filter((at) => retried.includes(at) || !mayBeKept(at)));
             }
           }
         } finally {
@@ -156,7 +177,7 @@ it('--until keeps the events before a time, and later removals, and forgets the 
         }
       },
     ),
-    { numRuns: 12, seed: 31 },
+    { numRuns: times(15, 200), seed: 31 },
   );
   expect([...reached]).toEqual(expect.arrayContaining(['whole 0', 'short 0', 'short 1']));
 });
