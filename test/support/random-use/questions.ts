@@ -1,12 +1,15 @@
 /** Everything that a cluster can be asked, in a form that does not depend on its partitions. */
+
 import {
   type Client,
+  type CustomerValue,
   connect,
   type RemovalItem,
   RingfoldError,
   type SubscriptionItem,
 } from '../../../src/client/index.js';
 import { collect } from '../collect.js';
+import { waitUntil } from '../wait-until.js';
 import { CONSUMERS, friendOf } from './consumers.js';
 import { AGGREGATES, INDEXES, PROJECTIONS } from './model.js';
 import type { Cluster } from './world.js';
@@ -26,6 +29,7 @@ export async function itemsFrom(client: Client, checkpoint: string | undefined) 
 
 /** @param ignored names of fields to leave out */
 export async function askEverything(cluster: Cluster, ignored: readonly string[] = []): Promise<Answers> {
+  await whenExpired(cluster);
   const questions = {
     ...customerQuestions(cluster),
     ...viewQuestions(cluster),
@@ -44,6 +48,13 @@ export async function retryEverything({ client, world }: Cluster): Promise<Answe
     answers[`reuse ${at}`] = await answerOf(() => retry(client, true));
   }
   return answers;
+}
+
+/** A leader deletes a value shortly after its time. */
+async function whenExpired({ client, world }: Cluster): Promise<void> {
+  const isLive = ({ expiresAt }: CustomerValue) => expiresAt === undefined || +expiresAt > world.nowMs;
+  for (const id of world.customerIds)
+    await waitUntil(async () => (await client.values.list(id)).every(isLive), `values of ${id} expire`);
 }
 
 type Questions = Record<string, () => Promise<unknown>>;
