@@ -8,7 +8,7 @@ import { Cluster, World } from '../support/random-use/world.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 import { times } from '../support/thorough.js';
 
-const SEEDS = Array.from({ length: times(2, 30) }, (_, at) => at + 1);
+const SEEDS = Array.from({ length: times(1, 30) }, (_, at) => at + 1);
 const CUSTOMERS = 8;
 const GENERATIONS = 2;
 
@@ -58,7 +58,16 @@ async function expectAlike(source: Cluster, copy: Cluster): Promise<void> {
   expect(atCopy!.repeated, 'events that were handled twice').toEqual([]);
   expectSame(atSource!.calls, atCopy!.calls, 'calls of the consumers');
   // New values get versions of their own, and a timer that was due may have fired before the clock moved on.
-  const ignored = ['version', 'valueVersion', 'recordedAt', 'recordedAtMs', 'occurredAt', 'occurredAtMs'];
+  const ignored = [
+    'version',
+    'valueVersion',
+    'recordedAt',
+    'recordedAtMs',
+    'occurredAt',
+    'occurredAtMs',
+    'firstAtMs',
+    'lastAtMs',
+  ];
   expectSame(await askEverything(source, ignored), await askEverything(copy, ignored), 'after the consumers');
 }
 

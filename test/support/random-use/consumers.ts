@@ -88,7 +88,7 @@ export class Workers {
 
   private async isIdle(name: ConsumerName): Promise<boolean> {
     const status = (await this.cluster.client.consumers.list()).find((one) => one.name === name)!;
-    return status.appendsBehind + status.waiting + status.parked === 0;
+    return status.appendsBehind === 0 && (await this.keptBy(name))?.failures === 0;
   }
 
   private async keptBy(name: ConsumerName) {
