@@ -9,7 +9,7 @@ import { RingfoldError } from '../core/errors.js';
 import { FEATURE_LEVELS } from '../core/feature-levels.js';
 import { isSameRange, type KeyRange } from '../core/key-range.js';
 import { type ModelSummary, summaryOf } from '../core/model/model-summary.js';
-import { FORGOTTEN_MARK } from '../core/stream/history-marks.js';
+import { markOf } from '../core/stream/history-marks.js';
 import { Semaphore } from '../lib/semaphore.js';
 import { ByteBoundedCache } from '../partition/byte-bounded-cache.js';
 import { FoldCache } from '../partition/fold-cache.js';
@@ -19,7 +19,6 @@ import type { Partition, PartitionEnvironment } from '../partition/partition.js'
 import type { Membership } from '../ports/membership.js';
 import type { Metrics } from '../ports/metrics.js';
 import type { PeerTransport } from '../ports/peer-transport.js';
-import type { Random } from '../ports/random.js';
 import { AccountGate } from './access/account-gate.js';
 import { NodeAccounts } from './access/node-accounts.js';
 import { LocalMoments } from './backup/local-moments.js';
@@ -204,7 +203,7 @@ export class NodeWiring {
       onReplica: (group, replica) => this.noteReplica(group, replica),
       onChange: () => this.reconciler.noteChange(),
       onNews: (news) => this.spread.tell(news),
-      newMark: () => (this.featureLevel >= FEATURE_LEVELS.historyMarks ? newMark(random) : undefined),
+      newMark: () => (this.featureLevel >= FEATURE_LEVELS.historyMarks ? markOf(random.uuid()) : undefined),
       hasMissedSplit: (group) => this.splitter.hasMissed(group),
       observer: parts.observer,
     });
@@ -747,11 +746,4 @@ export class NodeWiring {
       stopping: this.stopping.signal,
     };
   }
-}
-
-/** A number of 48 bits that no other term has. */
-function newMark(random: Random): number {
-  // The first six bytes of a UUID are random throughout.
-  const drawn = Buffer.from(random.uuid()).readUIntBE(0, 6);
-  return Math.min(Math.max(drawn, 1), FORGOTTEN_MARK - 1);
 }

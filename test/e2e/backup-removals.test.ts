@@ -294,6 +294,40 @@ describe('the ledger', () => {
     }
   });
 
+  it('knows the second removal of a customer whom a restore has left out', async () => {
+    const source = await aCluster({ partitions: 1 });
+    await source.must('backup', at('monday'));
+    for (let count = 0; count < 30; count++) await source.client.values.put('ana', 'cart', count);
+    await source.client.remove('ana');
+    await source.must('backup', at('tuesday'));
+    const copy = await restoredFrom('monday');
+    await copy.client.values.put('ana', 'cart', 'second cart of ana');
+    await copy.must('backup', at('wednesday'));
+    await copy.client.remove('ana');
+    await copy.must('backup', at('thursday'));
+    expect(await (await restoredFrom('wednesday')).client.values.list('ana')).toEqual([]);
+    await scrub(copy);
+    expect(await filesWith(directory, 'cart of ana')).toEqual([]);
+  });
+
+  it('does not keep a restore from comparing the digests, before it writes', async () => {
+    const source = await afterRemoval();
+    const outside = join(await temporaryDirectory(), 'tuesday');
+    await source.client.append('ben', tagged('second tag of ben'));
+    await source.must('backup', outside, '--since', at('monday'));
+    await source.client.remove('cid');
+    await writeFile(at('list'), (await source.must('removals')).stdout);
+    await source.client.remove('ben');
+    await source.must('backup', at('wednesday'));
+    // The scrub cannot see the backup outside, which needs the first event of ben.
+    await scrub(source);
+    const copy = await aCluster();
+    expect((await copy.run('restore', outside, '--removals', at('list'))).stderr).toContain(
+      'does not add up',
+    );
+    expect(await statusOf(copy, 'ben')).toBe('not_found');
+  });
+
   it('of a restored cluster reaches the backups of its origin, unless that goes on', async () => {
     const source = await afterRemoval();
     await source.client.append('ben', tagged('lost tag of ben'));

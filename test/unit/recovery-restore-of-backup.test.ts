@@ -1,12 +1,15 @@
+import { join } from 'node:path';
 import { beforeAll, expect, it } from 'vitest';
 import type { RingfoldNode } from '../../src/node/node.js';
 import { CLUSTER_GROUP } from '../../src/node/partition-directory.js';
 import type { BackupRow } from '../../src/partition/backup/backup-rows.js';
 import { HurtStore, keysOf, verdictOf } from '../support/hurt-store.js';
 import { MemoryCluster } from '../support/memory-cluster.js';
+import { checkedRowsOf, runBackup } from '../support/node-backups.js';
 import { anyCall } from '../support/open-node.js';
 import { backupRowsOf, RestoreSteps } from '../support/restored-rows.js';
-import { anAppend, anOrder, aWrite, eventsOf, orderIdsOf } from '../support/store-requests.js';
+import { anAppend, anOrder, appendIdOf, aWrite, eventsOf, orderIdsOf } from '../support/store-requests.js';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 
 const HEALTHY = { healthy: true, lost: {} };
 let rows: BackupRow[];
@@ -50,4 +53,39 @@ it('keeps a restored store open when the record of its cluster is lost', async (
   await hurt.damage(record);
   await hurt.accept();
   await hurt.use(expectOrders);
+});
+
+it('refuses to continue a backup from before a recovery, which has the rows that were lost', async () => {
+  const [hurt, directory] = [new HurtStore(), await temporaryDirectory()];
+  const [before, after, next] = ['before', 'after', 'next'].map((name) => join(directory, name));
+  await hurt.use(async (node) => {
+    for (const orderId of ['a', 'b']) await node.store.append(anAppend('ida', [anOrder(orderId)]), anyCall);
+    await runBackup(node, [before!]);
+  });
+  await hurt.damage(keysOf('ida').commit(1));
+  await hurt.accept();
+  await hurt.use(async (node) => {
+    const { stderr } = await runBackup(node, [after!, '--since', before!]);
+    expect(stderr.replace(/\s+/g, ' ')).toMatch(/cannot be continued.*recovered/);
+    await runBackup(node, [after!]);
+  });
+  await hurt.use((node) => runBackup(node, [next!, '--since', after!]));
+  await checkedRowsOf(next!);
+});
+
+it('restores the backup of a store whose recovery has rebuilt a tombstone', async () => {
+  const [hurt, backup] = [new HurtStore(), join(await temporaryDirectory(), 'backup')];
+  const removed = anAppend('bob', [anOrder('gone')], { appendId: appendIdOf(1) });
+  await hurt.use(async ({ store, partitions }) => {
+    await store.append(removed, anyCall);
+    await store.remove({ customerId: 'bob' }, anyCall);
+    for (const partition of partitions) await partition.erase();
+  });
+  await hurt.damage(keysOf('bob').tombstone);
+  await hurt.accept();
+  await hurt.use((node) => runBackup(node, [backup]));
+  await new HurtStore().use(async (node) => {
+    await new RestoreSteps(node).all(await checkedRowsOf(backup));
+    expect(await node.store.append(removed, anyCall)).toMatchObject({ repeated: true });
+  });
 });

@@ -7,7 +7,8 @@ import {
   encodeFoldedState,
   encodeQuarantine,
 } from '../../src/codec/rows.js';
-import { INDEXES_SKIPPED, indexAfterJump } from '../../src/node/recovery/partition-recovery.js';
+import { INDEXES_SKIPPED } from '../../src/core/stream/history-marks.js';
+import { indexAfterJump } from '../../src/node/recovery/partition-recovery.js';
 import { RecoveryLog } from '../../src/node/recovery/recovery-log.js';
 import { FOUNDING_KEY } from '../../src/partition/keys.js';
 import { HurtStore, keysOf, verdictOf } from '../support/hurt-store.js';

@@ -51,7 +51,7 @@ export function eventsIn(parts: readonly BackupPart[]): number {
 
 function ofAnotherHistory({ directory }: Backup, cause?: RingfoldError): RingfoldError {
   const message =
-    `${directory} cannot be continued: the data was restored from a copy since then, and its history is another one. ` +
-    'Make a full backup, without --since';
+    `${directory} cannot be continued: the data was restored from a copy since then, or recovered, so its history is ` +
+    'another one. Make a full backup, without --since';
   return new RingfoldError('INVALID_ARGUMENT', message, { details: { cannotContinue: true }, cause });
 }

@@ -130,3 +130,8 @@ export function nextPartFile({ start, file }: BackupPart): string {
   const generation = Number(/\.(\d+)\.backup$/.exec(file)?.[1] ?? 0) + 1;
   return partFile(start).replace('.', `.${generation}.`);
 }
+
+/** Only a scrub gives a part another name. */
+export function isScrubbed({ manifest }: Backup): boolean {
+  return manifest.parts.some(({ start, file }) => file !== partFile(start));
+}

@@ -15,6 +15,7 @@ import { type RestoreOptions, restoreHistories } from './restore-histories.js';
 import { RestoreProgress } from './restore-progress.js';
 import { restoreRows } from './restore-rows.js';
 import { restoreTarget } from './restore-target.js';
+import { verifyRemainingRows } from './verify-backup.js';
 
 export interface ClusterRestoreOptions {
   until?: Date;
@@ -55,6 +56,10 @@ export async function restoreCluster(
   for (const backup of chain) for (const part of backup.manifest.parts) await checkPart(backup, part);
   const removals = await removalsToApply({ chain, file, ignoreLedger, isStreamed, signal: session.stopped });
   try {
+    // A restore of all rows compares their digests while it sends them.
+    const isInPart = removals.read !== undefined || untilMs !== undefined;
+    if (isInPart && chain[0]!.manifest.format === ROW_FORMAT)
+      await verifyRemainingRows({ chain, removals: removals.read?.() }, session.stopped);
     const lines = [...(untilMs === undefined ? [] : untilNotes(chain, untilMs)), ...removals.lines];
     for (const line of lines) await session.notes.prose(printable(line));
     const { read, isRemoved, digest: removalsDigest } = removals;

@@ -6,10 +6,12 @@ import { type BackupRow, compareRows } from '../../partition/backup/backup-rows.
 import { isNewSince } from '../../partition/backup/part-rows.js';
 import { type Digests, differingKinds, RowDigest, sumDigests } from '../../partition/backup/row-digest.js';
 import { join } from './files.js';
-import { type Backup, type BackupPart, ROW_FORMAT } from './manifest.js';
+import { type Backup, type BackupPart, isScrubbed, ROW_FORMAT } from './manifest.js';
+import type { MergeOptions } from './merged-histories.js';
 import { mergedRows } from './merged-rows.js';
 import { readKeepers, readPart, readRows } from './read-part.js';
 import { damaged } from './records.js';
+import { unlessStopped } from './removals/tombstones.js';
 
 const COUNTED = ['events', 'values', 'removals'] as const;
 
@@ -55,20 +57,58 @@ export async function verifyBackup(
 
 /** Checks that a chain of format 2 adds up to the rows that the cluster had at its last backup. @throws STORAGE_DAMAGED */
 export async function verifyChainDigests(chain: readonly Backup[], signal: AbortSignal): Promise<void> {
+  checkDigests(chain.at(-1)!, await digestsOf(chain, signal));
+}
+
+/**
+ * As `verifyChainDigests`, for a restore that leaves rows out. A backup that a scrub has missed counts rows that its base
+ * no longer has. It is accepted if no customer that the removals leave has lost an event or a value.
+ */
+export async function verifyRemainingRows(
+  { chain, removals }: Pick<MergeOptions, 'chain' | 'removals'>,
+  signal: AbortSignal,
+): Promise<void> {
+  const [last, found] = [chain.at(-1)!, await digestsOf(chain, signal)];
+  const mayHaveMissedScrub = chain.slice(0, -1).some(isScrubbed) && wrongKinds(last, found).length > 0;
+  if (mayHaveMissedScrub && (await isWhole(unlessStopped(mergedRows({ chain, removals }), signal)))) return;
+  checkDigests(last, found);
+}
+
+async function digestsOf(chain: readonly Backup[], signal: AbortSignal): Promise<Digests> {
   const digest = new RowDigest();
-  for await (const rows of mergedRows({ chain })) {
-    if (signal.aborted) throw new RingfoldError('CANCELLED', 'stopped while reading');
+  for await (const rows of unlessStopped(mergedRows({ chain }), signal))
     for (const row of rows) digest.add(row);
+  return digest.value;
+}
+
+/** Whether there are as many events and values as the customers' rows name. */
+async function isWhole(pages: AsyncIterable<readonly BackupRow[]>): Promise<boolean> {
+  let missing = 0;
+  for await (const rows of pages) {
+    for (const { kind, value } of rows) {
+      if (kind === 'commit') missing -= outlineOfCommit(value).eventCount;
+      if (kind === 'value') missing--;
+      if (kind !== 'customer') continue;
+      const { streams, values } = decodeCustomerRecord(value);
+      missing += streams.reduce(
+        (sum, head) => sum + head.lastRevision - head.firstRevision + 1,
+        values.length,
+      );
+    }
   }
-  checkDigests(chain.at(-1)!, digest.value);
+  return missing === 0;
+}
+
+function wrongKinds({ manifest }: Backup, found: Digests): string[] {
+  return differingKinds(sumDigests(manifest.parts.map(({ digests = {} }) => digests)), found);
 }
 
 /** Compares rows with the digests that the nodes took at the time of the backup. @throws STORAGE_DAMAGED */
-export function checkDigests({ directory, manifest }: Backup, found: Digests, consequence = ''): void {
-  const kinds = differingKinds(sumDigests(manifest.parts.map(({ digests = {} }) => digests)), found);
+export function checkDigests(backup: Backup, found: Digests, consequence = ''): void {
+  const kinds = wrongKinds(backup, found);
   if (kinds.length > 0)
     throw damaged(
-      directory,
+      backup.directory,
       `does not add up to what its manifest describes (rows of kind ${kinds.join(', ')})${consequence}`,
     );
 }

@@ -29,6 +29,18 @@ export const FORGOTTEN_MARK = 2 ** 48 - 1;
 /** In a cursor from a short checkpoint, which has room for the marks of a few partitions only. */
 export const OMITTED_MARK = 2 ** 48;
 
+/**
+ * How far a recovered partition's log jumps ahead. Subscribers may have seen lost commits with indexes above those that are
+ * left, and would take a new commit with such an index for one they know. No store loses so many without any later row.
+ */
+export const INDEXES_SKIPPED = 1_000_000;
+
+/** Returns a mark that no other term has. The first six bytes of a UUID are random throughout. */
+export function markOf(randomUuid: Uint8Array): number {
+  const drawn = Buffer.from(randomUuid).readUIntBE(0, 6);
+  return Math.min(Math.max(drawn, 1), FORGOTTEN_MARK - 1);
+}
+
 /** What has to change on disk when there are too many marks. */
 export interface ForgottenMarks {
   /** Its mark is the forgotten one from now on. */
@@ -69,6 +81,11 @@ export class HistoryMarks {
   /** Whether this history has the position. Of one that it has not reached yet nothing can be said. */
   has({ index, mark }: MarkedPosition): boolean {
     return mark !== FORGOTTEN_MARK && this.at(index) === mark;
+  }
+
+  /** A recovery leaves a mark at the index that it jumps to. One election in a million has such an index too. */
+  mayBeRecoveredAfter(index: number): boolean {
+    return this.marks.some(({ firstIndex }) => firstIndex > index && firstIndex % INDEXES_SKIPPED === 0);
   }
 
   /** How many begin at the index or before. */

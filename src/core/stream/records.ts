@@ -69,6 +69,9 @@ export interface RemovedStream {
   audit?: RemovalAudit;
 }
 
+/** After a recovery, it stands for removed streams whose type is lost. No stream has an empty type. */
+export const UNKNOWN_TYPE = '';
+
 export interface Tombstone {
   streams: readonly RemovedStream[];
   /** Streams that live, but for their oldest events: the state that these led to is in a row of its own. */
@@ -82,21 +85,6 @@ export interface Tombstone {
 /** The last removal of the whole customer took the values up to this version. 0: there was no such removal. */
 export function removedValueVersion(tombstone: Tombstone | undefined): number {
   return tombstone?.customerRemovedVersion ?? tombstone?.customerRemovedIndex ?? 0;
-}
-
-/**
- * Whether a removal has taken a value of a copy. A value that lives beside the removal's own tombstone was written after it,
- * whatever its version: `restore --customer` brings values back at their old versions.
- *
- * @param removedVersion the `removedValueVersion` of the removal
- * @param tombstone the customer's, in the copy that has the value
- */
-export function isValueRemoved(
-  version: number,
-  removedVersion: number,
-  tombstone: Tombstone | undefined,
-): boolean {
-  return version <= removedVersion && removedValueVersion(tombstone) < removedVersion;
 }
 
 /** Up to where the events of a stream are gone, whether somebody removed them or they were not retained. */

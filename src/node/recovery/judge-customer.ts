@@ -5,13 +5,11 @@ import {
   type RemovedStream,
   type StreamHead,
   type Tombstone,
+  UNKNOWN_TYPE,
   type ValueHead,
   valueVersionOf,
 } from '../../core/stream/records.js';
 import type { CustomerEvidence, FoundAppend, FoundCommit, FoundValue } from './customer-evidence.js';
-
-/** Stands for removed streams whose type is not known any more: no stream has an empty one. */
-const UNKNOWN_TYPE = '';
 
 /** Both ends included. */
 export type RevisionSpan = Pick<FoundCommit, 'firstRevision' | 'lastRevision'>;

@@ -1,4 +1,4 @@
-import { decodeReplicaState } from '../../codec/replica-rows.js';
+import { decodeReplicaState, encodeMark } from '../../codec/replica-rows.js';
 import {
   decodeApplied,
   decodeQuarantine,
@@ -11,6 +11,7 @@ import { HASH_SPACE_SIZE } from '../../core/hash.js';
 import type { KeyRange } from '../../core/key-range.js';
 import type { RecoveredPartition } from '../../core/recovery-report.js';
 import { cellOf, HASHED_KINDS, kindsWhere, type RowKind } from '../../core/row-kinds.js';
+import { INDEXES_SKIPPED } from '../../core/stream/history-marks.js';
 import { removedValueVersion } from '../../core/stream/records.js';
 import { NO_BYTES } from '../../lib/bytes.js';
 import { customerAddress, parseStreamKey, SlotKeys } from '../../partition/keys.js';
@@ -22,13 +23,6 @@ import { KeeperRecovery } from './keeper-recovery.js';
 import { mendCustomer } from './mend-customer.js';
 import { type Recovery, understood } from './recovery.js';
 import type { FoundReplica } from './store-layout.js';
-
-/**
- * How far a recovered partition's log jumps ahead. Commits that are lost had indexes above those that are left, and
- * subscribers may have seen them: a new commit with such an index would be taken for one they know. No store loses
- * so many without anything later being left of the partition.
- */
-export const INDEXES_SKIPPED = 1_000_000;
 
 /** Where a log goes on that had this index last. A multiple, so that the jump can be told from what is lost later. */
 export function indexAfterJump(highestIndex: number): number {
@@ -72,8 +66,11 @@ export class PartitionRecovery {
     this.highestIndex = Math.max(rows.range.value?.index ?? 0, rows.state.value?.logStart.index ?? 0);
   }
 
-  /** `isSuspect`: something is wrong with the store as a whole, so this partition may have lost what nothing tells of. */
-  async run(isSuspect: boolean): Promise<RecoveredPartition> {
+  /**
+   * @param isSuspect the store as a whole is damaged, so this partition may have lost rows without a trace
+   * @param mark is stored if the partition is mended, so that no earlier backup is continued
+   */
+  async run(isSuspect: boolean, mark: number | undefined): Promise<RecoveredPartition> {
     const { recovery, keys, number: partition } = this;
     const { log } = recovery;
     const before = { problems: log.problems, customers: recovery.customers, events: recovery.events };
@@ -108,7 +105,7 @@ export class PartitionRecovery {
       else log.damage(this.where, rows);
     }
     const isDamaged = log.problems > before.problems;
-    if (isDamaged || isSuspect) await this.mend(keepers);
+    if (isDamaged || isSuspect) await this.mend(keepers, mark);
     const mended = recovery.parts.acceptsLoss ? 'recovered' : 'damaged';
     return {
       partition,
@@ -236,7 +233,7 @@ export class PartitionRecovery {
     log.damage(this.where, `nothing but the place in the log is left of ${entries}`);
   }
 
-  private async mend(keepers: KeeperRecovery): Promise<void> {
+  private async mend(keepers: KeeperRecovery, mark: number | undefined): Promise<void> {
     const { recovery, keys } = this;
     await keepers.mend();
     // All of them: which ones were made from what is gone is not worth finding out.
@@ -256,7 +253,9 @@ export class PartitionRecovery {
     await this.mendVersions();
     recovery.delete(keys.quarantine());
     const term = (Math.floor(this.term / INDEXES_SKIPPED) + 1) * INDEXES_SKIPPED;
-    recovery.put(keys.applied(), encodeApplied({ index: indexAfterJump(this.highestIndex), term }));
+    const index = indexAfterJump(this.highestIndex);
+    recovery.put(keys.applied(), encodeApplied({ index, term }));
+    if (mark !== undefined) recovery.put(keys.mark(index), encodeMark(mark));
     await recovery.flush();
   }
 }

@@ -1,6 +1,8 @@
 import { encodeFounding, type Founding } from '../../codec/rows.js';
 import { RingfoldError } from '../../core/errors.js';
+import { FEATURE_LEVEL, FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { RecoveredPartition, RecoveryReport } from '../../core/recovery-report.js';
+import { markOf } from '../../core/stream/history-marks.js';
 import { shorten } from '../../lib/shorten.js';
 import { uuidText } from '../../lib/uuid.js';
 import { FOUNDING_KEY } from '../../partition/keys.js';
@@ -44,6 +46,7 @@ export async function recoverStore(options: StoreRecoveryOptions): Promise<Recov
   const isSuspect = log.problems > 0;
   if (founding !== undefined) await checkRaftRows(recovery, layout, standing);
   const restore = await finishedRestoreOf(recovery, layout);
+  const hasRowBackups = (layout.record?.featureLevel ?? FEATURE_LEVEL) >= FEATURE_LEVELS.rowBackups;
   const partitions: RecoveredPartition[] = [];
   for (const replica of layout.replicas) {
     const { group, place } = replica;
@@ -53,9 +56,8 @@ export async function recoverStore(options: StoreRecoveryOptions): Promise<Recov
     const { phase, restoreId, restoredAtIndex } = await restorationOf(recovery, replica);
     const isUnfinished = phase === 'filling' && restoreId !== restore?.restoreId;
     const restored = isUnfinished ? 'partly' : restoredAtIndex > 0 ? 'wholly' : undefined;
-    partitions.push(
-      await new PartitionRecovery(recovery, replica, layout.rangeSinceSplit(replica), restored).run(isUnsure),
-    );
+    const partition = new PartitionRecovery(recovery, replica, layout.rangeSinceSplit(replica), restored);
+    partitions.push(await partition.run(isUnsure, hasRowBackups ? markOf(options.random.uuid()) : undefined));
   }
   if (standing === 'member' && log.problems > 0) {
     if (acceptsLoss) throw refusal(layout);

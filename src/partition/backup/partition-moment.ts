@@ -57,8 +57,7 @@ export class PartitionMoment {
   /** @throws INVALID_ARGUMENT when `since` is no position of this history, STORAGE_DAMAGED */
   async *read(since: MarkedPosition | undefined, digestsOnly: boolean): AsyncIterable<BackupItem> {
     this.isRead = true;
-    if (since !== undefined && (since.index > this.position.index || !this.marks.has(since)))
-      throw notOfThisHistory(this.partition.number);
+    if (since !== undefined && !this.canContinue(since)) throw notOfThisHistory(this.partition.number);
     const part = new PartRows(
       this.position.start,
       digestsOnly ? Number.POSITIVE_INFINITY : (since?.index ?? -1),
@@ -79,6 +78,12 @@ export class PartitionMoment {
     if (this.isClosed) throw new RingfoldError('UNAVAILABLE', 'the backup was ended while a part was read');
     const { digest, firstEventAtMs } = part;
     yield { kind: 'summary', marks: this.marks.all, ...this.counters, digests: digest.value, firstEventAtMs };
+  }
+
+  /** An incremental part cannot say which earlier rows a recovery has lost or rebuilt. */
+  private canContinue(since: MarkedPosition): boolean {
+    const { marks, position } = this;
+    return since.index <= position.index && marks.has(since) && !marks.mayBeRecoveredAfter(since.index);
   }
 
   /** Never rejects. */

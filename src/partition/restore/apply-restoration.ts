@@ -1,5 +1,8 @@
+import { decodeTombstone } from '../../codec/rows.js';
 import { RingfoldError } from '../../core/errors.js';
-import type { RestorationEntry } from '../../core/stream/log-entry.js';
+import { ROW_KINDS } from '../../core/row-kinds.js';
+import type { RestorationEntry, RestoredRow } from '../../core/stream/log-entry.js';
+import { removedValueVersion } from '../../core/stream/records.js';
 import type { RowBatch } from '../../ports/storage.js';
 import type { CustomerRows } from '../customer-rows.js';
 import { applyRestoredSet } from '../keepers/apply-set.js';
@@ -52,6 +55,7 @@ export function applyRestoration(
     }
     case 'rows':
       if (phase !== 'filling') return { kind: 'refused', error: notBegun() };
+      rows.versions.raise(batch, index, highestRemovedVersion(step.rows));
       rows.putRestored(batch, step.rows);
       break;
     case 'keepers':
@@ -68,6 +72,18 @@ export function applyRestoration(
       break;
   }
   return { kind: 'restoration', index };
+}
+
+/**
+ * A removal from the ledger, or from a scrub, is newer than the backup and its versions. Later versions must be above it,
+ * or the customer's next removal would pass for one that is known.
+ */
+function highestRemovedVersion(rows: readonly RestoredRow[]): number {
+  let highest = 0;
+  for (const { key, value } of rows)
+    if (key[1] === ROW_KINDS.tombstone)
+      highest = Math.max(highest, removedValueVersion(decodeTombstone(value)));
+  return highest;
 }
 
 export function otherRestore(): RingfoldError {

@@ -12,7 +12,7 @@ import { APPEND_ID_BYTES } from '../../core/limits.js';
 import type { Model } from '../../core/model/model.js';
 import { checkAggregateType, checkCustomerId, checkEventType, checkValueName } from '../../core/names.js';
 import type { RestoredRow } from '../../core/stream/log-entry.js';
-import type { RemovedStream } from '../../core/stream/records.js';
+import { type RemovedStream, removedValueVersion, UNKNOWN_TYPE } from '../../core/stream/records.js';
 import { NO_BYTES, utf8Text } from '../../lib/bytes.js';
 import { type BackupRow, type BackupRowKind, storeKeyOf, unpackRows } from '../backup/backup-rows.js';
 import { stampRow } from '../backup/stamp-row.js';
@@ -104,8 +104,13 @@ class RowBuilder implements Record<BackupRowKind, (key: Buffer, value: Uint8Arra
 
   tombstone(key: Buffer, value: Uint8Array): void {
     check(key.length === DIGEST_KEY_BYTES, 'a tombstone has a wrong key');
-    const { streams, cuts = [] } = decodeTombstone(value);
-    for (const stream of [...streams, ...cuts]) checkStream(stream);
+    const tombstone = decodeTombstone(value);
+    const { streams, cuts = [] } = tombstone;
+    for (const stream of [...streams, ...cuts]) {
+      if (stream.aggregateType !== UNKNOWN_TYPE) checkAggregateType(stream.aggregateType);
+      checkEnd(stream);
+    }
+    checkNumbers(removedValueVersion(tombstone));
   }
 
   customer(key: Buffer, value: Uint8Array): void {
@@ -113,7 +118,8 @@ class RowBuilder implements Record<BackupRowKind, (key: Buffer, value: Uint8Arra
     check(key.equals(this.options.keys.customer(address)), 'a customer has a wrong key');
     const { streams, values } = decodeCustomerRecord(value);
     for (const stream of streams) {
-      checkStream(stream);
+      checkAggregateType(stream.aggregateType);
+      checkEnd(stream);
       check(stream.firstRevision <= stream.lastRevision, 'a stream ends before it begins');
     }
     for (const { name, version, expiresAtMs } of values) {
@@ -127,7 +133,8 @@ class RowBuilder implements Record<BackupRowKind, (key: Buffer, value: Uint8Arra
     const { address, name: aggregateType } = placeOf(key);
     check(key.equals(keys.cut(address, aggregateType)), 'a state has a wrong key');
     const { revision, stateVersion, recordedAtMs, state } = decodeFoldedState(value);
-    checkStream({ aggregateType, lastRevision: revision, lastRecordedAtMs: recordedAtMs });
+    checkAggregateType(aggregateType);
+    checkEnd({ lastRevision: revision, lastRecordedAtMs: recordedAtMs });
     JSON.parse(utf8Text(state));
     checkCutVersion({ aggregateType, stateVersion }, model);
     this.rows.push({ key: keys.cutVersion(aggregateType, stateVersion), value: NO_BYTES });
@@ -190,8 +197,7 @@ function addressOf(parts: { space: string; customerId: string } | undefined, key
   return customerAddress('', parts.customerId, hash);
 }
 
-function checkStream({ aggregateType, lastRevision, lastRecordedAtMs, audit }: Omit<RemovedStream, 'index'>) {
-  checkAggregateType(aggregateType);
+function checkEnd({ lastRevision, lastRecordedAtMs, audit }: Omit<RemovedStream, 'aggregateType' | 'index'>) {
   checkNumbers(lastRevision);
   checkTime(lastRecordedAtMs);
   checkTime(audit?.atMs ?? 0);

@@ -9,7 +9,7 @@ import { mergedHistories } from '../merged-histories.js';
 import { mergedRows } from '../merged-rows.js';
 import { HashLookup, type RemovedCustomer, type RemovedCustomers } from './removal.js';
 import type { Kept } from './scratch.js';
-import { checkNotStopped } from './tombstones.js';
+import { unlessStopped } from './tombstones.js';
 
 /** Selects the customers of whom a restore of the chain would bring back removed events or values. */
 export async function* affectedCustomers(
@@ -18,15 +18,13 @@ export async function* affectedCustomers(
   signal: AbortSignal,
 ): AsyncGenerator<RemovedCustomer> {
   if (removed.isEmpty) return;
-  const pages = async function* <Page>(source: AsyncIterable<Page>) {
-    for await (const page of source) {
-      checkNotStopped(signal);
-      yield page;
-    }
-  };
   yield* chain.at(-1)!.manifest.format === HISTORY_FORMAT
-    ? affectedInHistories(pages(mergedHistories({ chain })), new HashLookup(removed), takesFromHistory)
-    : affectedInRows(pages(mergedRows({ chain })), removed);
+    ? affectedInHistories(
+        unlessStopped(mergedHistories({ chain }), signal),
+        new HashLookup(removed),
+        takesFromHistory,
+      )
+    : affectedInRows(unlessStopped(mergedRows({ chain }), signal), removed);
 }
 
 export function affectedInRows(

@@ -1,7 +1,7 @@
 import { decodeTombstone } from '../../../codec/rows.js';
 import type { CustomerHistory } from '../../../core/customer-store.js';
 import { RingfoldError } from '../../../core/errors.js';
-import { removedValueVersion } from '../../../core/stream/records.js';
+import { removedValueVersion, UNKNOWN_TYPE } from '../../../core/stream/records.js';
 import type { BackupRow } from '../../../partition/backup/backup-rows.js';
 import { digestOfRow } from '../customer-heads.js';
 import { type Backup, type BackupPart, HISTORY_FORMAT } from '../manifest.js';
@@ -18,10 +18,8 @@ export async function* removalsIn(backup: Backup, signal: AbortSignal): AsyncGen
       continue;
     }
     if (part.digests !== undefined && part.digests.tombstone === undefined) continue;
-    for await (const rows of readRows(backup, part)) {
-      checkNotStopped(signal);
+    for await (const rows of unlessStopped(readRows(backup, part), signal))
       for (const row of rows) if (row.kind === 'tombstone') yield* removalsOfRow(row, part);
-    }
   }
 }
 
@@ -44,7 +42,8 @@ export async function removalsInChain(
 export function removalsOfRow(row: BackupRow, part: BackupPart): RemovedCustomer[] {
   const tombstone = decodeTombstone(row.value);
   const seenAtMs = Date.parse(part.takenAt);
-  const streams = tombstone.streams.map(({ aggregateType, lastRevision, lastRecordedAtMs, audit }) => ({
+  const named = tombstone.streams.filter(({ aggregateType }) => aggregateType !== UNKNOWN_TYPE);
+  const streams = named.map(({ aggregateType, lastRevision, lastRecordedAtMs, audit }) => ({
     ...{ aggregate: aggregateType, lastRevision, lastRecordedAtMs, ...(audit && { audit }) },
     ...{ removedAtMs: audit?.atMs ?? seenAtMs, seenAtMs },
   }));
@@ -64,9 +63,16 @@ export async function* historiesIn(
   part: BackupPart,
   signal: AbortSignal,
 ): AsyncGenerator<CustomerHistory> {
-  for await (const histories of readPart(backup, part)) {
+  for await (const histories of unlessStopped(readPart(backup, part), signal)) yield* histories;
+}
+
+export async function* unlessStopped<Page>(
+  pages: AsyncIterable<Page>,
+  signal: AbortSignal,
+): AsyncGenerator<Page> {
+  for await (const page of pages) {
     checkNotStopped(signal);
-    yield* histories;
+    yield page;
   }
 }
 
