@@ -20,6 +20,7 @@ import { anyCall, openTestNode } from '../support/open-node.js';
 import { startRealNode } from '../support/real-node.js';
 import { anAppend, anEvent } from '../support/store-requests.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
+import { waitUntil } from '../support/wait-until.js';
 
 const tagged = (tag: string) => ({ type: 'tagged', data: { tag } });
 const GUESTS = Array.from({ length: 30 }, (_, at) => `guest-${at}`);
@@ -77,7 +78,8 @@ beforeAll(async () => {
   backups = { open: join(root, 'open', 'b'), guarded: join(root, 'guarded', 'b') };
   await source.command(['backup', backups.open]);
   const ops = await source.grant('ops', '--operate');
-  const granted = await source.command(['access', 'grant', 'shop', '--read', 'customer'], { token: ops });
+  const rights = ['--read', 'customer', '--consumer', 'mails'];
+  const granted = await source.command(['access', 'grant', 'shop', ...rights], { token: ops });
   tokens = { ops, shop: granted.stdout.trim() };
   await source.command(['backup', backups.guarded], { token: ops });
 });
@@ -101,6 +103,22 @@ describe('the accounts of a backup', () => {
     expect((await command(list, options)).stdout).toBe((await source.command(list, options)).stdout);
     // Only the finished restore is answered without a token.
     expect((await command(['restore', backups.open])).stderr).toContain('no token was sent');
+  });
+
+  it('let a worker go on that has waited for events since before the restore', async () => {
+    const { command, clientWith } = await target();
+    const seen = new Set<string>();
+    let report!: (customerId: string) => void;
+    const allSeen = new Promise<void>((resolve) => {
+      report = (customerId) => void (seen.add(customerId).size === GUESTS.length - 1 && resolve());
+    });
+    const worker = clientWith(tokens.shop).consume('mails', { from: 'beginning' }, (event) =>
+      report(event.customerId),
+    );
+    await waitUntil(async () => (await clientWith().consumers.list()).length === 1, 'the worker');
+    expect((await command(['restore', backups.guarded])).exitCode).toBe(0);
+    await Promise.race([allSeen, worker.closed]);
+    await worker.close();
   });
 
   it('stay out of a cluster that has its own, where a restore needs an operator', async () => {

@@ -32,7 +32,8 @@ export interface Gate {
   watch(credentials: Credentials, end: (reason: RingfoldError) => void): () => void;
   /**
    * Undefined: access control is off.
-   * @throws UNAUTHENTICATED when there is no such account any more; UNAVAILABLE while the node is joining
+   * @throws UNAUTHENTICATED when there is no such account any more; UNAVAILABLE while the node is joining, and for a
+   * call that was admitted before access control was turned on
    */
   rightsOf(principal: string): Rights | undefined;
 }

@@ -119,7 +119,10 @@ export class AccountGate implements Gate {
     if (this.callers.size === 0) return undefined;
     const caller = this.callers.get(principal);
     if (caller !== undefined) return caller;
-    throw unauthenticated(principal === ANONYMOUS ? NO_TOKEN : `account '${principal}' was revoked`);
+    // The call was admitted before there were accounts, so its credentials were not read. Those of its retry are.
+    if (principal === ANONYMOUS)
+      throw new RingfoldError('UNAVAILABLE', 'access control was turned on during this call; try again');
+    throw unauthenticated(`account '${principal}' was revoked`);
   }
 
   private passOf(credentials: Credentials): Pass | RingfoldError {
@@ -127,7 +130,7 @@ export class AccountGate implements Gate {
     const { authorization } = credentials;
     if (authorization !== undefined) return this.passOfToken(authorization);
     const { commonName } = credentials;
-    if (commonName === undefined) return unauthenticated(NO_TOKEN);
+    if (commonName === undefined) return unauthenticated('this cluster has accounts, and no token was sent');
     const unknown = `no token was sent, and no account has the certificate of ${JSON.stringify(commonName)}`;
     return this.byCommonName.get(commonName) ?? unauthenticated(unknown);
   }
@@ -159,8 +162,6 @@ export class AccountGate implements Gate {
     );
   }
 }
-
-const NO_TOKEN = 'this cluster has accounts, and no token was sent';
 
 function unauthenticated(message: string): RingfoldError {
   return new RingfoldError('UNAUTHENTICATED', message);
