@@ -343,6 +343,7 @@ describe.skipIf(MINIO_PATH === undefined)('S3', () => {
 
     it('a missing bucket, also at the start of --every', async () => {
       await expectError(EXIT.invalid, /has no bucket missing\. Create it/, 's3://missing/shop');
+      await expectError(EXIT.invalid, /does not accept my as the name of a bucket/, 's3://my/shop');
       expect(await runOn(shop, ['backup', 's3://missing', '--every', '1h'])).toMatchObject({
         exitCode: EXIT.invalid,
       });

@@ -101,6 +101,12 @@ function explain(error: Thrown, bucket: string, server: S3Server, attempts: numb
       'INVALID_CONFIGURATION',
       `${store} has no bucket ${bucket}. Create it, or check the name and AWS_ENDPOINT_URL`,
     ];
+  if (name === 'InvalidBucketName')
+    return [
+      'INVALID_CONFIGURATION',
+      `${store} does not accept ${bucket} as the name of a bucket. Write s3://BUCKET/PREFIX, with 3 to 63 lower-case ` +
+        'letters, digits, dots or hyphens for BUCKET',
+    ];
   const region = error.Region ?? error.$response?.headers?.['x-amz-bucket-region'];
   if (status === 301 || name === 'AuthorizationHeaderMalformed' || name === 'InvalidRegion') {
     const remedy =
