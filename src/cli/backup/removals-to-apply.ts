@@ -195,6 +195,7 @@ async function broughtBackText(
   signal: AbortSignal,
 ): Promise<string> {
   const count = await countOf(affectedCustomers(chain, ignored, signal));
+  if (count === 0) return '--ignore-ledger changes nothing: this backup has no data that the ledger removes.';
   return `--ignore-ledger brings back the data of ${counted(count, 'removed customer')}.`;
 }
 
