@@ -37,7 +37,7 @@ export const INDEXES_SKIPPED = 1_000_000;
 
 /** Returns a mark that no other term has. The first six bytes of a UUID are random throughout. */
 export function markOf(randomUuid: Uint8Array): number {
-  const drawn = Buffer.from(randomUuid).readUIntBE(0, 6);
+  const drawn = randomUuid.subarray(0, 6).reduce((sum, byte) => sum * 256 + byte, 0);
   return Math.min(Math.max(drawn, 1), FORGOTTEN_MARK - 1);
 }
 
