@@ -1,4 +1,4 @@
-import { cp, readdir, readFile, rm, symlink, writeFile } from 'node:fs/promises';
+import { cp, readdir, readFile, rename, rm, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { diskStore } from '../../src/cli/backup/disk-store.js';
@@ -325,7 +325,11 @@ describe('the ledger', () => {
     expect((await copy.run('restore', outside, '--removals', at('list'))).stderr).toContain(
       'does not add up',
     );
+    expect((await copy.run('restore', outside)).stderr).toContain('move it beside that base');
     expect(await statusOf(copy, 'ben')).toBe('not_found');
+    await rename(outside, at('tuesday'));
+    await copy.must('restore', at('tuesday'));
+    expect(await statusOf(copy, 'ben')).toBe('removed');
   });
 
   it('of a restored cluster reaches the backups of its origin, unless that goes on', async () => {

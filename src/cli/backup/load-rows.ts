@@ -22,6 +22,8 @@ export interface LoadOptions {
   /** What is to stay out, from its beginning each time. */
   removals?: (() => AsyncIterable<CustomerHistory>) | undefined;
   untilMs?: number | undefined;
+  /** The caller has compared the digests. It must do so if rows are left out. */
+  isVerified?: boolean;
   rate?: ByteRate;
   callOptions: CallOptions;
   /** @param share of the customers that are done, from 0 to 1 */
@@ -47,8 +49,7 @@ export async function loadRows(options: LoadOptions): Promise<RestoredTotals> {
     await takeStep(options, { kind: 'rows', restoreId, hash, rows, sourceIndexBase: source.indexBase });
   });
   const totals = noTotals();
-  // The manifest describes the backup as it is, so it says nothing about one that is restored in part.
-  const digest = removals === undefined && untilMs === undefined ? new RowDigest() : undefined;
+  const digest = options.isVerified ? undefined : new RowDigest();
   for await (const rows of mergedRows({ chain, removals: removals?.(), untilMs })) {
     let sizeBytes = 0;
     for (const row of rows) {

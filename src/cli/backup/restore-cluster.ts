@@ -7,8 +7,9 @@ import { startProgress } from '../output/progress.js';
 import type { Session } from '../session.js';
 import { ByteRate } from './byte-rate.js';
 import { checkUntil, untilNotes } from './check-until.js';
+import { absolute, parentOf } from './files.js';
 import { noTotals, type RestoredTotals } from './history-writer.js';
-import { type Backup, ROW_FORMAT } from './manifest.js';
+import { type Backup, isScrubbed, ROW_FORMAT } from './manifest.js';
 import { checkPart } from './read-part.js';
 import { removalsToApply } from './removals-to-apply.js';
 import { type RestoreOptions, restoreHistories } from './restore-histories.js';
@@ -29,6 +30,7 @@ export interface ClusterRestoreOptions {
 interface Selection extends Pick<RestoreOptions, 'chain' | 'untilMs' | 'removals' | 'rate'> {
   readonly removalsDigest: string | null;
   readonly isRemoved: IsRemoved;
+  readonly isVerified: boolean;
 }
 
 interface Restored {
@@ -56,19 +58,33 @@ export async function restoreCluster(
   for (const backup of chain) for (const part of backup.manifest.parts) await checkPart(backup, part);
   const removals = await removalsToApply({ chain, file, ignoreLedger, isStreamed, signal: session.stopped });
   try {
-    // A restore of all rows compares their digests while it sends them.
-    const isInPart = removals.read !== undefined || untilMs !== undefined;
-    if (isInPart && chain[0]!.manifest.format === ROW_FORMAT)
-      await verifyRemainingRows({ chain, removals: removals.read?.() }, session.stopped);
+    const isVerified = mustVerifyFirst(chain, removals.read !== undefined || untilMs !== undefined);
+    if (isVerified) await verifyRemainingRows({ chain, removals: removals.read?.() }, session.stopped);
     const lines = [...(untilMs === undefined ? [] : untilNotes(chain, untilMs)), ...removals.lines];
     for (const line of lines) await session.notes.prose(printable(line));
     const { read, isRemoved, digest: removalsDigest } = removals;
-    const selection = { chain, untilMs, removals: read, isRemoved, removalsDigest, rate: new ByteRate(rate) };
+    const selection = {
+      chain,
+      untilMs,
+      removals: read,
+      isRemoved,
+      removalsDigest,
+      isVerified,
+      rate: new ByteRate(rate),
+    };
     const restored = await session.withClient((client) => restoreWithProgress(session, client, selection));
     await report(session, chain.at(-1)!, restored, performance.now() - startMs);
   } finally {
     await removals.close();
   }
+}
+
+/** Other restores compare the digests while they send the rows. A scrub cannot see a backup outside its repository. */
+function mustVerifyFirst(chain: readonly Backup[], leavesRowsOut: boolean): boolean {
+  const last = chain.at(-1)!;
+  const repositoryOf = ({ directory }: Backup) => absolute(parentOf(directory));
+  const isScrubbedElsewhere = (base: Backup) => isScrubbed(base) && repositoryOf(base) !== repositoryOf(last);
+  return last.manifest.format === ROW_FORMAT && (leavesRowsOut || chain.some(isScrubbedElsewhere));
 }
 
 async function restoreWithProgress(session: Session, client: Client, what: Selection): Promise<Restored> {

@@ -15,6 +15,9 @@ import { unlessStopped } from './removals/tombstones.js';
 
 const COUNTED = ['events', 'values', 'removals'] as const;
 
+const MISSED_SCRUB_ADVICE =
+  '. If a scrub of its base has missed it, move it beside that base and restore it from there';
+
 type Counts = Record<(typeof COUNTED)[number], number>;
 
 export interface BackupContents extends Counts {
@@ -61,7 +64,7 @@ export async function verifyChainDigests(chain: readonly Backup[], signal: Abort
 }
 
 /**
- * As `verifyChainDigests`, for a restore that leaves rows out. A backup that a scrub has missed counts rows that its base
+ * As `verifyChainDigests`, before a restore. A backup that a scrub has missed counts rows that its base
  * no longer has. It is accepted if no customer that the removals leave has lost an event or a value.
  */
 export async function verifyRemainingRows(
@@ -71,7 +74,7 @@ export async function verifyRemainingRows(
   const [last, found] = [chain.at(-1)!, await digestsOf(chain, signal)];
   const mayHaveMissedScrub = chain.slice(0, -1).some(isScrubbed) && wrongKinds(last, found).length > 0;
   if (mayHaveMissedScrub && (await isWhole(unlessStopped(mergedRows({ chain, removals }), signal)))) return;
-  checkDigests(last, found);
+  checkDigests(last, found, mayHaveMissedScrub ? MISSED_SCRUB_ADVICE : '');
 }
 
 async function digestsOf(chain: readonly Backup[], signal: AbortSignal): Promise<Digests> {
