@@ -156,6 +156,8 @@ describe('a restore that is killed', () => {
       expect(first.stderr).toContain('Run the same command again');
       if (kind !== 'finish') {
         await expect(clientWith().get('guest-1', { deadlineMs: 190 })).rejects.toThrow('run the same');
+        const search = clientWith().find('tag', 'a', { deadlineMs: 190 });
+        await expect(search.toArray()).rejects.toThrow('run the same');
         const { stdout: status, exitCode } = await command(['status']);
         expect([exitCode, status]).toEqual([EXIT.degraded, expect.stringContaining('is being restored')]);
         expect((await command(['restore', backups.open])).stderr).toContain('another restore');

@@ -261,7 +261,9 @@ export class KeyQueries implements CustomerQueries {
           } catch (thrown) {
             const error = hurtCopyError(thrown, () => own.every(hasOtherReplicas));
             const isOver = clock.monotonicMs() >= untilMs || context.signal?.aborted === true;
-            if (!error.retryable || error.details.isBeingBuilt !== undefined || isOver) throw error;
+            const { isBeingBuilt, isBeingRestored } = error.details;
+            const takesLong = isBeingBuilt !== undefined || isBeingRestored !== undefined;
+            if (!error.retryable || takesLong || isOver) throw error;
             return own.map((partition) => map.ranges[partition]!);
           }
         }),
