@@ -1,7 +1,7 @@
 import { spawnSync } from 'node:child_process';
 import { mkdir, readdir, readFile, rename, rm, truncate, utimes, writeFile } from 'node:fs/promises';
 import { basename, join } from 'node:path';
-import { afterAll, beforeAll, beforeEach, describe, expect, it, vi } from 'vitest';
+import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { DirectoryTarget } from '../../src/cli/backup/backup-target.js';
 import { diskStore } from '../../src/cli/backup/disk-store.js';
 import { Lock, type LockKind } from '../../src/cli/backup/lock.js';
@@ -101,6 +101,21 @@ describe('--keep', () => {
     expect(stderr).toMatch(/WARNING: the cluster is another one than before.*restore that backup/);
     expect(await backupsIn(repository)).toEqual([...last, made]);
     await expectRestorable(last[1]);
+    // The newest backup is the empty one, which nobody wants to restore.
+    const advice = (await run(['restore', repository])).stderr;
+    expect(advice).toContain('3 backups of 2 clusters');
+    expect(advice).not.toContain(made);
+  });
+
+  it('does not warn of a cluster that was restored from the previous one', async () => {
+    const [last] = await aChain(10);
+    const restored = await startRealNode({ partitions: 1 });
+    onTestFinished(() => restored.stop());
+    await runOn(restored, ['restore', last]);
+    const { made, stderr } = await runOneRound(restored, repository, '--keep', '1s');
+    expect(stderr).toContain('was restored from');
+    expect(stderr).not.toContain('WARNING');
+    expect(await backupsIn(repository)).toEqual([last, made]);
   });
 
   it.each(DAMAGES.slice(0, -1))('keeps an older chain if the base of the last one %s', async (_, damage) => {

@@ -107,12 +107,13 @@ class Schedule {
     }
     const regular = repository.backups.filter((backup) => isRegular(backup.directory));
     const newest = regular.findLast(({ manifest }) => manifest.clusterId === clusterId);
-    await this.#reportOtherCluster(this.#previous ?? regular.at(-1), clusterId);
+    const previous = this.#previous ?? regular.at(-1);
     if (newest !== undefined && (await this.#isRecent(newest))) return startOf(newest) + everyMs;
     const made = await this.#backUp(
       newest && (await this.#canContinue(repository, newest)) ? newest : undefined,
     );
     this.#previous = made;
+    if (previous !== undefined) await this.#reportOtherCluster(previous, made);
     await this.#reportingFailure('old backups stay', () => this.#cleanUp(made, lock));
     return startedAtMs + everyMs;
   }
@@ -136,8 +137,13 @@ class Schedule {
     return true;
   }
 
-  async #reportOtherCluster(previous: Backup | undefined, clusterId: string): Promise<void> {
-    if (previous === undefined || previous.manifest.clusterId === clusterId) return;
+  async #reportOtherCluster(previous: Backup, made: Backup): Promise<void> {
+    const { clusterId, origins = [] } = made.manifest;
+    if (previous.manifest.clusterId === clusterId) return;
+    if (origins.some((origin) => origin.clusterId === previous.manifest.clusterId))
+      return await this.#note(
+        `the cluster was restored from the previous one. --keep never deletes that one's last chain, which ends with ${previous.directory}`,
+      );
     await this.#note(
       `WARNING: the cluster is another one than before: ${clusterId}, and ${previous.directory} is a backup of ` +
         `${previous.manifest.clusterId}. If a node has lost its data, restore that backup into a new cluster. ` +

@@ -81,7 +81,12 @@ async function reasonForNone(directory: string): Promise<string> {
   const { backups } = await readRepository(directory);
   const newest = backups.at(-1);
   if (newest === undefined) return `it has no ${MANIFEST_FILE}, so it is no backup`;
-  return `it contains ${counted(backups.length, 'backup')}. Name the directory of one; the newest is ${newest.directory}`;
+  const contents = `it contains ${counted(backups.length, 'backup')}`;
+  const clusterCount = new Set(backups.map(({ manifest }) => manifest.clusterId)).size;
+  // The newest backup may then be that of a node that has lost its data.
+  if (clusterCount > 1)
+    return `${contents} of ${clusterCount} clusters. Name the directory of one; \`ringfold backup list\` shows them`;
+  return `${contents}. Name the directory of one; the newest is ${newest.directory}`;
 }
 
 /** Returns the reference by which a backup in `directory` finds its base. */
