@@ -92,6 +92,17 @@ describe('ringfold restore --customer', () => {
     expect(await copy.client.append('ida', tagged('late'), late)).toMatchObject({ repeated: false });
   });
 
+  it('brings back a removed customer who had only a value, also below feature level 7', async () => {
+    stayAtFeatureLevel(6);
+    const { client, ringfold, cart } = await start();
+    const backup = join(await temporaryDirectory(), 'one');
+    await client.values.put('ida', 'cart', 'tea');
+    await ringfold(['backup', backup]);
+    await client.remove('ida');
+    expect(await ringfold(['restore', backup, '--customer', 'ida'])).toContain('1 value restored');
+    expect(await cart()).toMatchObject({ value: 'tea' });
+  });
+
   it('undoes a removal for later backups too, until a scrub has erased the customer', async () => {
     const { client, ringfold, cart, at, repository, before } = await startWithIda();
     await ringfold(['backup', at('one')]);

@@ -67,12 +67,12 @@ export async function restoreCustomer(options: RestoreCustomerOptions): Promise<
   }
   await writer.flush();
   const keepsVersions = (await client.featureLevel(callOptions)) >= FEATURE_LEVELS.keptVersions;
-  // An older cluster gives new versions. It takes a removed value only if it seems newer than the removal.
+  // Before the upgrade, values get new versions. An older node takes a removed one only if it seems newer than the removal.
   const version = Date.now();
   for await (const { values = [], ...history } of historiesOf(options)) {
     if (values.length === 0) continue;
     const revived = keepsVersions ? values : values.map((value) => ({ ...value, version }));
-    await writer.add({ ...history, values: revived, revivesValues: keepsVersions });
+    await writer.add({ ...history, values: revived, revivesValues: true });
   }
   await writer.flush();
   for await (const history of rowsOf(options)?.appendIds() ?? []) await writer.add(history);
