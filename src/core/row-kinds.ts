@@ -32,7 +32,7 @@ const TABLE = {
   erasure:       [0x25, 'customer',  'hash',   'stays',   'divided', 'sent',  'judged',    'ignored',  'none'],
   tombstone:     [0x24, 'customer',  'hash',   'stays',   'divided', 'sent',  'judged',    'ignored',  'held'],
   customer:      [0x21, 'customer',  'hash',   'updated', 'divided', 'sent',  'judged',    'measured', 'held'],
-  cut:           [0x29, 'customer',  'hash',   'stream',  'divided', 'sent',  'kept',      'ignored',  'held'],
+  cut:           [0x29, 'customer',  'hash',   'stream',  'divided', 'sent',  'judged',    'ignored',  'held'],
   value:         [0x26, 'customer',  'hash',   'values',  'divided', 'sent',  'judged',    'measured', 'held'],
   commit:        [0x20, 'customer',  'hash',   'stream',  'divided', 'sent',  'judged',    'measured', 'held'],
   appendId:      [0x23, 'customer',  'hash',   'stays',   'divided', 'sent',  'judged',    'measured', 'held'],

@@ -1,7 +1,9 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { customerHash } from '../../src/core/hash.js';
 import { createModel, defineAggregate, z } from '../../src/core/model/index.js';
+import { NO_BYTES } from '../../src/lib/bytes.js';
 import { customerAddress } from '../../src/partition/keys.js';
+import { collect } from '../support/collect.js';
 import { HurtStore, keysOf, verdictOf } from '../support/hurt-store.js';
 import { anyCall } from '../support/open-node.js';
 import { anAppend, anEvent, appendIdOf, eventsOf, stateOf } from '../support/store-requests.js';
@@ -49,6 +51,16 @@ describe('a stream without its oldest events', () => {
     await hurt.accept();
     expect([await count(), await firstRevision()]).toEqual([40, 20]);
     expect(await hurt.look()).toMatchObject(healthy);
+  });
+
+  it('does not count as removed after the loss of its tombstone', async () => {
+    await hurt.lose(ada.tombstone);
+    await hurt.accept();
+    const removals = await hurt.use(async ({ store }) => {
+      const pieces = await collect(store.export({ after: NO_BYTES }, anyCall));
+      return pieces.flatMap(({ customers }) => customers.flatMap((history) => history.removals));
+    });
+    expect(removals).toEqual([]);
   });
 
   it('counts what is left when the state before that is damaged, and says so', async () => {

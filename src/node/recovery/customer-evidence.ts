@@ -3,6 +3,7 @@ import {
   decodeCommit,
   decodeCustomerRecord,
   decodeErasure,
+  decodeFoldedState,
   decodeStoredValue,
   decodeTombstone,
   indexOfErasure,
@@ -69,6 +70,8 @@ export interface CustomerEvidence {
   appends: FoundAppend[];
   /** Removed streams that are still to be cleared from disk: the last revision, by aggregate type. */
   erasures: Map<string, number>;
+  /** The states that stand for truncated events, by aggregate type. */
+  cuts: Map<string, { revision: number; recordedAtMs: number }>;
   /** Of the rows with their bytes, by name. */
   values: Map<string, FoundValue>;
   /** Values that were put before this index may have been removed, and be still on disk. */
@@ -169,6 +172,12 @@ class CustomersOfHash {
       if (customer !== undefined) this.named(customer).record = record;
       return customer !== undefined;
     }
+    if (kind === 'cut') {
+      const stream = parseStreamKey(key);
+      const { revision, recordedAtMs } = decodeFoldedState(value);
+      if (stream !== undefined) this.named(stream).cuts.set(stream.aggregateType, { revision, recordedAtMs });
+      return stream !== undefined;
+    }
     if (kind === 'value') {
       const place = parseStreamKey(key);
       const stored = decodeStoredValue(value);
@@ -231,7 +240,14 @@ class CustomersOfHash {
     const evidence: CustomerEvidence = {
       ...{ hash: this.hash, digest, name: undefined, record: undefined },
       ...{ tombstone: undefined, tombstoneIsDamaged: false },
-      ...{ commits: new Map(), appends: [], erasures: new Map(), values: new Map(), valuesErasedTo: 0 },
+      ...{
+        commits: new Map(),
+        appends: [],
+        erasures: new Map(),
+        cuts: new Map(),
+        values: new Map(),
+        valuesErasedTo: 0,
+      },
     };
     this.byDigest.set(text, evidence);
     return evidence;

@@ -137,6 +137,7 @@ function judgeValues({ record, values: found, valuesErasedTo }: CustomerEvidence
 function judgeTombstone(evidence: CustomerEvidence): Pick<CustomerVerdict, 'tombstone' | 'tombstoneWas'> {
   const { tombstone, tombstoneIsDamaged, record, appends, erasures, commits, values } = evidence;
   const streams = new Map((tombstone?.streams ?? []).map((stream) => [stream.aggregateType, stream]));
+  const cuts = new Map((tombstone?.cuts ?? []).map((cut) => [cut.aggregateType, cut]));
   const removals: [string, number][] = [
     ...erasures,
     ...headsOf(evidence).map((head): [string, number] => [head.aggregateType, head.firstRevision - 1]),
@@ -147,8 +148,16 @@ function judgeTombstone(evidence: CustomerEvidence): Pick<CustomerVerdict, 'tomb
     const goneUpTo = goneOf(tombstone, aggregateType)?.lastRevision ?? -1;
     if (lastRevision <= Math.max(known?.lastRevision ?? -1, goneUpTo)) continue;
     const removed = appends.filter((append) => append.record.lastRevision <= lastRevision);
-    const { lastRecordedAtMs = 0 } = known ?? {};
-    streams.set(aggregateType, { ...removalOf(aggregateType, removed), lastRevision, lastRecordedAtMs });
+    const gone = { ...removalOf(aggregateType, removed), lastRevision };
+    const state = evidence.cuts.get(aggregateType);
+    // A truncation must not pass for a removal: backups would lose the stream to the ledger.
+    if (state !== undefined && lastRevision <= state.revision)
+      cuts.set(aggregateType, {
+        ...gone,
+        lastRevision: state.revision,
+        lastRecordedAtMs: state.recordedAtMs,
+      });
+    else streams.set(aggregateType, { ...gone, lastRecordedAtMs: known?.lastRecordedAtMs ?? 0 });
     isRaised = true;
   }
   // Without it, a late retry of a value would bring it back.
@@ -163,12 +172,15 @@ function judgeTombstone(evidence: CustomerEvidence): Pick<CustomerVerdict, 'tomb
   const present = idsOf([...commits.values()].flat());
   const unexplained = appends.filter(
     (append) =>
-      !present.has(append.appendIdHex) &&
-      !isOfRemoved(append, [...streams.values(), ...(tombstone?.cuts ?? [])]),
+      !present.has(append.appendIdHex) && !isOfRemoved(append, [...streams.values(), ...cuts.values()]),
   );
   if (unexplained.length > 0) streams.set(UNKNOWN_TYPE, removalOf(UNKNOWN_TYPE, unexplained));
   return {
-    tombstone: { ...tombstone, streams: [...streams.values()] },
+    tombstone: {
+      ...tombstone,
+      streams: [...streams.values()],
+      ...(cuts.size > 0 && { cuts: [...cuts.values()] }),
+    },
     tombstoneWas: isLost ? 'lost' : 'older',
   };
 }
