@@ -8,6 +8,7 @@ import { startControlServer } from '../../src/server/control-server.js';
 import { controlPairs } from '../support/control-pair.js';
 import { grpcPairs } from '../support/grpc-pair.js';
 import { nodeIdOf } from '../support/made-up-cluster.js';
+import { startRealNode } from '../support/real-node.js';
 import { RecordingLogger } from '../support/recording-logger.js';
 import { discoverService, listServices } from '../support/reflection-client.js';
 import { waitUntil } from '../support/wait-until.js';
@@ -254,6 +255,22 @@ describe('few calls', () => {
   });
 });
 
+/** These calls need a real node. Returns their names. */
+async function callBackups(): Promise<string[]> {
+  await using node = await startRealNode({ partitions: 2 });
+  const service = await discoverService(node.controlAddress, 'ringfold.v1.ClusterAdmin');
+  const ids = { cluster_id: node.clusterId, node_id: node.nodeId };
+  const { moment_id, parts } = await service.unary('BeginBackup', { cluster_id: node.clusterId });
+  expect(parts).toHaveLength(2);
+  await service.unary('KeepBackup', { moment_id, node_ids: [node.nodeId] });
+  expect(await service.stream('ReadBackup', { ...ids, moment_id, partition: 0 }, 1)).toMatchObject([
+    { chunk: {} },
+  ]);
+  await service.unary('EndBackup', { moment_id, node_ids: [node.nodeId] });
+  service.close();
+  return ['beginBackup', 'keepBackup', 'readBackup', 'endBackup'];
+}
+
 describe('a client that knows nothing but reflection', () => {
   it('makes all calls of the control plane', async () => {
     const { server, admin } = await pairs.open();
@@ -278,7 +295,14 @@ describe('a client that knows nothing but reflection', () => {
     expect(await service.stream('Snapshot', { partition: 1 }, 1)).toEqual([]);
     expect((await service.unary('ListAccounts', {})).accounts ?? []).toEqual([]);
     await expect(service.unary('ChangeAccess', { turn_off: {} })).rejects.toThrow('keeps no accounts');
-    const called = new Set([...admin.calls.map(({ method }) => method), 'listAccounts', 'changeAccess']);
+    await service.unary('RecordBackup', { cluster_id: 'any', backup: {} });
+    const ofBackups = await callBackups();
+    const called = new Set([
+      ...admin.calls.map(({ method }) => method),
+      'listAccounts',
+      'changeAccess',
+      ...ofBackups,
+    ]);
     expect(called.size).toBe(service.methods.length - 1);
     service.close();
   });

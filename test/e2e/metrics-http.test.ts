@@ -5,7 +5,7 @@ import { connect, createServer, type Socket } from 'node:net';
 import { join } from 'node:path';
 import { afterEach, describe, expect, it } from 'vitest';
 import { PrometheusMetrics } from '../../src/adapters/prometheus-metrics.js';
-import { connect as connectClient } from '../../src/client/index.js';
+import { connectAdmin, connect as connectClient } from '../../src/client/index.js';
 import { customer, filter } from '../../src/core/model/index.js';
 import { Prng } from '../../src/lib/prng.js';
 import { NODE_METRIC_DEFINITIONS, NODE_METRICS } from '../../src/node/node-metrics.js';
@@ -19,7 +19,7 @@ import {
   startMetricsServer,
 } from '../../src/server/metrics-server.js';
 import { parseExposition, sampleOf } from '../support/exposition.js';
-import { startRealNode } from '../support/real-node.js';
+import { runAt, startRealNode } from '../support/real-node.js';
 import { RecordingLogger } from '../support/recording-logger.js';
 import { silentSocket } from '../support/silent-clients.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
@@ -290,6 +290,11 @@ describe('a node', () => {
   it('has a sample of every metric that docs/metrics.md names, from the start', async () => {
     const intake = [filter({ name: 'all', of: customer, keep: () => true })];
     await using node = await startRealNode({ intake, ephemeral: false, dataDir: await temporaryDirectory() });
+    // The age of a backup is absent before the first one.
+    const backup = ['backup', join(await temporaryDirectory(), 'backup')];
+    expect((await runAt(node, backup, { adminAt: () => connectAdmin(node.controlAddress) })).exitCode).toBe(
+      0,
+    );
     // Stages and consumers have samples by their names.
     await using client = connectClient(node.address);
     await using _consumer = client.consume('mail', () => undefined);
