@@ -4,7 +4,7 @@ import { type BackupRow, packedSizeBytes, packRows } from '../../partition/backu
 /** The rows of one request, unless a single row is larger. A node handles them without a pause. */
 const BATCH_BYTES_MAX = 256 * 1024;
 /** Requests under way. Rows can be stored in any order, so none waits for another. */
-const CALLS_MAX = 4;
+const CALLS_MAX = 16;
 
 /** Takes rows in the order of their hashes, and sends them in batches to the partitions that they belong to. */
 export class RowSender {
