@@ -8,6 +8,7 @@ import { decodeError } from '../../src/codec/wire/error-detail.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import { LIMITS } from '../../src/core/limits.js';
 import { controlPairs } from '../support/control-pair.js';
+import { startRealNode } from '../support/real-node.js';
 import { times } from '../support/thorough.js';
 
 const pairs = controlPairs();
@@ -16,6 +17,9 @@ afterEach(() => {
   for (const client of rawClients.splice(0)) client.close();
 });
 
+const { beginBackup, readBackup, keepBackup, endBackup, ...others } = CLUSTER_ADMIN_SERVICE;
+/** Only a real node serves these. */
+const BACKUP_METHODS = [beginBackup, readBackup, keepBackup, endBackup];
 const METHODS = Object.values(CLUSTER_ADMIN_SERVICE);
 /** Node.js cuts connections off on which too many calls are cancelled, as all watches here are. */
 const REQUESTS_PER_CONNECTION = 500;
@@ -68,7 +72,7 @@ describe('bytes that are no request', () => {
     let sent = 0;
     let refusals = 0;
     await fc.assert(
-      fc.asyncProperty(fc.constantFrom(...METHODS), fuzzedRequest, async (method, bytes) => {
+      fc.asyncProperty(fc.constantFrom(...Object.values(others)), fuzzedRequest, async (method, bytes) => {
         if (++sent % REQUESTS_PER_CONNECTION === 0) raw = rawClient(server.address);
         const understood = method.requestDeserialize(bytes);
         const answer = await sendRaw(raw, method.path, Buffer.from(bytes));
@@ -82,6 +86,24 @@ describe('bytes that are no request', () => {
     expect(refusals).toBeGreaterThan(500);
     expect(logger.lines.filter((line) => !line.startsWith('info: serving'))).toEqual([]);
     expect(await client.describeNode()).toEqual(admin.node);
+  });
+
+  it('are refused by the calls of a backup too', async () => {
+    await using node = await startRealNode();
+    const raw = rawClient(node.controlAddress);
+    await fc.assert(
+      fc.asyncProperty(fc.constantFrom(...BACKUP_METHODS), fuzzedRequest, async (method, bytes) => {
+        const understood = method.requestDeserialize(bytes);
+        const answer = await sendRaw(raw, method.path, Buffer.from(bytes));
+        // Keeping or ending an unknown moment does nothing.
+        if (!(answer instanceof Error)) return void expect([keepBackup, endBackup]).toContain(method);
+        expect(codeOf(answer)).toBe(
+          understood instanceof RingfoldError ? understood.code : 'INVALID_ARGUMENT',
+        );
+      }),
+      // The control port takes 100 calls a second.
+      { numRuns: 90, seed: 7_402 },
+    );
   });
 
   it('are refused when there are too many of them', async () => {
