@@ -4,9 +4,9 @@ import type { CallOptions } from '../../client/types.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { KeyRange } from '../../core/key-range.js';
 import type { BackupTarget } from './backup-target.js';
-import { beforeNextAttempt } from './before-next-attempt.js';
 import type { ByteRate } from './byte-rate.js';
 import type { Backup, BackupPart } from './manifest.js';
+import { beforeNextAttempt } from './pause.js';
 
 export interface BackupRun {
   readonly id: string;

@@ -2,7 +2,7 @@ import type { CallOptions } from '../../client/types.js';
 import type { CustomerHistory } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { compareBytes } from '../../lib/bytes.js';
-import { beforeNextAttempt } from './before-next-attempt.js';
+import { beforeNextAttempt } from './pause.js';
 import type { RestoreTarget } from './restore-target.js';
 
 /** So many write at a time. */

@@ -35,7 +35,7 @@ const STEP_DEADLINE_MS = 30_000;
 
 /**
  * Closes an empty cluster and fills it with the rows of a backup. It stays closed until the step `finish`.
- * @throws STORAGE_DAMAGED when the rows are not those that the manifest describes, and what the cluster refuses
+ * @throws STORAGE_DAMAGED when the rows differ from the manifest's digests; any error with which the cluster refuses a step
  */
 export async function loadRows(options: LoadOptions): Promise<RestoredTotals> {
   const { chain, restoreId, removals, untilMs, rate, callOptions, onProgress } = options;

@@ -15,7 +15,7 @@ import { HASH_SPACE_SIZE } from '../../core/hash.js';
 import { linesOf, parseHistoryLine } from '../histories/history-lines.js';
 import { LineReader, type Line as TextLine } from '../input/line-reader.js';
 import { fileError } from '../input/text-file.js';
-import { beforeNextAttempt } from './before-next-attempt.js';
+import { beforeNextAttempt } from './pause.js';
 import { LINE_BYTES_MAX } from './removals/removal.js';
 import type { Scratch } from './removals/scratch.js';
 

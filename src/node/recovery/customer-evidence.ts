@@ -46,7 +46,7 @@ export interface FoundCommit {
 
 export interface FoundValue {
   head: ValueHead;
-  /** Of the entry that wrote it. */
+  /** The index of the entry that wrote the value. */
   index: number;
 }
 

@@ -41,7 +41,7 @@ export class PartitionRecovery {
   /** How many indexes rows tell of, by the stretch of `INDEXES_SKIPPED` that they are in; the first one is 1. */
   private readonly seen = new Map<number, number>();
   private highestIndex = 0;
-  /** Of the versions that are ahead of the log, as only those are that a restore or an import has led to. */
+  /** The highest version of a value that is ahead of the log. Only a restore or an import stores such versions. */
   private highestVersion = 0;
   /** Entries of its log may be of customers that are in another partition now. */
   private readonly wasSplit: boolean;

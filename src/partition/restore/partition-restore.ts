@@ -125,7 +125,7 @@ export class PartitionRestore {
   }
 }
 
-export function hasData(): RingfoldError {
+function hasData(): RingfoldError {
   return new RingfoldError(
     'INVALID_ARGUMENT',
     'the cluster has data already. Restore into a new cluster, or only one customer with --customer',
