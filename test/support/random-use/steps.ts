@@ -158,6 +158,22 @@ const skipParked: Step = async ({ client }, world) => {
   for (const event of parked) if (event.customerId === customerId) world.handled.add(keyOf('loyalty', event));
 };
 
+/** A consumer begins now, keeps a state, and is forgotten. No restore may bring it back. */
+const tryAndForget: Step = async (cluster, world) => {
+  const { client } = cluster;
+  const consumer = client.consume('trial', { aggregates: ['meter'], from: 'now' }, () => ({ state: 1 }));
+  const kept = async () => (await client.consumers.inventory('trial'))?.kept;
+  try {
+    await waitUntil(async () => (await kept()) !== undefined, 'trial has begun');
+    world.nowMs += HOUR_MS;
+    await append(cluster, 'meter', someEvents(world), 'any');
+    await waitUntil(async () => (await kept())!.states > 0, 'trial has a state');
+  } finally {
+    await consumer.close();
+  }
+  await client.consumers.forget('trial');
+};
+
 /** Keeps a checkpoint from the middle of the past, and one from its end. */
 const subscribe: Step = async ({ client }, { random, checkpoints }) => {
   const items = await itemsFrom(client, random.pick([undefined, ...checkpoints]));
@@ -225,6 +241,7 @@ export const STEPS: ReadonlyMap<Step, number> = new Map([
   [importHistory, 1],
   [consume, 5],
   [skipParked, 1],
+  [tryAndForget, 1],
   [subscribe, 3],
   [changeAccess, 2],
   [split, 1],
