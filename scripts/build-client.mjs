@@ -49,4 +49,4 @@ writeFileSync(
   )}\n`,
 );
 for (const file of ['LICENSE', 'CHANGELOG.md']) copyFileSync(file, join(target, file));
-copyFileSync('docs/client.md', join(target, 'README.md'));
+copyFileSync('docs/reference/client.md', join(target, 'README.md'));

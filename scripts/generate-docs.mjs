@@ -96,9 +96,9 @@ function metricRow({ name, kind, help, labels }) {
 }
 
 const pages = [
-  { target: 'docs/configuration.md', source: 'src/config/options.ts', text: configuration },
-  { target: 'docs/metrics.md', source: 'src/node/node-metrics.ts', text: metrics },
-  { target: 'docs/limits.md', source: 'the @limit comments in src', text: limitsPage() },
+  { target: 'docs/reference/configuration.md', source: 'src/config/options.ts', text: configuration },
+  { target: 'docs/reference/metrics.md', source: 'src/node/node-metrics.ts', text: metrics },
+  { target: 'docs/reference/limits.md', source: 'the @limit comments in src', text: limitsPage() },
 ];
 const isCheck = process.argv.includes('--check');
 for (const { target, source, text } of pages) {

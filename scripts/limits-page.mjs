@@ -1,4 +1,4 @@
-// docs/limits.md, from the constants in src whose comment has `@limit SECTION sentence`. The value is the constant's own,
+// docs/reference/limits.md, from the constants in src whose comment has `@limit SECTION sentence`. The value is the constant's own,
 // and the name says its unit.
 import { readdirSync, readFileSync } from 'node:fs';
 
@@ -35,7 +35,7 @@ ${tables.join('\n')}
 - Merging partitions, or changing the replication factor, which is fixed when a cluster is created.
 - Encryption of stored data.
 
-What Ringfold does not guarantee is in [correctness](correctness.md#what-is-not-promised).
+What Ringfold does not guarantee is in [correctness](../internals/correctness.md#what-is-not-promised).
 `;
 }
 
@@ -45,7 +45,7 @@ function readLimits() {
   const texts = new Map(found.map(({ groups }) => [groups.name, groups.value]));
   const limits = found.map(({ groups: { section, sentence, name, value } }) => {
     if (!(section in SECTIONS))
-      throw new Error(`${name}: there is no section '${section}' in docs/limits.md`);
+      throw new Error(`${name}: there is no section '${section}' in docs/reference/limits.md`);
     return { section, name, sentence: sentence.replace(/\s+\*?\s*/g, ' '), value: numberOf(value, texts) };
   });
   return limits.sort((a, b) => a.name.localeCompare(b.name) || a.sentence.localeCompare(b.sentence));

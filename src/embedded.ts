@@ -109,7 +109,7 @@ const HAND_OVER_MS = 500;
 /**
  * Starts a node in this process.
  *
- * @param options as the flags of `ringfold start`; see docs/configuration.md
+ * @param options as the flags of `ringfold start`; see docs/reference/configuration.md
  * @throws INVALID_CONFIGURATION, INVALID_MODEL, ADDRESS_IN_USE, DATA_DIRECTORY_IN_USE, DATA_DIRECTORY_UNSUPPORTED,
  *   NODE_REMOVED, STORAGE_DAMAGED, STORAGE_FULL, STORAGE_FAILED
  */

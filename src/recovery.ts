@@ -36,7 +36,7 @@ const NO_STORE_YET: RecoveryReport = {
 
 /**
  * Looks a data directory over that no node is using, and tells what is damaged and lost. With `acceptLoss` the rest is
- * made fit to be served; the damaged store is kept beside it. docs/recovery.md tells how.
+ * made fit to be served; the damaged store is kept beside it. docs/reference/recovery.md tells how.
  *
  * @throws DATA_DIRECTORY_IN_USE, DATA_DIRECTORY_UNSUPPORTED, CANCELLED, STORAGE_FULL, STORAGE_FAILED,
  *   STORAGE_DAMAGED when not even LevelDB's repair makes a store of what is left, and INVALID_ARGUMENT when a loss was

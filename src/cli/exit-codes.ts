@@ -1,6 +1,6 @@
 import type { ErrorCode } from '../core/errors.js';
 
-/** What the process answers to the shell. docs/cli.md lists them for scripts. */
+/** What the process answers to the shell. docs/reference/cli.md lists them for scripts. */
 export const EXIT = {
   ok: 0,
   failed: 1,

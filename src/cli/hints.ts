@@ -7,10 +7,11 @@ const HELP_OF_COMMAND = 'see `ringfold help <command>`';
 /** What a person at a shell can do about an error; empty where the message already says it all. */
 const HINTS: Readonly<Record<ErrorCode, string>> = {
   INVALID_ARGUMENT: HELP_OF_COMMAND,
-  REQUEST_TOO_LARGE: 'send less at once; docs/limits.md has the limits',
+  REQUEST_TOO_LARGE: 'send less at once; docs/reference/limits.md has the limits',
   UNKNOWN_AGGREGATE: 'for an aggregate of your own, start the node with your --model',
   UNKNOWN_EVENT: 'check --aggregate; for an event of your own, start the node with your --model',
-  INVALID_EVENT: 'docs/models.md lists the events of the built-in customer; your own are in the --model file',
+  INVALID_EVENT:
+    'docs/reference/models.md lists the events of the built-in customer; your own are in the --model file',
   INVALID_CHECKPOINT: 'to start again, delete the checkpoint and use --from-beginning',
   INVALID_SESSION_TOKEN: 'use the exact token that this cluster returned, or none',
   REVISION_CONFLICT: 'the customer has changed: check it with `ringfold get`, then append again',
@@ -32,7 +33,7 @@ const HINTS: Readonly<Record<ErrorCode, string>> = {
   STORAGE_DAMAGED: 'stop the node, then run `ringfold recover --data-dir <directory>`',
   STORAGE_FAILED: 'check the disk and the log of the node, then restart it',
   INVALID_CONFIGURATION: HELP_OF_COMMAND,
-  INVALID_MODEL: 'docs/models.md shows what a model file exports',
+  INVALID_MODEL: 'docs/reference/models.md shows what a model file exports',
   DATA_DIRECTORY_IN_USE: 'stop the other process, or choose another directory with --data-dir',
   DATA_DIRECTORY_UNSUPPORTED: 'choose another directory with --data-dir',
   ADDRESS_IN_USE: 'stop the other process, or choose another --listen. A node takes 7 ports in a row',

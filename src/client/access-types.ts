@@ -17,7 +17,7 @@ export interface RotateOptions extends CallOptions {
   graceMs?: number | undefined;
 }
 
-/** The accounts of a cluster (docs/access.md). Once there is one, every method needs `operate`. */
+/** The accounts of a cluster (docs/reference/access.md). Once there is one, every method needs `operate`. */
 export interface AccessControl {
   /** In order of their names. Empty: access control is off. */
   list(options?: CallOptions): Promise<readonly Account[]>;

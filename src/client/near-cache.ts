@@ -77,7 +77,7 @@ interface KeptStream {
 }
 
 /**
- * States that were looked up, as long as they are fresh enough (docs/adr/0011). A state is as fresh as the moment when it,
+ * States that were looked up, as long as they are fresh enough (docs/internals/decisions/0011). A state is as fresh as the moment when it,
  * or later the confirmation of its epoch, was asked for: what has changed before is told on the stream before the answer.
  * Only this process's monotonic clock counts.
  */

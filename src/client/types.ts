@@ -46,12 +46,12 @@ export interface ConnectOptions {
   deadlineMs?: number | undefined;
   /**
    * Keeps states that were looked up in this process, and answers with them as long as they are fresh enough. What that
-   * means, and costs, is in docs/client.md. Default: nothing is kept.
+   * means, and costs, is in docs/reference/client.md. Default: nothing is kept.
    */
   nearCache?: NearCacheOptions | undefined;
   /** Default: no encryption. `{}` is enough for a node whose certificate a well-known authority has signed. */
   tls?: TlsOptions | undefined;
-  /** Of an account (docs/access.md); empty for none. Default: the environment variable `RINGFOLD_TOKEN`. */
+  /** Of an account (docs/reference/access.md); empty for none. Default: the environment variable `RINGFOLD_TOKEN`. */
   token?: string | undefined;
 }
 

@@ -205,7 +205,7 @@ const { unary, serverStream } = methodsOf(CUSTOMER_STORE_SERVICE_NAME);
 
 /**
  * The service of proto/ringfold/v1/customer_store.proto. By hand and not generated, so that both ends deal in the
- * domain's types and never see a message (docs/adr/0002-protobufjs.md); a test holds it against the .proto.
+ * domain's types and never see a message (docs/internals/decisions/0002-protobufjs.md); a test holds it against the .proto.
  */
 export const CUSTOMER_STORE_SERVICE = {
   append: unary('Append', appendRequest, appendResponse),

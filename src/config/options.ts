@@ -22,7 +22,7 @@ import {
 } from './option-kinds.js';
 
 /**
- * Every option of a node, told once: flags, environment, file, `--help` and docs/configuration.md come from here.
+ * Every option of a node, told once: flags, environment, file, `--help` and docs/reference/configuration.md come from here.
  * A flag is the name in kebab case, an environment variable is RINGFOLD_ and the name in capitals.
  */
 export const OPTIONS = {

@@ -1,4 +1,4 @@
-/** The calls with which `ringfold backup` reads the rows of a cluster. See docs/adr/0035-backups-hold-rows.md. */
+/** The calls with which `ringfold backup` reads the rows of a cluster. See docs/internals/decisions/0035-backups-hold-rows.md. */
 
 import type { Account } from './access/account.js';
 import type { Origin } from './cluster/origin.js';

@@ -1,4 +1,4 @@
-/** The restore of a whole backup into an empty cluster (docs/adr/0036). */
+/** The restore of a whole backup into an empty cluster (docs/internals/decisions/0036). */
 import type { Account } from './access/account.js';
 import type { Origin } from './cluster/origin.js';
 import type { FinishedRestore } from './cluster/record.js';

@@ -3,7 +3,7 @@ import { withoutTokens } from '../lib/token-text.js';
 /**
  * Everything that can go wrong, as a closed set: `code → retryable`. Retryable means that the very same
  * request may succeed later (an append with the same append id is never applied twice).
- * What each one means and what to do is in docs/errors.md.
+ * What each one means and what to do is in docs/reference/errors.md.
  */
 export const ERROR_CODES = {
   // The request is wrong; repeating it is pointless.

@@ -20,7 +20,7 @@ const REPLICA = {
 };
 
 /**
- * Every metric of a node, told once: /metrics and docs/metrics.md come from here. Names are promises to those who
+ * Every metric of a node, told once: /metrics and docs/reference/metrics.md come from here. Names are promises to those who
  * built alerts on them.
  */
 export const NODE_METRICS = {

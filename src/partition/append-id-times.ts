@@ -22,7 +22,7 @@ interface Filter {
 /**
  * Tells which append ids are certainly new, without a look at the disk. An id of version 7 begins with its time: it is new when
  * it is later than all that were put, but for the last ones, and not among these. Callers whose clocks are wrong cost look-ups,
- * and nothing else (docs/adr/0021).
+ * and nothing else (docs/internals/decisions/0021).
  */
 export class AppendIdTimes {
   /** No id of version 7 that was put is later; undefined when that is not known. */

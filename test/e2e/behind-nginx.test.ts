@@ -13,7 +13,7 @@ import { startRealNode } from '../support/real-node.js';
 const WAIT = { timeout: 60_000 };
 const blockOfDocs = (language: string) =>
   new RegExp(`\`\`\`${language}\\n([^\`]|\`(?!\`))+`)
-    .exec(readFileSync('docs/http.md', 'utf8'))![0]
+    .exec(readFileSync('docs/reference/http.md', 'utf8'))![0]
     .replace(/.*/, '');
 const recipe = (url: string) => blockOfDocs('nginx').replace('http://127.0.0.1:7405', url);
 

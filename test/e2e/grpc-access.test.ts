@@ -69,7 +69,7 @@ describe('a masked account', () => {
 
   it('finds a masked field in no answer, feed or error that shows it to others', async () => {
     const path = join(await temporaryDirectory(), 'wallet.ts');
-    await writeFile(path, /```ts\n(.*?)```/s.exec(await readFile('docs/access.md', 'utf8'))![1]!);
+    await writeFile(path, /```ts\n(.*?)```/s.exec(await readFile('docs/reference/access.md', 'utf8'))![1]!);
     const { root, clientWith, grant } = await start({ aggregates: [diary], model: [path] });
     const client = clientWith(await grant('support', { read: ['*'], consumers: ['*'], masked: true }));
     await root.append('ana', [

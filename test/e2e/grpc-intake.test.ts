@@ -15,11 +15,11 @@ import { waitUntil } from '../support/wait-until.js';
 
 const CARD = '4929173650284417';
 const UNMASKED_CARD = '5310862947105538';
-const docs = await readFile(new URL('../../docs/intake.md', import.meta.url), 'utf8');
+const docs = await readFile(new URL('../../docs/reference/intake.md', import.meta.url), 'utf8');
 const paid = (cents: number, card = CARD) => ({ type: 'paid', data: { cents, card } });
 const note = { type: 'note-added', data: { text: CARD } };
 
-/** With the model of docs/intake.md. */
+/** With the model of docs/reference/intake.md. */
 async function start(options: StartNodeOptions = {}) {
   const path = join(await temporaryDirectory(), 'payments.ts');
   await writeFile(path, /```ts\n(.*?)```/s.exec(docs)![1]!);

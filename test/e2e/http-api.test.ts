@@ -57,9 +57,9 @@ const append = (id: string, json: unknown, headers = {}) =>
   ask(`POST /v1/customers/${id}/events`, { json, headers });
 
 describe('the tour', () => {
-  it('prints what docs/http.md says, with curl', async () => {
+  it('prints what docs/reference/http.md says, with curl', async () => {
     await using fresh = await startRealNode();
-    const [, block] = /```sh\n(.*?)```/s.exec(await readFile('docs/http.md', 'utf8'))!;
+    const [, block] = /```sh\n(.*?)```/s.exec(await readFile('docs/reference/http.md', 'utf8'))!;
     const [setup, ...steps] = block!.replace('http://127.0.0.1:7405', fresh.httpUrl!).trim().split('\n\n');
     expect(steps).toHaveLength(9);
     for (const step of steps) {

@@ -287,7 +287,7 @@ function garbage(prng: Prng): Uint8Array {
 }
 
 describe('a node', () => {
-  it('has a sample of every metric that docs/metrics.md names, from the start', async () => {
+  it('has a sample of every metric that docs/reference/metrics.md names, from the start', async () => {
     const intake = [filter({ name: 'all', of: customer, keep: () => true })];
     await using node = await startRealNode({ intake, ephemeral: false, dataDir: await temporaryDirectory() });
     // The age of a backup is absent before the first one.
@@ -301,7 +301,7 @@ describe('a node', () => {
     const scrape = async () => await (await fetch(`http://${node.metricsAddress}/metrics`)).text();
     await expect.poll(scrape, { timeout: 20_000 }).toContain('consumer="mail"');
     const shown = parseExposition(await scrape());
-    const page = await readFile(join(import.meta.dirname, '../../docs/metrics.md'), 'utf8');
+    const page = await readFile(join(import.meta.dirname, '../../docs/reference/metrics.md'), 'utf8');
     const table = new Map(
       [...page.matchAll(/^\| `(\w+)` \| (\w+) \|/gm)].map(([, name, type]) => [name!, type!]),
     );

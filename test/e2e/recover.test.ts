@@ -114,7 +114,7 @@ async function salvagedOrders({ salvageFile }: RecoveryReport): Promise<string[]
 /** Several sessions of appends by many customers at once; removals in all but the last. */
 async function filledDirectory(directory: string): Promise<Written> {
   // With this seed every removed customer appends again later. Of one that does not (seed 5 has one) damage can bring the
-  // events back so that nothing tells of their removal: docs/recovery.md says so.
+  // events back so that nothing tells of their removal: docs/reference/recovery.md says so.
   const random = Prng.seeded(6);
   const written: Written = new Map();
   for (let session = 1; session <= SESSIONS; session++) {

@@ -87,7 +87,7 @@ it('the examples of consumers.md compile as strict TypeScript', async () => {
   const cwd = await temporaryDirectory();
   await mkdir(join(cwd, 'node_modules'));
   await symlink(ROOT, join(cwd, 'node_modules/ringfold'));
-  const page = await readFile(join(ROOT, 'docs/consumers.md'), 'utf8');
+  const page = await readFile(join(ROOT, 'docs/reference/consumers.md'), 'utf8');
   const examples = [...page.matchAll(/^```ts\n(.*?)^```$/gms)].map(([, code]) => code);
   expect(examples.length).toBeGreaterThan(1);
   await writeFile(join(cwd, 'examples.mts'), examples.join('\n'));

@@ -9,7 +9,7 @@ const PATIENCE_MS = 3000;
 const PARTITIONS_MAX = 5;
 const ANYBODY = { principal: 'operator', deadlineMs: Number.POSITIVE_INFINITY };
 
-/** Whoever runs the cluster: does by the nodes' own administration what docs/operations.md asks for. */
+/** Whoever runs the cluster: does by the nodes' own administration what docs/reference/operations.md asks for. */
 export class Operator {
   private readonly network: SimNetwork;
   private readonly machines: readonly SimMachine[];

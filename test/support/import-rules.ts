@@ -2,7 +2,7 @@ import { posix } from 'node:path';
 import { type Token, tokensOf } from './source-tokens.js';
 
 /**
- * Who may import whom (docs/architecture.md has the picture). Type-only imports follow the same rules:
+ * Who may import whom (docs/internals/architecture.md has the picture). Type-only imports follow the same rules:
  * a type is knowledge too.
  */
 export interface LayerRule {

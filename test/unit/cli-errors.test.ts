@@ -8,7 +8,7 @@ import { run } from '../support/command-line.js';
 import { FakeClient } from '../support/fake-client.js';
 
 const CODES = Object.keys(ERROR_CODES) as ErrorCode[];
-const CLI_DOCS = readFileSync(join(import.meta.dirname, '..', '..', 'docs', 'cli.md'), 'utf8');
+const CLI_DOCS = readFileSync(join(import.meta.dirname, '..', '..', 'docs', 'reference', 'cli.md'), 'utf8');
 
 describe('exit codes', () => {
   it.each(CODES)('%s has one that is not 0, and a hint or none on purpose', (code) => {
@@ -21,11 +21,11 @@ describe('exit codes', () => {
     expect(new Set(Object.values(EXIT)).size).toBe(Object.keys(EXIT_MEANINGS).length);
   });
 
-  it.each(Object.entries(EXIT))('%s is in docs/cli.md', (name, code) => {
+  it.each(Object.entries(EXIT))('%s is in docs/reference/cli.md', (name, code) => {
     expect(CLI_DOCS).toContain(`| ${code} | ${EXIT_MEANINGS[name as keyof typeof EXIT]} |`);
   });
 
-  it.each(CODES)('%s is in the table of docs/cli.md, at its exit code', (code) => {
+  it.each(CODES)('%s is in the table of docs/reference/cli.md, at its exit code', (code) => {
     expect(CLI_DOCS).toMatch(new RegExp(`^\\| ${exitCodeOf(code)} \\|.*\`${code}\``, 'm'));
   });
 });

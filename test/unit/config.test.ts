@@ -313,7 +313,7 @@ describe('the config file', () => {
   });
 });
 
-describe('docs/configuration.md', () => {
+describe('docs/reference/configuration.md', () => {
   it('says what the options say', () => {
     const root = join(import.meta.dirname, '..', '..');
     execFileSync(process.execPath, ['scripts/generate-docs.mjs', '--check'], { cwd: root });

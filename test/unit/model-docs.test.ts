@@ -14,11 +14,11 @@ import {
 } from '../../src/core/model/index.js';
 import { given, occurredAtMs, recorded } from '../support/given.js';
 
-const docs = readFileSync(join(import.meta.dirname, '..', '..', 'docs', 'models.md'), 'utf8');
+const docs = readFileSync(join(import.meta.dirname, '..', '..', 'docs', 'reference', 'models.md'), 'utf8');
 /** As a reader sees it: lines end where there is room. */
 const prose = docs.replace(/\s+/g, ' ');
 
-describe('the examples in docs/models.md', () => {
+describe('the examples in docs/reference/models.md', () => {
   let directory: string;
   let wishlist: Aggregate;
   let seat: Aggregate;
@@ -109,7 +109,7 @@ describe('the examples in docs/models.md', () => {
   });
 });
 
-describe('docs/models.md', () => {
+describe('docs/reference/models.md', () => {
   it('names every event of the built-in customer, and its data', () => {
     const rows = docs
       .split('## The built-in customer')[1]!

@@ -35,7 +35,10 @@ describe.each(CODES)('%s', (code) => {
   });
 
   it('is documented with its status', () => {
-    const errorsDocument = readFileSync(join(import.meta.dirname, '..', '..', 'docs', 'errors.md'), 'utf8');
+    const errorsDocument = readFileSync(
+      join(import.meta.dirname, '..', '..', 'docs', 'reference', 'errors.md'),
+      'utf8',
+    );
     expect(errorsDocument).toContain(`\n| \`${code}\` | `);
     const row = new RegExp(`^\\| ${status[STATUS_BY_CODE[code]]} \\|.*\`${code}\``, 'm');
     expect(errorsDocument).toMatch(row);

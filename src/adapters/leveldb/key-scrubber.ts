@@ -22,7 +22,7 @@ interface Patch {
 
 /**
  * Removes the keys that LevelDB copies into its own bookkeeping, while the database stays open. Keys hold customer ids,
- * index keys and value names (docs/adr/0027-scrub-leveldb-bookkeeping.md).
+ * index keys and value names (docs/internals/decisions/0027-scrub-leveldb-bookkeeping.md).
  *
  * - LOG names the keys at which manual compactions stop. LevelDB never reads it, so it is emptied.
  * - MANIFEST keeps the first and last key of every table that ever existed, and the key at which each compaction ended.

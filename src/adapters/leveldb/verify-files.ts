@@ -12,7 +12,7 @@ export type { Finding, KeySpan } from './verify/finding.js';
 /**
  * Checks all of LevelDB's files in a directory that no store has open, since LevelDB itself checks no block
  * when it reads and drops damaged records of its write-ahead files in silence
- * (docs/adr/0001-verify-leveldb-files.md). Empty when all is well; a directory without a store is. A record
+ * (docs/internals/decisions/0001-verify-leveldb-files.md). Empty when all is well; a directory without a store is. A record
  * that was never acknowledged, torn by a crash, is no finding.
  *
  * Rejects when the directory or CURRENT cannot be read at all. Files that cannot be read are findings.

@@ -87,4 +87,4 @@ The ready mappings of WooCommerce, Stripe and HubSpot read times without a zone
 as UTC, unless you set --time-zone.
 
 Without --keep-going, the import stops at the first bad line.
-Exit code 1: some lines were skipped. docs/import.md describes all formats.`;
+Exit code 1: some lines were skipped. docs/reference/import.md describes all formats.`;

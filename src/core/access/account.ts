@@ -1,4 +1,4 @@
-/** Who may do what (docs/access.md). */
+/** Who may do what (docs/reference/access.md). */
 
 /** In a list of names: every one, present and future. */
 export const ALL = '*';

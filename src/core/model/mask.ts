@@ -3,7 +3,7 @@ import { invalidModel, show } from './check-fields.js';
 /** Members from the outside in. `*` is any member, and a path leads through every item of a list. */
 export type MaskPath = readonly string[];
 
-/** What masked accounts do not see of an aggregate (docs/access.md). */
+/** What masked accounts do not see of an aggregate (docs/reference/access.md). */
 export interface Masks {
   readonly state: readonly MaskPath[];
   /** Paths in the data of current versions, by type. Of any other event all data is hidden. */

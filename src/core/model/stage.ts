@@ -13,7 +13,7 @@ export interface IncomingEvent {
   readonly occurredAtMs: number | undefined;
 }
 
-/** A member of a model's `intake`: what `filter`, `sanitize` and `enrich` make. See docs/intake.md. */
+/** A member of a model's `intake`: what `filter`, `sanitize` and `enrich` make. See docs/reference/intake.md. */
 export type Stage = FilterStage | SanitizeStage | EnrichStage;
 
 export interface StageBase {

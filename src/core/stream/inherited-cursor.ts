@@ -1,6 +1,6 @@
 /**
  * Positions across a restore. A restored partition has a new log, so a position in the source's log is kept beside the new
- * one, and the feed skips what it had passed. See docs/adr/0034-positions-across-a-restore.md.
+ * one, and the feed skips what it had passed. See docs/internals/decisions/0034-positions-across-a-restore.md.
  */
 import { HASH_SPACE_SIZE } from '../hash.js';
 import { intersectionOf, type KeyRange } from '../key-range.js';

@@ -35,7 +35,7 @@ export interface IntakeNumbers {
   stages: readonly { name: string; counts: Readonly<Record<string, number>> }[];
 }
 
-/** The way of all writes on a node whose model has stages. See docs/intake.md. */
+/** The way of all writes on a node whose model has stages. See docs/reference/intake.md. */
 export class Intake {
   private readonly options: IntakeOptions;
   private readonly runners: ReadonlyMap<Stage, StageRunner>;

@@ -74,7 +74,7 @@ export class RaftTiming {
 
 /**
  * Draws the election timeout of each voter that may succeed the leader from a part of the range that is its own, so that
- * two seldom campaign at once (docs/adr/0009). Who comes first differs from group to group.
+ * two seldom campaign at once (docs/internals/decisions/0009). Who comes first differs from group to group.
  */
 function staggered(
   chance: number,

@@ -385,7 +385,7 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
     return lastApplied.index;
   }
 
-  /** The rows that the entries become are in this very batch and stand for them (docs/adr/0008). */
+  /** The rows that the entries become are in this very batch and stand for them (docs/internals/decisions/0008). */
   private writeNoLog(batch: RowBatch, { hardState }: Ready<Command<Value>>): void {
     this.rows.deleteEntriesTo(batch, Number.POSITIVE_INFINITY);
     this.rows.putState(batch, hardState, undefined);

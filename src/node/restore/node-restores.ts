@@ -49,7 +49,7 @@ const OPEN_DEADLINE_MS = 5000;
 
 type StepOf<Kind> = Extract<ClusterRestoreStep, { kind: Kind }>;
 
-/** Takes the steps of a restore at any node, and has each partition's leader do its share (docs/adr/0036). */
+/** Takes the steps of a restore at any node, and has each partition's leader do its share (docs/internals/decisions/0036). */
 export class NodeRestores implements BackupRestores {
   private readonly options: NodeRestoresOptions;
 

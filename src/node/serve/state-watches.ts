@@ -30,7 +30,7 @@ export const CONFIRMS_AT_ONCE_MAX = 4;
 const RETRY_CONFIRM_MS = 50;
 
 /**
- * The states that clients keep (docs/adr/0011): each is watched in one copy of its partition, from before it is read. A
+ * The states that clients keep (docs/internals/decisions/0011): each is watched in one copy of its partition, from before it is read. A
  * watch ends once, and whoever keeps the state is told: it has changed, the copy was replaced, or there is no room.
  */
 export class NodeStateWatches implements StateWatches {

@@ -1,4 +1,4 @@
-/** Checkpoints of a cluster that this one was restored from. See docs/adr/0034-positions-across-a-restore.md. */
+/** Checkpoints of a cluster that this one was restored from. See docs/internals/decisions/0034-positions-across-a-restore.md. */
 import {
   type Checkpoint,
   decodeCursor,

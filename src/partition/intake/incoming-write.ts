@@ -121,7 +121,7 @@ function parsed(bytes: Uint8Array, what: string): unknown {
   try {
     return toJson(parseJson(bytes, what));
   } catch {
-    const message = `${what} is not JSON that can be stored exactly; see "What an event may hold" in docs/client.md`;
+    const message = `${what} is not JSON that can be stored exactly; see "What an event may hold" in docs/reference/client.md`;
     throw new RingfoldError('INVALID_EVENT', message);
   }
 }

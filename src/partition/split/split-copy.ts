@@ -27,7 +27,7 @@ const COPIED_BY_CODE = new Map(COPIED_KINDS.map((kind) => [ROW_KINDS[kind] as nu
 /**
  * The part of a partition that is about to be split off, in a slot of its own. What is there is copied in the background;
  * what is applied meanwhile, and from then on, is written to both slots in the same batch. So the copy is complete at
- * every moment once `run` is done, after a restart as well, and the split itself moves nothing (docs/adr/0019).
+ * every moment once `run` is done, after a restart as well, and the split itself moves nothing (docs/internals/decisions/0019).
  */
 export class SplitCopy {
   readonly child: number;

@@ -116,7 +116,7 @@ function clusterJson({
   };
 }
 
-/** A histogram of docs/metrics.md, from Prometheus text. Its last bucket has no bound and counts everything. */
+/** A histogram of docs/reference/metrics.md, from Prometheus text. Its last bucket has no bound and counts everything. */
 function durationsIn(text: string, request: 'append' | 'lookup'): schemas.Durations {
   const line = new RegExp(String.raw`^ringfold_${request}_duration_seconds_bucket\{le="(.+)"\} (\d+)$`, 'gm');
   const buckets = [...text.matchAll(line)].map(([, seconds, count]) => ({

@@ -11,7 +11,7 @@ _STATUSES_KEPT = frozenset({"UNAUTHENTICATED", "PERMISSION_DENIED", "INVALID_ARG
 
 
 class RingfoldError(Exception):
-    """A call has failed. `code` is one of those in docs/errors.md; `retry_after` is in seconds."""
+    """A call has failed. `code` is one of those in docs/reference/errors.md; `retry_after` is in seconds."""
 
     def __init__(
         self,

@@ -1,4 +1,4 @@
-"""Hashes of customer ids, and new append ids: see docs/protocol.md."""
+"""Hashes of customer ids, and new append ids: see docs/reference/protocol.md."""
 
 import hashlib
 import secrets
