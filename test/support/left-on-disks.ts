@@ -1,4 +1,4 @@
-import { rm } from 'node:fs/promises';
+import { readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { LevelDbStore } from '../../src/adapters/leveldb/leveldb-store.js';
 import { kindAndSlotOf, ROW_KINDS } from '../../src/partition/keys.js';
@@ -47,10 +47,8 @@ function waitingIn(image: StoreImage): string | undefined {
 
 /** All rows of a node as they are on its disk at one moment: its process stands still while they are copied. */
 async function imageOf(node: LocalNode): Promise<StoreImage> {
-  const { pid } = node.process;
-  process.kill(pid, 'SIGSTOP');
-  const directory = await copyOfDirectory(join(node.directory, 'store')).finally(() =>
-    process.kill(pid, 'SIGCONT'),
+  const directory = await whileStopped(node.process.pid, () =>
+    copyOfDirectory(join(node.directory, 'store')),
   );
   const store = new LevelDbStore({ directory });
   await store.open();
@@ -61,4 +59,26 @@ async function imageOf(node: LocalNode): Promise<StoreImage> {
     await store.close();
     await rm(directory, { recursive: true });
   }
+}
+
+/**
+ * A signal takes effect some time after it is sent, and a thread first finishes its system call. Until every thread has
+ * stopped, a compaction can still delete a table.
+ */
+async function whileStopped<Result>(pid: number, work: () => Promise<Result>): Promise<Result> {
+  process.kill(pid, 'SIGSTOP');
+  try {
+    await waitUntil(() => haveAllThreadsStopped(pid), `all threads of process ${pid} stop`);
+    return await work();
+  } finally {
+    process.kill(pid, 'SIGCONT');
+  }
+}
+
+async function haveAllThreadsStopped(pid: number): Promise<boolean> {
+  const threads = `/proc/${pid}/task`;
+  // A thread that has just ended is gone from the next listing.
+  const statusOf = (id: string) => readFile(join(threads, id, 'status'), 'utf8').catch(() => '');
+  const statuses = await Promise.all((await readdir(threads)).map(statusOf));
+  return statuses.every((status) => /^State:\s+T/m.test(status));
 }
