@@ -30,6 +30,14 @@ export const NODE_METRICS = {
     version: 'version of Ringfold',
   }),
   ready: gauge('ringfold_ready', '1 if /readyz answers 200, else 0.'),
+  members: gauge('ringfold_members', 'Members of the cluster, as this node sees them. Includes this node.', {
+    state: '`up`, or `down` (stopped or unreachable, and not removed)',
+  }),
+  partitions: gauge('ringfold_partitions', 'Partitions of the cluster. Absent until the node has joined.'),
+  leaderlessPartitions: gauge(
+    'ringfold_leaderless_partitions',
+    'Partitions for which this node knows no working leader. Absent until the node has joined.',
+  ),
 
   appends: counter('ringfold_appends_total', 'Appends and writes of values answered, by result.', {
     result: `\`appended\`, \`repeated\` (known append id), or ${ERROR_CODE}`,
@@ -161,7 +169,7 @@ export const NODE_METRICS = {
     'On a leader: log entries that the slowest replica is behind. Elsewhere 0.',
     REPLICA,
   ),
-  elections: counter('ringfold_elections_total', 'Elections started by replicas on this node.'),
+  elections: counter('ringfold_elections_total', 'Elections won by replicas on this node.'),
   leaderChanges: counter('ringfold_leader_changes_total', 'New leaders seen by replicas on this node.'),
   readRounds: counter(
     'ringfold_read_index_rounds_total',

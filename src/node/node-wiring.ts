@@ -550,6 +550,10 @@ export class NodeWiring {
     return this.level.known;
   }
 
+  get leaderlessPartitions(): number {
+    return this.local.map.inOrder.filter((partition) => !this.groups.hasLeader(groupOf(partition))).length;
+  }
+
   /** Counts from now on, and lets each scrape ask. */
   meter(metrics: Metrics, isReady: () => boolean): void {
     this.commitMeter = commitMeter(metrics);
@@ -557,7 +561,7 @@ export class NodeWiring {
   }
 
   private numbers(isReady: boolean): NodeNumbers {
-    const { groups, parts, seat } = this;
+    const { groups, parts, seat, record } = this;
     const replicas = [...groups.replicas.all()];
     const clusterReplica = groups.replicas.get(CLUSTER_GROUP);
     return {
@@ -567,6 +571,11 @@ export class NodeWiring {
         softwareVersion: parts.softwareVersion,
       },
       isReady,
+      cluster: record && {
+        members: record.members,
+        partitions: this.local.map.inOrder.length,
+        leaderlessPartitions: this.leaderlessPartitions,
+      },
       consumers: this.consumers.progress,
       isStoreStopped: this.groupCommit.stoppedBy !== undefined,
       storeFreeBytes: parts.freeBytes?.(),

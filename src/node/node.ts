@@ -16,7 +16,6 @@ import { identityAtStart } from './cluster/identity.js';
 import type { PlacementInForce } from './cluster/placement-in-force.js';
 import type { NodeParts, NodeSettings, ServiceAddresses } from './node-parts.js';
 import { NodeWiring } from './node-wiring.js';
-import { groupOf } from './partition-directory.js';
 import type { GroupRuntime } from './replica/group-runtime.js';
 import type { NodeAdmin } from './serve/node-admin.js';
 import type { NodeStateWatches } from './serve/state-watches.js';
@@ -138,8 +137,8 @@ export class RingfoldNode {
     if (this.record === undefined) reasons.push('the node does not belong to a cluster yet; it is joining');
     const { stoppedBy } = this.wiring.groupCommit;
     if (stoppedBy !== undefined) reasons.push(stoppedBy.message);
-    const leaderless = this.map.inOrder.filter((partition) => !this.groups.hasLeader(groupOf(partition)));
-    if (leaderless.length > 0) reasons.push(`partitions without a known leader: ${leaderless.length}`);
+    const leaderless = this.wiring.leaderlessPartitions;
+    if (leaderless > 0) reasons.push(`partitions without a known leader: ${leaderless}`);
     return { isReady: reasons.length === 0, reasons };
   }
 

@@ -1,3 +1,4 @@
+import type { Member } from '../core/cluster/record.js';
 import type { ConsumerProgress, NodeView, ReplicaStatus } from '../core/cluster-admin.js';
 import type { Membership } from '../ports/membership.js';
 import type { Report } from '../ports/metrics.js';
@@ -9,6 +10,8 @@ import { NODE_METRICS } from './node-metrics.js';
 export interface NodeNumbers {
   node: Pick<NodeView, 'nodeId' | 'clusterId' | 'softwareVersion'>;
   isReady: boolean;
+  /** Undefined until the node has joined. */
+  cluster: ClusterNumbers | undefined;
   isStoreStopped: boolean;
   /** Undefined where the store is in memory. */
   storeFreeBytes: number | undefined;
@@ -37,6 +40,12 @@ export interface NodeNumbers {
   watches: { readonly count: number; readonly ended: number };
 }
 
+interface ClusterNumbers {
+  members: readonly Pick<Member, 'nodeId' | 'status'>[];
+  partitions: number;
+  leaderlessPartitions: number;
+}
+
 /** @limit node Consumers that have metrics of their own. Further ones, by name, are summed up as `(others)`. */
 const REPORTED_CONSUMERS_MAX = 100;
 
@@ -49,6 +58,7 @@ export function reportNode(report: Report, numbers: NodeNumbers): void {
   const labels = { node: node.nodeId, cluster: node.clusterId, version: node.softwareVersion };
   report(NODE_METRICS.nodeInfo, 1, labels);
   report(NODE_METRICS.ready, Number(numbers.isReady));
+  reportCluster(report, numbers);
   report(NODE_METRICS.storeStopped, Number(numbers.isStoreStopped));
   if (storeFreeBytes !== undefined) report(NODE_METRICS.storeFreeBytes, storeFreeBytes);
   if (numbers.backupAgeMs !== undefined) report(NODE_METRICS.backupAgeSeconds, numbers.backupAgeMs / 1000);
@@ -72,6 +82,19 @@ export function reportNode(report: Report, numbers: NodeNumbers): void {
   report(NODE_METRICS.proxiedRequests, numbers.proxiedRequests);
   report(NODE_METRICS.watchedStates, watches.count);
   report(NODE_METRICS.watchedStatesEnded, watches.ended);
+}
+
+function reportCluster(report: Report, { cluster, node, gossipMembers }: NodeNumbers): void {
+  if (cluster === undefined) return;
+  // Gossip alone cannot say who is missing: it remembers removed nodes for a day, and forgets all in a restart.
+  const running = gossipMembers.filter(({ health }) => health === 'alive' || health === 'suspect');
+  const runningIds = new Set([node.nodeId, ...running.map(({ nodeId }) => nodeId)]);
+  const members = cluster.members.filter(({ status }) => status !== 'removed');
+  const up = members.filter(({ nodeId }) => runningIds.has(nodeId)).length;
+  report(NODE_METRICS.members, up, { state: 'up' });
+  report(NODE_METRICS.members, members.length - up, { state: 'down' });
+  report(NODE_METRICS.partitions, cluster.partitions);
+  report(NODE_METRICS.leaderlessPartitions, cluster.leaderlessPartitions);
 }
 
 function reportIntake(report: Report, { waitingEvents, stages }: IntakeNumbers): void {

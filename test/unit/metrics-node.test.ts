@@ -36,6 +36,7 @@ const MAIL = {
 const NUMBERS: NodeNumbers = {
   node: { nodeId: 'n1', clusterId: 'c1', softwareVersion: '1.2.3' },
   isReady: true,
+  cluster: { members: [{ nodeId: 'n1', status: 'active' }], partitions: 9, leaderlessPartitions: 4 },
   isStoreStopped: true,
   storeFreeBytes: 91,
   backupAgeMs: 1500,
@@ -104,6 +105,8 @@ describe('the table of metrics', () => {
 describe('the numbers of a node', () => {
   it.each<[string, number]>([
     ['ringfold_ready', 1],
+    ['ringfold_partitions', 9],
+    ['ringfold_leaderless_partitions', 4],
     ['ringfold_store_stopped', 1],
     ['ringfold_store_free_bytes', 91],
     ['ringfold_mailbox_requests', 8],
@@ -140,6 +143,17 @@ describe('the numbers of a node', () => {
     const healths = ['alive', 'suspect', 'failed', 'left'];
     const counts = healths.map((health) => sampleOf(text, 'ringfold_gossip_members', { health }));
     expect(counts).toEqual([2, 1, 0, 0]);
+  });
+
+  it('count a member as down when it is stopped, has failed or is unknown to gossip, until it is removed', async () => {
+    const healths = ['alive', 'suspect', 'failed', 'left'] as const;
+    const gossipMembers = healths.map((health) => ({ ...gossiped(health), nodeId: health }));
+    const members = [
+      ...['n1', ...healths, 'unknown'].map((nodeId) => ({ nodeId, status: 'active' as const })),
+      { nodeId: 'drained', status: 'removed' as const },
+    ];
+    const text = await scraped({ gossipMembers, cluster: { ...NUMBERS.cluster!, members } });
+    expect(['up', 'down'].map((state) => sampleOf(text, 'ringfold_members', { state }))).toEqual([3, 3]);
   });
 
   it('tell of each replica, and of roles that none has', async () => {
