@@ -2,6 +2,7 @@ import { init } from 'echarts';
 import type { EChartsOption, LineSeriesOption } from 'echarts/types/dist/shared';
 import type { ComparedFigure } from './compare.js';
 import { figure } from './harness.js';
+import { APPENDS, LOOKUPS, ratesOf } from './headlines.js';
 import type { LatencyFigure } from './open-loop.js';
 import type { Report } from './report.js';
 import type { Growth } from './scenario.js';
@@ -23,6 +24,9 @@ const LINES_HEIGHT = 360;
 const MARGIN = { left: 70, right: 60, bottom: 50 };
 /** Names of who did what are long. */
 const BAR_NAMES_WIDTH = 450;
+const OVERVIEW_NAMES_WIDTH = 200;
+const OVERVIEW_BAR_HEIGHT = 30;
+const RIVAL_COLOR = '#a9b1bc';
 const FONT = 'sans-serif';
 /** In the order of the latencies' table. */
 const PERCENTILES = [
@@ -34,8 +38,10 @@ const PERCENTILES = [
 ] as const;
 
 /** Throughput beside peers, latency by load, and how cost grows: a chart for each scenario that was measured. */
-export function drawCharts({ comparison, latencies, growths }: Report): Chart[] {
+export function drawCharts(report: Report): Chart[] {
+  const { comparison, latencies, growths } = report;
   return [
+    ...overviewChart(report),
     ...byScenario(comparison.figures).map(throughputChart),
     ...byScenario(latencies).map(latencyChart),
     ...growths.map(growthChart),
@@ -48,7 +54,56 @@ function byScenario<Figure extends { readonly scenario: string }>(figures: reado
   return [...groups.values()];
 }
 
-/** A bar for each who, as many of a colour as there were numbers of callers. */
+/** The chart of the README: lookups and appends of one node, in two panels with the same scale. */
+function overviewChart(report: Report): Chart[] {
+  const panels = [LOOKUPS, APPENDS].map((headline) => ({ ...headline, bars: ratesOf(report, headline) }));
+  if (panels.some(({ bars }) => bars.length === 0)) return [];
+  const max = Math.max(...panels.flatMap(({ bars }) => bars.map(([, { perSecond }]) => perSecond.median)));
+  const heights = panels.map(({ bars }) => bars.length * OVERVIEW_BAR_HEIGHT);
+  const topOf = (at: number) =>
+    heights.slice(0, at).reduce((sum, one) => sum + one + TITLE_HEIGHT, TITLE_HEIGHT);
+  const chart = draw(
+    'throughput',
+    'lookups and durable appends: calls a second',
+    'overview',
+    topOf(panels.length) - LEGEND_HEIGHT,
+    {
+      title: panels.map(({ title, callers }, at) => ({
+        text: `${title}, ${callers} callers: calls a second`,
+        left: OVERVIEW_NAMES_WIDTH,
+        top: topOf(at) - LEGEND_HEIGHT,
+        textStyle: { fontSize: 15 },
+      })),
+      grid: heights.map((height, at) => ({
+        top: topOf(at),
+        height,
+        left: OVERVIEW_NAMES_WIDTH,
+        right: MARGIN.right,
+      })),
+      xAxis: panels.map((_, gridIndex) => ({ gridIndex, type: 'value', max, show: false })),
+      yAxis: panels.map(({ bars }, gridIndex) => ({
+        gridIndex,
+        type: 'category',
+        inverse: true,
+        axisLabel: { fontSize: 14 },
+        data: bars.map(([label]) => label),
+      })),
+      series: panels.map(({ bars }, at) => ({
+        type: 'bar',
+        xAxisIndex: at,
+        yAxisIndex: at,
+        label: { show: true, position: 'right', fontSize: 14, formatter: shownValue },
+        data: bars.map(([, { system, perSecond }]) => ({
+          value: perSecond.median,
+          itemStyle: { color: system === 'Ringfold' ? COLORS[0] : RIVAL_COLOR },
+        })),
+      })),
+    },
+  );
+  return [chart];
+}
+
+/** Draws a bar for each system, with one colour for each number of callers. */
 function throughputChart(figures: readonly ComparedFigure[]): Chart {
   const { scenario } = figures[0]!;
   const nameOf = ({ system, how }: ComparedFigure) => `${system}: ${how}`;

@@ -20,7 +20,6 @@ export interface ComparedFigure {
   readonly perSecond: Spread;
   /** Ringfold's figure by this one, each pair measured one right after the other. */
   readonly ratio?: Spread;
-  readonly ratioToReach?: number;
 }
 
 export interface Comparison {
@@ -217,7 +216,6 @@ function peerFigure({ contest, callers, peer, ringfoldPerSecond, peerPerSecond }
       how: operation.how,
       perSecond: spreadOf(peerPerSecond),
       ratio: spreadOf(ringfoldPerSecond.map((own, at) => own / peerPerSecond[at]!)),
-      ratioToReach: operation.toReach?.[callers],
     },
   ];
 }

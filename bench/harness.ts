@@ -58,12 +58,10 @@ export interface Spread {
 export interface Measurement extends Spread {
   scenario: string;
   unit: string;
-  /** The figure to reach, where there is one. */
-  target?: string;
 }
 
-export function measurement(scenario: string, unit: string, values: number[], target?: string): Measurement {
-  return { scenario, unit, ...spreadOf(values), target };
+export function measurement(scenario: string, unit: string, values: number[]): Measurement {
+  return { scenario, unit, ...spreadOf(values) };
 }
 
 export function spreadOf(values: number[]): Spread {
@@ -74,6 +72,10 @@ export function spreadOf(values: number[]): Spread {
 
 export function figure(value: number): string {
   return value.toLocaleString('en-US', { maximumFractionDigits: value < 100 ? 2 : 0 });
+}
+
+export function withSpread({ median, min, max, values }: Spread): string {
+  return values.length === 1 ? figure(median) : `${figure(median)} (${figure(min)} to ${figure(max)})`;
 }
 
 /** Calls `work` for 0 … count-1 with so many callers at once, each waiting for its answer. Returns milliseconds. */

@@ -1,7 +1,8 @@
 import Table from 'cli-table3';
 import type { Chart } from './charts.js';
 import type { ComparedFigure, Comparison } from './compare.js';
-import { type describeMachine, figure, type Measurement, type Scale, type Spread } from './harness.js';
+import { type describeMachine, figure, type Measurement, type Scale, withSpread } from './harness.js';
+import { headlineRows } from './headlines.js';
 import type { LatencyFigure } from './open-loop.js';
 import type { Conditions, Growth } from './scenario.js';
 
@@ -19,8 +20,9 @@ export interface Report {
 
 type Row = readonly string[];
 
-const MEASURED = ['scenario', 'unit', 'median', 'min', 'max', 'goal'];
-const COMPARED = ['scenario', 'callers', 'system', 'calls/s', 'Ringfold / peer', 'goal', ''];
+const HEADLINES = ['what', 'Ringfold', 'other systems'];
+const MEASURED = ['scenario', 'unit', 'median', 'min', 'max'];
+const COMPARED = ['scenario', 'callers', 'system', 'calls/s', 'Ringfold / peer'];
 const WAITED = ['scenario', 'system', 'load', 'calls/s', 'answered/s', 'p50', 'p90', 'p99', 'p99.9', 'max'];
 const CONDITIONS = ['scenario', 'nodes', 'clients', 'callers', 'data', 'warm-up', 'measured', 'runs', 'seed'];
 
@@ -46,16 +48,16 @@ export function renderResults(
   return [
     '# Benchmark results',
     '',
-    `${machine.cpu}, ${machine.cores} cores, ${machine.memoryGib} GiB, Node.js ${machine.node},` +
-      ` commit ${machine.commit}. To repeat:`,
+    ...headlines(report),
+    `The machine: ${machine.cpu}, ${machine.cores} cores, ${machine.memoryGib} GiB, Node.js ${machine.node},` +
+      ` commit ${machine.commit}.`,
+    'The client and all servers share it and talk over loopback, so ratios say more than rates. The benchmark checks every',
+    'answer and every append. To repeat it:',
     '',
     '```sh',
     'apt-get install redis-server postgresql etcd-server nats-server',
     ['npm run bench --', ...arguments_].join(' '),
     '```',
-    '',
-    'The client and all servers share this machine and talk over loopback. Every answer is checked, and so is everything that',
-    'was appended.',
     '',
     ...compared(report),
     ...waited(report.latencies),
@@ -64,6 +66,18 @@ export function renderResults(
     ...drawn(charts),
     ...conditions(report.conditions),
   ].join('\n');
+}
+
+function headlines(report: Report): string[] {
+  const rows = headlineRows(report);
+  if (rows.length === 0) return [];
+  return [
+    ...markdown(HEADLINES, rows),
+    '',
+    'Figures are medians, and the tables below give their ranges. A factor is the rate of Ringfold divided by that of the other',
+    'system, from runs that alternate. Latency is from one run, at half the rate that 64 callers reach with that system.',
+    '',
+  ];
 }
 
 function compared({ scale, comparison }: Report): string[] {
@@ -75,7 +89,7 @@ function compared({ scale, comparison }: Report): string[] {
     `Lookups use ${figure(customers)} customers with 20 events each, and appends as many others, unless a scenario's conditions differ.`,
     `Each caller waits for its answer and calls again. A run measures ${durationMs} ms after a warm-up of ${warmUpMs} ms; before the first run of lookups, every customer is looked up once.`,
     `Ringfold and the peer run alternately, ${scale.repetitions} times each. "Ringfold / peer" compares neighbouring runs. Figures are`,
-    "medians (with minimum and maximum). Ringfold's own row has its runs beside all peers, so dividing two rows gives another ratio.",
+    "medians (with minimum and maximum). Ringfold's row combines its runs against all peers, so dividing two rows gives a different ratio.",
     '',
     ...markdown(COMPARED, comparison.figures.map(comparedRow)),
     ...comparison.skipped.flatMap((why) => ['', why]),
@@ -136,20 +150,18 @@ function conditions(all: Report['conditions']): string[] {
   return ['## How it was measured', '', ...markdown(CONDITIONS, rows), ''];
 }
 
-function measuredRow({ scenario, unit, median, min, max, target }: Measurement): Row {
-  return [scenario, unit, figure(median), figure(min), figure(max), target ?? ''];
+function measuredRow({ scenario, unit, median, min, max }: Measurement): Row {
+  return [scenario, unit, figure(median), figure(min), figure(max)];
 }
 
 function comparedRow(row: ComparedFigure): Row {
-  const { scenario, callers, system, how, perSecond, ratio, ratioToReach } = row;
+  const { scenario, callers, system, how, perSecond, ratio } = row;
   return [
     scenario,
     String(callers),
     `${system}: ${how}`,
     withSpread(perSecond),
     ratio === undefined ? '' : `${withSpread(ratio)} ×`,
-    ratioToReach === undefined ? '' : `≥ ${ratioToReach} ×`,
-    verdict(row),
   ];
 }
 
@@ -184,16 +196,6 @@ function growthTable({ along, curves }: Growth): { head: Row; rows: Row[] } {
     head: [along, ...curves.map(({ name }) => name)],
     rows: sizes.map((size) => [figure(size), ...curves.map((curve) => valueAt(curve, size))]),
   };
-}
-
-/** None of a single pair, which says nothing. */
-function verdict({ ratio, ratioToReach }: ComparedFigure): string {
-  if (ratio === undefined || ratioToReach === undefined || ratio.values.length === 1) return '';
-  return ratio.median >= ratioToReach ? 'reached' : 'missed';
-}
-
-function withSpread({ median, min, max, values }: Spread): string {
-  return values.length === 1 ? figure(median) : `${figure(median)} (${figure(min)} to ${figure(max)})`;
 }
 
 function table(head: Row, rows: readonly Row[]): string {

@@ -88,7 +88,6 @@ function running(
     lookups: [
       {
         how: 'linearizable get of a ready-made state',
-        toReach: { 64: 12, 256: 15 },
         call: async (at) => {
           const name = names[at % customers]!;
           const { kvs } = await leader.range({ key: Buffer.from(`state/${name}`) });
@@ -99,7 +98,6 @@ function running(
     appends: [
       {
         how: 'put of an event',
-        toReach: { 256: 4 },
         call: async () => {
           const at = appended++;
           const key = `events/${writers[at % customers]}/${Math.floor(at / customers)}`;

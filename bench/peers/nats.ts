@@ -102,7 +102,6 @@ async function running(
     appends: [
       {
         how: 'publish with three replicas, acknowledged before any fsync',
-        toReach: { 256: 0.8 },
         call: async () => {
           const at = appended++;
           const subject = `customers.${writers[at % customers]}`;

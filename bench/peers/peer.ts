@@ -6,8 +6,6 @@ export interface Operation {
   readonly how: string;
   /** Does it once, with the customer at this place of the list, and checks the answer. */
   call(at: number): Promise<unknown>;
-  /** How many times faster Ringfold is to be, by number of callers. */
-  readonly toReach?: Readonly<Record<number, number>>;
 }
 
 /** Ringfold or a peer, running and holding the customers. */

@@ -117,7 +117,6 @@ function insert(pool: pg.Pool, customers: number, appended: { count: number }): 
   const writers = writerNames(customers);
   return {
     how: 'insert of an event, synchronous_commit',
-    toReach: { 256: 4 },
     call: async () => {
       const at = appended.count++;
       const { type, version, data, occurredAtMs, recordedAtMs } = orderEvent(at);
@@ -150,7 +149,6 @@ function foldedEvents(queries: Queries, how: string, { customers, eventCount }: 
   const names = customerNames(customers);
   return {
     how: `query of the events, folded by the client, ${how}`,
-    toReach: { 64: 12, 256: 12 },
     call: async (at) => {
       const name = names[at % customers]!;
       const { rows } = await queries.query<EventRow>({

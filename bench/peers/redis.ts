@@ -60,7 +60,6 @@ async function running(client: Redis, server: ServerProcess, customers: number):
     appends: [
       {
         how: 'RPUSH, appendfsync always',
-        toReach: { 64: 0.5, 256: 0.6 },
         call: async () => {
           const at = appended.count++;
           await client.rpush(`events:${writers[at % customers]}`, JSON.stringify(orderEvent(at)));
@@ -153,7 +152,6 @@ function lookups(client: Redis, customers: number): Operation[] {
   return [
     {
       how: 'GET of a ready-made state, JSON.parse',
-      toReach: { 64: 1.25, 256: 1.25 },
       call: async (at) => {
         const name = names[at % customers]!;
         checkState(name, JSON.parse((await client.get(`state:${name}`))!));
@@ -161,7 +159,6 @@ function lookups(client: Redis, customers: number): Operation[] {
     },
     {
       how: 'LRANGE of the events, folded by the client',
-      toReach: { 64: 5, 256: 5 },
       call: async (at) => {
         const name = names[at % customers]!;
         const events = await client.lrange(`events:${name}`, 0, -1);

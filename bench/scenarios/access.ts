@@ -22,7 +22,7 @@ export const accessScenario: Scenario = {
     callers: [CALLERS],
     data: `${CUSTOMERS[name]} customers of ${EVENTS_PER_CUSTOMER} events`,
     warmUp: 'every customer once, before each measurement',
-    duration: `${LOOKUPS[name]} lookups, with and without by turns`,
+    duration: `${LOOKUPS[name]} lookups, alternately with and without`,
     repetitions: ROUNDS[name],
     seed: SEED,
   }),
@@ -44,7 +44,6 @@ export const accessScenario: Scenario = {
             'lookups with access control',
             '% of without',
             rounds.map(({ plain }) => plain),
-            '≥ 95 %',
           ),
           measurement(
             'lookups of a masked account',

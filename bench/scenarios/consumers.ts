@@ -17,7 +17,7 @@ export const consumersScenario: Scenario = {
     callers: CALLERS,
     data: `events of ${customers} customers; one process with an empty handler`,
     warmUp: `${warmUpMs} ms`,
-    duration: `${durationMs} ms, Ringfold and the peer by turns`,
+    duration: `${durationMs} ms, alternating with the peer`,
     repetitions,
     seed: SEED,
   }),

@@ -24,7 +24,6 @@ const CALLERS = 256;
 const INTERVALS = ['100ms', '1s', '10s'];
 const CUSTOMERS: Record<Scale['name'], number> = { full: 2000, small: 50 };
 const APPENDS: Record<Scale['name'], number> = { full: 25_000, small: 100 };
-const GOAL = '≥ 85 %';
 
 /** What a node keeps besides events. */
 interface Kept {
@@ -70,7 +69,7 @@ export const derivedScenario: Scenario = {
     callers: [CALLERS],
     data: `${CUSTOMERS[name]} customers`,
     warmUp: `${APPENDS[name]} appends`,
-    duration: `${APPENDS[name]} appends until they are counted, with and without by turns`,
+    duration: `${APPENDS[name]} appends until they are counted, alternately with and without`,
     repetitions,
     seed: SEED,
   }),
@@ -114,7 +113,7 @@ async function measure(directory: string, kept: Kept, { scale }: Run): Promise<M
       await alone.check();
       await beside.check();
       return [
-        measurement(`append throughput with ${kept.what}`, '% of without', throughputs, GOAL),
+        measurement(`append throughput with ${kept.what}`, '% of without', throughputs),
         measurement(`CPU time of the node with ${kept.what}`, '% of without', cpuTimes),
       ];
     } finally {

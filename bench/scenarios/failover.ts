@@ -82,7 +82,7 @@ function figuresOf(waits: readonly Waits[]): Measurement[] {
   const of = `with a killed node of ${NODES}`;
   return [
     measurement(`longest wait for a lookup ${of}`, 'ms', lookups),
-    measurement(`longest wait for an append ${of}`, 'ms', appends, '≤ 2,000 ms'),
+    measurement(`longest wait for an append ${of}`, 'ms', appends),
     measurement(
       `longest wait of any caller ${of}`,
       'ms',

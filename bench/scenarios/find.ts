@@ -31,7 +31,7 @@ export const findScenario: Scenario = {
     callers: CALLERS,
     data: `${customers} customers of ${EVENTS_PER_CUSTOMER} events, ${ORDERS[name]} orders on 365 days`,
     warmUp: `${warmUpMs} ms, and for emails once every customer`,
-    duration: `${durationMs} ms, by turns; for p50 ${CALLS[name]} calls, find and get by turns`,
+    duration: `${durationMs} ms, alternating with the peer; for p50 ${CALLS[name]} calls, alternating find and get`,
     repetitions,
     seed: SEED,
   }),

@@ -34,7 +34,7 @@ export const httpScenario: Scenario = {
     callers: [CALLERS],
     data: `${customers} customers of ${eventsPerCustomer} events`,
     warmUp: 'each customer once with each protocol',
-    duration: `${grpcCallsPerRun} lookups, the protocols by turns`,
+    duration: `${grpcCallsPerRun} lookups, alternating the protocols`,
     repetitions,
     seed: SEED,
   }),

@@ -18,7 +18,7 @@ type Pattern = readonly [name: string, customerAt: (at: number) => number];
 /** What a node's cache of folded states is worth when it has room for few of them. */
 export const lookupPatternsScenario: Scenario = {
   name: 'lookup-patterns',
-  about: 'lookups of few customers, of all by turns, and zipf 0.99, with a fold cache for a tenth of them',
+  about: 'lookups of few customers, of all in order, and zipf 0.99, with a fold cache for a tenth of them',
   peers: [],
 
   conditions: ({ repetitions, comparison: { customers, warmUpMs, durationMs } }) => ({
@@ -55,7 +55,7 @@ function patterns(customers: number): Pattern[] {
   const zipf = new Zipf(customers, SKEW, Prng.seeded(SEED));
   return [
     [`lookups of ${HOT_CUSTOMERS} customers`, (at) => at % Math.min(HOT_CUSTOMERS, customers)],
-    ['lookups of all customers by turns', (at) => at % customers],
+    ['lookups of all customers in order', (at) => at % customers],
     [`lookups of all customers, zipf ${SKEW}`, () => zipf.next()],
   ];
 }

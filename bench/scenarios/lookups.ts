@@ -53,7 +53,7 @@ async function fromCommits(directory: string, scale: Scale): Promise<Measurement
   const options = { aggregates: [withoutStoredStates], foldCacheBytes: NO_CACHE_BYTES };
   return await withFilledNode(directory, scale, options, async (node) => {
     const values = await repeat(scale, () => microsecondsPerLookup(node, scale));
-    return measurement('lookup straight from the commits, 1 caller', 'µs', values, '≤ 105 µs');
+    return measurement('lookup straight from the commits, 1 caller', 'µs', values);
   });
 }
 
@@ -66,7 +66,7 @@ async function fromRowsAndCache(directory: string, scale: Scale): Promise<Measur
     });
     await delay(STORING_MS);
     const values = await repeat(scale, () => microsecondsPerLookup(node, scale));
-    return measurement('lookup not in the cache, as shipped, 1 caller', 'µs', values, '≤ 40 µs');
+    return measurement('lookup not in the cache, as shipped, 1 caller', 'µs', values);
   });
   const node = await startBenchNode(directory);
   try {

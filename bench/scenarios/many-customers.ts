@@ -6,7 +6,6 @@ import type { Scenario } from '../scenario.js';
 const CUSTOMERS: Record<Scale['name'], number> = { full: 500_000, small: 50 };
 const EVENT_COUNT = 10;
 const CALLERS = 64;
-const TIMES_AS_FAST = 3;
 
 export const manyCustomersScenario = lookupsOfMany({
   name: 'many-customers',
@@ -36,8 +35,7 @@ function lookupsOfMany({ name, what, caches, nodeArguments }: Variant): Scenario
     scenario: `${what}, one node`,
     callers: [CALLERS],
     isWarm: true,
-    operationsOf: ({ lookups }) =>
-      lookups.map((one) => ({ ...one, toReach: one.toReach && { [CALLERS]: TIMES_AS_FAST } })),
+    operationsOf: ({ lookups }) => lookups,
   };
   return {
     name,
@@ -50,7 +48,7 @@ function lookupsOfMany({ name, what, caches, nodeArguments }: Variant): Scenario
       callers: [CALLERS],
       data: `${CUSTOMERS[scale.name]} customers of ${EVENT_COUNT} events, ${caches}`,
       warmUp: `${scale.comparison.warmUpMs} ms, and once every customer`,
-      duration: `${scale.comparison.durationMs} ms, Ringfold and the peer by turns`,
+      duration: `${scale.comparison.durationMs} ms, alternating with the peer`,
       repetitions: scale.repetitions,
       seed: SEED,
     }),

@@ -54,8 +54,8 @@ async function measureStartup(scale: Scale): Promise<Measurement[]> {
     }
     const events = `${customers * eventsPerCustomer} events`;
     return [
-      measurement(`start with ${events}, until it serves`, 's', seconds, '< 3 s'),
-      measurement(`anonymous memory with ${events}, just started`, 'MiB', started, '< 250 MB'),
+      measurement(`start with ${events}, until it serves`, 's', seconds),
+      measurement(`anonymous memory with ${events}, just started`, 'MiB', started),
       measurement(`anonymous memory with ${events}, all customers looked up`, 'MiB', used),
     ];
   });

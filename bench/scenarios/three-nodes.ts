@@ -30,7 +30,7 @@ export const threeNodesScenario: Scenario = {
     callers: [1, 64, 256],
     data: `${customers} customers of ${EVENTS_PER_CUSTOMER} events are looked up, as many others appended to`,
     warmUp: `${warmUpMs} ms, and of lookups once every customer`,
-    duration: `${durationMs} ms, Ringfold and the peer by turns`,
+    duration: `${durationMs} ms, alternating with the peer`,
     repetitions,
     seed: SEED,
   }),

@@ -33,7 +33,7 @@ export const valuesScenario: Scenario = {
     callers: CALLERS,
     data: `${customers} customers with a value each`,
     warmUp: `${warmUpMs} ms, and once every customer`,
-    duration: `${durationMs} ms, Ringfold and the peer by turns`,
+    duration: `${durationMs} ms, alternating with the peer`,
     repetitions,
     seed: SEED,
   }),

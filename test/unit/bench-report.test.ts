@@ -1,8 +1,10 @@
+import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { drawCharts } from '../../bench/charts.js';
 import { callsPerSecond } from '../../bench/compare.js';
 import { checkState, customerNames, foldHistory, historyOf, writerNames } from '../../bench/customers.js';
-import { FULL, SMALL, spreadOf } from '../../bench/harness.js';
+import { FULL, spreadOf } from '../../bench/harness.js';
+import { APPENDS, LOOKUPS } from '../../bench/headlines.js';
 import { type Report, renderResults, renderTables } from '../../bench/report.js';
 
 const report: Report = {
@@ -62,7 +64,6 @@ const report: Report = {
         how: 'insert',
         perSecond: spreadOf([500, 400, 600]),
         ratio: spreadOf([4, 5, 3]),
-        ratioToReach: 3.5,
       },
       {
         scenario: 'appends',
@@ -71,7 +72,6 @@ const report: Report = {
         how: 'insert',
         perSecond: spreadOf([500, 400, 600]),
         ratio: spreadOf([3.4, 3.6, 3]),
-        ratioToReach: 3.5,
       },
     ],
     skipped: ['Another is skipped: another-server not found; apt-get install another'],
@@ -79,15 +79,13 @@ const report: Report = {
 };
 
 describe('the report of a benchmark', () => {
-  it('has figures with their spread, ratios, what is to be reached, and who was missing', () => {
+  it('has figures with their spread, ratios, and the systems that were missing', () => {
     const text = renderResults(report, ['--peers', '--results'], drawCharts(report));
     expect(text).toContain('A processor, 2 cores, 8 GiB, Node.js v20.19.0, commit abc1234');
     expect(text).toContain('npm run bench -- --peers --results\n');
-    expect(text).toContain('| appends | 64 | Ringfold: append | 2,000 (1,000 to 3,000) |  |  |  |');
-    expect(text).toContain(
-      '| appends | 64 | Other 1.2: insert | 500 (400 to 600) | 4 (3 to 5) × | ≥ 3.5 × | reached |',
-    );
-    expect(text).toContain('| 3.4 (3 to 3.6) × | ≥ 3.5 × | missed |');
+    expect(text).toContain('| appends | 64 | Ringfold: append | 2,000 (1,000 to 3,000) |  |\n');
+    expect(text).toContain('| appends | 64 | Other 1.2: insert | 500 (400 to 600) | 4 (3 to 5) × |\n');
+    expect(text).toContain('| 3.4 (3 to 3.6) × |\n');
     expect(text).toContain('\nAnother is skipped: another-server not found');
   });
 
@@ -105,12 +103,40 @@ describe('the report of a benchmark', () => {
     expect(renderTables(report)).toContain('Cost of a lookup, by customers (µs)');
   });
 
-  it('says nothing of what is reached when there was one pair', () => {
-    const [, other] = report.comparison.figures;
-    const figures = [{ ...other!, ratio: spreadOf([4]) }];
-    const text = renderTables({ ...report, scale: SMALL, comparison: { figures, skipped: [] } });
-    expect(text).toContain('≥ 3.5 ×');
-    expect(text).not.toContain('reached');
+  it('begins with the headline figures that were measured, each beside the systems that it names', () => {
+    const rate = (
+      scenario: string,
+      callers: number,
+      system: string,
+      how: string,
+      perSecond: number,
+      ratio?: number,
+    ) => ({
+      ...{ scenario, callers, system, how, perSecond: spreadOf([perSecond]) },
+      ratio: ratio === undefined ? undefined : spreadOf([ratio]),
+    });
+    const figures = [
+      rate(LOOKUPS.scenario, 64, 'Ringfold', 'get', 700),
+      rate(LOOKUPS.scenario, 256, 'Ringfold', 'get', 900),
+      rate(LOOKUPS.scenario, 256, 'Redis 7', 'LRANGE', 100, 9),
+      rate(LOOKUPS.scenario, 256, 'Redis 7', 'GET', 600, 1.5),
+      rate(APPENDS.scenario, 256, 'Ringfold', 'append', 300),
+    ];
+    const measured = { ...report, comparison: { figures, skipped: [] } };
+    const charts = drawCharts(measured);
+    expect(renderResults(measured, [], charts).split('\n').slice(4, 7)).toEqual([
+      '| Lookups, one node, 256 callers | 900/s | Redis, stored state: 600/s (1.5 ×) |',
+      '| Durable appends, one node, 256 callers | 300/s |  |',
+      '',
+    ]);
+    expect(charts[0]?.fileName).toBe('throughput-overview.svg');
+    expect(charts[0]?.svg).toMatch(/>900<.*>600<.*>300</s);
+  });
+
+  it('is published with ten headline figures', () => {
+    const published = readFileSync(new URL('../../bench/RESULTS.md', import.meta.url), 'utf8');
+    const [, firstTable] = published.split('\n\n');
+    expect(firstTable?.split('\n').slice(2)).toHaveLength(10);
   });
 });
 
