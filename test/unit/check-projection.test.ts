@@ -47,6 +47,19 @@ it('counts by customer, with the state after each event, and begins again after 
   ]);
 });
 
+it('takes the time of an event as a client does, or in milliseconds', () => {
+  const byTime = define({ key: (event: { occurredAtMs: number }) => event.occurredAtMs });
+  const events = [
+    { type: 'counted', data: 1, occurredAt: '1970-01-02' },
+    { type: 'counted', data: 2, occurredAtMs: 86_400_000 },
+    { type: 'counted', data: 4 },
+  ];
+  expect(checkProjection(byTime, events)).toEqual([
+    { key: 86_400_000, value: 3 },
+    { key: Date.parse('2026-01-01T00:00:02Z'), value: 4 },
+  ]);
+});
+
 let calls = 0;
 it.each<[string, object, string]>([
   [

@@ -1,8 +1,8 @@
 import type { Colors } from 'picocolors/types.js';
+import type { StateDifference } from '../../core/model/state-differences.js';
 import { counted, printable } from '../../lib/printable.js';
 import { shorten } from '../../lib/shorten.js';
 import type { ChangedState, RehearsalTally } from './rehearsal.js';
-import type { StateDifference } from './state-differences.js';
 import type { FailedEvent } from './stream-rehearsal.js';
 
 /** Of a value in text for people; `--json` has all of it. */

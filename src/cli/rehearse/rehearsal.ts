@@ -3,7 +3,7 @@ import type { CallOptions, Client, Lookup } from '../../client/types.js';
 import type { RecordedEvent } from '../../core/customer-store.js';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
 import type { Model } from '../../core/model/model.js';
-import { type StateDifference, stateDifferences } from './state-differences.js';
+import { type StateDifference, stateDifferences } from '../../core/model/state-differences.js';
 import { type FailedEvent, StreamRehearsal } from './stream-rehearsal.js';
 
 /** A state that would be another one under the new model. */

@@ -7,17 +7,20 @@ import type { Key, ProjectedEvent, Projection } from './derived.js';
 import { isSameJson } from './json-value.js';
 import { compareKeys } from './ordered-key.js';
 import { projectedEvent } from './projected-event.js';
+import {
+  occurredAtMsOf,
+  SimulatedStream,
+  TEST_CUSTOMER_ID,
+  type TestEvent,
+  testTimeMs,
+  throughJson,
+} from './simulated-stream.js';
 
-/** An event as a test gives it. */
-export interface GivenEvent {
-  readonly type: string;
-  readonly data: unknown;
+/** An event that a projection counts in a test. */
+export interface GivenEvent extends TestEvent {
   /** Default: the same one for all events that name none. */
   readonly customerId?: string;
-  /** Schema version; default: the newest. */
-  readonly version?: number;
-  readonly metadata?: Readonly<Record<string, unknown>>;
-  /** Default: a second after the event before, from the year 2026 on. */
+  /** The same as `occurredAt`, in milliseconds since 1970. */
   readonly occurredAtMs?: number;
 }
 
@@ -25,7 +28,6 @@ export interface GivenEvent {
 const DIVISIONS = 200;
 const DIVIDED_EVENTS_MAX = 200;
 const SHOWN_LENGTH_MAX = 200;
-const YEAR_2026_MS = 1_767_225_600_000;
 
 /**
  * Counts events in a test and looks for mistakes that would show in a cluster only: functions that depend on something
@@ -71,21 +73,18 @@ interface CountedByKey {
 
 /** Checked as an append would check them, and with the state of their customer after each. */
 function projectedEvents(aggregate: Aggregate, events: readonly GivenEvent[]): Numbered[] {
-  const customers = new Map<string, { state: unknown; revision: number }>();
-  return events.map(({ customerId = 'customer', metadata = {}, ...given }, at) => {
-    const { occurredAtMs = YEAR_2026_MS + at * 1000 } = given;
-    const { state: before, revision } = customers.get(customerId) ?? {
+  const customers = new Map<string, { stream: SimulatedStream; state: unknown }>();
+  return events.map((event, at) => {
+    const { customerId = TEST_CUSTOMER_ID, occurredAtMs = occurredAtMsOf(event, `events[${at}]`) } = event;
+    const { stream, state: before } = customers.get(customerId) ?? {
+      stream: new SimulatedStream(aggregate, customerId),
       state: aggregate.initial,
-      revision: 0,
     };
-    const checked = aggregate.check(given.type, given.version, given.data);
-    const event = {
-      ...{ type: given.type, ...checked, metadata, customerId, revision },
-      ...{ occurredAtMs, isTimeGiven: given.occurredAtMs !== undefined, recordedAtMs: occurredAtMs },
-    };
-    const state = aggregate.fold(before, event);
-    customers.set(customerId, { state, revision: revision + 1 });
-    return { at, event: projectedEvent(aggregate, event, () => state) };
+    const revision = stream.length;
+    stream.append(event, { occurredAtMs, recordedAtMs: occurredAtMs ?? testTimeMs(at) }, `events[${at}]`);
+    const state = throughJson(aggregate.fold(before, stream.read(revision)));
+    customers.set(customerId, { stream, state });
+    return { at, event: projectedEvent(aggregate, stream.read(revision), () => state) };
   });
 }
 

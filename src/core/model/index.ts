@@ -31,6 +31,7 @@ export type {
   Upcaster,
 } from './definition.js';
 export type { Key } from './derived.js';
+export { type Given, given, type Outcome, type TestEventOf } from './given.js';
 export { isOutdated } from './is-outdated.js';
 export { createModel, type Model } from './model.js';
 export type { IncomingEvent, Stage } from './stage.js';

@@ -1,7 +1,7 @@
-import { isJsonObject, isSameJson, memberOf, type ValuePath } from '../../core/model/json-value.js';
-import { pathText } from '../../core/model/path-text.js';
+import { isJsonObject, isSameJson, memberOf, type ValuePath } from './json-value.js';
+import { pathText } from './path-text.js';
 
-/** A part of a state that is there, or is another, under one of two models. Undefined: nothing is there. */
+/** A place where two states differ. Undefined means that the state has nothing there. */
 export interface StateDifference {
   path: string;
   now: unknown;
@@ -14,7 +14,7 @@ export interface StateDifferences {
   count: number;
 }
 
-/** Of one state; the others are counted. */
+/** Further differences are only counted. */
 const SHOWN_MAX = 20;
 
 /** Where two states differ, as far inside as both have members; lists item by item. */

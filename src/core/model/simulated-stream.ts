@@ -1,0 +1,119 @@
+import { checkWholeCharacters, InexactJsonError } from '../../lib/exact-json.js';
+import { jsonPath } from '../../lib/json-path.js';
+import { MomentError, parseMoment } from '../../lib/moment.js';
+import { RingfoldError } from '../errors.js';
+import { checkEventType } from '../names.js';
+import type { Aggregate, FoldedEvent } from './aggregate.js';
+import { NotJsonError, toJson } from './json.js';
+import { isJsonObject } from './json-value.js';
+
+/** An event in a test, with the fields that a client appends. */
+export interface TestEvent {
+  readonly type: string;
+  readonly data: unknown;
+  /** Schema version; default: the newest. */
+  readonly version?: number | undefined;
+  readonly metadata?: Readonly<Record<string, unknown>> | undefined;
+  /** A Date, or a text like `2026-01-31T10:15:00Z`. Default: a test's events are a second apart, from 2026-01-01 on. */
+  readonly occurredAt?: string | { getTime(): number } | undefined;
+}
+
+/** The customer of events that name none. */
+export const TEST_CUSTOMER_ID = 'customer';
+
+const YEAR_2026_MS = 1_767_225_600_000;
+
+/** The time of the event at this position in a test. */
+export function testTimeMs(position: number): number {
+  return YEAR_2026_MS + position * 1000;
+}
+
+/** The time that an event names, if any. @throws INVALID_ARGUMENT */
+export function occurredAtMsOf({ occurredAt }: TestEvent, place: string): number | undefined {
+  if (occurredAt === undefined) return undefined;
+  try {
+    const timeMs = (typeof occurredAt === 'string' ? parseMoment(occurredAt) : occurredAt)?.getTime?.();
+    if (!Number.isInteger(timeMs)) throw new MomentError();
+    return timeMs;
+  } catch (thrown) {
+    if (!(thrown instanceof MomentError)) throw thrown;
+    throw new RingfoldError('INVALID_ARGUMENT', `${place}.occurredAt ${thrown.message}`);
+  }
+}
+
+export interface EventTimes {
+  readonly occurredAtMs: number | undefined;
+  readonly recordedAtMs: number;
+}
+
+/** One customer's events of one aggregate, checked and stored as on a node, but in memory. */
+export class SimulatedStream {
+  private readonly aggregate: Aggregate;
+  private readonly customerId: string;
+  private readonly stored: FoldedEvent[] = [];
+
+  constructor(aggregate: Aggregate, customerId: string) {
+    this.aggregate = aggregate;
+    this.customerId = customerId;
+  }
+
+  get length(): number {
+    return this.stored.length;
+  }
+
+  /**
+   * Upcasts an event, checks it against its schema and stores the result.
+   * @param place names the event in errors
+   * @throws UNKNOWN_EVENT, INVALID_EVENT, MODEL_OUTDATED, INVALID_ARGUMENT
+   */
+  append(event: TestEvent, times: EventTimes, place: string): void {
+    checkEventType(event.type);
+    const checked = this.aggregate.check(event.type, event.version, sentJson(event.data, place, 'data'));
+    this.store({ ...event, ...checked }, times, place);
+  }
+
+  /** Stores an event unchecked, as a model that knew no later version of it did. @throws INVALID_EVENT */
+  store(event: TestEvent & { readonly version: number }, times: EventTimes, place: string): void {
+    const { type, version, data, metadata = {} } = event;
+    if (!isJsonObject(metadata))
+      throw new RingfoldError('INVALID_ARGUMENT', `${place}.metadata must be an object`);
+    this.stored.push({
+      type,
+      version,
+      data: sentJson(data, place, 'data'),
+      metadata: sentJson(metadata, place, 'metadata') as FoldedEvent['metadata'],
+      customerId: this.customerId,
+      revision: this.stored.length,
+      occurredAtMs: times.occurredAtMs ?? times.recordedAtMs,
+      isTimeGiven: times.occurredAtMs !== undefined,
+      recordedAtMs: times.recordedAtMs,
+    });
+  }
+
+  /** Returns a new copy each time, because a node parses an event again for each fold. */
+  read(revision: number): FoldedEvent {
+    return throughJson(this.stored[revision]!);
+  }
+}
+
+/** Returns the value as it reads after it was stored or sent. */
+export function throughJson<Value>(value: Value): Value {
+  return JSON.parse(JSON.stringify(value));
+}
+
+/** @throws INVALID_EVENT for a value that JSON would change, which clients refuse to send */
+function sentJson(value: unknown, place: string, field: string): unknown {
+  try {
+    const json = toJson(value);
+    checkWholeCharacters(JSON.stringify({ [field]: json }));
+    return json;
+  } catch (thrown) {
+    if (thrown instanceof InexactJsonError)
+      throw new RingfoldError('INVALID_EVENT', `${place}.${thrown.message}`);
+    if (!(thrown instanceof NotJsonError)) throw thrown;
+    throw new RingfoldError(
+      'INVALID_EVENT',
+      `${place}.${jsonPath([field, ...thrown.path])} ${thrown.message}`,
+    );
+  }
+}
