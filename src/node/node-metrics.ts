@@ -30,9 +30,11 @@ export const NODE_METRICS = {
     version: 'version of Ringfold',
   }),
   ready: gauge('ringfold_ready', '1 if /readyz answers 200, else 0.'),
-  members: gauge('ringfold_members', 'Members of the cluster, as this node sees them. Includes this node.', {
-    state: '`up`, or `down` (stopped or unreachable, and not removed)',
-  }),
+  memberUp: gauge(
+    'ringfold_member_up',
+    '1 if this node sees a member running, else 0. Absent once the member is removed.',
+    { member: 'node id' },
+  ),
   partitions: gauge('ringfold_partitions', 'Partitions of the cluster. Absent until the node has joined.'),
   leaderlessPartitions: gauge(
     'ringfold_leaderless_partitions',

@@ -89,10 +89,8 @@ function reportCluster(report: Report, { cluster, node, gossipMembers }: NodeNum
   // Gossip alone cannot say who is missing: it remembers removed nodes for a day, and forgets all in a restart.
   const running = gossipMembers.filter(({ health }) => health === 'alive' || health === 'suspect');
   const runningIds = new Set([node.nodeId, ...running.map(({ nodeId }) => nodeId)]);
-  const members = cluster.members.filter(({ status }) => status !== 'removed');
-  const up = members.filter(({ nodeId }) => runningIds.has(nodeId)).length;
-  report(NODE_METRICS.members, up, { state: 'up' });
-  report(NODE_METRICS.members, members.length - up, { state: 'down' });
+  for (const { nodeId: member, status } of cluster.members)
+    if (status !== 'removed') report(NODE_METRICS.memberUp, Number(runningIds.has(member)), { member });
   report(NODE_METRICS.partitions, cluster.partitions);
   report(NODE_METRICS.leaderlessPartitions, cluster.leaderlessPartitions);
 }

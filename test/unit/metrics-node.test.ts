@@ -153,7 +153,8 @@ describe('the numbers of a node', () => {
       { nodeId: 'drained', status: 'removed' as const },
     ];
     const text = await scraped({ gossipMembers, cluster: { ...NUMBERS.cluster!, members } });
-    expect(['up', 'down'].map((state) => sampleOf(text, 'ringfold_members', { state }))).toEqual([3, 3]);
+    const values = members.map(({ nodeId }) => sampleOf(text, 'ringfold_member_up', { member: nodeId }));
+    expect(values).toEqual([1, 1, 1, 0, 0, 0, undefined]);
   });
 
   it('tell of each replica, and of roles that none has', async () => {
