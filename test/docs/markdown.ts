@@ -17,6 +17,8 @@ export interface CodeBlock {
 const ATTRIBUTE = /([^\s=]+)(?:=(?:"([^"]*)"|(\S*)))?/g;
 const parser = new MarkdownIt({ html: true });
 
+export const parseMarkdown = (markdown: string) => parser.parse(markdown, {});
+
 /** The pages whose every block is tested, as paths from the root of the repository. */
 export function testedPages(): string[] {
   const guides = existsSync(join(ROOT, 'docs/guides')) ? readdirSync(join(ROOT, 'docs/guides')) : [];
@@ -30,8 +32,7 @@ export function codeBlocks(page: string): CodeBlock[] {
 }
 
 export function codeBlocksIn(markdown: string): CodeBlock[] {
-  return parser
-    .parse(markdown, {})
+  return parseMarkdown(markdown)
     .filter(({ type }) => type === 'fence' || type === 'code_block')
     .map(({ type, info, content, map }) => {
       const [language, ...attributes] = [...info.matchAll(ATTRIBUTE)];

@@ -53,7 +53,7 @@ start_background() {
 
 # wait_for_output NAME REGEX: returns when a background job has printed a matching line.
 wait_for_output() {
-  grep -qP -- "$2" < <(tail -n +1 -f -s 0.05 --pid="${background_jobs[$1]}" "$STATE/$1.log") && return
+  grep -qP -- "$2" < <(tail -n +1 -f -s 0.05 --pid="${background_jobs[$1]}" "$STATE/$1.log" || true) && return
   echo "the job \"$1\" ended without printing /$2/" >&2
   return 1
 }
