@@ -1,7 +1,7 @@
-import { LRUCache } from 'lru-cache';
 import type { CallOptions } from '../../../client/types.js';
 import type { ImportStore } from '../import-store.js';
 import type { ImportedAppend } from '../imported-append.js';
+import { recentEntries } from '../recent-entries.js';
 import { firstRevisionOf, question } from './impossible-revision.js';
 import { streamOf } from './removed-streams.js';
 
@@ -15,7 +15,7 @@ export class EarlierImports {
   readonly #client: ImportStore;
   readonly #callOptions: CallOptions;
   /** Whether a stream had events or was removed before this import. */
-  readonly #isOlder = new LRUCache<string, boolean>({ max: STREAMS_REMEMBERED_MAX });
+  readonly #isOlder = recentEntries<boolean>(STREAMS_REMEMBERED_MAX);
 
   constructor(client: ImportStore, callOptions: CallOptions) {
     this.#client = client;

@@ -1,7 +1,7 @@
-import { LRUCache } from 'lru-cache';
 import type { CallOptions } from '../../../client/types.js';
 import type { ImportStore } from '../import-store.js';
 import type { ImportedAppend } from '../imported-append.js';
+import { recentEntries } from '../recent-entries.js';
 
 const STREAMS_REMEMBERED_MAX = 100_000;
 const READS_AT_ONCE_MAX = 64;
@@ -14,7 +14,7 @@ export class RemovedStreams {
   readonly #client: ImportStore;
   readonly #callOptions: CallOptions;
   /** The first revision that a stream still has; -1 when it has none. */
-  readonly #firstRevisions = new LRUCache<string, bigint>({ max: STREAMS_REMEMBERED_MAX });
+  readonly #firstRevisions = recentEntries<bigint>(STREAMS_REMEMBERED_MAX);
 
   constructor(client: ImportStore, callOptions: CallOptions) {
     this.#client = client;

@@ -1,8 +1,8 @@
-import { LRUCache } from 'lru-cache';
 import type { ImportTally } from '../import-tally.js';
 import type { NumberedAppend } from '../imported-append.js';
 import type { Comparison, Decision } from '../known/comparison.js';
 import type { StoredStreams } from '../known/stored-streams.js';
+import { recentEntries } from '../recent-entries.js';
 import { consentEvents, deciding, GIVEN, WITHDRAWN } from './consent-difference.js';
 import { fieldOf } from './list-history.js';
 import { WITHDRAWAL_STANDS } from './list-remarks.js';
@@ -15,7 +15,7 @@ const WITHDRAWALS_REMEMBERED_MAX = 100_000;
  */
 export class UndatedConsents implements Comparison {
   readonly #tally: ImportTally;
-  readonly #withdrawalsOfFile = new LRUCache<string, true>({ max: WITHDRAWALS_REMEMBERED_MAX });
+  readonly #withdrawalsOfFile = recentEntries<true>(WITHDRAWALS_REMEMBERED_MAX);
 
   constructor(tally: ImportTally) {
     this.#tally = tally;

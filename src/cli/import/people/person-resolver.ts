@@ -1,9 +1,9 @@
-import { LRUCache } from 'lru-cache';
 import { RingfoldError } from '../../../core/errors.js';
 import { counted } from '../../../lib/printable.js';
 import type { NumberedAppend } from '../imported-append.js';
 import { isSame } from '../known/event-difference.js';
 import { fieldOf } from '../lists/list-history.js';
+import { recentEntries } from '../recent-entries.js';
 import type { Remark, Remarks } from '../reconciliation/remarks.js';
 import { type Evidence, orderOf, type PersonRecord } from './evidence.js';
 import { customerOfFile, hasName, hasPhone, type KnownCustomer, mayHaveName } from './known-customer.js';
@@ -47,13 +47,13 @@ export class PersonResolver {
   readonly #remarks: Remarks;
   readonly #restores: boolean;
   /** By the id that the file gives: the customer who got its records. */
-  readonly #decided = new LRUCache<string, string>({ max: REMEMBERED_MAX });
-  readonly #byNumber = new LRUCache<string, KnownCustomer>({ max: REMEMBERED_MAX });
-  readonly #byId = new LRUCache<string, KnownCustomer>({ max: REMEMBERED_MAX });
+  readonly #decided = recentEntries<string>(REMEMBERED_MAX);
+  readonly #byNumber = recentEntries<KnownCustomer>(REMEMBERED_MAX);
+  readonly #byId = recentEntries<KnownCustomer>(REMEMBERED_MAX);
   /** By `orderKeyOf`. */
-  readonly #byOrder = new LRUCache<string, KnownCustomer>({ max: REMEMBERED_MAX });
+  readonly #byOrder = recentEntries<KnownCustomer>(REMEMBERED_MAX);
   /** By the ending of the number. */
-  readonly #byPhone = new LRUCache<string, KnownCustomer>({ max: REMEMBERED_MAX });
+  readonly #byPhone = recentEntries<KnownCustomer>(REMEMBERED_MAX);
 
   /** @param restores whether the events of removed customers are imported again */
   constructor(remarks: Remarks, restores: boolean) {
