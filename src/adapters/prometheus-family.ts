@@ -3,8 +3,8 @@ import { assert } from '../lib/assert.js';
 import type { Counter, Gauge, Histogram, MetricDefinition } from '../ports/metrics.js';
 
 /**
- * More would be a label whose values are not bounded; 4,096 partitions in two roles each are fewer.
- * @limit node Series of one metric.
+ * Catches a label with unbounded values. 4,096 partitions in two roles each need fewer series.
+ * @limit metrics Series of one metric. The largest cluster stays below this.
  */
 export const SERIES_PER_METRIC_MAX = 10_000;
 

@@ -4,7 +4,7 @@ import type { Cancel, Clock } from '../ports/clock.js';
 import type { Logger } from '../ports/logger.js';
 import type { ReadLog } from '../ports/read-log.js';
 
-/** @limit node Lines that wait for the file of `--read-log`; beyond it reads are refused. */
+/** @limit access Lines waiting to be written to `--read-log`. Reads fail with `UNAVAILABLE`. */
 export const READ_LOG_WAITING_BYTES_MAX = 16 * 1024 * 1024;
 const WRITE_INTERVAL_MS = 100;
 const OWNER_ONLY = { mode: 0o600 };

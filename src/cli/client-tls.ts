@@ -11,8 +11,8 @@ export interface TlsFiles {
 }
 
 /**
- * Of one file: all authorities of an operating system have a quarter of it.
- * @limit command A file named by `--ca`, `--cert` or `--key`.
+ * An operating system's whole bundle of certificate authorities takes a quarter of this.
+ * @limit command Size of a `--ca`, `--cert` or `--key` file. The file is refused.
  */
 const FILE_BYTES_MAX = 1024 * 1024;
 

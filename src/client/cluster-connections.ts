@@ -19,7 +19,7 @@ const REST_AFTER_MS = 1_000;
 const ANSWER_GRACE_MS = 50;
 /** A node that has answered none of its calls for so long is not asked for what others can answer, until it does. */
 const SILENCE_DOUBTED_MS = 1_000;
-/** @limit client Addresses that a client remembers, besides those in use. */
+/** @limit client Unused node addresses that a client remembers. Further ones are not remembered. */
 const ADDRESSES_MAX = 1_000;
 
 export interface Route {

@@ -10,7 +10,10 @@ import { isTransient, retryDelayMs } from './retry.js';
 const WAIT_MS = 1_500;
 /** For a node that does not answer. */
 const CALL_MS_MAX = 5_000;
-/** @limit client Time a closing consumer tries to report its results. Then `onError` is told, and the events come again. */
+/**
+ * @limit consumer Time for a closing consumer to save its results. `onError` is called, and the events are delivered
+ * again.
+ */
 const TELL_MS_MAX = 10_000;
 const LEAVE_MS_MAX = 1_000;
 const FAILURES_COUNTED_MAX = 10;

@@ -15,16 +15,13 @@ import { type CallBounds, endOf, remainingMs } from './call-bounds.js';
 import { onAbort } from './on-abort.js';
 
 /**
- * As many as a node takes on one stream.
- * @limit client Calls in progress at one node; further ones wait.
+ * Equals the number that a node accepts on one stream.
+ * @limit client Calls in progress per node. Further calls wait in the client.
  */
 export const UNDER_WAY_MAX = 8_192;
-/** @limit client Calls waiting to be sent to one node; further ones are retried until their deadline. */
+/** @limit client Calls queued per node. Further calls are retried until their deadline. */
 export const EXCHANGE_QUEUE_MAX = 262_144;
-/**
- * @limit client Size of the requests to one node that have no answer yet; further ones are retried until their
- * deadline.
- */
+/** @limit client Size of the unanswered requests per node. Further calls are retried until their deadline. */
 export const EXCHANGE_BYTES_MAX = 256 * 1024 * 1024;
 /** Messages that the transport has not taken yet: beyond, they grow instead of multiplying. */
 const UNTAKEN_FRAMES_MAX = 2;

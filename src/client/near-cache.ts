@@ -7,8 +7,8 @@ import type { NearCacheBounds } from './near-cache-bounds.js';
 import type { Lookup, NearCacheStatistics } from './types.js';
 
 /**
- * States that are kept, or asked for to be kept; as many as a node watches for one stream.
- * @limit client States in a near cache; the oldest that are not in use make room.
+ * Counts cached and requested states. Equals the number that a node watches for one stream.
+ * @limit client States in a near cache. The oldest unused states are evicted.
  */
 export const NEAR_CACHE_STATES_MAX = 65_536;
 /** About what a state takes beside its parts, with all that leads to it. */

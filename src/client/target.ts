@@ -22,7 +22,10 @@ const STRING_OPTIONS = [
   ...['deadlineMs', 'discover', 'nearCacheMaxStalenessMs', 'nearCacheSizeBytesMax'],
   'tls',
 ];
-/** @limit client Addresses given to one client. */
+/**
+ * @limit client Addresses passed to `connect`. `connect` refuses them. A few are enough, because the client discovers
+ * the other nodes.
+ */
 const SEEDS_MAX = 100;
 
 /** What a client is made of. */

@@ -45,7 +45,7 @@ import {
 
 const v1 = ringfold.v1;
 
-/** @limit node Calls in progress on one `Exchange` stream. */
+/** @limit grpc Calls in progress on one `Exchange` stream. Further calls get `RESOURCE_EXHAUSTED`. */
 export const EXCHANGE_CALLS_MAX = 8_192;
 
 /** What each kind of call is answered with. */

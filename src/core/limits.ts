@@ -1,93 +1,115 @@
 /** Bounds that are part of the contract. Each has a test one past it. */
 export const LIMITS = {
-  /** @limit request A customer id in UTF-8; at least 1 byte. */
+  /** @limit common Size of a customer id, in UTF-8. `INVALID_ARGUMENT`. An empty id is refused too. */
   customerIdBytesMax: 256,
-  /** @limit request An aggregate type. */
+  /** @limit model Size of an aggregate type. `INVALID_MODEL`. */
   aggregateTypeBytesMax: 64,
-  /** @limit request An event type. */
+  /** @limit model Size of an event type. `INVALID_MODEL`. */
   eventTypeBytesMax: 128,
-  /** @limit request A request. */
+  /** @limit common Size of a request. `REQUEST_TOO_LARGE`. An event or a value must fit into one request. */
   requestBytesMax: 1024 * 1024,
   /**
-   * Of a restored history: an append of the largest size, with what is known of each event besides.
-   * @limit request The histories in one `Restore` request; `ringfold import` splits them.
+   * Leaves room for the largest append plus the stored fields of each event.
+   * @limit grpc Size of a `Restore` request. `REQUEST_TOO_LARGE`. `ringfold import` splits histories by itself.
    */
   restoreBytesMax: 3 * 1024 * 1024,
-  /** Commits of a history that are put into the log at a time: a partition's mailbox is for others as well. */
+  /** Commits of a history proposed at a time, so that other requests still fit into the partition's mailbox. */
   restoredAtATimeMax: 256,
   /**
-   * Of a restored history. No stream gets so far by appends, and those that follow need numbers that are exact.
-   * @limit request A revision in a restored history.
+   * Appends never get this far, and the revisions that follow must stay exact numbers.
+   * @limit import Highest revision in an imported export. The line is refused.
    */
   restoredRevisionMax: 2 ** 48,
   /**
    * All later values of the partition get higher versions, and these must stay exact numbers.
-   * @limit request A value's version in a restored history.
+   * @limit import Highest version of a value in an imported export. The line is refused.
    */
   restoredVersionMax: 2 ** 48,
   /** The end of the year 9999. An event may have occurred any time before that, and the difference is stored. */
   restoredTimeMsMax: 253_402_300_799_999,
-  /** @limit request Events in one append; the size of the request usually comes first. */
+  /** @limit common Events in one append. `REQUEST_TOO_LARGE`. Send several appends. */
   eventsPerAppendMax: 1000,
   /**
-   * Checked before a write is proposed: of writes that are under way at the same time a few may go beyond it.
-   * @limit request Values of a customer.
+   * Checked before a write is proposed, so concurrent writes can exceed it by a few.
+   * @limit common Values per customer. `REQUEST_TOO_LARGE`. Delete some, or combine several into one.
    */
   valuesPerCustomerMax: 256,
-  /** @limit request A value's name. */
+  /** @limit write Size of a value's name. `INVALID_ARGUMENT`. */
   valueNameBytesMax: 128,
-  /** Ten years. @limit request Time until a value expires; without one it stays. */
+  /** @limit write Time to live of a value. `INVALID_ARGUMENT`. A value without one never expires. */
   valueTtlMsMax: 315_360_000_000,
-  /** @limit request Values in one answer; ask for some of them by name, or for the names only. */
+  /** @limit read Size of the values in one answer. `REQUEST_TOO_LARGE`. Ask for some by name, or for the names only. */
   valuesAnswerBytesMax: 3 * 1024 * 1024,
-  /** @limit request Appends in one `AppendBatch`, or lookups in one `BatchGet`; the client splits larger ones. */
+  /**
+   * @limit grpc Items in one `AppendBatch` or `BatchGet`. `REQUEST_TOO_LARGE`. `appendMany` and `getMany` split larger
+   * lists.
+   */
   batchItemsMax: 4096,
-  /** @limit request A folded state as JSON. Beyond it lookups fail with `FOLD_FAILED`; the events are unharmed. */
+  /**
+   * @limit common Size of a state, as JSON. Lookups fail with `FOLD_FAILED` until the model keeps less. The events are
+   * intact.
+   */
   stateBytesMax: 4 * 1024 * 1024,
   /**
-   * Events of the stream that a value is explained from, and about their size: all are held in memory.
-   * @limit request Events that `explain` looks through; ask for an earlier revision if there are more.
+   * An explanation holds all events of the stream in memory.
+   * @limit read Events that `why` or `explain` examines. `REQUEST_TOO_LARGE`. Ask at an earlier revision.
    */
   explainedEventsMax: 50_000,
-  /** @limit request Size of the events that `explain` looks through. */
+  /**
+   * @limit read Size of the events that `why` or `explain` examines. `REQUEST_TOO_LARGE`. Ask at an earlier revision.
+   */
   explainedBytesMax: 12 * 1024 * 1024,
-  /** @limit request Folds that one `explain` may take; ask for a smaller part of the state if it needs more. */
+  /** @limit read Folds that `why` or `explain` runs. `REQUEST_TOO_LARGE`. Ask about a smaller part of the state. */
   explanationFoldsMax: 10_000_000,
-  /** @limit cluster Partitions. */
+  /** @limit cluster Partitions. No further partition is split. */
   partitionCountMax: 4096,
-  /** @limit request Aggregate types, or event types, in the filter of a subscription. */
+  /**
+   * @limit read Aggregate types, or event types, in the filter of a subscription or consumer. The filter is refused.
+   */
   filterValuesMax: 256,
-  /** @limit request A key of an index or projection, as it is stored: a text takes 2 bytes more than in UTF-8. */
+  /**
+   * @limit model Size of a key in an index or projection. The event or customer is left out, and `ringfold status` reports it. A
+   * text key takes 2 bytes more than in UTF-8.
+   */
   keyBytesMax: 512,
-  /** @limit request Keys of one customer in an index. */
+  /** @limit common Keys per customer in an index. The customer is left out, and `ringfold status` reports it. */
   keysPerCustomerMax: 256,
-  /** @limit request Keys of one customer in an index that takes them from events; the oldest go first. */
+  /** @limit model Keys per customer in an index that takes its keys from events. The oldest keys are dropped. */
   eventKeysPerCustomerMax: 1000,
-  /** @limit request A projection's total for one key, as JSON. */
+  /** @limit model Size of one total of a projection, as JSON. The event is left out, and `ringfold status` reports it. */
   totalBytesMax: 64 * 1024,
-  /** @limit request A consumer's name. */
+  /** @limit consumer Size of a consumer's name. `INVALID_ARGUMENT`. */
   consumerNameBytesMax: 64,
-  /** @limit request Consumers that lead to each other's events, one after the other. Longer chains are taken for loops. */
+  /**
+   * @limit consumer Consumers in a chain, each reacting to an event that the previous one wrote. The chain is treated
+   * as a loop, and the handler result is refused.
+   */
   consumerChainMax: 16,
-  /** @limit request Customers that an event leads to writes for, in a consumer. */
+  /** @limit consumer Customers that one handler result can write to. The event fails with `REQUEST_TOO_LARGE`. */
   consumerWritesMax: 100,
-  /** @limit request Size of the events and values that an event leads to in a consumer. */
+  /** @limit consumer Size of the events and values in one handler result. The event fails with `REQUEST_TOO_LARGE`. */
   consumerWritesBytesMax: 256 * 1024,
-  /** @limit request Timers that a consumer asks for with one event. */
+  /** @limit consumer Timers in one handler result. The event fails with `REQUEST_TOO_LARGE`. */
   consumerTimersMax: 32,
-  /** @limit request Processes in a row that may end while they have an event. Then the event has failed. */
+  /** @limit consumer Processes in a row that die while handling the same event. The event counts as failed. */
   consumerLossesMax: 3,
-  /** @limit request The message that is kept of a handler's failure; the rest is cut off. */
+  /** @limit consumer Length of a handler's stored error message. The message is truncated. */
   consumerMessageLengthMax: 1000,
-  /** @limit request Deliveries that a process of a consumer has from one node. */
+  /** @limit consumer Events that one process handles at a time, per node. Further events wait. */
   consumerCapacityMax: 1000,
-  /** @limit request The `timeoutMs` of a stage. */
+  /** @limit model Longest `timeoutMs` of a stage. `INVALID_MODEL`. */
   stageTimeoutMsMax: 60_000,
-  /** @limit request What an `enrich` stage adds to one event, as JSON. */
+  /**
+   * @limit model Size of the data that an `enrich` stage adds to an event, as JSON. The append fails with
+   * `STAGE_FAILED`.
+   */
   enrichedBytesMax: 16 * 1024,
-  /** @limit request Events of the requests that are in the stages of one node, or wait behind them. */
+  /** @limit write Events in a node's stages or waiting behind them. `RESOURCE_EXHAUSTED`. */
   intakeEventsMax: 10_000,
-  /** @limit request Customers, or keys of a projection, in one page; the client asks for further pages. */
+  /**
+   * @limit read Customers, or totals of a projection, in one page. The Node.js client and the command line fetch
+   * further pages.
+   */
   pageItemsMax: 1000,
 } as const;
 

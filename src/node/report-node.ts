@@ -46,7 +46,9 @@ interface ClusterNumbers {
   leaderlessPartitions: number;
 }
 
-/** @limit node Consumers that have metrics of their own. Further ones, by name, are summed up as `(others)`. */
+/**
+ * @limit metrics Consumers with metrics of their own. The rest, in order of name, are reported together as `(others)`.
+ */
 const REPORTED_CONSUMERS_MAX = 100;
 
 const ROLES: readonly ReplicaStatus['role'][] = ['leader', 'follower', 'candidate', 'learner', 'quarantined'];

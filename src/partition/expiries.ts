@@ -6,7 +6,7 @@ import type { Outcome } from './outcome.js';
 import { RowCursor } from './row-cursor.js';
 import type { ValuesSource } from './values.js';
 
-/** @limit node Deletions of expired values that a partition proposes at a time. */
+/** @limit node Expired values that a partition deletes at a time. The rest follow in the next batch. */
 const EXPIRED_AT_A_TIME_MAX = 256;
 
 /**

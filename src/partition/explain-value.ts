@@ -28,8 +28,8 @@ export interface ExplainedStore {
 /** Then others get their turn: lookups and appends wait no longer than for this. */
 const TURN_MS = 1;
 /**
- * Each holds a whole history in memory, so the process has a few at a time, and the others wait.
- * @limit node `explain` calls in progress; further ones wait.
+ * Each call holds a whole history in memory.
+ * @limit read `why` or `explain` calls in progress, per node. Further calls wait.
  */
 const EXPLANATIONS_AT_ONCE_MAX = 2;
 const explanations = new Semaphore(EXPLANATIONS_AT_ONCE_MAX);

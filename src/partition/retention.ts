@@ -48,13 +48,16 @@ export interface RetentionOptions {
  * A stream may have so many more events, or so much older ones, before it is cut: each cut costs an entry with the state.
  */
 const SLACK = 0.25;
-/** @limit node Events beyond `retain: { maxCount }` that a stream has at least before it is cut. */
+/**
+ * @limit model Least excess over `retain: { maxCount }` before a stream is truncated. The stream is truncated once the
+ * excess is also 25 % of `maxCount`.
+ */
 const SLACK_EVENTS_MIN = 16;
-/** @limit node Streams waiting to be cut in a partition; further ones are found later. */
+/** @limit node Streams queued for truncation, per partition. Further streams are found by a later scan. */
 const CUTS_WAITING_MAX = 1000;
 /**
- * Streams are cut together: to clear their events from the files may mean to write all of the partition's anew.
- * @limit node Time between cuts of streams that have more events than their aggregate retains.
+ * Streams are truncated in rounds, because erasing their events may rewrite all files of the partition.
+ * @limit model Delay before a stream that exceeds `retain` is truncated. The next round truncates it.
  */
 const CUT_INTERVAL_MS = 3_600_000;
 /** Then the node looks after other things. */

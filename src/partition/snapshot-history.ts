@@ -44,8 +44,8 @@ import { recordedEvent } from './recorded-event.js';
 const PIECE_BYTES_MAX = 64 * 1024;
 const ROWS_PER_PAGE = 256;
 /**
- * The store keeps what was deleted since the moment, also of removed customers, for as long as the snapshot is open.
- * @limit control Time after which a snapshot ends if its caller takes no more of it.
+ * While a snapshot is open, the store keeps everything deleted since, including the rows of removed customers.
+ * @limit control Time for which the caller reads nothing from a snapshot. The snapshot ends with `UNAVAILABLE`.
  */
 const SNAPSHOT_PAUSE_MS_MAX = 60_000;
 

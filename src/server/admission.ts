@@ -16,16 +16,17 @@ export interface AdmissionLimits {
 
 /** Of the control plane. Its calls are few and may take long: they wait for what a cluster agrees on. */
 export const CONTROL_LIMITS: AdmissionLimits = {
-  /** @limit control Calls per second; after a quiet second, as many at once. */
+  /** @limit control Calls per second. `RESOURCE_EXHAUSTED`. After a quiet second, this many can arrive at once. */
   callsPerSecondMax: 100,
-  /** @limit control Calls in progress. */
+  /** @limit control Calls in progress. `RESOURCE_EXHAUSTED`. */
   callsAtOnceMax: 32,
   // Each client process that knows the topology is one.
   /**
-   * @limit control `WatchTopology` and `WatchMembers` streams; each client process that follows the topology has one.
+   * @limit control Open `WatchTopology` and `WatchMembers` streams. `RESOURCE_EXHAUSTED`. Each client process that
+   * follows the topology has one.
    */
   watchersMax: 1_000,
-  /** @limit control Time a call may take, whatever its deadline. */
+  /** @limit control Duration of a call. The call ends, even if its deadline is later. */
   callMsMax: 10 * 60_000,
 };
 

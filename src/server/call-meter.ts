@@ -23,8 +23,8 @@ import {
 } from './memory-budget.js';
 
 /**
- * More than a request may have, so that one call of an `Exchange` message can be refused alone.
- * @limit request A gRPC message. A larger one ends its call or stream with `REQUEST_TOO_LARGE`.
+ * Larger than a request, so that one oversized call in an `Exchange` message can be refused alone.
+ * @limit grpc Size of a gRPC message. The call or stream ends with `REQUEST_TOO_LARGE`.
  */
 export const GRPC_MESSAGE_BYTES_MAX = 4 * 1024 * 1024;
 const PREFIX_BYTES = 5;

@@ -135,9 +135,9 @@ async function appendOne(
 }
 
 /**
- * State in one answer, unless a single state has more. Keeps the answer below the 4 MiB that gRPC clients take without
- * being told to take more.
- * @limit request States in one `BatchGet` answer. The other lookups get `RESOURCE_EXHAUSTED`; `getMany` repeats them.
+ * Keeps the answer below the 4 MiB that gRPC clients accept by default. The first state is always included.
+ * @limit grpc Size of the states in one `BatchGet` answer. The remaining lookups get `RESOURCE_EXHAUSTED`, and
+ * `getMany` retries them.
  */
 const BATCH_GET_STATE_BYTES_MAX = 3 * 1024 * 1024;
 /** Lookups at a time for one batch: each may hold a state that turns out to be too much. */

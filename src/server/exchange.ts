@@ -22,16 +22,14 @@ import type { ServiceEnvironment } from './service-environment.js';
 
 /** Begun in one turn of the event loop at least: the first answers leave while the next calls are begun. */
 const CALLS_PER_TURN_MIN = 16;
-/**
- * @limit node Answers on one `Exchange` stream that the client has not read; beyond it the node reads no more calls.
- */
+/** @limit grpc Unread answers that pause an `Exchange` stream. The node stops reading calls from it. */
 const WAITING_BYTES_MAX = 8 * 1024 * 1024;
 /**
- * For calls that were read before; the client asks for refused states again.
- * @limit node Answers on one `Exchange` stream that the client has not read; beyond it states are refused.
+ * Applies to calls that were read before the stream paused. The client retries the refused lookups.
+ * @limit grpc Unread answers on one `Exchange` stream. Lookups get `RESOURCE_EXHAUSTED` instead of their states.
  */
 export const UNTAKEN_BYTES_MAX = 32 * 1024 * 1024;
-/** @limit node Calls in progress on one `Exchange` stream; beyond it the node reads no more calls. */
+/** @limit grpc Size of the calls in progress on one `Exchange` stream. The node stops reading calls from it. */
 const WORKING_BYTES_MAX = 16 * 1024 * 1024;
 /** A stream that holds more is paused while the node is short of memory. */
 const BUSY_BYTES = 256 * 1024;

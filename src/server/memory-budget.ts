@@ -13,11 +13,11 @@ import type { Cancel, Clock } from '../ports/clock.js';
 import type { Logger } from '../ports/logger.js';
 
 /**
- * @limit node Requests and unread answers of all callers, on all ports together. A connection gets at most half of
- * what the others leave.
+ * @limit node Memory for requests and unread answers, over all ports. `RESOURCE_EXHAUSTED`. One connection gets at most
+ * half of what the others leave.
  */
 export const CALLER_BYTES_MAX = 96 * 1024 * 1024;
-/** @limit node The part of `CALLER_BYTES_MAX` that connections with several large messages share. */
+/** @limit node Part of that memory for connections with several large messages. `RESOURCE_EXHAUSTED`. */
 const SHARED_BYTES_MAX = 64 * 1024 * 1024;
 /** Subscriptions stop here. One that is paused may wait for a read or a search on its connection, which needs room. */
 const SUBSCRIBED_BYTES_MAX = 48 * 1024 * 1024;
@@ -26,14 +26,14 @@ const LARGE_BYTES_MAX = 80 * 1024 * 1024;
 const LITTLE_BYTES = 1024 * 1024;
 /** A connection may always hold one message of this size. */
 export const SMALL_BYTES = 16 * 1024;
-/** @limit node Memory held for connections that hardly read or send. Beyond it, the largest ones are closed. */
+/** @limit node Memory held by stalled connections. The connections that hold the most are closed. */
 const STALLED_BYTES_MAX = 40 * 1024 * 1024;
 /** A connection is stalled if, at its current pace, it needs longer than this for what it holds. */
 const STALLED_MS = 8_000;
 const REVIEW_INTERVAL_MS = 1_000;
 /**
- * @limit node Open calls and streams on all ports together, per GiB of the heap limit; a smaller heap counts as 1 GiB.
- * The first 4 of each connection do not count.
+ * @limit node Open calls and streams over all ports, per GiB of heap limit. `RESOURCE_EXHAUSTED`. The first 4 of each
+ * connection do not count, and a smaller heap counts as 1 GiB.
  */
 const OPEN_CALLS_PER_GIB = 4_096;
 const OPEN_CALLS_MAX =

@@ -21,15 +21,15 @@ export interface MetricsServer {
 }
 
 /**
- * A few monitors keep one each.
- * @limit node Connections to the metrics port; further ones are closed.
+ * Each monitoring system keeps one open.
+ * @limit metrics Connections to the metrics port. Further connections are closed.
  */
 export const METRICS_CONNECTIONS_MAX = 64;
-/** Beyond it: 431. @limit node Path and headers of a request to the metrics port. */
+/** @limit metrics Size of the path and headers of a request to the metrics port. Status 431. */
 export const METRICS_HEADER_BYTES_MAX = 8 * 1024;
 /**
- * Beyond it: 408. Monitors send their requests at once.
- * @limit node Time in which a request to the metrics port must arrive.
+ * Monitoring systems send their requests at once.
+ * @limit metrics Time for a request to the metrics port to arrive. Status 408.
  */
 const REQUEST_TIMEOUT_MS = 5_000;
 /** Longer than the usual pause between two scrapes. */

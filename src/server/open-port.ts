@@ -10,8 +10,8 @@ import type { ConnectionMemory, MemoryBudget } from './memory-budget.js';
 const MISSING_ADDRESS = ['EADDRNOTAVAIL', 'EAFNOSUPPORT'];
 
 /**
- * An idle one takes about 20 KiB.
- * @limit node Connections to the client port, and to the control port; further ones are closed.
+ * An idle connection takes about 20 KiB.
+ * @limit node Connections to the client port, or to the control port. Further connections are closed.
  */
 const CONNECTIONS_MAX = 10_000;
 

@@ -172,7 +172,7 @@ function addReflection(server: Server, serviceName: string): void {
   new ReflectionService(definitions, { services: [serviceName, ...STANDARD_SERVICES] }).addToServer(server);
 }
 
-/** @limit node gRPC calls in progress on one connection; further ones wait in the client. */
+/** @limit grpc Calls in progress on one connection. Further calls wait in the client. */
 const STREAMS_PER_CONNECTION_MAX = 1_000;
 const KEEPALIVE_TIME_MS = 30_000;
 const KEEPALIVE_TIMEOUT_MS = 10_000;

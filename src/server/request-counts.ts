@@ -10,11 +10,11 @@ import { checkEventCount } from '../codec/wire/append.js';
 import { checkItemCount } from '../codec/wire/checks.js';
 import { RingfoldError } from '../core/errors.js';
 
-/** @limit request Items in a list of a gRPC request, unless another limit names the list. */
+/** @limit grpc Items in any other list of a request. `REQUEST_TOO_LARGE`. */
 const LIST_ITEMS_MAX = 16_384;
-/** @limit request Calls, or cancellations, in one `Exchange` message. More end the stream with `REQUEST_TOO_LARGE`. */
+/** @limit grpc Calls, or cancellations, in one `Exchange` message. The stream ends with `REQUEST_TOO_LARGE`. */
 export const EXCHANGE_MESSAGE_CALLS_MAX = 65_536;
-/** @limit request List items and nested messages in one gRPC message, at all levels together. */
+/** @limit grpc List items and nested messages in one message, over all levels. `REQUEST_TOO_LARGE`. */
 const MESSAGE_PARTS_MAX = 262_144;
 /** A shorter message is cheap to decode, whatever it holds. */
 const UNCOUNTED_BYTES_MAX = 2 * LIST_ITEMS_MAX;

@@ -23,7 +23,10 @@ export interface BackupRun {
   readonly onNote: (text: string) => Promise<void>;
 }
 
-/** @limit command Attempts at a partition's backup, or at the whole backup if the cluster has consumers. */
+/**
+ * @limit backup Attempts to back up a partition. The backup fails. If the cluster has consumers, each attempt repeats
+ * the whole backup.
+ */
 const ATTEMPTS_MAX = 5;
 
 /** Drops the part that broke off and waits. @throws the error, unless another attempt may succeed */

@@ -4,7 +4,10 @@ import { Lock } from './lock.js';
 import type { Backup } from './manifest.js';
 import { openChain } from './repository.js';
 
-/** @limit command Data of a chain whose checksums are read before a backup continues it. The sizes of all files are checked. */
+/**
+ * @limit backup Data of a chain that is verified before a backup continues it. For the remaining files, only the sizes
+ * are checked.
+ */
 const CHAIN_CHECK_BYTES_MAX = 256 * 1024 * 1024;
 
 /** A backup that is being continued: its chain is checked, and `--keep` does not delete it until `close`. */

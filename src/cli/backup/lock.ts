@@ -38,7 +38,7 @@ export interface LockRequest {
 }
 
 const RENEWAL_MS = 10_000;
-/** @limit command Time after which the lock that a killed process on another machine left in a backup repository expires. */
+/** @limit backup Age of a lock left by a killed process on another machine. The lock expires. */
 const LOCK_EXPIRY_MS = 60_000;
 /** The holder gives up earlier than its rivals take over, which leaves time for a request that is under way. */
 const TRUSTED_MS = 45_000;

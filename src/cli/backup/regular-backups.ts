@@ -29,7 +29,7 @@ export interface RegularBackupOptions {
   rate: ByteRate;
 }
 
-/** @limit command Backups that `backup --every` makes until it starts again with a full one. */
+/** @limit backup Backups in one chain of `backup --every`. The next backup is a full one. */
 const CHAIN_LENGTH_MAX = 24;
 
 /** Makes a backup in each interval until the command is stopped. One that fails is made again in the next interval. */

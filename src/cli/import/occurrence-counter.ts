@@ -1,7 +1,10 @@
 import { RingfoldError } from '../../core/errors.js';
 import { assert } from '../../lib/assert.js';
 
-/** @limit command Lines without an append id in one import; each takes about 20 bytes of memory. */
+/**
+ * @limit import Distinct lines without an append id. `REQUEST_TOO_LARGE`. Give each line an `appendId`. Each counted
+ * line takes about 20 bytes of memory.
+ */
 const CONTENTS_MAX = 100_000_000;
 const SEGMENT_COUNT = 256;
 const SLOTS_INITIAL = 16;

@@ -27,8 +27,8 @@ export interface FileOptions extends WorkbookOptions {
 }
 
 /**
- * A line of an export can have the largest event, and the largest state before it.
- * @limit command A line or JSON record in an imported file.
+ * A line of an export can hold the largest event together with the largest state.
+ * @limit import Size of a line or JSON record. The line is refused.
  */
 const LINE_BYTES_MAX = 6 * 1024 * 1024;
 /** Enough to tell what a file is. */

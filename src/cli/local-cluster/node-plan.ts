@@ -3,7 +3,7 @@ import { RingfoldError } from '../../core/errors.js';
 import { formatHostPort, HOST_PORT_RANGE, PORT_MAX, parseHostPort } from '../../lib/host-port.js';
 import { PORTS_APART, PORTS_OF_A_NODE } from '../output/node-banner.js';
 
-/** @limit command Nodes of `ringfold cluster`. */
+/** @limit command Nodes of `ringfold cluster`. The option is refused. */
 export const NODES_MAX = 9;
 
 /** A node of a local cluster: what does not change between two starts. */

@@ -7,9 +7,9 @@ import { LineReader } from '../input/line-reader.js';
 import type { Session } from '../session.js';
 import type { Delivery, Told } from './delivery.js';
 
-/** @limit command Lines that `tail --ack` prints before it waits for acknowledgements. */
+/** @limit command Unacknowledged lines of `tail --ack`. `tail` waits for acknowledgements. */
 const UNACKNOWLEDGED_MAX = 10_000;
-/** @limit command An acknowledgement for `tail --ack`. */
+/** @limit command Size of an acknowledgement for `tail --ack`. The command fails. */
 const LINE_BYTES_MAX = 1024;
 /** A consumer that goes on for so long is told of; one that is being stopped gets no more time than that. */
 const PATIENCE_MS = 5000;

@@ -12,8 +12,8 @@ const LOOK_INTERVAL_MS = 50;
 /** A reader that starts slowly, or belongs to another user, gets so much time. */
 const UNSEEN_READER_MS_MAX = 2000;
 /**
- * Some programs read only once the writer has ended.
- * @limit command Time `tail` waits, before it ends, until the reader of a pipe has read everything.
+ * Some programs start reading only after the writer has exited.
+ * @limit command Time that a finished `tail` waits for its pipe to be read. `tail` exits.
  */
 const READER_MS_MAX = 10 * 60 * 1000;
 const STOPPING_MS_MAX = 5000;

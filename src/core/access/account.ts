@@ -4,15 +4,17 @@
 export const ALL = '*';
 
 export const ACCESS_LIMITS = {
-  /** @limit cluster Accounts. */
+  /** @limit access Accounts. `INVALID_ARGUMENT`. Revoke one first. */
   accountsMax: 256,
-  /** @limit cluster The name of an account. */
+  /** @limit access Size of an account name. `INVALID_ARGUMENT`. */
   accountNameBytesMax: 64,
-  /** @limit cluster The names of all aggregates, indexes, projections, values and consumers in one account's rights. */
+  /**
+   * @limit access Total size of the names in an account's rights. `INVALID_ARGUMENT`. Grant `'*'`, or use two accounts.
+   */
   rightsBytesMax: 2048,
-  /** @limit cluster Valid tokens of one account. */
+  /** @limit access Valid tokens per account. `INVALID_ARGUMENT`. Wait for one to expire, or rotate with `--grace 0`. */
   tokensMax: 4,
-  /** @limit cluster The common name of a client certificate that stands for an account. */
+  /** @limit access Size of the certificate common name of an account. `INVALID_ARGUMENT`. */
   commonNameBytesMax: 256,
 } as const;
 

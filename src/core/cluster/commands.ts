@@ -6,14 +6,14 @@ import type { MemberAddresses, RecordedBackup, ReplicaMove } from './record.js';
 /** Bounds of what a cluster agrees on; past them a command is refused. */
 export const CLUSTER_LIMITS = {
   /**
-   * Removed ones included: their ids stay known, so that none comes back.
-   * @limit cluster Members over the life of the cluster, removed ones included; no node can join beyond it.
+   * The ids of removed nodes are kept, so that none of them can rejoin.
+   * @limit cluster Nodes over the life of a cluster, including removed ones. No further node can join.
    */
   membersMax: 1000,
   clusterIdBytesMax: 64,
-  /** @limit cluster A node id. */
+  /** @limit cluster Size of a node id. The id is refused. */
   nodeIdBytesMax: 64,
-  /** @limit cluster The name of a zone. */
+  /** @limit cluster Size of a zone name. The node does not start. */
   zoneBytesMax: 64,
   /** A name of the longest kind that DNS has, a colon and a port. */
   addressBytesMax: 261,

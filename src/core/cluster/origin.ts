@@ -28,10 +28,16 @@ export interface OriginPart extends KeyRange {
   readonly marks: readonly HistoryMark[];
 }
 
-/** @limit cluster Restores in a row after which a checkpoint of the first cluster is refused. */
+/**
+ * @limit backup Successive restores that a checkpoint survives. A checkpoint from the first cluster gets
+ * `INVALID_CHECKPOINT`.
+ */
 export const ORIGINS_MAX = 8;
 
-/** @limit cluster Elections before a backup, over all partitions, from which checkpoints stay valid after a restore. */
+/**
+ * @limit backup Elections before a backup, over all partitions, whose checkpoints survive a restore. An older
+ * checkpoint can get `INVALID_CHECKPOINT`.
+ */
 const ORIGIN_MARKS_MAX = 4096;
 /** However many partitions there are. */
 const PART_MARKS_MIN = 4;

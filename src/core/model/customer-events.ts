@@ -62,10 +62,10 @@ const order = { orderId: id, itemCount: z.int().min(1).max(ITEM_COUNT_MAX), tota
 
 /**
  * The largest invoices of wholesalers have about a thousand lines. An event must also fit into one request.
- * @limit request Items of one order of the built-in customer.
+ * @limit write Items in an order of the built-in model. `INVALID_EVENT`. An import stores the order without its items.
  */
 export const ORDER_ITEMS_MAX = 5000;
-/** @limit request Characters in the name of an order's item. */
+/** @limit write Length of an item's name in the built-in model. `INVALID_EVENT`. An import shortens the name. */
 export const ITEM_NAME_LENGTH_MAX = 1000;
 /**
  * One line of an order. No sum is computed from it, so it takes what shops write: 0.25 kg, a returned article with a

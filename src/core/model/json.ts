@@ -8,8 +8,8 @@ export type JsonValue =
   | { readonly [member: string]: JsonValue };
 
 /**
- * Deeper nesting is refused: the recursive walks of JSON (ours and the engine's) must not exhaust the stack.
- * @limit request Levels of nesting in the JSON of an event's data, its metadata or a value.
+ * Recursive walks of JSON, ours and the engine's, must not exhaust the stack.
+ * @limit write Nesting depth of an event's data, its metadata or a value. The write is refused.
  */
 export const JSON_DEPTH_MAX = 100;
 

@@ -7,8 +7,8 @@ import type { FoldGuard } from './fold-guard.js';
 export const UNLISTED = '*';
 
 /**
- * Each version needs an upcaster, so more than this is a mistake.
- * @limit request The version of an event schema in a model.
+ * Each version needs an upcaster, so a higher number is a mistake.
+ * @limit model Highest version of an event schema. `INVALID_MODEL`.
  */
 export const EVENT_VERSION_MAX = 1000;
 

@@ -18,8 +18,9 @@ export interface MarkedPosition {
 }
 
 /**
- * One for each election, or start of a lone node, that the oldest position still to be known has outlived.
- * @limit cluster Elections in a partition after which an older checkpoint or session token may be refused.
+ * Each election adds a mark, and so does each start of a single node.
+ * @limit read Elections in a partition that a checkpoint or session token survives. The checkpoint or token can be
+ * refused.
  */
 export const HISTORY_MARKS_MAX = 1000;
 

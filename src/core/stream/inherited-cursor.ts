@@ -9,7 +9,10 @@ import type { Cursor, InheritedCursor } from './cursor.js';
 /** The `fromIndex` of an inherited cursor that had passed everything in the backup. */
 export const PASSED_ALL = Number.MAX_SAFE_INTEGER;
 
-/** @limit cluster Positions from before restores in a checkpoint. Each restore adds at most one for each partition. */
+/**
+ * @limit backup Positions from before restores in one checkpoint. `INVALID_CHECKPOINT`. Each restore adds at most one
+ * position per partition.
+ */
 const INHERITED_CURSORS_MAX = 32_768;
 /** Each restore adds one layer over the hashes. */
 const LAYERS_MAX = 64;

@@ -22,14 +22,14 @@ export interface LocalMomentsOptions extends MomentEnvironment {
   stopping: AbortSignal;
 }
 
-/** @limit control Backups that read from a node at a time. */
+/** @limit backup Backups that read from one node at a time. `RESOURCE_EXHAUSTED`. */
 const MOMENTS_MAX = 8;
 /**
- * While a moment is open, the store keeps what was deleted since, including the rows of removed customers.
- * @limit control Time after which a node ends a backup that has fallen silent.
+ * While a moment is open, the store keeps everything deleted since, including the rows of removed customers.
+ * @limit backup Silence of a running backup. The node ends the backup.
  */
 const SILENCE_MS_MAX = 60_000;
-/** @limit cluster Time for which a beginning backup can hold back the effects of consumers. */
+/** @limit backup Time for which a starting backup holds back the writes of consumers. The writes continue. */
 const HOLD_MS_MAX = 12_000;
 const RETRY_AFTER_MS = 1000;
 

@@ -48,7 +48,7 @@ export interface NodeBackupsOptions {
 export const BACKUP_STEP_QUESTION = 'BackupStep';
 export const BACKUP_PART_QUESTION = 'ReadBackup';
 
-/** @limit cluster Time in which a node must answer while a backup fixes its moment. */
+/** @limit backup Time for a node to answer while a backup is starting. The attempt fails with `UNAVAILABLE`. */
 const STEP_MS_MAX = 4000;
 
 /** Serves backups through any node: directs the leaders of the partitions, and passes on what they read. */

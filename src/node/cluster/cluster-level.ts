@@ -17,7 +17,10 @@ export interface ClusterLevelOptions {
   otherMembers: () => readonly string[];
 }
 
-/** @limit cluster Time that `ringfold upgrade` waits for the running nodes to learn of the new feature level. */
+/**
+ * @limit cluster Time that `ringfold upgrade` waits for running nodes to learn the new feature level. The command stops
+ * waiting.
+ */
 const SPREAD_MS_MAX = 2000;
 const POLL_MS = 20;
 const RETRY_MS = 50;

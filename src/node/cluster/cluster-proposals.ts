@@ -21,7 +21,7 @@ export interface ClusterProposalsOptions {
   leaderNodeId: () => string | undefined;
 }
 
-/** @limit cluster Time in which the cluster must agree on a change, such as `ringfold drain`. */
+/** @limit cluster Time for the cluster to agree on a change, such as `ringfold drain`. The request fails. */
 const TIMEOUT_MS = 5000;
 
 /**

@@ -30,7 +30,7 @@ export interface ConsumerGroupOptions {
   write: (write: WriteRequest) => Promise<void>;
 }
 
-/** @limit node Time a process of a consumer may be silent; then others get what it has. */
+/** @limit consumer Silence of a consumer's process. Its events go to other processes. */
 const SILENCE_MS_MAX = 4_000;
 /** After a call that was cut off: the process may have ended. */
 const SILENCE_AFTER_CUT_MS_MAX = 1_000;
@@ -41,7 +41,7 @@ const ANSWER_BYTES_MAX = 1024 * 1024;
 /** Callers are told why a partition is not served, for so long. */
 const FAILURE_TOLD_MS = 2_000;
 const WARNING_INTERVAL_MS = 60_000;
-/** @limit node Processes of one consumer. Further ones wait until others have ended. */
+/** @limit consumer Processes per consumer. Further processes wait until others have exited. */
 const SESSIONS_MAX = 1000;
 const ENDED_SESSIONS_MAX = 1000;
 

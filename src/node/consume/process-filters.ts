@@ -2,7 +2,10 @@ import { type ConsumerFilter, filterText } from '../../core/consumer-filter.js';
 import { type Demand, NO_DEMAND, type ProcessFilter } from '../../partition/consumers/demand.js';
 import type { Clock } from '../../ports/clock.js';
 
-/** @limit node Time that events wait for a process that asks for their type, while only processes with other filters run. */
+/**
+ * @limit consumer Time that an event waits for a process whose filter matches it. The filters of the running processes
+ * take effect, and the event is skipped.
+ */
 const SETTLE_MS = 5_000;
 
 /** Counts the processes of a consumer by their filters. */

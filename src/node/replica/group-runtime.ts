@@ -52,7 +52,7 @@ export interface GroupRuntimeOptions {
 const TICKS_PER_HEARTBEAT = 2;
 const FRAME_SIZE_BYTES_MAX = 1024 * 1024;
 const READ_ROUND_TIMEOUT_MS = 150;
-/** @limit cluster Time a linearizable read waits for a majority before it fails with `UNAVAILABLE`. */
+/** @limit read Time that a linearizable read waits for a majority. `UNAVAILABLE`. */
 const READ_WAIT_MAX_MS = 2000;
 /** Replicas that may have been removed ask about it so often. */
 const ASK_AGAIN_MS = 500;

@@ -17,8 +17,9 @@ const IN_FLIGHT_MESSAGES_MAX = 64;
 const IN_FLIGHT_BYTES_MAX = 4 * 1024 * 1024;
 const APPEND_BYTES_MAX = 512 * 1024;
 /**
- * A leader that reaches no majority takes no more than this; then its callers are told.
- * @limit cluster Appends in one partition that no majority has stored yet.
+ * Bounds the memory of a leader that cannot reach a majority.
+ * @limit write Appends per partition that a majority has not stored yet. Further appends are refused, and the client
+ * retries.
  */
 const UNCOMMITTED_BYTES_MAX = 64 * 1024 * 1024;
 

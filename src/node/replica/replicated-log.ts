@@ -62,7 +62,7 @@ export interface LogHost {
 // biome-ignore lint/suspicious/noExplicitAny: groups of different kinds live in one registry; each knows its own types
 export type AnyLog = ReplicatedLog<any, any>;
 
-/** @limit cluster Time a session read waits for the position of its token before it fails with `UNAVAILABLE`. */
+/** @limit read Time that a session read waits for the replica to catch up with its token. `UNAVAILABLE`. */
 const APPLY_WAIT_MAX_MS = 500;
 
 /** An entry and what it became. */

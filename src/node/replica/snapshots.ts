@@ -23,11 +23,11 @@ export interface SnapshotsOptions {
   bytesPerSecond: number;
 }
 
-/** @limit cluster Replicas that one node receives at once. */
+/** @limit cluster Replicas that a node receives at a time. Further copies wait. */
 const FETCHED_AT_ONCE_MAX = 4;
-/** @limit cluster Replicas that one node copies to others at once. */
+/** @limit cluster Replicas that a node sends at a time. Further copies wait. */
 const SENT_AT_ONCE_MAX = 4;
-/** @limit cluster Time in which a replica must be copied; then the copy starts again. */
+/** @limit cluster Time to copy a replica. The copy starts again. */
 const FETCH_TIMEOUT_MS = 3_600_000;
 /** How long the entries after a snapshot are kept once it was sent, unless they become too many. */
 const HOLD_AFTER_SENT_MS = 10_000;

@@ -29,7 +29,7 @@ export interface RestoreRoutingOptions {
 /** The method of a call between nodes: one partition's share of a restore. */
 export const RESTORE_QUESTION = 'RestorePartition';
 
-/** @limit node Rows of a restore that wait to be stored on one node. The command waits and sends them again. */
+/** @limit backup Restored rows waiting to be stored, per node. `ringfold restore` waits, then sends the rows again. */
 const RESTORED_BYTES_MAX = 8 * 1024 * 1024;
 
 /** The leader may do better. Every step can be repeated. */

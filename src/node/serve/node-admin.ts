@@ -77,13 +77,13 @@ export interface NodeAdminOptions {
 export const DESCRIPTION_QUESTION = 'DescribeNode';
 /** The call by which nodes ask each other for a snapshot: that of operators. */
 export const SNAPSHOT_QUESTION = 'Snapshot';
-/** @limit control Snapshots of partitions that a node gives at a time. */
+/** @limit control Partition snapshots that a node serves at a time. `RESOURCE_EXHAUSTED`. */
 const SNAPSHOTS_AT_ONCE_MAX = 4;
 const SNAPSHOT_RETRY_AFTER_MS = 1000;
 const TRANSFER_POLL_MS = 20;
 /**
- * A leader hands over within an election timeout, or not at all: then it has to be asked again.
- * @limit cluster Time in which a leader must hand over to another node.
+ * A transfer either completes within an election timeout or has to be requested again.
+ * @limit cluster Time to transfer a leader. `UNAVAILABLE`. Try again.
  */
 const TRANSFER_MS_MAX = 5000;
 

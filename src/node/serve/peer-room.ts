@@ -1,7 +1,7 @@
 import type { AnswerRoom } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 
-/** @limit cluster Large states and values that a node reads at once for lookups that other nodes forward. */
+/** @limit node Large states and values being read for lookups forwarded by other nodes. `RESOURCE_EXHAUSTED`. */
 const FORWARDED_BYTES_MAX = 16 * 1024 * 1024;
 const LARGE_BYTES_MIN = 16 * 1024;
 const RETRY_MS = 50;

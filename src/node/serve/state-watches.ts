@@ -16,16 +16,19 @@ export interface NodeStateWatchesOptions {
   watchesPerStreamMax?: number;
 }
 
-/** @limit node States in near caches that one node watches; the oldest make room, and their clients are told. */
+/** @limit node States in near caches that a node watches. The oldest are evicted, and their clients are notified. */
 export const WATCHES_MAX = 262_144;
-/** @limit node States in near caches that one node watches for one `Exchange` stream. */
+/**
+ * @limit grpc States in near caches that a node watches for one `Exchange` stream. The oldest are evicted, and the
+ * client is notified.
+ */
 export const WATCHES_PER_STREAM_MAX = 65_536;
 /**
- * In one confirmation. A stream has one for each partition, and some that are lost and it does not know of yet.
- * @limit node Epochs in one `confirm`.
+ * A stream has one epoch per partition, plus lost epochs that it has not heard about yet.
+ * @limit grpc Epochs in one `confirm`. The call is refused.
  */
 export const CONFIRM_EPOCHS_MAX = 4 * LIMITS.partitionCountMax;
-/** A client needs one. @limit node `confirm` calls in progress on one `Exchange` stream. */
+/** @limit grpc `confirm` calls in progress on one `Exchange` stream. `RESOURCE_EXHAUSTED`. A client needs only one. */
 export const CONFIRMS_AT_ONCE_MAX = 4;
 const RETRY_CONFIRM_MS = 50;
 

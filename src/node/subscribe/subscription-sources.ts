@@ -28,8 +28,8 @@ export interface SubscriptionSourcesOptions {
 }
 
 /**
- * @limit cluster Time a subscription waits for a partition that no node serves; then it ends with `UNAVAILABLE`, and
- * the client resumes it.
+ * @limit read Time that a subscription waits for a partition that no node serves. It ends with `UNAVAILABLE`, and the
+ * client resumes it.
  */
 const UNSERVED_MAX_MS = 10_000;
 

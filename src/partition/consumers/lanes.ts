@@ -2,7 +2,7 @@ import { LIMITS } from '../../core/limits.js';
 import { Queue } from '../../lib/queue.js';
 import type { Piece } from './stream-progress.js';
 
-/** @limit node Timers and retries of a partition that are ready for a consumer's processes; others wait in the store. */
+/** @limit consumer Due timers and retries held in memory, per partition. The rest wait in the store. */
 const DUE_PIECES_MAX = 1000;
 
 /** Something of the stream has waited for this moment. */

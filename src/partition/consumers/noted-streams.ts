@@ -3,8 +3,8 @@ import { DueQueue } from '../../lib/due-queue.js';
 import { idOf, type StreamName } from './consumed-streams.js';
 
 /**
- * @limit node Streams per partition with failed events or pending timers of a consumer. Beyond it, an event that fails or
- * sets a timer holds up later events.
+ * @limit consumer Streams per partition with failed events or pending timers. An event that fails or sets a timer in a
+ * further stream holds up later events.
  */
 export const NOTED_STREAMS_MAX = 100_000;
 

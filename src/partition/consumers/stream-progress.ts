@@ -18,11 +18,11 @@ import { hexText, NO_BYTES, utf8Bytes } from '../../lib/bytes.js';
 import { writeSizeBytes } from '../prepare-append.js';
 import type { Place } from './window.js';
 
-/** @limit node Events of a stream that are parked; the next one that fails waits for an operator. */
+/** @limit consumer Parked events per stream. The next event that fails waits for an operator. */
 const PARKED_PER_STREAM_MAX = 100;
-/** @limit node Timers that a consumer has for one stream. */
+/** @limit consumer Pending timers per stream. The event fails with `REQUEST_TOO_LARGE`. */
 const TIMERS_PER_STREAM_MAX = 256;
-/** @limit node Data of the timers and parked writes that a consumer keeps for one stream. */
+/** @limit consumer Size of the timers and parked writes per stream. The event fails with `REQUEST_TOO_LARGE`. */
 const KEPT_PER_STREAM_BYTES_MAX = 512 * 1024;
 /** For its ids and names. */
 const PARKED_WRITE_OVERHEAD_BYTES = 512;

@@ -2,9 +2,9 @@ import type { RecordedEvent } from '../../core/customer-store.js';
 import type { Cursor } from '../../core/stream/cursor.js';
 import { Queue } from '../../lib/queue.js';
 
-/** @limit node Events of a partition that a consumer has read and not dealt with. */
+/** @limit consumer Unfinished events read ahead, per partition. The node pauses reading. */
 const WINDOW_EVENTS_MAX = 2000;
-/** @limit node Size of the events of a partition that a consumer has read and not dealt with. */
+/** @limit consumer Size of the unfinished events read ahead, per partition. The node pauses reading. */
 const WINDOW_BYTES_MAX = 16 * 1024 * 1024;
 
 /** An event that was read, and what its place in the partition's events is. */

@@ -7,8 +7,8 @@ import { latin1Text, utf8Bytes } from '../../lib/bytes.js';
 import { decodeRuns, encodeRuns, hasRuns, joinNearRuns, joinRuns, mergeFor, type Run } from './total-runs.js';
 
 /**
- * @limit node Runs of events between pauses of `expiresAfterMs` that a partition keeps apart for one key. Older ones expire
- * together.
+ * @limit model Bursts of events that expire separately under `expiresAfterMs`, per key and partition. The oldest bursts
+ * are merged and expire together.
  */
 const EXPIRING_RUNS_MAX = 128;
 /** What a run takes besides its total, and a row besides its key. */

@@ -49,7 +49,8 @@ export interface DeriveOptions {
 }
 
 /**
- * @limit node CPU time that a function of an index or projection may take for one event. `ringfold status` names slower ones.
+ * @limit model CPU time of an index or projection function for one event. `ringfold status` reports the function as
+ * slow.
  */
 const DERIVE_MS_MAX = 50;
 /** An entry holds about so much: the event that passes it is the last one. */

@@ -32,7 +32,7 @@ export interface RestoredRowsOptions {
   sourceIndexBase: number;
 }
 
-/** @limit request Rows in one step of a restore. */
+/** @limit grpc Rows in one step of a restore. The step is refused. */
 export const RESTORED_ROWS_MAX = 16_384;
 
 /** Revisions, versions and indexes go on from the restored ones, and must stay exact numbers. */

@@ -6,7 +6,7 @@ import {
   shortenCheckpoint,
 } from '../../codec/short-checkpoint.js';
 
-/** @limit http A checkpoint as the id of a message in a feed. A longer one is compressed, to less than 7 KiB. */
+/** @limit http Length of an uncompressed message id in a feed. The id is compressed to less than 7 KiB. */
 const PLAIN_ID_LENGTH_MAX = 4000;
 
 /** A checkpoint as ids are made of it. Without a table, `cursors` has all partitions. */

@@ -1,24 +1,24 @@
-/** Of each HTTP port. */
+/** These limits apply to each HTTP port separately. */
 export const HTTP_LIMITS = {
-  /** @limit http Connections; further ones are closed. */
+  /** @limit http Connections. Further connections are closed. */
   connectionsMax: 2000,
-  /** @limit http Unanswered requests on one connection; with more, it is closed. */
+  /** @limit http Unanswered requests on one connection. The connection is closed. */
   pipelinedRequestsMax: 32,
-  /** @limit http URL and headers of a request, a checkpoint in `Last-Event-ID` included. */
+  /** @limit http Size of the URL and headers, including `Last-Event-ID`. Status 431. */
   headerBytesMax: 64 * 1024,
-  /** @limit http Time in which a request must arrive, with its body. */
+  /** @limit http Time for a request to arrive, including its body. Status 408. */
   arrivalMsMax: 30_000,
-  /** @limit http Time that a connection may be idle, or its client may read nothing. */
+  /** @limit http Time for which a connection is idle, or its client reads nothing. The connection is closed. */
   idleMsMax: 75_000,
-  /** @limit http The parameter `deadlineMs`. */
+  /** @limit http Longest `deadlineMs`. Status 400. */
   deadlineMsMax: 60_000,
-  /** @limit http Open feeds. */
+  /** @limit http Open feeds. Status 429. */
   feedsMax: 256,
-  /** @limit http Size from which a page takes no further events or states. */
+  /** @limit http Size of the events or states in one page. The page takes no further events or states. */
   pageBytesMax: 1024 * 1024,
-  /** @limit http Customers that a search returns. */
+  /** @limit http Customers in a search result. The answer has `"hasMore": true`. */
   searchMatchesMax: 20,
-  /** @limit http An `Idempotency-Key`. */
+  /** @limit http Length of an `Idempotency-Key`. Status 400. */
   idempotencyKeyLengthMax: 255,
 };
 

@@ -4,7 +4,7 @@ import type { CustomerHistory } from '../../../core/customer-store.js';
 import { hexText } from '../../../lib/bytes.js';
 import type { Backup } from '../manifest.js';
 
-/** @limit command Size of one line in a ledger or a list of removals. */
+/** @limit backup Size of a line in a ledger or a list of removals. The file is refused. */
 export const LINE_BYTES_MAX = 16 * 1024 * 1024;
 
 const count = z.int().min(0);

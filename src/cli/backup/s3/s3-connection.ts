@@ -3,9 +3,12 @@ import { RingfoldError } from '../../../core/errors.js';
 import { pause } from '../pause.js';
 import { type S3Server, s3Error, type Transience, transienceOf } from './s3-failure.js';
 
-/** @limit command Attempts at one request to S3, unless `AWS_MAX_ATTEMPTS` is set. They span about a minute. */
+/**
+ * @limit backup Attempts at one S3 request. The request fails, after about a minute in total. `AWS_MAX_ATTEMPTS`
+ * changes the number.
+ */
 const S3_ATTEMPTS_MAX = 12;
-/** @limit command Time that a connection to S3 may be silent before the request is repeated. */
+/** @limit backup Silence on a connection to S3. The request is retried. */
 const S3_SILENCE_MS_MAX = 20_000;
 /** For a server that is silent, or that has never answered: a wrong address is reported soon. */
 const FEW_ATTEMPTS_MAX = 3;

@@ -22,7 +22,7 @@ import { asRecorded, StoredStreams } from '../known/stored-streams.js';
 import { OccurrenceCounter } from '../occurrence-counter.js';
 import { foreseeRestore } from './foresee-restore.js';
 
-/** @limit command Memory for the events that `import --dry-run` would have written. Beyond it, counts can be too high. */
+/** @limit import Memory for the events that `--dry-run` would write. The reported counts can be too high. */
 const PLANNED_BYTES_MAX = 128 * 1024 * 1024;
 
 /** An event that the import would have written. */

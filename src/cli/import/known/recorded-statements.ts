@@ -14,7 +14,10 @@ export interface Recorded {
   readonly corrections: number;
 }
 
-/** @limit command Corrections of one event by `import --on-change correct`. */
+/**
+ * @limit import Corrections of one event by `--on-change correct`. `RESOURCE_EXHAUSTED`. Append an event for the
+ * difference instead.
+ */
 const CORRECTIONS_MAX = 1000;
 
 /** Reads and corrects what earlier imports wrote under the names that lines of a file repeat. */

@@ -7,9 +7,9 @@ import { columnsOf } from './column-roles.js';
 import { MAPPING } from './mapping.js';
 import { type NamedMapping, READY_MAPPING_NAMES, readyMappings } from './ready/index.js';
 
-/** @limit command A mapping file. */
+/** @limit import Size of a mapping file. The file is refused. */
 const MAPPING_BYTES_MAX = 1024 * 1024;
-/** @limit command Levels of objects and lists in a mapping file. */
+/** @limit import Nesting depth of a mapping file. The file is refused. */
 const MAPPING_DEPTH_MAX = 64;
 
 /**

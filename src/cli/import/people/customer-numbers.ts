@@ -6,7 +6,10 @@ import { LIST_FIELD } from '../lists/list-row.js';
 import type { KnownCustomer } from './known-customer.js';
 import type { Person } from './person.js';
 
-/** @limit command Stored customer numbers of one shop by which an import recognises a changed email address. */
+/**
+ * @limit import Stored customer numbers per shop that an import loads. A customer with a further number is not
+ * recognised by it after a change of email address.
+ */
 const NUMBERS_MAX = 2_000_000;
 
 /** The stored customers by their number in the shop. No index has these numbers, so they are read from the feed. */

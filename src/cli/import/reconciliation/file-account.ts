@@ -8,7 +8,10 @@ import { OrderBalances } from './order-balances.js';
 
 const REASONS_MAX = 20;
 const OTHER_REASONS = 'for other reasons';
-/** @limit command Events with a key among which an import counts repeats; each takes about 20 bytes of memory. */
+/**
+ * @limit import Events with a key that are checked for repeats within the file. The summary does not count further
+ * repeats. Each key takes about 20 bytes of memory.
+ */
 const KEYS_MAX = 10_000_000;
 
 /** The rows that were left out for one reason. */

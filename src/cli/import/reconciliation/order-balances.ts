@@ -3,7 +3,10 @@ import { counted } from '../../../lib/printable.js';
 import { shorten } from '../../../lib/shorten.js';
 import type { MoneyKind, Movement } from './money-sums.js';
 
-/** @limit command Orders whose sums an import compares at a time; an order's events mostly stand together. */
+/**
+ * @limit import Orders whose sums are compared at a time. The import compares these, then starts again with the next
+ * ones.
+ */
 const ORDERS_MAX = 100_000;
 
 interface Balance extends Partial<Record<MoneyKind, number>> {

@@ -1,9 +1,12 @@
 import { RingfoldError } from '../../../core/errors.js';
 import { Spool } from './spool.js';
 
-/** @limit command Rows of one order in an imported table. */
+/** @limit import Rows of one order. The order is refused. */
 export const ROWS_OF_RECORD_MAX = 10_000;
-/** @limit command Records of an imported file whose rows are not adjacent. A sorted file may have any number. */
+/**
+ * @limit import Records in a file whose related rows are not adjacent. `INVALID_ARGUMENT`. Sort the file: a sorted file
+ * can have any number.
+ */
 const GATHERED_RECORDS_MAX = 2_000_000;
 
 /** A row of a table, or a JSON object. */

@@ -4,7 +4,10 @@ import { readStoredFeed } from '../known/stored-feed.js';
 import { type MoneyReport, reportOf } from './money-report.js';
 import { isShop, STRIPE } from './sources.js';
 
-/** @limit command Ids of stored payments by which an import finds the same money under another customer. */
+/**
+ * @limit import Stored payment ids that an import loads. Further payments are not recognised if they are stored under
+ * another customer.
+ */
 const PAYMENT_IDS_MAX = 2_000_000;
 const CUSTOMERS_PER_ID_MAX = 20;
 /** A shorter reference may be a counter or a placeholder, which strangers share. */

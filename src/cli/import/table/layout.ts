@@ -8,7 +8,7 @@ import { type TableRecord, TableRecords } from './table-records.js';
 const SEPARATORS = [',', ';', '\t', '|'] as const;
 /** Titles, dates and filters may stand above the names of the columns. */
 const LINES_ABOVE_MAX = 50;
-/** @limit command Columns of an imported table. */
+/** @limit import Columns of a table. The file is refused. */
 const COLUMNS_MAX = 16_384;
 /** Excel reads this line and takes the separator from it. */
 const SEPARATOR_LINE = /^"?sep=(.)"?$/i;

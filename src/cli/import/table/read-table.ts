@@ -13,7 +13,10 @@ import { type Layout, layoutOf } from './layout.js';
 import { SpellingOfFile } from './spelling.js';
 import { TableRecords } from './table-records.js';
 
-/** @limit command The part of a table from which `import` learns how dates and numbers are written. */
+/**
+ * @limit import Sample used to detect the formats of dates and numbers. The rest of the table is read with the same
+ * formats.
+ */
 const SAMPLE_LENGTH = 16 * 1024 * 1024;
 /** Each line costs memory, however short it is. */
 const SAMPLE_LINES_MAX = 400_000;

@@ -17,8 +17,9 @@ export interface TableRecord {
 }
 
 /**
- * Without a bound, a quote that is never closed would take in the rest of the file.
- * @limit command A row of an imported table that has line breaks in its cells.
+ * Without a bound, a quote that is never closed would swallow the rest of the file.
+ * @limit import Length of a row with line breaks in its cells. Its first line is refused, as if a quote were never
+ * closed.
  */
 const RECORD_LENGTH_MAX = 1024 * 1024;
 const CODE_FENCE = /^```\w*$/;

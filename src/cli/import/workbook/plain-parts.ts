@@ -10,7 +10,8 @@ export const NOT_CALCULATED = '#NOT_CALCULATED!';
 
 /**
  * The library fills the whole rectangle, however few of its cells have values.
- * @limit command Rows times columns of the sheets of an imported workbook.
+ * @limit import Cells of a workbook, counted as rows times columns. The file is refused. Delete stray cells, or save
+ * the sheet as CSV.
  */
 const CELLS_MAX = 50_000_000;
 const ROWS_MAX = 1_048_576;
