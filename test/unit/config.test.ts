@@ -1,4 +1,3 @@
-import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir, totalmem } from 'node:os';
 import { join } from 'node:path';
@@ -310,12 +309,5 @@ describe('the config file', () => {
     const error = thrownBy(() => loadConfig({ flags: { config: broken } }));
     expect(error.code).toBe('INVALID_CONFIGURATION');
     expect(error.message).toContain(`the config file ${broken} cannot be read: `);
-  });
-});
-
-describe('docs/reference/configuration.md', () => {
-  it('says what the options say', () => {
-    const root = join(import.meta.dirname, '..', '..');
-    execFileSync(process.execPath, ['scripts/generate-docs.mjs', '--check'], { cwd: root });
   });
 });

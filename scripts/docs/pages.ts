@@ -1,0 +1,26 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { configurationRegions } from './configuration.js';
+import { limitRegions } from './limits.js';
+import { fillRegions, type Regions } from './markdown.js';
+import { metricRegions } from './metrics.js';
+
+const PAGES: Readonly<Record<string, () => Regions>> = {
+  'docs/reference/configuration.md': configurationRegions,
+  'docs/reference/limits.md': limitRegions,
+  'docs/reference/metrics.md': metricRegions,
+};
+
+/** Returns false if `isCheck` is set and a page is stale. */
+export function updatePages({ isCheck }: { isCheck: boolean }): boolean {
+  let isCurrent = true;
+  for (const [path, regionsOf] of Object.entries(PAGES)) {
+    const before = readFileSync(path, 'utf8');
+    const after = fillRegions(path, before, regionsOf());
+    if (after === before) continue;
+    if (isCheck) {
+      console.error(`${path} does not match the code. Run: node scripts/generate-docs.mjs`);
+      isCurrent = false;
+    } else writeFileSync(path, after);
+  }
+  return isCurrent;
+}
