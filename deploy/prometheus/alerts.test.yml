@@ -1,0 +1,255 @@
+# Run with: promtool test rules deploy/prometheus/alerts.test.yml
+#
+# Each test lists every alert that has fired until `eval_time`, so it also shows that all others were silent.
+# Series have one sample a minute: `1x9` is ten samples of 1, `0+60x9` rises by 60 a minute, and `_x9` is a gap.
+
+rule_files: [alerts.yml]
+evaluation_interval: 1m
+
+tests:
+  - name: a busy cluster and an idle one
+    interval: 1m
+    input_series:
+      - { series: 'up{job="ringfold", instance="a"}', values: 1x60 }
+      - { series: 'ringfold_ready{job="ringfold", instance="a"}', values: 1x60 }
+      - { series: 'ringfold_node_info{job="ringfold", instance="a", cluster="c1"}', values: 1x60 }
+      - { series: 'ringfold_member_up{job="ringfold", instance="a", member="a"}', values: 1x60 }
+      - { series: 'ringfold_leaderless_partitions{job="ringfold", instance="a"}', values: 0x60 }
+      - { series: 'ringfold_appends_total{job="ringfold", instance="a", result="appended"}', values: 0+6000x60 }
+      - { series: 'ringfold_appends_total{job="ringfold", instance="a", result="REVISION_CONFLICT"}', values: 0+3000x60 }
+      - { series: 'ringfold_appends_total{job="ringfold", instance="a", result="UNAVAILABLE"}', values: 0+60x60 }
+      - { series: 'ringfold_lookups_total{job="ringfold", instance="a", result="not_found"}', values: 0+6000x60 }
+      - { series: 'ringfold_lookups_total{job="ringfold", instance="a", result="NOT_OWNER"}', values: 0+3000x60 }
+      - { series: 'ringfold_store_stopped{job="ringfold", instance="a"}', values: 0x60 }
+      - { series: 'ringfold_store_free_bytes{job="ringfold", instance="a"}', values: 50000000000-10000000x60 }
+      - { series: 'ringfold_store_commit_duration_seconds_bucket{job="ringfold", instance="a", le="0.25"}', values: 0+999x60 }
+      - { series: 'ringfold_store_commit_duration_seconds_bucket{job="ringfold", instance="a", le="0.5"}', values: 0+1000x60 }
+      - { series: 'ringfold_store_commit_duration_seconds_bucket{job="ringfold", instance="a", le="+Inf"}', values: 0+1000x60 }
+      - { series: 'ringfold_replica_role{job="ringfold", instance="a", partition="0", role="leader"}', values: 1x60 }
+      - { series: 'ringfold_replica_term{job="ringfold", instance="a", partition="0"}', values: 900x60 }
+      - { series: 'ringfold_replica_lag_entries{job="ringfold", instance="a", partition="0"}', values: 40x60 }
+      - { series: 'ringfold_consumer_waiting_events{job="ringfold", instance="a", consumer="mail"}', values: 0x9 2x2 0x47 }
+      - { series: 'ringfold_consumer_lag_seconds{job="ringfold", instance="a", consumer="mail"}', values: 2x60 }
+      - { series: 'ringfold_consumer_parked_events{job="ringfold", instance="a", consumer="mail"}', values: 0x60 }
+      - { series: 'ringfold_backup_age_seconds{job="ringfold", instance="a"}', values: 84600+60x40 600+60x19 }
+      - { series: 'process_open_fds{job="ringfold", instance="a"}', values: 700x60 }
+      - { series: 'process_max_fds{job="ringfold", instance="a"}', values: 1024x60 }
+
+      - { series: 'up{job="ringfold-idle", instance="b"}', values: 1x60 }
+      - { series: 'ringfold_node_info{job="ringfold-idle", instance="b", cluster="c2"}', values: 1x60 }
+      - { series: 'ringfold_appends_total{job="ringfold-idle", instance="b", result="UNAVAILABLE"}', values: 7x60 }
+      - { series: 'ringfold_lookups_total{job="ringfold-idle", instance="b", result="UNAVAILABLE"}', values: 7x60 }
+      - { series: 'ringfold_store_commit_duration_seconds_bucket{job="ringfold-idle", instance="b", le="1"}', values: 3x60 }
+      - { series: 'ringfold_store_commit_duration_seconds_bucket{job="ringfold-idle", instance="b", le="+Inf"}', values: 3x60 }
+    promql_expr_test:
+      - expr: &fired group without (alertstate, severity) (last_over_time(ALERTS{alertstate="firing"}[2d]))
+        eval_time: 1h
+        exp_samples: []
+
+  - name: other services in the same Prometheus fail
+    interval: 1m
+    input_series:
+      - { series: 'up{job="postgres", instance="a"}', values: 0x30 }
+      - { series: 'process_open_fds{job="nginx", instance="a"}', values: 1000x30 }
+      - { series: 'process_max_fds{job="nginx", instance="a"}', values: 1024x30 }
+    promql_expr_test:
+      - { expr: *fired, eval_time: 30m, exp_samples: [] }
+
+  - name: a slow rolling restart, in which some node is down for nine minutes on end
+    interval: 1m
+    input_series:
+      - { series: 'up{job="ringfold", instance="a"}', values: 1x9 0x2 1x27 }
+      - { series: 'up{job="ringfold", instance="b"}', values: 1x12 0x2 1x24 }
+      - { series: 'up{job="ringfold", instance="c"}', values: 1x15 0x2 1x21 }
+      - { series: 'ringfold_member_up{job="ringfold", instance="c", member="a"}', values: 1x9 0x2 1x2 stale _x2 1x21 }
+      - { series: 'ringfold_member_up{job="ringfold", instance="c", member="b"}', values: 1x12 0x2 stale _x2 1x21 }
+      - { series: 'ringfold_member_up{job="ringfold", instance="a", member="c"}', values: 1x9 stale _x2 1x2 0x2 1x21 }
+      - { series: 'ringfold_ready{job="ringfold", instance="a"}', values: 1x9 stale _x2 0 1x26 }
+      - { series: 'ringfold_leaderless_partitions{job="ringfold", instance="a"}', values: 0x9 stale _x2 8 0x26 }
+      - { series: 'ringfold_leaderless_partitions{job="ringfold", instance="c"}', values: 0x15 stale _x2 8 0x20 }
+      - { series: 'ringfold_replica_term{job="ringfold", instance="c", partition="0"}', values: 3x9 5x2 7x2 stale _x2 11x21 }
+      - { series: 'ringfold_replica_term{job="ringfold", instance="a", partition="0"}', values: 3x9 stale _x2 7x2 9x2 11x21 }
+      - { series: 'ringfold_replica_lag_entries{job="ringfold", instance="c", partition="0"}', values: 0x9 90000x5 stale _x2 0x21 }
+      - { series: 'ringfold_appends_total{job="ringfold", instance="a", result="appended"}', values: 0+600x9 stale _x2 0+600x27 }
+      - { series: 'ringfold_appends_total{job="ringfold", instance="a", result="UNAVAILABLE"}', values: _x13 5 200x26 }
+    promql_expr_test:
+      - { expr: *fired, eval_time: 40m, exp_samples: [] }
+
+  - name: a partition is split, and an empty node joins and copies a replica
+    interval: 1m
+    input_series:
+      - { series: 'ringfold_leaderless_partitions{job="ringfold", instance="a"}', values: 0x9 1 0x29 }
+      - { series: 'ringfold_replica_term{job="ringfold", instance="a", partition="0"}', values: 50x40 }
+      - { series: 'ringfold_replica_term{job="ringfold", instance="a", partition="8"}', values: _x10 50x30 }
+      - { series: 'ringfold_replica_term{job="ringfold", instance="d", partition="0"}', values: _x12 0 50x27 }
+      - { series: 'ringfold_replica_lag_entries{job="ringfold", instance="a", partition="0"}', values: 0x11 900000x7 0x20 }
+      - { series: 'ringfold_node_info{job="ringfold", instance="a", cluster="c1"}', values: 1x40 }
+      - { series: 'ringfold_node_info{job="ringfold", instance="e", cluster=""}', values: 1x40 }
+    promql_expr_test:
+      - { expr: *fired, eval_time: 40m, exp_samples: [] }
+
+  - name: all nodes of one cluster stop, and those of another leave service discovery
+    interval: 1m
+    input_series:
+      - { series: 'up{job="ringfold", namespace="stopped", instance="a"}', values: 1x4 0x20 }
+      - { series: 'up{job="ringfold", namespace="stopped", instance="b"}', values: 1x4 0x20 }
+      - { series: 'up{job="ringfold", namespace="deleted", instance="c"}', values: 1x4 stale }
+      - { series: 'up{job="ringfold", namespace="running", instance="d"}', values: 1x25 }
+    promql_expr_test:
+      - { expr: *fired, eval_time: 6m, exp_samples: [] }
+      - expr: *fired
+        eval_time: 25m
+        exp_samples:
+          - { labels: '{alertname="RingfoldClusterDown", job="ringfold", namespace="stopped"}', value: 1 }
+          - { labels: '{alertname="RingfoldClusterDown", job="ringfold", namespace="deleted"}', value: 1 }
+
+  - name: one node of three stays down
+    interval: 1m
+    input_series:
+      - { series: 'up{job="ringfold", instance="a"}', values: 1x30 }
+      - { series: 'up{job="ringfold", instance="c"}', values: 1x4 0x25 }
+      - { series: 'ringfold_member_up{job="ringfold", instance="a", member="a"}', values: 1x30 }
+      - { series: 'ringfold_member_up{job="ringfold", instance="a", member="c"}', values: 1x4 0x25 }
+      - { series: 'ringfold_member_up{job="ringfold", instance="b", member="c"}', values: 1x4 0x25 }
+      - { series: 'ringfold_member_up{job="ringfold", instance="c", member="c"}', values: 1x4 stale }
+      - { series: 'ringfold_replica_lag_entries{job="ringfold", instance="a", partition="0"}', values: 0x4 20000+20000x25 }
+    alert_rule_test:
+      - alertname: RingfoldNodeDown
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: { job: ringfold, member: c, severity: warning }
+            exp_annotations:
+              summary: Node c of ringfold is down.
+              description: Start it again, or replace it and drain it. `ringfold status` shows its address.
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 30m
+        exp_samples:
+          - { labels: '{alertname="RingfoldNodeDown", job="ringfold", member="c"}', value: 1 }
+
+  - name: one cluster loses its majority, and in another one node is cut off
+    interval: 1m
+    input_series:
+      - { series: 'ringfold_leaderless_partitions{job="ringfold-eu", instance="a"}', values: 0x4 8x10 }
+      - { series: 'ringfold_leaderless_partitions{job="ringfold-eu", instance="b"}', values: 0x4 stale }
+      - { series: 'ringfold_leaderless_partitions{job="ringfold-us", instance="d"}', values: 0x15 }
+      - { series: 'ringfold_leaderless_partitions{job="ringfold-us", instance="e"}', values: 0x4 8x10 }
+      - { series: 'ringfold_ready{job="ringfold-us", instance="e"}', values: 1x4 0x10 }
+      - { series: 'ringfold_member_up{job="ringfold-us", instance="d", member="d"}', values: 1x15 }
+      - { series: 'ringfold_member_up{job="ringfold-us", instance="e", member="d"}', values: 1x4 0x10 }
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 15m
+        exp_samples:
+          - { labels: '{alertname="RingfoldPartitionsWithoutLeader", job="ringfold-eu"}', value: 1 }
+          - { labels: '{alertname="RingfoldNodeNotReady", job="ringfold-us", instance="e"}', value: 1 }
+
+  - name: one target does not answer, and another has created its own cluster
+    interval: 1m
+    input_series:
+      - { series: 'up{job="ringfold", instance="a"}', values: 1x15 }
+      - { series: 'up{job="ringfold", instance="b"}', values: 0x15 }
+      - { series: 'ringfold_member_up{job="ringfold", instance="a", member="b"}', values: 1x15 }
+      - { series: 'ringfold_node_info{job="ringfold", instance="a", cluster="c1"}', values: 1x15 }
+      - { series: 'ringfold_node_info{job="ringfold", instance="c", cluster="c2"}', values: 1x15 }
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 15m
+        exp_samples:
+          - { labels: '{alertname="RingfoldNodeNotScraped", job="ringfold", instance="b"}', value: 1 }
+          - { labels: '{alertname="RingfoldSeveralClustersInOneJob", job="ringfold"}', value: 1 }
+
+  - name: requests fail in a small cluster beside a large one
+    interval: 1m
+    input_series:
+      - { series: 'ringfold_appends_total{job="ringfold-eu", instance="a", result="appended"}', values: 0+540x10 }
+      - { series: 'ringfold_appends_total{job="ringfold-eu", instance="b", result="STORAGE_FULL"}', values: _ 60+60x9 }
+      - { series: 'ringfold_lookups_total{job="ringfold-eu", instance="a", result="found"}', values: 0+540x10 }
+      - { series: 'ringfold_lookups_total{job="ringfold-eu", instance="a", result="FOLD_FAILED"}', values: _ 60+60x9 }
+      - { series: 'ringfold_appends_total{job="ringfold-us", instance="d", result="appended"}', values: 0+60000x10 }
+      - { series: 'ringfold_lookups_total{job="ringfold-us", instance="d", result="found"}', values: 0+60000x10 }
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 10m
+        exp_samples:
+          - { labels: '{alertname="RingfoldAppendsFailing", job="ringfold-eu"}', value: 1 }
+          - { labels: '{alertname="RingfoldLookupsFailing", job="ringfold-eu"}', value: 1 }
+
+  - name: disks are full, filling, slow or damaged
+    interval: 1m
+    input_series:
+      - { series: 'ringfold_store_stopped{job="ringfold", instance="full"}', values: 1x30 }
+      - { series: 'ringfold_store_free_bytes{job="ringfold", instance="full"}', values: 4000000000x30 }
+      - { series: 'ringfold_store_free_bytes{job="ringfold", instance="filling"}', values: 100000000000-500000000x30 }
+      - { series: 'ringfold_store_commit_duration_seconds_bucket{job="ringfold", instance="slow", le="0.25"}', values: 0+90x30 }
+      - { series: 'ringfold_store_commit_duration_seconds_bucket{job="ringfold", instance="slow", le="0.5"}', values: 0+100x30 }
+      - { series: 'ringfold_store_commit_duration_seconds_bucket{job="ringfold", instance="slow", le="+Inf"}', values: 0+100x30 }
+      - { series: 'ringfold_replica_role{job="ringfold", instance="damaged", partition="3", role="quarantined"}', values: 1x30 }
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 30m
+        exp_samples:
+          - { labels: '{alertname="RingfoldStoreStopped", job="ringfold", instance="full"}', value: 1 }
+          - { labels: '{alertname="RingfoldDiskAlmostFull", job="ringfold", instance="full"}', value: 1 }
+          - { labels: '{alertname="RingfoldDiskAlmostFull", job="ringfold", instance="filling"}', value: 1 }
+          - { labels: '{alertname="RingfoldDiskSlow", job="ringfold", instance="slow"}', value: 1 }
+          - labels: '{alertname="RingfoldReplicaDamaged", job="ringfold", instance="damaged", partition="3", role="quarantined"}'
+            value: 1
+
+  - name: a node runs out of file descriptors
+    interval: 1m
+    input_series:
+      - { series: 'ringfold_ready{job="ringfold", instance="a"}', values: 1x10 }
+      - { series: 'process_open_fds{job="ringfold", instance="a"}', values: 900x10 }
+      - { series: 'process_max_fds{job="ringfold", instance="a"}', values: 1024x10 }
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 10m
+        exp_samples:
+          - { labels: '{alertname="RingfoldTooManyOpenFiles", job="ringfold", instance="a"}', value: 1 }
+
+  - name: a replica lags under changing leaders, while another cluster has a node down
+    interval: 1m
+    input_series:
+      - { series: 'ringfold_replica_lag_entries{job="ringfold-eu", instance="a", partition="8"}', values: 20000x9 0x20 }
+      - { series: 'ringfold_replica_lag_entries{job="ringfold-eu", instance="b", partition="8"}', values: 0x9 20000x9 0x10 }
+      - { series: 'ringfold_replica_term{job="ringfold-eu", instance="a", partition="8"}', values: 1+1x30 }
+      - { series: 'ringfold_replica_term{job="ringfold-us", instance="d", partition="8"}', values: 500x30 }
+      - { series: 'ringfold_member_up{job="ringfold-us", instance="d", member="e"}', values: 1x9 0x2 1x17 }
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 30m
+        exp_samples:
+          - { labels: '{alertname="RingfoldReplicaLagging", job="ringfold-eu", partition="8"}', value: 1 }
+          - { labels: '{alertname="RingfoldLeadersUnstable", job="ringfold-eu"}', value: 1 }
+
+  - name: consumers are blocked, slow, or have parked events
+    interval: 1m
+    input_series:
+      - { series: 'ringfold_consumer_waiting_events{job="ringfold-eu", instance="a", consumer="mail"}', values: 1x2 0x7 }
+      - { series: 'ringfold_consumer_waiting_events{job="ringfold-eu", instance="b", consumer="mail"}', values: 0x2 1x7 }
+      - { series: 'ringfold_consumer_waiting_events{job="ringfold-us", instance="d", consumer="mail"}', values: 0x10 }
+      - { series: 'ringfold_consumer_lag_seconds{job="ringfold-eu", instance="a", consumer="crm"}', values: 0+60x10 }
+      - { series: 'ringfold_consumer_parked_events{job="ringfold-eu", instance="a", consumer="sms"}', values: 1x10 }
+    promql_expr_test:
+      - expr: *fired
+        eval_time: 10m
+        exp_samples:
+          - { labels: '{alertname="RingfoldConsumerBlocked", job="ringfold-eu", consumer="mail"}', value: 1 }
+          - { labels: '{alertname="RingfoldConsumerLagging", job="ringfold-eu", consumer="crm"}', value: 1 }
+          - { labels: '{alertname="RingfoldConsumerParkedEvents", job="ringfold-eu", consumer="sms"}', value: 1 }
+
+  - name: backups are old in one cluster, missing in one whose node restarts, and good in a third
+    interval: 1m
+    input_series:
+      - { series: 'ringfold_backup_age_seconds{job="ringfold-old", instance="a"}', values: 0+60x1530 }
+      - { series: 'ringfold_ready{job="ringfold-none", instance="b"}', values: 1x699 stale _x2 1x827 }
+      - { series: 'ringfold_ready{job="ringfold-good", instance="c"}', values: 1x1530 }
+      - { series: 'ringfold_backup_age_seconds{job="ringfold-good", instance="c"}', values: 0+60x1439 0+60x90 }
+    promql_expr_test:
+      - { expr: *fired, eval_time: 24h, exp_samples: [] }
+      - expr: *fired
+        eval_time: 25h30m
+        exp_samples:
+          - { labels: '{alertname="RingfoldBackupTooOld", job="ringfold-old"}', value: 1 }
+          - { labels: '{alertname="RingfoldNoBackup", job="ringfold-none"}', value: 1 }

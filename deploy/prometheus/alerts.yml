@@ -1,0 +1,224 @@
+# Alerts for Ringfold. docs/guides/monitoring.md shows how to load them; alerts.test.yml tests them.
+#
+# The labels `job` and `namespace` (on Kubernetes) identify a cluster. The name of the job must contain "ringfold".
+#
+#   critical   requests fail: wake somebody
+#   warning    the cluster works, but needs attention today
+
+groups:
+  - name: ringfold-availability
+    rules:
+      - alert: RingfoldClusterDown
+        # The range also finds a cluster whose targets have left service discovery, for an hour.
+        expr: |
+          group by (job, namespace) (last_over_time(up{job=~".*ringfold.*"}[1h]))
+          unless on (job, namespace) (up == 1)
+        for: 2m
+        labels:
+          severity: critical
+        annotations:
+          summary: Prometheus cannot scrape any node of {{ $labels.job }}.
+          description: Run `ringfold status`. If the nodes are running, check the token and the network of Prometheus.
+
+      - alert: RingfoldPartitionsWithoutLeader
+        # The minimum ignores a single node that is cut off from a working majority.
+        expr: min by (job, namespace) (ringfold_leaderless_partitions) > 0
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "Partitions of {{ $labels.job }} without a leader: {{ $value }}."
+          description: Their appends and lookups fail. Start the nodes that are down; `ringfold status` names them.
+
+      - alert: RingfoldNodeDown
+        expr: max by (job, namespace, member) (ringfold_member_up) == 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Node {{ $labels.member }} of {{ $labels.job }} is down.
+          description: Start it again, or replace it and drain it. `ringfold status` shows its address.
+
+      - alert: RingfoldNodeNotReady
+        expr: ringfold_ready == 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Node {{ $labels.instance }} runs, but cannot do its work.
+          description: The page /readyz on its metrics port gives the reasons.
+
+      - alert: RingfoldNodeNotScraped
+        # RingfoldNodeDown and RingfoldClusterDown cover nodes that have really stopped.
+        expr: up == 0 and on (job, namespace) (min by (job, namespace) (ringfold_member_up) == 1)
+        for: 10m
+        labels:
+          severity: warning
+        annotations:
+          summary: Prometheus cannot scrape {{ $labels.instance }}, although no member is down.
+          description: Check --metrics-listen and the firewall. If the node was removed, delete its target.
+
+      - alert: RingfoldSeveralClustersInOneJob
+        expr: count by (job, namespace) (group by (job, namespace, cluster) (ringfold_node_info{cluster!=""})) > 1
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: The nodes of {{ $labels.job }} belong to {{ $value }} clusters.
+          description: >-
+            An empty node that starts without --join creates a cluster of its own: keep clients away from it.
+            If you run several clusters on purpose, give each its own job.
+
+  - name: ringfold-requests
+    rules:
+      # Only failures of the cluster and its model count. Conflicts and invalid events are answers.
+      - alert: RingfoldAppendsFailing
+        expr: |
+          sum by (job, namespace) (rate(ringfold_appends_total{result=~"UNAVAILABLE|DEADLINE_EXCEEDED|RESOURCE_EXHAUSTED|STORAGE_.+|STAGE_.+|FOLD_FAILED|MODEL_OUTDATED|INTERNAL"}[2m]))
+          / sum by (job, namespace) (rate(ringfold_appends_total[2m])) > 0.05
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $value | humanizePercentage }} of the appends to {{ $labels.job }} fail."
+          description: The dashboard shows the error codes, and docs/reference/errors.md says what to do about each.
+
+      - alert: RingfoldLookupsFailing
+        expr: |
+          sum by (job, namespace) (rate(ringfold_lookups_total{result=~"UNAVAILABLE|DEADLINE_EXCEEDED|RESOURCE_EXHAUSTED|STORAGE_.+|FOLD_FAILED|MODEL_OUTDATED|INTERNAL"}[2m]))
+          / sum by (job, namespace) (rate(ringfold_lookups_total[2m])) > 0.05
+        for: 5m
+        labels:
+          severity: critical
+        annotations:
+          summary: "{{ $value | humanizePercentage }} of the lookups in {{ $labels.job }} fail."
+          description: The dashboard shows the error codes, and docs/reference/errors.md says what to do about each.
+
+  - name: ringfold-storage
+    rules:
+      - alert: RingfoldStoreStopped
+        expr: ringfold_store_stopped == 1
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: Node {{ $labels.instance }} cannot write to its disk.
+          description: Free some space, or raise the limit of open files. The node then resumes by itself.
+
+      - alert: RingfoldDiskAlmostFull
+        expr: |
+          ringfold_store_free_bytes < 5e9
+          or (ringfold_store_free_bytes and predict_linear(ringfold_store_free_bytes[1h], 4 * 3600) < 0)
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: The disk of {{ $labels.instance }} will soon be full. It has {{ $value | humanize }}B left.
+          description: Enlarge the disk, or add nodes. A node with a full disk refuses appends.
+
+      - alert: RingfoldDiskSlow
+        expr: histogram_quantile(0.99, rate(ringfold_store_commit_duration_seconds_bucket[5m])) > 0.25
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: One in 100 disk writes of {{ $labels.instance }} takes more than 250 ms.
+          description: Every append waits for a write. Check the disk, and what else uses it.
+
+      - alert: RingfoldReplicaDamaged
+        expr: ringfold_replica_role{role="quarantined"}
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: Node {{ $labels.instance }} has a damaged replica of partition {{ $labels.partition }}.
+          description: Check the disk. If the cluster does not replace the replica, see docs/reference/recovery.md.
+
+      - alert: RingfoldTooManyOpenFiles
+        expr: process_open_fds / process_max_fds > 0.8 and on (job, instance) ringfold_ready
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Node {{ $labels.instance }} uses {{ $value | humanizePercentage }} of its limit of open files.
+          description: At the limit, appends fail. Raise it (LimitNOFILE), or find the client that leaks connections.
+
+  - name: ringfold-replication
+    rules:
+      - alert: RingfoldReplicaLagging
+        # A node that is down lags too, but has its own alert.
+        expr: |
+          max by (job, namespace, partition) (ringfold_replica_lag_entries) > 10000
+          unless on (job, namespace) (ringfold_member_up == 0)
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: A replica of partition {{ $labels.partition }} in {{ $labels.job }} is {{ $value }} entries behind.
+          description: Check the disks and the network of the nodes that `ringfold partitions` lists for it.
+
+      - alert: RingfoldLeadersUnstable
+        # Each election raises the term of its partition. A rolling restart causes a burst that ends before `for` does.
+        expr: |
+          max by (job, namespace) (
+            max by (job, namespace, partition) (ringfold_replica_term)
+            - max by (job, namespace, partition) (ringfold_replica_term offset 10m)
+          ) > 5
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: A partition of {{ $labels.job }} had {{ $value }} elections in 10 minutes.
+          description: Look for a slow disk, a busy CPU or lost packets. On slow networks, raise --election-timeout-ms.
+
+  - name: ringfold-consumers
+    rules:
+      - alert: RingfoldConsumerBlocked
+        expr: sum by (job, namespace, consumer) (ringfold_consumer_waiting_events) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Consumer {{ $labels.consumer }} of {{ $labels.job }} keeps failing for some customers.
+          description: Run `ringfold consumers` to see the errors. Fix the handler, or skip the events.
+
+      - alert: RingfoldConsumerLagging
+        expr: max by (job, namespace, consumer) (ringfold_consumer_lag_seconds) > 60
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Consumer {{ $labels.consumer }} of {{ $labels.job }} is {{ $value | humanizeDuration }} behind.
+          description: Start more of its processes. If you have retired it, run `ringfold consumers forget`.
+
+      - alert: RingfoldConsumerParkedEvents
+        expr: sum by (job, namespace, consumer) (ringfold_consumer_parked_events) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: Consumer {{ $labels.consumer }} of {{ $labels.job }} has parked events.
+          description: Run `ringfold consumers` to see the errors. Then retry or skip the events.
+
+  - name: ringfold-backups
+    rules:
+      - alert: RingfoldBackupTooOld
+        expr: min by (job, namespace) (ringfold_backup_age_seconds) > 25 * 3600
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: The last good backup of {{ $labels.job }} is {{ $value | humanizeDuration }} old.
+          description: Check that `ringfold backup` runs, and read its log.
+
+      - alert: RingfoldNoBackup
+        # A new cluster has a day for its first backup. The range keeps that day running while a single node restarts.
+        expr: |
+          group by (job, namespace) (last_over_time(ringfold_ready[15m]))
+          unless on (job, namespace) ringfold_backup_age_seconds
+        for: 25h
+        labels:
+          severity: warning
+        annotations:
+          summary: Cluster {{ $labels.job }} has never been backed up.
+          description: Set up backups as in docs/guides/back-up-and-restore.md.

@@ -1,0 +1,3 @@
+start_node --ephemeral
+RINGFOLD_TOKEN=$(ringfold access grant ops --operate)
+export RINGFOLD_TOKEN
