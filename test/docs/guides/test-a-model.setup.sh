@@ -1,0 +1,1 @@
+cp "$CLONE/examples/shop/stamp-card.js" .
