@@ -2,6 +2,7 @@
 import { copyFileSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { bundle } from './bundle.mjs';
+import { copyMarkdown } from './copy-markdown.mjs';
 
 const target = 'dist-client';
 const root = JSON.parse(readFileSync('package.json', 'utf8'));
@@ -33,7 +34,9 @@ writeFileSync(
       name: 'ringfold-client',
       version: root.version,
       description: 'The client of Ringfold, an event-sourced customer datastore',
+      keywords: root.keywords,
       license: root.license,
+      repository: root.repository,
       type: 'module',
       engines: root.engines,
       files: ['dist', 'CHANGELOG.md'],
@@ -48,5 +51,6 @@ writeFileSync(
     2,
   )}\n`,
 );
-for (const file of ['LICENSE', 'CHANGELOG.md']) copyFileSync(file, join(target, file));
-copyFileSync('docs/reference/client.md', join(target, 'README.md'));
+copyFileSync('LICENSE', join(target, 'LICENSE'));
+copyMarkdown('CHANGELOG.md', join(target, 'CHANGELOG.md'));
+copyMarkdown('clients/node/README.md', join(target, 'README.md'));

@@ -2,6 +2,7 @@
 // tests need no build; the package imports `ringfold-client` instead.
 import { copyFileSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { copyMarkdown } from './copy-markdown.mjs';
 import { runTool } from './run-tool.mjs';
 
 const SOURCE = 'clients/emmett';
@@ -27,7 +28,9 @@ const manifest = {
   name: 'ringfold-emmett',
   version: root.version,
   description: 'Ringfold as an event store for Emmett',
+  keywords: [...root.keywords, 'emmett'],
   license: root.license,
+  repository: root.repository,
   type: 'module',
   engines: root.engines,
   files: ['dist'],
@@ -40,4 +43,4 @@ const manifest = {
 };
 writeFileSync(join(TARGET, 'package.json'), `${JSON.stringify(manifest, null, 2)}\n`);
 copyFileSync('LICENSE', join(TARGET, 'LICENSE'));
-copyFileSync(join(SOURCE, 'README.md'), join(TARGET, 'README.md'));
+copyMarkdown(`${SOURCE}/README.md`, join(TARGET, 'README.md'));

@@ -3,6 +3,7 @@ import { cpSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect, it } from 'vitest';
+import { expectPublishable } from '../support/publishable.js';
 import { startRingfold } from '../support/ringfold-process.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 
@@ -34,8 +35,11 @@ async function node(cwd: string, ...args: string[]): Promise<string> {
   return (await promisify(execFile)(process.execPath, args, options)).stdout;
 }
 
-it('the package ringfold-emmett runs its README, serves a model file, and stops at SIGTERM', async () => {
+it('the package ringfold-emmett is ready to publish, runs its README, serves a model file, and stops at SIGTERM', async () => {
   await node(ROOT, 'scripts/build-emmett.mjs');
+  const files = await expectPublishable(join(ROOT, 'dist-emmett'));
+  const others = files.filter((path) => !/^dist\/.*\.(?:js|d\.ts)$/.test(path));
+  expect(others.toSorted()).toEqual(['LICENSE', 'README.md', 'package.json']);
   const project = await temporaryDirectory();
   const modules = join(project, 'node_modules');
   cpSync(join(ROOT, 'dist-emmett'), join(modules, 'ringfold-emmett'), { recursive: true });

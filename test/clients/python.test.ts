@@ -83,6 +83,12 @@ describe.skipIf(lacks('grpc', 'google.protobuf', 'pip', 'setuptools', 'wheel'))(
     expect(output).not.toMatch(/never retrieved|never awaited|was destroyed/);
   }
 
+  it('has its license and its types', async () => {
+    const program = "import importlib.metadata as m; print(*(file.name for file in m.files('ringfold')))";
+    const files = (await run(python, ['-c', program])).trim().split(' ');
+    expect(files).toEqual(expect.arrayContaining(['LICENSE', 'py.typed', '_messages.pyi']));
+  });
+
   it('hashes, and reads connection strings', () => passes('offline'));
 
   it('does the tour of its README in ten lines', async () => {

@@ -1,8 +1,11 @@
 import { execFile, execFileSync } from 'node:child_process';
 import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { beforeAll, describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it, onTestFinished } from 'vitest';
+import { codeBlocks } from '../docs/markdown.js';
 import { grpcPairs } from '../support/grpc-pair.js';
+import { expectPublishable } from '../support/publishable.js';
+import { startRealNode } from '../support/real-node.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 
 const ROOT = join(import.meta.dirname, '..', '..');
@@ -43,6 +46,20 @@ describe('ringfold-client', () => {
     const files = readdirSync(join(ROOT, 'dist-client', 'dist'), { recursive: true }) as string[];
     const layers = new Set(files.map((path) => path.split('/')[0]));
     expect([...layers].toSorted()).toEqual(['chunks', 'client', 'codec', 'core', 'lib']);
+  });
+
+  it('is ready to publish', async () => {
+    const files = await expectPublishable(join(ROOT, 'dist-client'));
+    const others = files.filter((path) => !/^dist\/.*\.(?:js|d\.ts)$/.test(path));
+    expect(others.toSorted()).toEqual(['CHANGELOG.md', 'LICENSE', 'README.md', 'package.json']);
+  });
+
+  it('runs its README', async () => {
+    const server = await startRealNode();
+    onTestFinished(() => server.stop());
+    const program = codeBlocks('dist-client/README.md')[0]!.text.replace('127.0.0.1:7400', server.address);
+    const { stdout } = await run('node', ['--input-type=module', '--eval', program], await project());
+    expect(stdout).toContain('vip');
   });
 
   const calls = `
