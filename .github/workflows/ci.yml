@@ -1,0 +1,51 @@
+name: CI
+
+on:
+  push:
+    branches: ['**']
+  pull_request:
+  workflow_call:
+
+permissions:
+  contents: read
+
+jobs:
+  test:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 90
+    container:
+      # The oldest supported Node.js, on the Debian whose packages .ci/install-programs names.
+      image: node:20-bookworm
+      # Tests create namespaces and mount small disks. They also kill processes, which an init must reap.
+      options: --privileged --init
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          # The upgrade tests build earlier releases from the history.
+          fetch-depth: 0
+          persist-credentials: false
+      - name: Take over the checkout, because git refuses a repository of another user
+        run: chown -R root:root .
+      - uses: mamba-org/setup-micromamba@v2
+        with:
+          init-shell: none
+          generate-run-shell: false
+          post-cleanup: none
+      - name: Install npm 11, because npm 10 builds the package even with --ignore-scripts
+        run: npm install --global npm@11
+      - run: .ci/run
+
+  compose:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    steps:
+      - uses: actions/checkout@v6
+        with:
+          persist-credentials: false
+      - name: Build the image, and start a cluster from it
+        run: |
+          RINGFOLD_GOSSIP_KEY=$(openssl rand -base64 32)
+          export RINGFOLD_GOSSIP_KEY
+          docker compose up --build --wait
+          docker compose exec -T ringfold-1 ringfold append alice registered '{"name":"Alice"}'
+          docker compose exec -T ringfold-2 ringfold get alice
