@@ -2,7 +2,7 @@
 // For `Symbol.asyncDispose`, which the target of who compiles against it may not have.
 /** `ringfold/node`: a node inside another process. One of the two places where adapters are put together. */
 
-import { readSecurity, type Security } from './adapters/cluster-security.js';
+import { readSecurity, type Security, warnOfPlainPeerPort } from './adapters/cluster-security.js';
 import { directoryError } from './adapters/data-directory/directory-error.js';
 import {
   isDataDirectory,
@@ -121,6 +121,7 @@ export async function startNode(options: StartNodeOptions = {}): Promise<Running
   const addresses = addressesOf(config);
   // Before anything is made on disk: what is refused leaves nothing behind.
   const security = await readSecurity(config, { gossip: addresses.gossip, peer: addresses.peer });
+  warnOfPlainPeerPort(security, addresses.peer, logger);
   await ownAddress(addresses.gossip, config.advertise || undefined);
   if (!config.ephemeral && !isDataDirectory(config.dataDir)) {
     const { control, peer, gossip, metrics } = addresses;

@@ -1,6 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { RingfoldError } from '../core/errors.js';
 import { isLoopback, parseHostPort } from '../lib/host-port.js';
+import type { Logger } from '../ports/logger.js';
 
 export interface SecurityOptions {
   /** In base64. */
@@ -42,6 +43,19 @@ export async function readSecurity(
   return { keys, tls };
 }
 
+/** An operator who sets a certificate expects all traffic to be encrypted, but the peer port has only mutual TLS. */
+export function warnOfPlainPeerPort({ tls }: Security, address: string, logger: Logger): void {
+  if (tls === undefined || tls.certificateAuthorities !== undefined || isLocal(address)) return;
+  logger.warn(
+    { address },
+    'traffic between nodes is not encrypted, although --tls-cert is set. To encrypt it, set --tls-ca on all nodes',
+  );
+}
+
+function isLocal(address: string): boolean {
+  return isLoopback(parseHostPort(address)?.host ?? '');
+}
+
 function readKey(text: string, at: number): Uint8Array {
   const key = Buffer.from(text, 'base64');
   // Node.js passes over what is no base64.
@@ -73,7 +87,7 @@ async function readPem(option: string, path: string): Promise<Buffer> {
 }
 
 function refuseUnprotected(what: string, address: string, isProtected: boolean): void {
-  if (isProtected || isLoopback(parseHostPort(address)?.host ?? '')) return;
+  if (isProtected || isLocal(address)) return;
   throw invalid(
     `${what} would be open to other machines on ${address} without a key. Set the same --gossip-key on all nodes ` +
       '(`openssl rand -base64 32`), listen on 127.0.0.1, or set --insecure if the network is yours alone',

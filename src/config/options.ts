@@ -81,12 +81,12 @@ export const OPTIONS = {
   ),
   tlsCert: optionalText(
     'path',
-    'Certificate of this node (PEM), for the client, control, peer and HTTP ports.',
+    'Certificate of this node (PEM), for the client, control and HTTP ports. The peer port uses it only with --tls-ca.',
   ),
   tlsKey: optionalText('path', 'Private key of --tls-cert (PEM).'),
   tlsCa: optionalText(
     'path',
-    'Certificate authorities (PEM). Clients, operators and other nodes must then show a certificate from one of them.',
+    'Certificate authorities (PEM). Clients, operators and other nodes must then show a certificate from one of them. Without it, traffic between nodes is not encrypted.',
   ),
   insecure: toggle(
     'Allow other machines to reach the gossip and peer ports without a key. Anyone who reaches them can read and change everything.',

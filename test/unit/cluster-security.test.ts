@@ -3,6 +3,8 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { readSecurity, type SecurityOptions } from '../../src/adapters/cluster-security.js';
 import { RingfoldError } from '../../src/core/errors.js';
+import { startRealNode } from '../support/real-node.js';
+import { RecordingLogger } from '../support/recording-logger.js';
 
 const NONE: SecurityOptions = { gossipKey: [], tlsCert: '', tlsKey: '', tlsCa: '', insecure: false };
 const LOOPBACK = { gossip: '127.0.0.1:7403', peer: '127.0.0.1:7402' };
@@ -94,6 +96,28 @@ describe('certificates', () => {
     'come with their keys: %j',
     async (options) => {
       expect(await refused(options)).toContain('--tls-cert and --tls-key go together');
+    },
+  );
+
+  it.each([
+    { files: CERTIFICATE, peerListen: '0.0.0.0:0', warnings: 1 },
+    { files: CERTIFICATE, peerListen: '127.0.0.1:0', warnings: 0 },
+    { files: MUTUAL, peerListen: '0.0.0.0:0', warnings: 0 },
+  ])(
+    'cause a warning if they leave an open peer port unencrypted: %#',
+    async ({ files, peerListen, warnings }) => {
+      const logger = new RecordingLogger();
+      const node = await startRealNode({
+        ...files,
+        peerListen,
+        advertise: '127.0.0.1',
+        gossipKey: [KEY],
+        logger,
+      });
+      await node.stop();
+      expect(logger.lines.filter((line) => /^warn: .*not encrypted.*--tls-ca/.test(line))).toHaveLength(
+        warnings,
+      );
     },
   );
 
