@@ -35,7 +35,7 @@ const HINTS: Readonly<Record<ErrorCode, string>> = {
   INVALID_CONFIGURATION: HELP_OF_COMMAND,
   INVALID_MODEL: 'docs/reference/models.md shows what a model file exports',
   DATA_DIRECTORY_IN_USE: 'stop the other process, or choose another directory with --data-dir',
-  DATA_DIRECTORY_UNSUPPORTED: 'choose another directory with --data-dir',
+  DATA_DIRECTORY_UNSUPPORTED: '',
   ADDRESS_IN_USE: 'stop the other process, or choose another --listen. A node takes 7 ports in a row',
   NODE_REMOVED: '',
   CLOSED: '',

@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { EXIT, EXIT_MEANINGS, exitCodeOf } from '../../src/cli/exit-codes.js';
@@ -6,6 +7,8 @@ import { hintOf } from '../../src/cli/hints.js';
 import { ERROR_CODES, type ErrorCode, RingfoldError } from '../../src/core/errors.js';
 import { run } from '../support/command-line.js';
 import { FakeClient } from '../support/fake-client.js';
+import { startRealNode } from '../support/real-node.js';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 
 const CODES = Object.keys(ERROR_CODES) as ErrorCode[];
 const CLI_DOCS = readFileSync(join(import.meta.dirname, '..', '..', 'docs', 'reference', 'cli.md'), 'utf8');
@@ -88,6 +91,14 @@ describe('an error', () => {
     const client = failing(new RingfoldError('DEADLINE_EXCEEDED', 'no answer before the deadline'));
     const { stderr } = await run(['append', 'alice', 'tagged', '--deadline', '5'], { client });
     expect(stderr).toContain('hint:  --deadline was 5 ms; for seconds, write it like 5s\n');
+  });
+
+  it('does not send the owner of a newer store to another directory', async () => {
+    const dataDir = await temporaryDirectory();
+    await writeFile(join(dataDir, 'ringfold.json'), '{"format":99}');
+    const error = await startRealNode({ ephemeral: false, dataDir }).catch((thrown) => thrown);
+    expect(error.message).toContain('Use the version that wrote it');
+    expect(hintOf(error, { command: 'start' })).toBe('');
   });
 
   it('shows a stack with --verbose or DEBUG only', async () => {

@@ -33,7 +33,7 @@ export async function ensureIdentity(layout: DataDirectoryLayout): Promise<void>
 export async function requireIdentity(layout: DataDirectoryLayout): Promise<void> {
   const text = await readOrUndefined(layout.identityFile);
   if (text === undefined) {
-    const message = `${layout.root} is not a Ringfold data directory: it has no ringfold.json`;
+    const message = `${layout.root} is not a Ringfold data directory: it has no ringfold.json. Check --data-dir`;
     throw new RingfoldError('DATA_DIRECTORY_UNSUPPORTED', message, { details: { directory: layout.root } });
   }
   checkIdentity(text, layout);
