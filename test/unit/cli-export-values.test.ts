@@ -1,4 +1,5 @@
 import { randomUUID } from 'node:crypto';
+import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { connect } from '../../src/client/index.js';
 import type { Client } from '../../src/client/types.js';
@@ -6,6 +7,7 @@ import { defineAggregate, enrich, filter, z } from '../../src/core/model/index.j
 import type { RunningNode } from '../../src/embedded.js';
 import { stayAtFeatureLevel } from '../support/consumed-node.js';
 import { runAt, startRealNode } from '../support/real-node.js';
+import { temporaryDirectory } from '../support/temporary-directory.js';
 
 const of = defineAggregate({
   ...{ type: 'door', stateVersion: 1, initial: 0 },
@@ -41,6 +43,17 @@ async function importInto(node: RunningNode, lines: string): Promise<void> {
   const { exitCode, stderr } = await runAt(node, ['import', '-'], { stdin: lines });
   expect({ exitCode, stderr }).toMatchObject({ exitCode: 0 });
 }
+
+describe('export --output', () => {
+  it('counts the values that it writes', async () => {
+    const node = await start(1);
+    await node.client.values.put('ana', 'cart', ['tea']);
+    const path = join(await temporaryDirectory(), 'ana.jsonl');
+    const words = ['export', '--customer', 'ana', '--output', path];
+    expect((await runAt(node, words)).stdout).toBe(`0 events and 1 value written to ${path}\n`);
+    expect(JSON.parse((await runAt(node, [...words, '--json'])).stdout)).toMatchObject({ values: 1 });
+  });
+});
 
 describe('export and import', () => {
   it('keep versions, and the answers to retries', async () => {

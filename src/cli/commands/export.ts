@@ -31,11 +31,13 @@ const EXAMPLES = `
 Examples:
   $ ringfold export --output backup.jsonl
   $ ringfold export | gzip > backup.jsonl.gz
-  $ ringfold export --customer alice     # everything known about a person
+  $ ringfold export --customer alice     # all events and values of a customer
 
 \`ringfold import\` restores such a file exactly, with all revisions, times and
 versions of values.
-Removed customers stay removed: the file contains only a digest of their ids.`;
+Removed customers stay removed: the file contains only a digest of their ids.
+An export has no consumer states, totals or accounts; a backup has them.
+To answer an access request, see docs/guides/privacy-requests.md.`;
 
 async function exportEvents(session: Session, options: ExportCommandOptions): Promise<ExitCode> {
   if (options.output === undefined) {
@@ -44,12 +46,13 @@ async function exportEvents(session: Session, options: ExportCommandOptions): Pr
   }
   const file = await AtomicFile.create(options.output);
   try {
-    const count = await writeAll(session, options, new LineWriter(file.stream, session.stopped));
+    const { events, values } = await writeAll(session, options, new LineWriter(file.stream, session.stopped));
     await file.commit();
+    const written = counted(events, 'event') + (values === 0 ? '' : ` and ${counted(values, 'value')}`);
     await session.out.line(
       session.settings.json
-        ? JSON.stringify({ file: options.output, events: count })
-        : `${counted(count, 'event')} written to ${options.output}`,
+        ? JSON.stringify({ file: options.output, events, values })
+        : `${written} written to ${options.output}`,
     );
     return EXIT.ok;
   } finally {
@@ -57,11 +60,16 @@ async function exportEvents(session: Session, options: ExportCommandOptions): Pr
   }
 }
 
-async function writeAll(session: Session, options: ExportCommandOptions, out: LineWriter): Promise<number> {
+async function writeAll(
+  session: Session,
+  options: ExportCommandOptions,
+  out: LineWriter,
+): Promise<{ events: number; values: number }> {
   const { customer: customerId, aggregate: aggregates } = options;
   const isShown = out === session.out && session.terminal.stdout.isTTY === true;
   const progress = isShown ? undefined : startProgress(session, 'export');
-  let count = 0;
+  let events = 0;
+  let values = 0;
   let isEmpty = true;
   try {
     await session.withClient(async (client) => {
@@ -71,8 +79,9 @@ async function writeAll(session: Session, options: ExportCommandOptions, out: Li
           await (isShown ? out.line(line) : out.exactLine(line));
           isEmpty = false;
         }
-        count += wanted.events.length;
-        progress?.update(count, counted(count, 'event'));
+        events += wanted.events.length;
+        values += wanted.values?.length ?? 0;
+        progress?.update(events, counted(events, 'event'));
       }
     });
   } finally {
@@ -81,7 +90,7 @@ async function writeAll(session: Session, options: ExportCommandOptions, out: Li
   // A misspelt name must not look like one of which nothing is known.
   if (isEmpty && (customerId ?? aggregates) !== undefined && !session.settings.json)
     await session.notes.prose(printable(emptyText(options)));
-  return count;
+  return { events, values };
 }
 
 function emptyText({ customer, aggregate }: ExportCommandOptions): string {
