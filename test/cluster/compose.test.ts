@@ -1,7 +1,8 @@
-import { randomBytes } from 'node:crypto';
+import { execSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import { type Client, connect } from '../../src/client/index.js';
 import type { CustomerState } from '../../src/core/model/index.js';
+import { codeBlocks } from '../docs/markdown.js';
 import { ComposeContainer } from '../support/compose-container.js';
 import { type ComposeService, readComposeFile } from '../support/compose-file.js';
 import { hasNamespaces, NamespaceNetwork } from '../support/network-namespaces.js';
@@ -11,7 +12,12 @@ import { times } from '../support/thorough.js';
 import { waitUntil } from '../support/wait-until.js';
 
 const FILE = 'docker-compose.yml';
-const KEY = randomBytes(32).toString('base64');
+const GUIDE_BLOCK = codeBlocks('docs/guides/run-a-cluster.md').find(
+  ({ attributes }) => 'tested-by' in attributes,
+)!;
+/** There is no Docker here: `composeUp` stands in for the second command. The other two run as printed. */
+const [EXPORT_KEY, UP, EXEC] = GUIDE_BLOCK.text.trim().split('\n') as [string, string, string];
+const KEY = execSync(`${EXPORT_KEY}; printenv RINGFOLD_GOSSIP_KEY`, { encoding: 'utf8' }).trim();
 const CLIENT_PORT = 7400;
 const HEALTHY_WITHIN_MS = 60_000;
 const CUSTOMERS = 50;
@@ -69,11 +75,15 @@ describe(FILE, () => {
         expect(await customersWith(client, ['before', 'meanwhile'])).toBe(CUSTOMERS);
 
       await statusIsHealthy(third);
+      const [name, program, ...args] = EXEC.replace('docker compose exec ', '').split(' ');
+      const container = containers.find(({ service }) => service.name === name)!;
+      expect((await container.exec(program!, ...args)).stdout).toContain('3 nodes');
     },
   );
 });
 
 async function composeUp() {
+  expect(UP).toBe('docker compose up --build --wait');
   const { services, volumes } = readComposeFile(FILE, { RINGFOLD_GOSSIP_KEY: KEY });
   // The file leaves the default; with less to spread, the test takes less time.
   for (const { environment } of services) environment.RINGFOLD_PARTITIONS = `${times(8, 64)}`;

@@ -77,7 +77,7 @@ Examples:
   $ ringfold access list
 
 The first account turns access control on. From then on, commands and programs
-need a token in RINGFOLD_TOKEN.`;
+need a token in RINGFOLD_TOKEN. See docs/guides/control-access.md.`;
 
 const RIGHT_MEANINGS: Record<ListedRight, string> = {
   read: "read these aggregates; '*' is all",

@@ -76,7 +76,7 @@ AWS_PROFILE. AWS_ENDPOINT_URL names a server other than AWS.
 If a directory is named like a command, write ./list.
 
 The cluster serves requests all the time. A backup that continues another one
-needs it for a restore. docs/reference/backups.md describes backups.`;
+needs it for a restore. See docs/guides/back-up-and-restore.md.`;
 
 function parseInterval(text: string): number {
   const durationMs = parseDurationMs(text);

@@ -46,7 +46,8 @@ Examples:
   $ ringfold drain 10.0.0.7:7400 --control 10.0.0.5:7401
 
 The command returns at once, and the node moves its data in the background. Its
-process ends when the cluster has removed it.`;
+process ends when the cluster has removed it.
+See docs/guides/replace-a-node.md.`;
 
 const UNDRAIN_EXAMPLES = `
 Examples:

@@ -47,6 +47,7 @@ Stop the node first. Without --accept-loss this command changes nothing; before
 you add it, copy the directory.
 In a cluster, a node gets damaged data again from the other nodes by itself.
 --accept-loss is then refused, unless you add --force-new-cluster.
+See docs/reference/recovery.md.
 Exit code 6: the directory is damaged and was not repaired.`;
 
 const SEVERITY_COLOURS = { note: 'dim', warning: 'yellow', damage: 'red' } as const;

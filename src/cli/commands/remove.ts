@@ -33,6 +33,7 @@ Examples:
   $ ringfold remove alice --aggregate cart --expected 12 --yes
 
 You cannot undo this. Later events of the same customer get higher revisions.
+For what a removal does not reach, see docs/guides/privacy-requests.md.
 Exit code 3: there was nothing to remove.`;
 
 async function remove(

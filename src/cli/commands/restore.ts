@@ -47,7 +47,7 @@ breaks off, run the same command again.
 
 Customers that were removed after the backup stay removed, if a later backup in
 the same directory has seen it. --customer brings back such a customer.
-docs/reference/backups.md describes backups.`;
+See docs/guides/back-up-and-restore.md.`;
 
 async function restore(
   session: Session,

@@ -32,6 +32,7 @@ Examples:
 
 First install the new version on every node, one node after the other. After
 this command you cannot go back to the older version.
+See docs/guides/upgrade.md.
 
 Exit code 7: some nodes run an older version. Nothing was changed.`;
 
