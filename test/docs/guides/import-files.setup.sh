@@ -1,0 +1,2 @@
+cp "$CLONE/examples/shop/orders.csv" .
+start_node
