@@ -57,7 +57,7 @@ const EVENT_LINE = z.strictObject({
   imported: z.boolean().optional(),
 });
 
-/** JSON lines: an append with its events, a single event, or a line of an export. docs/reference/import.md describes them. */
+/** JSON lines: an append with its events, a single event, or a line of an export. docs/reference/import-formats.md describes them. */
 export function jsonlParser(appendIds: AppendIds, dates: DateRules = {}): LineParser {
   return (text) => {
     const stored = storedAppend(text);

@@ -42,7 +42,7 @@ const SHARED_ID: Remark = {
     'phone number. If they are two persons, name a column that tells them apart with --customer-id.',
 };
 
-/** Decides which customer each record belongs to. It joins only what the files prove (docs/reference/import.md). */
+/** Decides which customer each record belongs to. It joins only what the files prove (docs/reference/import-customers.md). */
 export class PersonResolver {
   readonly #remarks: Remarks;
   readonly #restores: boolean;

@@ -19,7 +19,7 @@ import { isKnownSource, sourceOf, WOOCOMMERCE } from './sources.js';
 
 const GUESTS = { customerId: '0', aggregate: 'customer' };
 
-/** Compares orders, payments and refunds with what is stored, so that each counts once (docs/reference/import.md). */
+/** Compares orders, payments and refunds with what is stored, so that each counts once (docs/reference/import-orders.md). */
 export class SalesComparison implements Comparison {
   readonly #context: SalesContext;
   readonly #owners: OrderOwners;
