@@ -1,7 +1,7 @@
 /**
  * Where a customer belongs: xxHash32 (seed 0) over `space`, a zero byte and the customer id, both in UTF-8.
  * Source: https://github.com/Cyan4973/xxHash/blob/dev/doc/xxhash_spec.md, section "XXH32".
- * Test vectors for clients in other languages: docs/hash-vectors.json.
+ * Test vectors for clients in other languages: docs/reference/hash-vectors.json.
  */
 
 const PRIME_1 = 0x9e3779b1;

@@ -5,7 +5,7 @@ import { customerHash, HASH_SPACE_SIZE, xxHash32 } from '../../src/core/hash.js'
 import { equalKeyRanges, findKeyRange } from '../../src/core/key-range.js';
 
 const published = JSON.parse(
-  readFileSync(new URL('../../docs/hash-vectors.json', import.meta.url), 'utf8'),
+  readFileSync(new URL('../../docs/reference/hash-vectors.json', import.meta.url), 'utf8'),
 ) as {
   space: string;
   customerId: string;

@@ -21,7 +21,7 @@ TOKEN = "rf_" + "secret-" * 6
 
 class Offline(TestCase):
     def test_hash_matches_the_published_vectors(self) -> None:
-        vectors = json.loads((Path(__file__).parents[3] / "docs/hash-vectors.json").read_bytes())
+        vectors = json.loads((Path(__file__).parents[3] / "docs/reference/hash-vectors.json").read_bytes())
         self.assertGreater(len(vectors), 10)
         for vector in vectors:
             self.assertEqual(customer_hash(vector["customerId"], vector["space"]), vector["hash"])
