@@ -49,7 +49,7 @@ export function totalsText(tally: RehearsalTally, colours: Colors): string {
   const lines = [
     different === 0
       ? colours.green(`No differences in ${counted(tally.states, 'state')}.`)
-      : colours.yellow(`${ofStates(different)} differ.`),
+      : colours.yellow(`${ofStates(different)} ${different === 1 ? 'differs' : 'differ'}.`),
     failing > 0 && colours.red(`${ofStates(failing)} cannot be folded with the new model.`),
     ...[...tally.gone].map(([aggregate, { states, events }]) =>
       colours.red(
