@@ -1,0 +1,2 @@
+start_node
+add_sample_customers 20
