@@ -1,11 +1,13 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { configurationRegions } from './configuration.js';
+import { customerModelRegions } from './customer-model.js';
 import { limitRegions } from './limits.js';
 import { fillRegions, type Regions } from './markdown.js';
 import { metricRegions } from './metrics.js';
 
 const PAGES: Readonly<Record<string, () => Regions>> = {
   'docs/reference/configuration.md': configurationRegions,
+  'docs/reference/customer-model.md': customerModelRegions,
   'docs/reference/limits.md': limitRegions,
   'docs/reference/metrics.md': metricRegions,
 };

@@ -28,7 +28,7 @@ export interface ConsumeOptions {
   timeoutMs?: number | undefined;
   /** For timers that handlers ask for with `later`. */
   onTimer?: TimerHandler | undefined;
-  /** Told of every attempt that failed, or whose result reached no node. Default: nobody is. */
+  /** Called when an attempt fails, or when its result could not be saved before shutdown. Default: a warning on stderr. */
   onError?: ((error: Error, failed: RecordedEvent | TimerCall) => void) | undefined;
   /** Ends the consumer, as `close` does. */
   signal?: AbortSignal | undefined;

@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { loadModel } from '../../src/adapters/model-file.js';
 import { ACTIVITY_STATE_LIMITS } from '../../src/core/model/activity.js';
-import { customerEvents } from '../../src/core/model/customer-events.js';
+import { ORDER_ITEMS_MAX } from '../../src/core/model/customer-events.js';
+import { customerIndexes } from '../../src/core/model/customer-indexes.js';
 import { CUSTOMER_STATE_LIMITS } from '../../src/core/model/customer-state.js';
 import {
   type Aggregate,
@@ -12,44 +13,49 @@ import {
   customer,
   type DefinedProjection,
 } from '../../src/core/model/index.js';
-import { given, occurredAtMs, recorded } from '../support/given.js';
+import { codeBlocks, ROOT } from '../docs/markdown.js';
+import { given, recorded } from '../support/given.js';
 
-const docs = readFileSync(join(import.meta.dirname, '..', '..', 'docs', 'reference', 'models.md'), 'utf8');
-/** As a reader sees it: lines end where there is room. */
-const prose = docs.replace(/\s+/g, ' ');
+const read = (page: string) => readFileSync(join(ROOT, 'docs', page), 'utf8');
+const docs = read('reference/models.md');
+const customerDocs = read('reference/customer-model.md');
+/** The text without its line breaks. */
+const proseOf = (page: string) => page.replace(/\s+/g, ' ');
 
-describe('the examples in docs/reference/models.md', () => {
+describe('the examples of models', () => {
   let directory: string;
   let wishlist: Aggregate;
   let seat: Aggregate;
-  const loadExample = async (name: string) => {
-    const example = docs.split('```ts\n').find((text) => text.startsWith(`// ${name}\n`))!;
-    const path = join(directory, name);
-    writeFileSync(path, example.split('```')[0]!);
-    return await loadModel([path]);
+  const loadFile = (name: string, text: string) => {
+    writeFileSync(join(directory, name), text);
+    return loadModel([join(directory, name)]);
   };
+  const loadExample = (name: string) =>
+    loadFile(
+      name,
+      codeBlocks('docs/reference/models.md').find(({ text }) => text.startsWith(`// ${name}\n`))!.text,
+    );
   const load = async (name: string) => (await loadExample(name)).aggregate(name.split('.')[0]!);
   beforeAll(async () => {
     directory = mkdtempSync(join(tmpdir(), 'ringfold-model-docs-'));
-    [wishlist, seat] = [await load('wishlist.ts'), await load('seat.ts')];
+    const [changedWishlist] = codeBlocks('docs/guides/change-a-model.md');
+    wishlist = (await loadFile('wishlist.ts', changedWishlist!.text)).aggregate('wishlist');
+    seat = await load('seat.ts');
   });
   afterAll(() => rmSync(directory, { recursive: true }));
 
-  it('folds', () => {
+  it('fold events of both versions', () => {
     const events = [
-      { type: 'item-added', version: 2, data: { sku: 'b-1', title: 'A bicycle' } },
-      { type: 'item-added', version: 1, data: { sku: 'b-2' } },
-      { type: 'item-removed', data: { sku: 'b-1' } },
-      { type: 'shared', data: { email: 'bo@example.com' } },
+      { type: 'added', version: 2, data: { sku: 'b-1', quantity: 3 } },
+      { type: 'added', version: 1, data: { sku: 'b-2' } },
+      { type: 'added', version: 2, data: { sku: 'b-3', quantity: 2 } },
+      { type: 'removed', data: { sku: 'b-3' } },
     ];
     const state = events.reduce<unknown>(
       (sofar, event, revision) => wishlist.fold(sofar, recorded({ ...event, revision })),
       wishlist.initial,
     );
-    expect(state).toEqual({
-      items: { 'b-2': { title: 'b-2', addedAtMs: occurredAtMs(1) } },
-      sharedWith: ['bo@example.com'],
-    });
+    expect(state).toEqual({ 'b-1': 3, 'b-2': 1, 'b-3': 0 });
   });
 
   it('retain events', async () => {
@@ -99,42 +105,39 @@ describe('the examples in docs/reference/models.md', () => {
     const totals = checkProjection(projections[0] as DefinedProjection<number>, events);
     const shown = totals.map(({ key, value }) => `{ key: '${key}', value: ${value} }`).join(', ');
     expect(docs).toContain(`checkProjection(sumByParity, events); // [${shown}]`);
-    const [even, odd] = totals.map(({ value }) => value.toLocaleString('en'));
-    expect(prose).toContain(`\`even\` has the total ${even} and \`odd\` ${odd}`);
-  });
-
-  it('takes the event that the command line shows', () => {
-    const [, data] = /ringfold append alice item-added '(.*)' --aggregate wishlist/.exec(docs)!;
-    expect(wishlist.check('item-added', undefined, JSON.parse(data!)).version).toBe(2);
   });
 });
 
-describe('docs/reference/models.md', () => {
-  it('names every event of the built-in customer, and its data', () => {
-    const rows = docs
-      .split('## The built-in customer')[1]!
-      .split('\n')
-      .filter((line) => line.startsWith('| `'));
-    const named = rows.flatMap((row) =>
-      [...row.split('|')[1]!.matchAll(/`([^`]+)`/g)].map((match) => match[1]),
-    );
-    expect(named).toEqual(customer.eventTypes);
-    for (const [name, schema] of Object.entries(customerEvents)) {
-      const type = name.replace(/[A-Z]/g, (letter) => `-${letter.toLowerCase()}`);
-      const row = rows.find((line) => line.includes(`\`${type}\``))!;
-      for (const member of Object.keys(schema.shape)) expect(row).toMatch(new RegExp(`\`${member}\\??\``));
-    }
+describe('docs/reference/customer-model.md', () => {
+  const firstCells = (heading: string) =>
+    customerDocs
+      .split(/^#+ /m)
+      .find((section) => section.startsWith(`${heading}\n`))!
+      .match(/(?<=^\| `)[^`]+/gm)!;
+
+  it('names every event', () => {
+    expect(firstCells('Events')).toEqual(customer.eventTypes);
   });
 
-  it('tells the bounds of the customer’s state', () => {
+  it('names every field of the state', () => {
+    expect(firstCells('State').sort()).toEqual(Object.keys(customer.initial).sort());
+  });
+
+  it('names every index', () => {
+    expect(new Set(firstCells('Indexes'))).toEqual(new Set(customerIndexes.map(({ name }) => name)));
+  });
+
+  it('states the bounds of an order and of the state', () => {
     const { consentsMax, tagsMax, noteTextLengthMax } = CUSTOMER_STATE_LIMITS;
+    const prose = proseOf(customerDocs);
+    expect(prose).toContain(`at most ${ORDER_ITEMS_MAX.toLocaleString('en')} items`);
     expect(prose).toContain(`at most ${consentsMax} consents and ${tagsMax} tags`);
     expect(prose).toContain(`${noteTextLengthMax} characters`);
   });
+});
 
-  it('tells the bounds of the state of activity', () => {
-    const { typesMax, lastDataLengthMax } = ACTIVITY_STATE_LIMITS;
-    expect(prose).toContain(`The first ${typesMax} types`);
-    expect(prose).toContain(`at most ${lastDataLengthMax} characters`);
-  });
+it('docs/reference/models.md states the bounds of the state of activity', () => {
+  const { typesMax, lastDataLengthMax } = ACTIVITY_STATE_LIMITS;
+  expect(proseOf(docs)).toContain(`The first ${typesMax} types`);
+  expect(proseOf(docs)).toContain(`at most ${lastDataLengthMax} characters`);
 });
