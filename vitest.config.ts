@@ -1,29 +1,28 @@
 import { defineConfig } from 'vitest/config';
 
-/** Their tests share nothing that a test could change, so they share the loaded modules: that saves half of the time. */
-const QUICK = [
-  'test/{unit,property,conformance}/**/*.test.ts',
-  // Whole clusters, and client and server, in one process.
-  'test/cluster/in-process-*.test.ts',
-  'test/e2e/grpc-*.test.ts',
-];
+/** Tests of single parts. They need Node.js alone, and a file takes a few seconds at most. */
+const QUICK = ['test/{unit,property,conformance}/**/!(*.slow).test.ts', 'test/docs/{links,words}.test.ts'];
 
-/** They wait for nothing, and no clock judges them: CI runs them beside the slow ones. */
-const SIMULATED = ['test/sim/many-seeds.test.ts', 'test/sim/planted/node-bugs.test.ts'];
+/** They wait for nothing and no clock judges them, so CI runs them at low priority beside the other steps. */
+const SIMULATED = ['test/sim/**/!(*.slow).test.ts'];
+
+const LONG_TIMEOUT_MS = 1_200_000;
 
 export default defineConfig({
   test: {
     projects: [
-      { extends: true, test: { name: 'quick', include: QUICK, isolate: false } },
+      { extends: true, test: { name: 'quick', include: QUICK } },
       {
         extends: true,
         test: { name: 'slow', include: ['test/**/*.test.ts'], exclude: [...QUICK, ...SIMULATED] },
       },
-      { extends: true, test: { name: 'simulated', include: SIMULATED } },
+      { extends: true, test: { name: 'simulated', include: SIMULATED, testTimeout: LONG_TIMEOUT_MS } },
     ],
+    // A worker loads and optimises the modules once for all its files. Most files would take longer to load than to run.
+    isolate: false,
     // With RINGFOLD_THOROUGH=1 tests with chance in them try many more times.
     // Only what hangs should meet it: how fast tests run is the benchmarks' business.
-    testTimeout: process.env.RINGFOLD_THOROUGH === '1' ? 1_200_000 : 240_000,
+    testTimeout: process.env.RINGFOLD_THOROUGH === '1' ? LONG_TIMEOUT_MS : 240_000,
     hookTimeout: 240_000,
     // Forked processes: the native store and gRPC keep state that worker threads would share.
     pool: 'forks',

@@ -1,5 +1,6 @@
-import { connect as connectTls } from 'node:tls';
-import { afterEach, describe, expect, it } from 'vitest';
+import { isIP } from 'node:net';
+import nodeTls, { type ConnectionOptions, connect as connectTls } from 'node:tls';
+import { afterEach, describe, expect, it, vi } from 'vitest';
 import { systemClock } from '../../src/adapters/system-clock.js';
 import { connect } from '../../src/client/connect.js';
 import { connectAdmin } from '../../src/client/connect-admin.js';
@@ -17,9 +18,6 @@ const { authority, otherAuthority, node, client, stranger } = CERTIFICATES;
 const certificateAuthorities = authority;
 const garbage = Buffer.from('-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n');
 const open: GrpcServer[] = [];
-/** Each is given once in a process. */
-const warnings: string[] = [];
-process.on('warning', ({ message }) => warnings.push(message));
 afterEach(async () => {
   await Promise.all(open.splice(0).map((server) => server.close(0)));
 });
@@ -67,10 +65,16 @@ describe.each(Object.entries(PLANES))('%s', (_name, { start, ask }) => {
   });
 
   it('is reached by its IP address without a warning, if the certificate names it', async () => {
+    using warnings = vi.spyOn(process, 'emitWarning');
+    using connects = vi.spyOn(nodeTls, 'connect');
     await ask((await serve(node)).address, { certificateAuthorities });
     const { address } = await serve(client);
     await expect(ask(address, { certificateAuthorities })).rejects.toEqual(isCutOff);
-    expect(warnings).toEqual([]);
+    expect(warnings).not.toHaveBeenCalled();
+    // Node.js warns of an IP address as the server name only once in a process, perhaps in an earlier test.
+    const names = connects.mock.calls.map(([options]) => (options as ConnectionOptions).servername ?? '');
+    expect(names).not.toEqual([]);
+    expect(names.filter(isIP)).toEqual([]);
   });
 
   it('with authorities serves those who show a certificate of theirs, and nobody else', async () => {

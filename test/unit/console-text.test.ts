@@ -1,7 +1,6 @@
-import { execFileSync } from 'node:child_process';
 import Papa from 'papaparse';
 import { describe, expect, it } from 'vitest';
-import { commandText, csvText } from '../../console/export-text.js';
+import { csvText } from '../../console/export-text.js';
 import { fieldText, timeText } from '../../console/format.js';
 import { quantileMs } from '../../console/rates.js';
 
@@ -19,16 +18,6 @@ describe('the console', () => {
       ["'=a.b"],
       [cell],
     ]);
-  });
-
-  it('quotes ids so that a shell passes them on unchanged', () => {
-    const operands = ['-x', "it's $(echo a) `echo b` *", "\u001b[2J\n'🙂\\ 100%", ''];
-    const command = commandText({ name: 'get', operands, options: { limit: 0, json: true, states: false } });
-    expect(command).not.toMatch(/\p{Cc}/u);
-    const printed = execFileSync('bash', ['-c', `ringfold() { printf '%s\\0' "$@"; }; ${command}`], {
-      encoding: 'utf8',
-    });
-    expect(printed.split('\0').slice(0, -1)).toEqual(['get', '--limit', '0', '--json', '--', ...operands]);
   });
 
   it('shows no date for an imported fact that came without one', () => {
