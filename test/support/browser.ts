@@ -15,7 +15,7 @@ export const BROWSER_PATH =
 if (BROWSER_PATH === undefined) reportNotInstalled('chromium (or set CHROMIUM to a browser)');
 
 /** It leads to loopback, but the browser treats it as an insecure origin. */
-export const PROXY_NAME = 'ringfold.example';
+export const PROXY_NAME = 'ringfold.example.com';
 
 export function launchBrowser(): Promise<Browser> {
   // Playwright already turns off background networking, updates and sync.

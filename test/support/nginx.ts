@@ -1,10 +1,11 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
 import { findProgram, freePorts } from '../../bench/server-process.js';
+import { CERTIFICATES } from './certificates.js';
 import { askHttp } from './http-api.js';
 import { reportNotInstalled } from './not-tested.js';
 import { waitUntil } from './wait-until.js';
@@ -13,17 +14,27 @@ import { waitUntil } from './wait-until.js';
 export const NGINX_PATH = findProgram('nginx');
 if (NGINX_PATH === undefined) reportNotInstalled('nginx');
 
-/** Runs nginx on loopback until the test ends, with these lines in its `server` block. Returns its port. */
-export async function startNginx(lines: string): Promise<number> {
+export interface Nginx {
+  port: number;
+  errorLog(): string;
+}
+
+/**
+ * Runs nginx until the test ends, with the `server` block that the function returns for an address on loopback.
+ * `ringfold.crt` and `ringfold.key` hold a certificate for 127.0.0.1.
+ */
+export async function startNginx(serverAt: (address: string) => string): Promise<Nginx> {
   const [port] = await freePorts(1);
   const directory = mkdtempSync(join(tmpdir(), 'ringfold-nginx-'));
   const paths = ['client_body', 'proxy', 'fastcgi', 'uwsgi', 'scgi'].map(
     (name) => `${name}_temp_path ${name};`,
   );
+  writeFileSync(join(directory, 'ringfold.crt'), CERTIFICATES.node.certificate);
+  writeFileSync(join(directory, 'ringfold.key'), CERTIFICATES.node.privateKey);
   writeFileSync(
     join(directory, 'nginx.conf'),
     `daemon off; master_process off; pid nginx.pid; events {}
-    http { access_log off; ${paths.join(' ')} server { listen 127.0.0.1:${port}; ${lines} } }`,
+    http { access_log off; ${paths.join(' ')} ${serverAt(`127.0.0.1:${port}`)} }`,
   );
   const nginx = spawn(NGINX_PATH!, ['-p', directory, '-c', 'nginx.conf', '-e', 'error.log'], {
     stdio: 'ignore',
@@ -38,5 +49,5 @@ export async function startNginx(lines: string): Promise<number> {
     () => askHttp(`http://127.0.0.1:${port}`, 'GET /').then(Boolean, () => false),
     'nginx answers',
   );
-  return port!;
+  return { port: port!, errorLog: () => readFileSync(join(directory, 'error.log'), 'utf8') };
 }
