@@ -6,7 +6,7 @@ import { EventQueue } from './event-queue.js';
 import { ProcessGate } from './process-gate.js';
 import { SimClock, SimTime } from './sim-clock.js';
 
-/** In a process of its own, of what `npm test` has built: what is lost there ends it, or it hears nothing for long. */
+/** Runs the code of dist-sim in a process of its own, where a lost message ends the process or is never heard. */
 const LISTENING = `
   import { forbidRealTime } from './dist-sim/test/sim/forbid-real-time.js';
   import { SimTime } from './dist-sim/test/sim/sim-clock.js';

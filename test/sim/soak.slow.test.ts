@@ -24,7 +24,7 @@ beforeEach(() => {
 
 afterEach(() => rmSync(directory, { recursive: true, force: true }));
 
-/** What `npm test` has built, in a process of its own. */
+/** Runs a program of dist-sim in a process of its own. */
 function run(
   args: readonly string[],
   env: NodeJS.ProcessEnv = {},
