@@ -16,6 +16,7 @@ import { identityAtStart } from './cluster/identity.js';
 import type { PlacementInForce } from './cluster/placement-in-force.js';
 import type { NodeParts, NodeSettings, ServiceAddresses } from './node-parts.js';
 import { NodeWiring } from './node-wiring.js';
+import { CLUSTER_GROUP, groupOf } from './partition-directory.js';
 import type { GroupRuntime } from './replica/group-runtime.js';
 import type { NodeAdmin } from './serve/node-admin.js';
 import type { NodeStateWatches } from './serve/state-watches.js';
@@ -44,6 +45,8 @@ export class RingfoldNode {
   private readonly parts: NodeParts;
   private readonly settings: NodeSettings;
   private readonly wiring: NodeWiring;
+  /** Whether the node started with an empty data directory. */
+  private readonly isNew: boolean;
   private isStopping = false;
 
   /** @throws NODE_REMOVED, INVALID_MODEL, STORAGE_DAMAGED when the founding row is, STORAGE_FULL, STORAGE_FAILED */
@@ -66,6 +69,7 @@ export class RingfoldNode {
     this.parts = parts;
     this.settings = settings;
     this.wiring = wiring;
+    this.isNew = wiring.seat.clusterId === '';
     this.store = wiring.store;
     const confirmed = async (error: unknown) => Promise.reject(await wiring.level.confirmRefusal(error));
     this.queries = {
@@ -130,7 +134,10 @@ export class RingfoldNode {
     );
   }
 
-  /** Whether the node can do its work, and why not: for those who send it callers. */
+  /**
+   * Whether the node can do its work, and why not. Load balancers ask this before they send callers, and orchestrators
+   * before they stop the next node: so a node that cannot count towards a majority yet is not ready.
+   */
   get readiness(): { isReady: boolean; reasons: string[] } {
     const reasons = this.quarantined.map(({ partition, reason }) => `partition ${partition}: ${reason}`);
     if (this.isStopping) reasons.push('the node is stopping');
@@ -139,7 +146,34 @@ export class RingfoldNode {
     if (stoppedBy !== undefined) reasons.push(stoppedBy.message);
     const leaderless = this.wiring.leaderlessPartitions;
     if (leaderless > 0) reasons.push(`partitions without a known leader: ${leaderless}`);
+    const behind = [...this.groups.replicas.all()].filter(
+      ({ activeLog }) => activeLog?.raft.isVoter && activeLog.raft.needsSnapshot,
+    );
+    if (behind.length > 0) reasons.push(`replicas that are still catching up: ${behind.length}`);
+    for (const nodeId of this.votingPredecessors())
+      reasons.push(
+        `node ${nodeId} had this address before, and its replicas are not rebuilt yet. ` +
+          `If its data is lost, run \`ringfold drain ${nodeId}\``,
+      );
     return { isReady: reasons.length === 0, reasons };
+  }
+
+  /** A node that has lost its disk joins under a new id, while its old id still counts as a voter. */
+  private votingPredecessors(): string[] {
+    const members = this.record?.members ?? [];
+    const own = members.find(({ nodeId }) => nodeId === this.nodeId);
+    if (!this.isNew || own === undefined) return [];
+    const groups = [CLUSTER_GROUP, ...this.map.inOrder.map(groupOf)];
+    const isVoter = (nodeId: string) =>
+      groups.some((group) =>
+        this.groups.table
+          .get(group)
+          ?.configuration.replicas.some((replica) => replica.nodeId === nodeId && replica.role === 'voter'),
+      );
+    return members
+      .filter((member) => member !== own && member.addresses.peer === own.addresses.peer)
+      .map(({ nodeId }) => nodeId)
+      .filter(isVoter);
   }
 
   get proxiedRequests(): number {

@@ -1,6 +1,7 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { RingfoldError } from '../../src/core/errors.js';
 import { groupOf } from '../../src/node/partition-directory.js';
+import { Snapshots } from '../../src/node/replica/snapshots.js';
 import { CrashStore } from '../support/crash-store.js';
 import { MemoryCluster, type MemoryNode } from '../support/memory-cluster.js';
 import { anyCall } from '../support/open-node.js';
@@ -65,5 +66,39 @@ describe('a node is not ready while a partition has no leader', () => {
     await waitUntil(() => other.node.readiness.isReady && other.node.partitions.length === 0);
     await cluster.crash(holder);
     await waitUntil(() => !other.node.readiness.isReady, 'the node is not ready', 15_000);
+  });
+});
+
+describe('a node is not ready while stopping another one would cost the majority', () => {
+  it('when it has missed so much that it needs a copy of a partition', async () => {
+    const settings = { partitions: 1, logTailBytesPerPartition: 1024 };
+    await using cluster = await MemoryCluster.start({ nodes: 3, settings });
+    const leader = cluster.leaderOf(0)!;
+    const late = cluster.running.find((member) => member !== leader)!;
+    await cluster.stop(late);
+    for (let order = 0; order < 100; order++) {
+      const append = anAppend('ada', [anOrder(`o${order}`)], { appendId: appendIdOf(order + 1) });
+      await patiently(() => leader.node.store.append(append, anyCall));
+    }
+    const fetch = vi.spyOn(Snapshots.prototype, 'fetch').mockReturnValue();
+    onTestFinished(() => fetch.mockRestore());
+    await cluster.restart(late);
+    await waitUntil(() => fetch.mock.calls.length > 0, 'the leader offers a copy');
+    expect(late.node.readiness.reasons).toContain('replicas that are still catching up: 1');
+    fetch.mockRestore();
+    await waitUntil(() => late.node.readiness.isReady, 'the node is ready');
+  });
+
+  it('when it has lost its disk, and its old id is still a voter', async () => {
+    await using cluster = await MemoryCluster.start({ nodes: 3, settings: { partitions: 3 } });
+    const lost = cluster.nodes[2]!;
+    const { peerAddress } = lost.node;
+    await cluster.crash(lost);
+    const { node } = await cluster.add({}, peerAddress);
+    const advice = `run \`ringfold drain ${lost.id}\``;
+    await waitUntil(() => node.readiness.reasons.some((reason) => reason.includes(advice)), 'the advice');
+    await patiently(() => node.admin.drain(lost.id));
+    await waitUntil(() => node.readiness.isReady, 'the node is ready');
+    for (const partition of [0, 1, 2]) expect(cluster.holdersOf(partition)).toContain(node.nodeId);
   });
 });

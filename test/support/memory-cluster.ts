@@ -101,10 +101,10 @@ export class MemoryCluster implements AsyncDisposable {
   }
 
   /** Starts one more node: the first founds, the others join. */
-  async add(settings: Partial<NodeSettings> = {}): Promise<MemoryNode> {
+  async add(settings: Partial<NodeSettings> = {}, peerAddress?: string): Promise<MemoryNode> {
     const store = this.makeStore();
     const own = { ...this.settings, ...settings };
-    const opened = await this.open(store, own);
+    const opened = await this.open(store, own, new RecordingLogger(), peerAddress);
     const added = new MemoryNode(store, own, opened);
     this.nodes.push(added);
     await this.startUp(added);
@@ -281,7 +281,12 @@ export class MemoryCluster implements AsyncDisposable {
     await node.start({ client: `127.0.0.1:${port}`, control: `127.0.0.1:${port + 10_000}` });
   }
 
-  private async open(store: KeyValueStore, own: Partial<NodeSettings>, logger = new RecordingLogger()) {
+  private async open(
+    store: KeyValueStore,
+    own: Partial<NodeSettings>,
+    logger: RecordingLogger,
+    peerAddress?: string,
+  ) {
     const openStorage = async () => {
       const opened = await CheckedStorage.open(store, { unmergedSizeBytesMax: UNMERGED_BYTES_MAX });
       if (opened.suspicion !== undefined) throw new Error(`suspect store: ${opened.suspicion}`);
@@ -300,7 +305,7 @@ export class MemoryCluster implements AsyncDisposable {
       digest: sha256Digest,
       softwareVersion: 'test',
       logger,
-      peers: ({ nodeId }) => this.network.transport(nodeId),
+      peers: ({ nodeId }) => this.network.transport(nodeId, peerAddress),
       membership: ({ nodeId }) => this.gossip.membership(nodeId),
       advertised: (address) => address,
       resolve: async (address) => address,

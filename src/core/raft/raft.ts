@@ -42,6 +42,7 @@ export class Raft<Payload> {
   private candidacy: Candidacy<Payload> | undefined;
   private leadership: Leadership<Payload> | undefined;
   private offer: SnapshotOffer | undefined;
+  private lastOffered: Position | undefined;
   private isBatchInFlight = false;
   /** The configuration that the election timeout was drawn for. */
   private timerConfigurationIndex = -1;
@@ -160,6 +161,7 @@ export class Raft<Payload> {
       case 'snapshot_offer':
         this.hearLeader(message.from);
         if (takeOffer(this.state, message)) this.offer = { from: message.from, position: message.position };
+        this.lastOffered = message.position;
         break;
       case 'append_response':
         this.leadership?.takeAcknowledgement(message);
@@ -368,6 +370,11 @@ export class Raft<Payload> {
   /** A snapshot that goes as far as `position` would help. To be asked again just before it is switched on. */
   wantsSnapshot(position: Position): boolean {
     return this.leadership === undefined && wantsSnapshot(this.state, position);
+  }
+
+  /** Whether this replica has missed more than the leader's log holds. It acknowledges nothing until it has a snapshot. */
+  get needsSnapshot(): boolean {
+    return this.lastOffered !== undefined && this.wantsSnapshot(this.lastOffered);
   }
 
   /** What a leader offered and is still wanted; once. */
