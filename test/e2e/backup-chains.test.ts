@@ -264,6 +264,31 @@ describe('two processes', () => {
   });
 });
 
+describe('ringfold backup --once', () => {
+  it('continues the newest chain, deletes old ones, and exits', async () => {
+    await aChain(9, 8);
+    const [kept] = await aChain(1);
+    for (const _ of [1, 2]) {
+      const result = await runOn(shop, ['backup', repository, '--once', '--keep', '7d']);
+      expect(result.exitCode, result.stderr).toBe(0);
+    }
+    const [first, second, third, ...more] = await backupsIn(repository);
+    expect([first, more]).toEqual([kept, []]);
+    const [base, newest] = await Promise.all([openBackup(second!), openBackup(third!)]);
+    expect(newest.manifest.since?.id).toBe(base.manifest.id);
+    await expectRestorable(third!);
+  });
+
+  it('fails if it has made no backup', async () => {
+    vi.spyOn(DirectoryTarget, 'create').mockRejectedValue(
+      new RingfoldError('STORAGE_FULL', 'the disk is full'),
+    );
+    const result = await runOn(shop, ['backup', repository, '--once', '--scrub-after', '7d']);
+    expect(result.exitCode).toBe(EXIT.storage);
+    expect(result.stderr).toContain('no backup: the disk is full');
+  });
+});
+
 describe('ringfold backup list', () => {
   it('shows what each backup continues, and what is wrong with it', async () => {
     const [full, second] = await aChain(9, 8);

@@ -61,6 +61,9 @@ describe('ringfold backup', () => {
   it.each([
     [['-', '--since', 'x'], 'need a directory'],
     [['x', '--since', 'y', '--every', '1h'], 'leave out --since'],
+    [['x', '--once', '--every', '1h'], 'use one of them'],
+    [['x', '--once', '--since', 'y'], '--once finds the earlier backups itself'],
+    [['-', '--once'], 'need a directory'],
     [['x', '--keep', '1h'], '--keep needs --every'],
     [['x', '--every', '100ms'], 'at least a second'],
     [['x', '--every', '30d'], 'at most 24 days'],

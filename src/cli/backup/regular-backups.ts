@@ -2,7 +2,7 @@ import type { AdminClient } from '../../client/admin-types.js';
 import { RingfoldError } from '../../core/errors.js';
 import { momentText } from '../../lib/moment.js';
 import { printable } from '../../lib/printable.js';
-import { EXIT, type ExitCode } from '../exit-codes.js';
+import { EXIT, type ExitCode, exitCodeOf } from '../exit-codes.js';
 import type { Session } from '../session.js';
 import { backUpOnce } from './back-up-once.js';
 import type { ByteRate } from './byte-rate.js';
@@ -21,6 +21,7 @@ export interface RegularBackupOptions {
   admin: AdminClient;
   /** Each backup is a directory in it, named by its time. */
   directory: string;
+  /** 0: only one round, whose first failure is the exit code. */
   everyMs: number;
   /** Undefined: all are kept. */
   keepMs: number | undefined;
@@ -37,6 +38,10 @@ export async function backUpRegularly(options: RegularBackupOptions): Promise<Ex
   const { session, directory, everyMs } = options;
   await checkLocation(directory);
   const schedule = new Schedule(options);
+  if (everyMs === 0) {
+    await schedule.runRound();
+    return schedule.exitCode;
+  }
   while (!session.stopped.aborted) {
     const startedAtMs = Date.now();
     const dueAtMs = await schedule.runRound();
@@ -59,6 +64,8 @@ async function checkLocation(directory: string): Promise<void> {
 }
 
 class Schedule {
+  /** The code of the first failure. */
+  exitCode: ExitCode = EXIT.ok;
   readonly #options: RegularBackupOptions;
   /** The last backup that this process has made or waited for. */
   #previous: Backup | undefined;
@@ -81,7 +88,7 @@ class Schedule {
         {
           directory,
           kind: 'repository',
-          command: 'ringfold backup --every',
+          command: `ringfold backup ${everyMs === 0 ? '--once' : '--every'}`,
           signal: session.stopped,
           onWait,
         },
@@ -90,9 +97,10 @@ class Schedule {
     });
     // Removals also become due while the cluster is away.
     if (ageMs !== undefined)
-      await this.#reportingFailure('no scrub', () =>
-        scrubAndReport({ session, location: directory, ageMs, isRegular: true }),
-      );
+      await this.#reportingFailure('no scrub', async () => {
+        const exitCode = await scrubAndReport({ session, location: directory, ageMs, isRegular: true });
+        this.exitCode ||= exitCode;
+      });
     return dueAtMs ?? startedAtMs + everyMs;
   }
 
@@ -183,6 +191,7 @@ class Schedule {
     } catch (thrown) {
       const error = RingfoldError.from(thrown);
       if (error.code === 'CANCELLED') throw error;
+      this.exitCode ||= exitCodeOf(error.code);
       await this.#note(`${consequence}: ${error.message} (${error.code})`);
       return undefined;
     }

@@ -1,4 +1,4 @@
-import { type Command, InvalidArgumentError, Option } from 'commander';
+import { type Command, InvalidArgumentError } from 'commander';
 import type { AdminClient } from '../../client/admin-types.js';
 import { RingfoldError } from '../../core/errors.js';
 import { parseDurationMs } from '../../lib/duration.js';
@@ -14,6 +14,7 @@ import { addVerifyCommand } from './backup-verify.js';
 interface BackupCommandOptions extends ControlOptions {
   since?: string;
   every?: number;
+  once?: boolean;
   keep?: number;
   scrubAfter?: number;
   rate?: number;
@@ -33,10 +34,11 @@ export function addBackupCommand(program: Command, parts: ProgramParts): void {
       'keep running, and make a backup below the directory in this interval',
       parseEvery,
     )
-    .addOption(new Option('--keep <duration>', 'with --every: delete older backups').argParser(parseInterval))
+    .option('--once', 'do one round of --every and exit, for cron jobs')
+    .option('--keep <duration>', 'with --every or --once: delete older backups', parseInterval)
     .option(
       '--scrub-after <duration>',
-      'with --every: erase customers from the backups this long after their removal',
+      'with --every or --once: erase customers from the backups this long after their removal',
       parseAge,
     )
     .option('--rate <size>', 'read at most this much per second, like 20MiB', parseRate)
@@ -66,6 +68,7 @@ Examples:
   $ ringfold backup tuesday --since monday
   $ ringfold backup /backups --every 1h --keep 7d
   $ ringfold backup s3://backups/shop --every 1h --keep 30d --scrub-after 7d
+  $ ringfold backup /backups --once --keep 7d
   $ ringfold backup - | ssh storage 'cat > ringfold.backup'
   $ ringfold backup list /backups
   $ ringfold backup verify tuesday
@@ -105,21 +108,25 @@ async function backUp(
   admin: AdminClient,
   directory: string,
 ): Promise<ExitCode> {
-  const { since, every, keep, scrubAfter, rate: bytesPerSecond = Number.POSITIVE_INFINITY } = options;
+  const { since, every, once, keep, scrubAfter, rate: bytesPerSecond = Number.POSITIVE_INFINITY } = options;
   const isPipe = directory === '-';
-  if (isPipe && (since ?? every) !== undefined)
-    throw new RingfoldError('INVALID_ARGUMENT', '--since and --every need a directory to write to');
-  if (every !== undefined && since !== undefined)
+  if (once && every !== undefined)
+    throw new RingfoldError('INVALID_ARGUMENT', '--once exits and --every keeps running: use one of them');
+  const isRegular = once || every !== undefined;
+  const regularFlag = once ? '--once' : '--every';
+  if (isPipe && (isRegular || since !== undefined))
+    throw new RingfoldError('INVALID_ARGUMENT', `--since and ${regularFlag} need a directory to write to`);
+  if (isRegular && since !== undefined)
     throw new RingfoldError(
       'INVALID_ARGUMENT',
-      '--every finds the earlier backups itself: leave out --since',
+      `${regularFlag} finds the earlier backups itself: leave out --since`,
     );
-  if (keep !== undefined && every === undefined)
-    throw new RingfoldError('INVALID_ARGUMENT', '--keep needs --every');
-  if (scrubAfter !== undefined && every === undefined)
+  if (keep !== undefined && !isRegular)
+    throw new RingfoldError('INVALID_ARGUMENT', '--keep needs --every or --once');
+  if (scrubAfter !== undefined && !isRegular)
     throw new RingfoldError(
       'INVALID_ARGUMENT',
-      '--scrub-after needs --every. To scrub once, run `ringfold backup scrub`',
+      '--scrub-after needs --every or --once. To scrub without a backup, run `ringfold backup scrub`',
     );
   if (isPipe && session.terminal.stdout.isTTY)
     throw new RingfoldError(
@@ -129,13 +136,13 @@ async function backUp(
   // What reads and writes backups is loaded by these commands alone.
   const { ByteRate } = await import('../backup/byte-rate.js');
   const rate = new ByteRate(bytesPerSecond);
-  if (every !== undefined) {
+  if (isRegular) {
     const { backUpRegularly } = await import('../backup/regular-backups.js');
     return await backUpRegularly({
       session,
       admin,
       directory,
-      everyMs: every,
+      everyMs: every ?? 0,
       keepMs: keep,
       scrubAfterMs: scrubAfter,
       rate,
