@@ -79,7 +79,9 @@ function seconds(text: string): number {
   return Number(count) * 1000;
 }
 
-interface Image {
+export interface Image {
+  /** The paths that it copies from the repository and its build. They are the same below the working directory. */
+  files: string[];
   entrypoint: string[];
   command: string[];
   environment: Record<string, string>;
@@ -87,7 +89,7 @@ interface Image {
 }
 
 /** What the last stage says of the process that a container runs. */
-function readDockerfile(path: string): Image {
+export function readDockerfile(path: string): Image {
   const lines = readFileSync(path, 'utf8').replace(/\\\n/g, ' ').split('\n');
   const stage = lines.slice(lines.findLastIndex((line) => line.startsWith('FROM ')));
   const argumentOf = (instruction: string) =>
@@ -95,7 +97,11 @@ function readDockerfile(path: string): Image {
   const [, timeout = '', healthcheck = ''] =
     /--timeout=(\S+).* CMD (.*)$/.exec(argumentOf('HEALTHCHECK')) ?? [];
   const pairs = argumentOf('ENV').trim().split(/\s+/);
+  const copies = stage
+    .filter((line) => line.startsWith('COPY '))
+    .flatMap((line) => line.split(' ').slice(1, -1));
   return {
+    files: copies.filter((word) => !word.startsWith('--')).map((word) => word.replace('/ringfold/', '')),
     entrypoint: JSON.parse(argumentOf('ENTRYPOINT')),
     command: JSON.parse(argumentOf('CMD')),
     environment: Object.fromEntries(pairs.map((pair) => pair.split('=') as [string, string])),

@@ -1,0 +1,13 @@
+{{- /* The chart never generates a key: tools that render it without a cluster would get a new one each time. */}}
+{{- if eq (empty .Values.gossipKey.value) (empty .Values.gossipKey.existingSecret) }}
+{{- fail "set either gossipKey.existingSecret or gossipKey.value. `openssl rand -base64 32` makes a key" }}
+{{- end }}
+{{- if .Values.gossipKey.value -}}
+apiVersion: v1
+kind: Secret
+metadata:
+  name: {{ include "ringfold.name" . }}-gossip-key
+  labels: {{- include "ringfold.labels" . | nindent 4 }}
+data:
+  RINGFOLD_GOSSIP_KEY: {{ b64enc .Values.gossipKey.value | quote }}
+{{- end }}

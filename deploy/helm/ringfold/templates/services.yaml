@@ -1,0 +1,26 @@
+# Clients connect here first, and then directly to the pods.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ include "ringfold.name" . }}
+  labels: {{- include "ringfold.labels" . | nindent 4 }}
+spec:
+  selector: {{- include "ringfold.nodeLabels" . | nindent 4 }}
+  ports:
+    - { name: client, port: 7400 }
+    - { name: control, port: 7401 }
+    - { name: http, port: 7405 }
+    - { name: control-http, port: 7406 }
+---
+# Gives each pod a name. Nodes must find each other before they can be ready.
+apiVersion: v1
+kind: Service
+metadata:
+  name: {{ include "ringfold.name" . }}-nodes
+  labels: {{- include "ringfold.labels" . | nindent 4 }}
+spec:
+  clusterIP: None
+  publishNotReadyAddresses: true
+  selector: {{- include "ringfold.nodeLabels" . | nindent 4 }}
+  ports:
+    - { name: metrics, port: 7404 }

@@ -1,0 +1,125 @@
+{{- include "ringfold.refuseUndrainedScaleDown" . }}
+{{- $name := include "ringfold.name" . -}}
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: {{ $name }}
+  labels: {{- include "ringfold.labels" . | nindent 4 }}
+spec:
+  serviceName: {{ $name }}-nodes
+  replicas: {{ .Values.replicas }}
+  # No node is ready alone, so starting them in order would never get past the first.
+  podManagementPolicy: Parallel
+  selector:
+    matchLabels: {{- include "ringfold.nodeLabels" . | nindent 6 }}
+  template:
+    metadata:
+      labels: {{- include "ringfold.nodeLabels" . | nindent 8 }}
+      annotations:
+        # Nodes read these only when they start, so a change must restart them.
+        checksum/model-and-key: {{ print .Values.model.source .Values.gossipKey.value | sha256sum | quote }}
+        {{- with .Values.podAnnotations }}
+        {{- toYaml . | nindent 8 }}
+        {{- end }}
+    spec:
+      {{- include "ringfold.pod" . | nindent 6 }}
+      terminationGracePeriodSeconds: 60
+      nodeSelector: {{ toJson .Values.nodeSelector }}
+      tolerations: {{ toJson .Values.tolerations }}
+      topologySpreadConstraints:
+        # Pods share a host only if there are too few hosts.
+        - topologyKey: kubernetes.io/hostname
+          maxSkew: 1
+          whenUnsatisfiable: DoNotSchedule
+          nodeTaintsPolicy: Honor
+          labelSelector:
+            matchLabels: {{- include "ringfold.nodeLabels" . | nindent 14 }}
+        # Only a preference, because a requirement would rule out hosts without a zone.
+        - topologyKey: topology.kubernetes.io/zone
+          maxSkew: 1
+          whenUnsatisfiable: ScheduleAnyway
+          labelSelector:
+            matchLabels: {{- include "ringfold.nodeLabels" . | nindent 14 }}
+      containers:
+        - name: ringfold
+          {{- include "ringfold.container" . | nindent 10 }}
+          args: [start]
+          env:
+            - name: POD_NAME
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.name
+            # Kubernetes 1.35 and later copy this label from the host. Without it, each node is a zone of its own.
+            - name: POD_ZONE
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.labels['topology.kubernetes.io/zone']
+            - name: RINGFOLD_GOSSIP_KEY
+              valueFrom:
+                secretKeyRef:
+                  name: {{ .Values.gossipKey.existingSecret | default (print $name "-gossip-key") | quote }}
+                  key: RINGFOLD_GOSSIP_KEY
+            {{- $options := mergeOverwrite (include "ringfold.nodeOptions" . | fromYaml) .Values.env }}
+            {{- include "ringfold.env" $options | trim | nindent 12 }}
+          ports:
+            - { name: client, containerPort: 7400 }
+            - { name: control, containerPort: 7401 }
+            - { name: peer, containerPort: 7402 }
+            - { name: gossip, containerPort: 7403, protocol: UDP }
+            - { name: metrics, containerPort: 7404 }
+            - { name: http, containerPort: 7405 }
+            - { name: control-http, containerPort: 7406 }
+          # A node checks every file of its store before it listens. This allows an hour.
+          startupProbe:
+            httpGet: { path: /healthz, port: metrics }
+            periodSeconds: 2
+            timeoutSeconds: 2
+            failureThreshold: 1800
+          livenessProbe:
+            httpGet: { path: /healthz, port: metrics }
+            periodSeconds: 10
+            timeoutSeconds: 5
+            failureThreshold: 6
+          # Updates and evictions wait for this. By the second success, the node has learned whether it must catch up.
+          readinessProbe:
+            httpGet: { path: /readyz, port: metrics }
+            periodSeconds: 5
+            timeoutSeconds: 4
+            successThreshold: 2
+          # The Service needs a moment to stop sending new connections.
+          lifecycle:
+            preStop:
+              sleep: { seconds: 5 }
+          resources: {{- toYaml .Values.resources | nindent 12 }}
+          volumeMounts:
+            - { name: data, mountPath: /data }
+            # For commands in `kubectl exec`, such as `import`.
+            - { name: tmp, mountPath: /tmp }
+            {{- if .Values.model.source }}
+            - { name: model, mountPath: /etc/ringfold/model, readOnly: true }
+            {{- end }}
+            {{- if .Values.tls.existingSecret }}
+            - { name: tls, mountPath: /etc/ringfold/tls, readOnly: true }
+            {{- end }}
+      volumes:
+        - name: tmp
+          emptyDir: {}
+        {{- if .Values.model.source }}
+        - name: model
+          configMap: { name: {{ $name }}-model }
+        {{- end }}
+        {{- with .Values.tls.existingSecret }}
+        - name: tls
+          secret: { secretName: {{ quote . }} }
+        {{- end }}
+  volumeClaimTemplates:
+    - metadata:
+        name: data
+      spec:
+        accessModes: [ReadWriteOnce]
+        {{- with .Values.storage.className }}
+        storageClassName: {{ quote . }}
+        {{- end }}
+        resources:
+          requests:
+            storage: {{ .Values.storage.size }}

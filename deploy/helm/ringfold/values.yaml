@@ -1,0 +1,74 @@
+image:
+  # Required. Build the image from the Dockerfile, and push it to your own registry.
+  repository: ""
+  # Default: the chart's appVersion.
+  tag: ""
+  # Names of Secrets for the registry.
+  pullSecrets: []
+
+# At least 3. Drain a node before you lower this number.
+replicas: 3
+
+# The key with which nodes recognise each other: `openssl rand -base64 32`. Set one of the two.
+gossipKey:
+  # A Secret that has the key in RINGFOLD_GOSSIP_KEY.
+  existingSecret: ""
+  value: ""
+
+tls:
+  # Turns on TLS. A Secret with tls.crt, tls.key and ca.crt, as cert-manager writes it. The certificate must be valid for
+  # servers and clients, and name ringfold.NAMESPACE.svc.cluster.local and *.ringfold-nodes.NAMESPACE.svc.cluster.local.
+  # Nodes read it when they start, so restart them after a renewal.
+  existingSecret: ""
+  # Clients and nodes must show a certificate from ca.crt. Without this, traffic between nodes is not encrypted.
+  mutual: true
+
+model:
+  # The text of a model file: `--set-file model.source=model.ts`. It can import only ringfold/model and zod.
+  source: ""
+  # Paths of model files in your image.
+  files: []
+
+# The volume of each node. Kubernetes does not let an upgrade change these.
+storage:
+  size: 20Gi
+  # Default: the cluster's default class.
+  className: ""
+
+# A node sizes its heap and caches by the memory limit. A CPU limit would delay heartbeats, so there is none.
+resources:
+  requests:
+    cpu: 1
+    memory: 1Gi
+  limits:
+    memory: 1Gi
+
+# More options of the nodes, such as `RINGFOLD_PARTITIONS: 32`. See docs/reference/configuration.md.
+env: {}
+
+backup:
+  # Set one of the two to turn on backups: s3://bucket/prefix, or the name of a PersistentVolumeClaim.
+  s3: ""
+  existingClaim: ""
+  schedule: "0 * * * *"
+  keep: 30d
+  # Erases removed customers from the backups this long after their removal. Empty: never.
+  scrubAfter: ""
+  # A Secret with variables for the job: AWS_* for S3, and an operator's RINGFOLD_TOKEN once accounts exist.
+  existingSecret: ""
+  # For access to S3 by workload identity.
+  serviceAccountName: ""
+  resources:
+    requests:
+      cpu: 250m
+      memory: 512Mi
+    limits:
+      memory: 1Gi
+
+# The DNS domain of your Kubernetes cluster.
+clusterDomain: cluster.local
+
+# For the pods of the nodes.
+podAnnotations: {}
+nodeSelector: {}
+tolerations: []

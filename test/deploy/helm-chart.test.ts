@@ -1,0 +1,187 @@
+import { spawnSync } from 'node:child_process';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { parseAllDocuments } from 'yaml';
+import { SOFTWARE_VERSION } from '../../src/software-version.js';
+import { codeBlocks } from '../docs/markdown.js';
+import { AppendLoad } from '../support/append-load.js';
+import { hasNamespaces } from '../support/network-namespaces.js';
+import { hasProgram } from '../support/not-tested.js';
+import { temporaryDirectory } from '../support/temporary-directory.js';
+import { Cluster } from './kubernetes/cluster.js';
+
+const CHART = 'deploy/helm/ringfold';
+const KEY = Buffer.alloc(32, 7).toString('base64');
+const REQUIRED = `image.repository=registry.example.com/ringfold,gossipKey.value=${KEY}`;
+const UPGRADE = `helm upgrade ringfold ${CHART} --reset-then-reuse-values`;
+
+const hasHelm = hasProgram('helm', 'version');
+const hasKubernetes = () =>
+  hasProgram('kubectl', '--help') &&
+  ['kube-apiserver', 'kube-controller-manager', 'etcd', 'minio', 'nsenter'].every((name) => hasProgram(name));
+
+describe.runIf(hasHelm)('the Helm chart', () => {
+  const helm = (...words: string[]) => spawnSync('helm', words, { encoding: 'utf8' });
+
+  it.each([
+    REQUIRED,
+    `${REQUIRED},tls.existingSecret=tls,model.source=text,backup.existingClaim=backups,backup.scrubAfter=7d`,
+  ])('passes helm lint with %s', (values) => {
+    const { status, stdout } = helm('lint', '--strict', '--kube-version=1.30.0', CHART, '--set', values);
+    expect(status, stdout).toBe(0);
+  });
+
+  it('has the version of the software', () => {
+    expect(helm('show', 'chart', CHART).stdout).toContain(`appVersion: ${SOFTWARE_VERSION}\n`);
+  });
+
+  it.each([
+    ['image.repository=', 'set image.repository'],
+    ['gossipKey.value=', 'set either gossipKey.existingSecret or gossipKey.value'],
+    ['gossipKey.existingSecret=key', 'set either gossipKey.existingSecret or gossipKey.value'],
+    ['gossipKey.value=secret', 'gossipKey'],
+    ['replicas=2', 'replicas'],
+    ['replicaCount=5', 'replicaCount'],
+    ['backup.s3=backups/shop', 's3'],
+    ['backup.keep=forever', 'keep'],
+    ['backup.s3=s3://backups,backup.existingClaim=backups', 'not both'],
+  ])('refuses %s', (value, message) => {
+    const { status, stderr } = helm('template', CHART, '--set', REQUIRED, '--set', value);
+    expect(status).toBe(1);
+    expect(stderr).toContain(message);
+  });
+
+  it('passes on a model and options unchanged', async () => {
+    const file = join(await temporaryDirectory(), 'values.json');
+    const source = '  // {{ .Values }}: "<é>"\n\texport {};\n\n';
+    const env = { RINGFOLD_MAILBOX_REQUESTS_MAX: 1_000_000 };
+    writeFileSync(file, JSON.stringify({ model: { source, files: ['/models/cart.ts'] }, env }));
+    const { stdout } = helm('template', CHART, '--set', REQUIRED, '--values', file);
+    const objects = parseAllDocuments(stdout).map((document) => document.toJS());
+    const objectOf = (kind: string) => objects.find((object) => object.kind === kind);
+    expect(objectOf('ConfigMap').data).toEqual({ 'model.ts': source });
+    expect(objectOf('Secret').data).toEqual({ RINGFOLD_GOSSIP_KEY: btoa(KEY) });
+    expect(objectOf('StatefulSet').spec.template.spec.containers[0].env).toEqual(
+      expect.arrayContaining([
+        { name: 'RINGFOLD_MAILBOX_REQUESTS_MAX', value: '1000000' },
+        { name: 'RINGFOLD_MODEL', value: '/models/cart.ts,/etc/ringfold/model/model.ts' },
+      ]),
+    );
+  });
+
+  // One cluster goes through all steps, because starting it takes longer than most of them.
+  it.runIf(hasNamespaces() && hasKubernetes())(
+    'runs a cluster through the guide and the README, and loses nothing',
+    { timeout: 900_000 },
+    async () => {
+      const [install, status, deployModel, backUp, scaleUp, scaleDown, ...otherTasks] =
+        blocksOf('docs/guides/kubernetes.md');
+      const [askPod, loseVolume, restartAll, ...otherCases] = blocksOf(`${CHART}/README.md`);
+      expect([...otherTasks, ...otherCases]).toEqual([]);
+      const cluster = await Cluster.start();
+      const { kubelet } = cluster;
+
+      await cluster.run('kubectl label namespace default pod-security.kubernetes.io/enforce=restricted');
+      await cluster.run(install!);
+      await cluster.retry(status!);
+      await cluster.run('kubectl wait pdb/ringfold --for=jsonpath={.status.disruptionsAllowed}=1');
+      const { address } = kubelet.pods[0]!;
+      await cluster.run(
+        `curl --fail-with-body --resolve ringfold:7405:${address} http://ringfold:7405/v1/customers`,
+      );
+
+      const load = AppendLoad.onAll(
+        { clients: () => cluster.clients(), partitionCount: 8 },
+        { pauseMs: 200, attemptDeadlineMs: 2000 },
+      ).start();
+      onTestFinished(() => load.stop());
+      const restartedAtMs = performance.now();
+      kubelet.events.length = 0;
+      writeFileSync(join(cluster.directory, 'model.ts'), MODEL);
+      await cluster.run(deployModel!);
+      const inOrder = [2, 1, 0].flatMap((at) => [`ringfold-${at} stops`, `ringfold-${at} is ready`]);
+      expect([...new Set(kubelet.events)]).toEqual(inOrder);
+      expect(new Set(kubelet.started.map(({ address }) => address)).size).toBe(6);
+      expect(load.writableAtMs(restartedAtMs)).not.toContain(undefined);
+      await cluster.retry(
+        'kubectl exec ringfold-0 -- ringfold append ada stamped {} --aggregate card --json',
+      );
+
+      await cluster.run(scaleUp!);
+      expect((await cluster.attempt(`${UPGRADE} --set replicas=3`)).stderr).toContain(
+        'ringfold-3 is still a node',
+      );
+      await cluster.run(scaleDown!);
+
+      await cluster.run(loseVolume!);
+      const advice = await cluster.retry(`(${askPod} || true) | grep -o 'ringfold drain [0-9a-f-]*'`);
+      await cluster.run(`kubectl exec ringfold-0 -- ${advice}`);
+      await cluster.retry(status!);
+      await load.stop();
+      expect(load.failures).toEqual([]);
+
+      const token = (
+        await cluster.run('kubectl exec ringfold-0 -- ringfold access grant ops --operate --read "*"')
+      ).trim();
+      await cluster.startS3(token);
+      await cluster.run(backUp!);
+      const [backup] = readdirSync(join(cluster.directory, 's3/backups/shop')).filter((name) =>
+        /^\d/.test(name),
+      );
+      await cluster.run(`env $(cat backup.env) node dist/main.js backup verify s3://backups/shop/${backup}`);
+
+      await cluster.run(TLS_AND_CLAIM);
+      await cluster.run(
+        `${UPGRADE} --set tls.existingSecret=tls,backup.s3=,backup.existingClaim=backups,backup.scrubAfter=7d`,
+      );
+      await cluster.run(restartAll!);
+      await cluster.run('kubectl rollout status statefulset/ringfold');
+      await cluster.retry(`kubectl exec ringfold-0 -- env RINGFOLD_TOKEN=${token} ringfold status`);
+      await cluster.run('kubectl create job second-backup --from=cronjob/ringfold-backup');
+      await cluster.run('kubectl wait job/second-backup --for=condition=complete --timeout=1h');
+      await cluster.run(`node dist/main.js backup verify ${await kubelet.claimDirectory('backups')}/2*`);
+
+      const [certificate, privateKey] = ['tls.crt', 'tls.key'].map((name) =>
+        readFileSync(join(cluster.directory, name)),
+      );
+      const [client] = cluster.clients({
+        token,
+        tls: { certificateAuthorities: certificate!, certificate: certificate!, privateKey: privateKey! },
+      });
+      expect(await load.history.violations(client!)).toEqual([]);
+      // No process has crashed or was killed. The drained node ends with 8.
+      const ends = kubelet.started.flatMap(({ name, ended }) =>
+        ended.map(({ exitCode }) => `${name}: ${exitCode}`),
+      );
+      expect(ends.filter((end) => !end.endsWith(': 0') && end !== 'ringfold-3: 8')).toEqual([]);
+    },
+  );
+});
+
+function blocksOf(page: string): string[] {
+  return codeBlocks(page).map(({ text }) => text.trim());
+}
+
+const MODEL = `import { defineAggregate } from 'ringfold/model';
+import { z } from 'zod';
+
+export const card = defineAggregate({
+  type: 'card',
+  stateVersion: 1,
+  initial: { stamps: 0 },
+  events: { stamped: { schema: z.object({}), fold: ({ stamps }) => ({ stamps: stamps + 1 }) } },
+});
+`;
+
+/** The certificate has the names that values.yaml asks for, and the address at which this process reaches the pods. */
+const TLS_AND_CLAIM = `
+openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=ringfold -keyout tls.key -out tls.crt \\
+  -addext 'subjectAltName=DNS:ringfold.default.svc.cluster.local,DNS:*.ringfold-nodes.default.svc.cluster.local,IP:127.0.0.1'
+kubectl create secret generic tls --from-file=tls.crt --from-file=tls.key --from-file=ca.crt=tls.crt
+kubectl create --filename - <<END
+apiVersion: v1
+kind: PersistentVolumeClaim
+metadata: { name: backups }
+spec: { accessModes: [ReadWriteOnce], resources: { requests: { storage: 1Gi } } }
+END`;
