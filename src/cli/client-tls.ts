@@ -19,7 +19,7 @@ const FILE_BYTES_MAX = 1024 * 1024;
 export const TLS_FLAGS: readonly string[] = ['--ca', '--cert', '--key'];
 const VARIABLES = { ca: 'RINGFOLD_CA', cert: 'RINGFOLD_CERT', key: 'RINGFOLD_KEY' } as const;
 
-/** Of every command that talks to a node. Not `--tls-…`: those are the ports' own, of `ringfold start`. */
+/** For every command that talks to a node. The `--tls-…` options of `ringfold start` configure the node's own ports. */
 export function tlsOptions(): Option[] {
   return [
     new Option('--ca <file>', `use TLS; trust these certificate authorities (env: ${VARIABLES.ca})`),

@@ -1,6 +1,6 @@
 import type { ErrorCode } from '../core/errors.js';
 
-/** What the process answers to the shell. docs/reference/cli.md lists them for scripts. */
+/** The exit codes of the process. docs/reference/commands.md is generated from them. */
 export const EXIT = {
   ok: 0,
   failed: 1,
@@ -20,7 +20,7 @@ export type ExitCode = (typeof EXIT)[keyof typeof EXIT];
 
 export const EXIT_MEANINGS: Readonly<Record<keyof typeof EXIT, string>> = {
   ok: 'success',
-  failed: 'other failure: a bug, the model, or lines skipped by `import`',
+  failed: 'other failure: a bug, a fault in the model, or lines skipped by `import`',
   invalid: 'wrong command line or input',
   notFound: 'no such customer, stream or revision',
   conflict: 'conflict with the stored events',

@@ -26,12 +26,12 @@ export function addGlobalOptions(program: Command): void {
       `client port of a node (default: ${DEFAULT_ADDRESS}; env: ${ADDRESS_VARIABLE})`,
     )
     .addOption(
-      new Option('--deadline <duration>', 'longest time for a request, like 500ms, 10s or 2m').argParser(
+      new Option('--deadline <duration>', 'time limit for a request, like 500ms, 10s or 2m').argParser(
         parseDeadline,
       ),
     )
     .option('--json', 'print JSON for scripts, one value per line')
-    .option('--no-color', 'no colours (env: NO_COLOR)')
+    .option('--no-color', 'print without colours (env: NO_COLOR)')
     .option('--verbose', 'show stack traces of errors (env: DEBUG)');
   for (const option of tlsOptions()) program.addOption(option);
 }

@@ -22,48 +22,48 @@ import {
 } from './option-kinds.js';
 
 /**
- * Every option of a node, told once: flags, environment, file, `--help` and docs/reference/configuration.md come from here.
+ * Every option of a node. Flags, variables, the file, `--help` and docs/reference/configuration.md derive from this table.
  * A flag is the name in kebab case, an environment variable is RINGFOLD_ and the name in capitals.
  */
 export const OPTIONS = {
-  dataDir: text('path', './ringfold-data', 'Directory of the store. Created if it does not exist.'),
+  dataDir: text('path', './ringfold-data', 'Directory for the data. Created if it does not exist.'),
   ephemeral: toggle(
-    'Keep everything in memory, and lose it when the node stops. For tests; --data-dir is not used.',
+    'Keep all data in memory and lose it when the node stops. Meant for tests; ignores --data-dir.',
   ),
   listen: address('127.0.0.1:7400', 'Address for clients. Port 0 picks a free port.'),
   controlListen: optionalAddress(
-    'the host of --listen, its port + 1',
-    'Address for operators (`ringfold status`).',
+    'the --listen address with its port + 1',
+    'Address for operator commands, such as `ringfold status`.',
   ),
-  peerListen: optionalAddress('the host of --listen, its port + 2', 'Address for other nodes.'),
+  peerListen: optionalAddress('the --listen address with its port + 2', 'Address for other nodes.'),
   gossipListen: optionalAddress(
-    'the host of --listen, its port + 3',
-    'UDP address at which nodes find each other. Other nodes name it in --join.',
+    'the --listen address with its port + 3',
+    'UDP address for discovery. Other nodes pass it to --join.',
   ),
   metricsListen: optionalAddress(
-    'the host of --listen, its port + 4',
+    'the --listen address with its port + 4',
     'HTTP address for monitoring: /metrics, /healthz, /readyz.',
   ),
   httpListen: addressOrOff(
-    'the host of --listen, its port + 5',
+    'the --listen address with its port + 5',
     'Address of the HTTP API and the console, or off.',
   ),
   controlHttpListen: addressOrOff(
-    'the host of --control-listen, the port of --listen + 6',
+    'the --control-listen host with the --listen port + 6',
     'Address of the HTTP API and the console for operators, or off.',
   ),
   httpHost: hostNameList(
-    'Host names that HTTP clients use for this node. Needed only without access control and TLS.',
+    'Host names that HTTP clients use for this node. Needed only if both access control and TLS are off.',
   ),
   httpCorsOrigin: originList('Origins of web pages that may call the API at --http-listen.'),
   advertise: optionalHost(
     'Host name or IP address that other machines use for this node, if it differs from the one it listens on.',
   ),
   join: addressList(
-    'Gossip addresses of nodes in the cluster to join. Without it a new node creates a cluster.',
+    'Gossip addresses of the cluster to join. Without this option, a new node creates its own cluster.',
   ),
   bootstrap: toggle(
-    'For a first start with --join: create the cluster as soon as all nodes named there are up and none has a cluster.',
+    'Create a cluster on the first start, once all nodes in --join are up and none of them belongs to a cluster.',
   ),
   zone: optionalText(
     'zone',
@@ -73,11 +73,11 @@ export const OPTIONS = {
     1,
     9,
     3,
-    'Replicas of each partition, if there are enough nodes. Fixed when the cluster is created.',
+    'Number of replicas per partition, given enough nodes. Fixed when the cluster is created.',
   ),
   gossipKey: list(
     'key',
-    'Cluster key: 32 bytes in base64 (openssl rand -base64 32), the same on all nodes. If there are several, the node uses the first and accepts all. Prefer the environment variable: other users can see flags.',
+    'Cluster key: 32 bytes in base64 (openssl rand -base64 32), the same on all nodes. With several keys, the node sends with the first and accepts all. Prefer the environment variable, because other users can see flags.',
   ),
   tlsCert: optionalText(
     'path',
@@ -86,19 +86,21 @@ export const OPTIONS = {
   tlsKey: optionalText('path', 'Private key of --tls-cert (PEM).'),
   tlsCa: optionalText(
     'path',
-    'Certificate authorities (PEM). Clients, operators and other nodes must then show a certificate from one of them. Without it, traffic between nodes is not encrypted.',
+    'Certificate authorities (PEM). Clients, operators and other nodes must then present a certificate from one of them. Without it, traffic between nodes is not encrypted.',
   ),
   insecure: toggle(
     'Allow other machines to reach the gossip and peer ports without a key. Anyone who reaches them can read and change everything.',
   ),
-  unlock: toggle('Let the control port ask for no token, to replace a lost one. It must listen on loopback.'),
-  readLog: optionalText('path', 'File that gets a line of JSON for each read: who read what, and when.'),
+  unlock: toggle(
+    'Accept calls without a token on the control port, so that you can replace a lost token. The port must be on loopback.',
+  ),
+  readLog: optionalText('path', 'Audit file with one line of JSON per read: who read what, and when.'),
   heartbeatMs: duration('10ms', '10s', '150ms', 'Interval at which leaders contact their followers.'),
   electionTimeoutMs: duration(
     '50ms',
     '1m',
     '600ms',
-    'Followers elect a new leader after one to one and a half times this time without contact. At least 3 times --heartbeat-ms.',
+    'Time without contact before followers elect a new leader, plus a random delay of up to 50 %. Must be at least 3 times --heartbeat-ms.',
   ),
   replaceAfterMs: duration(
     '1s',
@@ -110,89 +112,87 @@ export const OPTIONS = {
     '64KiB',
     '100GiB',
     '64MiB',
-    'Maximum rate at which this node copies replicas to other nodes, per second.',
+    'Maximum data per second that this node sends when it copies replicas to other nodes.',
   ),
   concurrentMoves: integer(
     1,
     1000,
     4,
-    'Partitions led by this node that can move a replica at the same time.',
+    'Maximum number of simultaneous replica moves for the partitions that this node leads.',
   ),
   splitSizeBytes: sizeOrNone(
     '1MiB',
     '1TiB',
     '1GiB',
-    'Size on disk from which a partition is split in the middle, by the node that leads it. 0: never.',
+    'Size on disk at which this node splits a partition that it leads in half. 0 turns this off.',
   ),
   model: list(
     'file',
-    'TypeScript or JavaScript files with aggregates. They replace built-in ones of the same type.',
+    'TypeScript or JavaScript files with your model. An aggregate replaces a built-in one of the same type.',
   ),
-  partitions: integer(1, 4096, 8, 'Partitions of a new cluster. There are more once some are split.'),
+  partitions: integer(1, 4096, 8, 'Number of partitions in a new cluster. Splits add more later.'),
   foldCacheBytes: cacheSize(
     { divisor: 16, atMost: '512MiB' },
-    'Memory for folded states. Lookups of cached customers are fastest.',
+    'Memory for caching states. Lookups of cached customers are fastest.',
   ),
   customerCacheBytes: cacheSize(
     { divisor: 32, atMost: '256MiB' },
-    'Memory for what an append needs to know about its customer. If the active customers fit, appends do not read the disk.',
+    'Memory for caching the customer metadata that appends need. If all active customers fit, appends do not read from disk.',
   ),
-  storeCacheBytes: cacheSize(
-    { divisor: 32, atMost: '1GiB' },
-    'Memory for blocks read from the files of the store.',
-  ),
+  storeCacheBytes: cacheSize({ divisor: 32, atMost: '1GiB' }, 'Memory for caching blocks of the data files.'),
   mailboxRequestsMax: integer(
     1,
     1_000_000,
     1000,
-    'Requests that can wait in one partition. Further ones are refused with RESOURCE_EXHAUSTED, and the client retries.',
+    'Maximum number of queued requests per partition. Further requests get RESOURCE_EXHAUSTED, and the client retries.',
   ),
   appendBytesMax: size(
     '1MiB',
     '1TiB',
     '256MiB',
-    'Size of all appends waiting for an answer. Further ones are refused with RESOURCE_EXHAUSTED, and the client retries.',
+    'Maximum total size of the appends in progress. Further appends get RESOURCE_EXHAUSTED, and the client retries.',
   ),
   batchBytesMax: size(
     '1MiB',
     '256MiB',
     '8MiB',
-    'Largest write to the store. Appends that arrive during a write share the next one: a larger value gives more throughput under load, and longer waits.',
+    'Maximum size of one write to disk. Appends that arrive during a write share the next one, so a larger value raises both throughput and latency under load.',
   ),
   tailBytesPerPartition: size(
     '16KiB',
     '1GiB',
     '256KiB',
-    'Latest events that a partition keeps in memory for subscribers, consumers and indexes; 16 times as much while one catches up. Older events come from disk.',
+    'Memory per partition for recent events, which subscribers, consumers and indexes read. It grows up to 16 times while one of them catches up. Older events are read from disk.',
   ),
   logTailBytesPerPartition: size(
     '16KiB',
     '1GiB',
     '2MiB',
-    'Latest log entries that each replica keeps; up to 16 times as much while a replica is copied. A replica that missed more is copied as a whole.',
+    'Size of the recent log entries that each replica keeps. It grows up to 16 times while a replica is being copied. A replica that falls further behind gets a full copy.',
   ),
   scanConcurrency: integer(
     1,
     64,
     2,
-    'Long reads of the store that can run at the same time. Each uses one of four I/O threads, which appends need too.',
+    'Maximum number of simultaneous long reads from disk. Each takes one of four I/O threads, which appends also need.',
   ),
-  eraseWithinMs: duration('1s', '1d', '60s', 'Time after a removal within which the data leaves the files.'),
+  eraseWithinMs: duration(
+    '1s',
+    '1d',
+    '60s',
+    'Time within which removed data is erased from the files on disk.',
+  ),
   deriveIntervalMs: duration(
     '10ms',
     '1h',
     '1s',
-    'Longest time between updates of indexes and projections. Shorter: more writes. Queries are always up to date.',
+    'Longest time between updates of indexes and projections. A shorter time causes more writes. Queries are always up to date.',
   ),
-  logLevel: choice(
-    ['debug', 'info', 'warn', 'error', 'silent'],
-    'info',
-    'Least severe level that is logged.',
-  ),
+  logLevel: choice(['debug', 'info', 'warn', 'error', 'silent'], 'info', 'Lowest severity that is logged.'),
   logFormat: choice(
     ['auto', 'text', 'json'],
     'auto',
-    'Format of log lines: text for people, JSON for programs. auto is text on a terminal, else JSON.',
+    'Format of the log. With auto, it is text on a terminal and JSON elsewhere.',
   ),
 };
 

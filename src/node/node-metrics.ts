@@ -1,12 +1,12 @@
 import type { MetricDefinition } from '../ports/metrics.js';
 
-const CONSUMER = { consumer: 'the names of the first 100 consumers, then `(others)`' };
-/** A lookup that memory answers takes microseconds, one that the disk answers a hundred of them. */
+const CONSUMER = { consumer: 'name, or `(others)` after the first 100' };
+/** A lookup takes a few microseconds from memory, and about a hundred from disk. */
 const LOOKUP_SECONDS = [
   ...[0.000_002, 0.000_005, 0.000_01, 0.000_025, 0.000_05, 0.000_1, 0.000_25, 0.000_5],
   ...[0.001, 0.002_5, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 1, 5],
 ];
-/** An fsync of a good SSD takes some hundred microseconds, one of a tired disk some hundred milliseconds. */
+/** An fsync takes a few hundred microseconds on a good SSD, and a few hundred milliseconds on a slow disk. */
 const WRITE_SECONDS = [
   ...[0.000_1, 0.000_25, 0.000_5, 0.001, 0.002, 0.003, 0.005, 0.01, 0.02, 0.03, 0.05],
   ...[0.1, 0.25, 0.5, 1, 2.5, 10],
@@ -20,8 +20,8 @@ const REPLICA = {
 };
 
 /**
- * Every metric of a node, told once: /metrics and docs/reference/metrics.md come from here. Names are promises to those who
- * built alerts on them.
+ * Every metric of a node. /metrics and docs/reference/metrics.md derive from this table. Alerts depend on the names,
+ * so they must not change.
  */
 export const NODE_METRICS = {
   nodeInfo: gauge('ringfold_node_info', 'Always 1. The labels identify the node.', {
@@ -29,10 +29,10 @@ export const NODE_METRICS = {
     cluster: 'cluster id; empty until the node has joined',
     version: 'version of Ringfold',
   }),
-  ready: gauge('ringfold_ready', '1 if /readyz answers 200, else 0.'),
+  ready: gauge('ringfold_ready', '1 if /readyz answers 200, otherwise 0.'),
   memberUp: gauge(
     'ringfold_member_up',
-    '1 if this node sees a member running, else 0. Absent once the member is removed.',
+    '1 if this node sees a member running, otherwise 0. Absent once the member is removed.',
     { member: 'node id' },
   ),
   partitions: gauge('ringfold_partitions', 'Partitions of the cluster. Absent until the node has joined.'),
@@ -41,7 +41,7 @@ export const NODE_METRICS = {
     'Partitions for which this node knows no working leader. Absent until the node has joined.',
   ),
 
-  appends: counter('ringfold_appends_total', 'Appends and writes of values answered, by result.', {
+  appends: counter('ringfold_appends_total', 'Completed appends and value writes, by result.', {
     result: `\`appended\`, \`repeated\` (known append id), or ${ERROR_CODE}`,
   }),
   appendSeconds: histogram(
@@ -56,9 +56,9 @@ export const NODE_METRICS = {
   }),
   intakeEvents: gauge(
     'ringfold_intake_events',
-    'Events of unanswered requests that pass stages or wait behind them. The limit is `intakeEventsMax`.',
+    'Events that are in the stages of `intake` or waiting behind them.',
   ),
-  lookups: counter('ringfold_lookups_total', 'Lookups answered, by result.', {
+  lookups: counter('ringfold_lookups_total', 'Completed lookups, by result.', {
     result: `\`found\`, \`not_found\`, \`removed\`, \`not_modified\`, or ${ERROR_CODE}`,
   }),
   lookupSeconds: histogram(
@@ -66,24 +66,24 @@ export const NODE_METRICS = {
     'Time from the arrival of a lookup to its answer.',
     LOOKUP_SECONDS,
   ),
-  valueLookups: counter('ringfold_value_lookups_total', "Lookups of customers' values, by result.", {
+  valueLookups: counter('ringfold_value_lookups_total', 'Completed value lookups, by result.', {
     result: `\`answered\`, or ${ERROR_CODE}`,
   }),
   valueLookupSeconds: histogram(
     'ringfold_value_lookup_duration_seconds',
-    'Time from the arrival of a lookup of values to its answer.',
+    'Time from the arrival of a value lookup to its answer.',
     LOOKUP_SECONDS,
   ),
-  reads: counter('ringfold_reads_total', 'Finished reads of streams, by result.', {
+  reads: counter('ringfold_reads_total', 'Completed stream reads, by result.', {
     result: `\`complete\`, \`abandoned\` (by the caller), or ${ERROR_CODE}`,
   }),
   readSeconds: histogram(
     'ringfold_read_duration_seconds',
-    'Time the node spent on a read of a stream, without waiting for the caller.',
+    'Time spent on a stream read, excluding waits for the caller.',
     LOOKUP_SECONDS,
   ),
-  readEvents: counter('ringfold_read_events_total', 'Events returned by reads of streams.'),
-  removes: counter('ringfold_removes_total', 'Removals answered, by result.', {
+  readEvents: counter('ringfold_read_events_total', 'Events returned by stream reads.'),
+  removes: counter('ringfold_removes_total', 'Completed removals, by result.', {
     result: `\`removed\`, or ${ERROR_CODE}`,
   }),
   removeSeconds: histogram(
@@ -102,11 +102,11 @@ export const NODE_METRICS = {
   ),
   watchedStates: gauge(
     'ringfold_watched_states',
-    'States in the near caches of clients, whose changes this node reports.',
+    'States that this node watches for the near caches of clients.',
   ),
   watchedStatesEnded: counter(
     'ringfold_watched_states_ended_total',
-    'States that a client was told to drop from its near cache.',
+    'Invalidations sent to the near caches of clients.',
   ),
 
   commitSeconds: histogram(
@@ -119,10 +119,10 @@ export const NODE_METRICS = {
     'Size of the batches written to the store.',
     BATCH_BYTES,
   ),
-  commitRows: counter('ringfold_store_rows_total', 'Rows that were put or deleted.'),
+  commitRows: counter('ringfold_store_rows_total', 'Rows written to or deleted from the store.'),
   storeStopped: gauge(
     'ringfold_store_stopped',
-    '1 while the node writes nothing because a write to the store failed, else 0.',
+    '1 if the node has stopped writing after a failed write to the store, otherwise 0.',
   ),
   storeFreeBytes: gauge(
     'ringfold_store_free_bytes',
@@ -130,7 +130,7 @@ export const NODE_METRICS = {
   ),
   backupAgeSeconds: gauge(
     'ringfold_backup_age_seconds',
-    'Age of the data in the last good backup of the cluster, the same on all nodes. Absent before the first.',
+    'Age of the data in the last successful backup, the same on all nodes. Absent before the first backup.',
   ),
   mailboxRequests: gauge('ringfold_mailbox_requests', 'Requests waiting in the queues of all partitions.'),
   mailboxRequestsLongest: gauge(
@@ -168,7 +168,7 @@ export const NODE_METRICS = {
   ),
   replicaLag: gauge(
     'ringfold_replica_lag_entries',
-    'On a leader: log entries that the slowest replica is behind. Elsewhere 0.',
+    'Log entries by which the slowest replica trails this leader. 0 on other replicas.',
     REPLICA,
   ),
   elections: counter('ringfold_elections_total', 'Elections won by replicas on this node.'),
@@ -186,22 +186,22 @@ export const NODE_METRICS = {
 
   consumerProcesses: gauge(
     'ringfold_consumer_processes',
-    'Processes of a consumer that take events from this node.',
+    'Processes of a consumer that receive events from this node.',
     CONSUMER,
   ),
   consumerLagSeconds: gauge(
     'ringfold_consumer_lag_seconds',
-    'Age of the oldest event that a consumer has not attempted, in partitions led by this node.',
+    'Age of the oldest event that a consumer has not attempted yet, in partitions led by this node.',
     CONSUMER,
   ),
   consumerLagAppends: gauge(
     'ringfold_consumer_lag_appends',
-    'Appends that a consumer has not passed, in partitions led by this node. An estimate when there are many.',
+    'Appends by which a consumer is behind, in partitions led by this node. Large numbers are estimates.',
     CONSUMER,
   ),
   consumerWaitingEvents: gauge(
     'ringfold_consumer_waiting_events',
-    'Failed events and timers that wait for another attempt, in partitions led by this node.',
+    'Failed events and timers waiting for a retry, in partitions led by this node.',
     CONSUMER,
   ),
   consumerParkedEvents: gauge(

@@ -173,7 +173,13 @@ Ctrl-C stops it.
         'Keys and certificates',
         'Timing and moves in a cluster',
       ],
-      ...['Model and partitions', 'Memory, and how much at once', 'Others', 'Global Options', 'Examples'],
+      ...[
+        'Model and partitions',
+        'Memory and concurrency',
+        'Erasure, indexes and logging',
+        'Global Options',
+        'Examples',
+      ],
     ]);
     expect(stdout).not.toMatch(/\b(dataDir|tlsCert|heartbeatMs)\b/);
     const options = stdout.slice(0, stdout.indexOf('Examples:')).split('\n');

@@ -1,4 +1,4 @@
-import { type Command, InvalidArgumentError, Option } from 'commander';
+import { Argument, type Command, InvalidArgumentError, Option } from 'commander';
 import type { AccessControl } from '../../client/access-types.js';
 import {
   type Account,
@@ -35,54 +35,73 @@ export function addAccessCommand(program: Command, parts: ProgramParts): void {
     .command('access')
     .description('Manage accounts and their rights.')
     .addHelpText('after', EXAMPLES);
-  const add = (name: string, description: string, work: Work) => {
-    const command = addControlOption(access.command(name).description(description)).addHelpText(
-      'after',
-      EXAMPLES,
-    );
-    setAction<AccessOptions, [string]>(command, parts, async (session, options, account) => {
-      await withAdmin(session, parts, options, (admin) => work(session, admin.access, options, account));
+  const add = (name: keyof typeof SUBCOMMAND_EXAMPLES, description: string, work: Work) => {
+    const command = addControlOption(access.command(name).description(description));
+    command.addHelpText('after', `\nExamples:${SUBCOMMAND_EXAMPLES[name]}`);
+    setAction<AccessOptions, [string]>(command, parts, async (session, options, accountName) => {
+      await withAdmin(session, parts, options, (admin) => work(session, admin.access, options, accountName));
       return EXIT.ok;
     });
     return command;
   };
+  const account = () => new Argument('<account>', 'name of the account');
   const expires = () =>
     new Option('--expires <duration>', 'how long the token is valid, like 90d (default: for ever)').argParser(
       parseDuration,
     );
 
   add('list', 'List the accounts.', list);
-  addRights(add('grant <account>', 'Create an account and print its token, or add rights to one.', grant))
+  addRights(add('grant', 'Create an account and print its token, or add rights to one.', grant))
+    .addArgument(account())
     .option('--masked', 'hide the fields that the model masks')
-    .addOption(new Option('--unmasked', 'show them again').conflicts('masked'))
-    .option('--common-name <name>', 'use client certificates with this CN, not a token')
+    .addOption(new Option('--unmasked', 'stop hiding those fields').conflicts('masked'))
+    .option('--common-name <name>', 'accept client certificates with this CN instead of a token')
     .addOption(expires().conflicts('commonName'));
-  add('rotate <account>', 'Print a new token, and let the old ones expire.', rotate)
-    .option('--grace <duration>', 'how long the old ones stay valid (default: 1h)', parseDuration)
+  add('rotate', 'Print a new token, and let the old ones expire.', rotate)
+    .addArgument(account())
+    .option('--grace <duration>', 'how long the old tokens stay valid (default: 1h)', parseDuration)
     .addOption(expires());
-  addRights(add('revoke <account>', 'Take rights away; without any, delete the account.', revoke));
-  add('off', 'Delete all accounts, so that everybody may do everything.', turnOff).option(
+  addRights(add('revoke', 'Revoke rights, or delete the account if you name none.', revoke)).addArgument(
+    account(),
+  );
+  add('off', 'Delete all accounts, which turns access control off.', turnOff).option(
     '--yes',
-    'confirm it',
+    'confirm the deletion',
   );
 }
 
 const EXAMPLES = `
 Examples:
   $ ringfold access grant ops --operate
-  $ ringfold access grant shop --read '*' --append customer,activity
-  $ ringfold access grant billing --read customer --masked --expires 90d
-  $ ringfold access rotate shop --grace 1d
-  $ ringfold access revoke shop --append activity
   $ ringfold access list
 
 The first account turns access control on. From then on, commands and programs
 need a token in RINGFOLD_TOKEN. See docs/guides/control-access.md.`;
 
+const SUBCOMMAND_EXAMPLES = {
+  list: `
+  $ ringfold access list`,
+  grant: `
+  $ ringfold access grant ops --operate
+  $ ringfold access grant shop --read '*' --append customer,activity
+  $ ringfold access grant billing --read customer --masked --expires 90d
+
+The first account turns access control on, so it needs --operate.`,
+  rotate: `
+  $ ringfold access rotate shop --grace 1d`,
+  revoke: `
+  $ ringfold access revoke shop --append activity
+  $ ringfold access revoke billing`,
+  off: `
+  $ ringfold access off --yes
+
+Afterwards, anybody who reaches a port can do everything.`,
+};
+
 const RIGHT_MEANINGS: Record<ListedRight, string> = {
-  read: "read these aggregates; '*' is all",
+  read: "read these aggregates; '*' means all",
   append: 'append to these aggregates',
-  remove: "remove their streams; '*': also whole customers",
+  remove: "remove streams of these aggregates; '*' also allows removing customers",
   indexes: 'search these indexes, even if masked',
   projections: 'read these projections, even if masked',
   values: 'read these values, even if masked',

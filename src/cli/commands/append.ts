@@ -28,7 +28,7 @@ export function addAppendCommand(program: Command, parts: ProgramParts): void {
     .argument('[eventType]', 'type of the event, like order-placed')
     .argument('[data]', 'data of the event: JSON, or - for stdin (default: {})')
     .option('--data <json>', 'data of the event: JSON, @file, or - for stdin')
-    .option('--events <file>', 'append all events of this file at once; - reads stdin')
+    .option('--events <file>', 'append all events in this file atomically; - reads stdin')
     .option('--aggregate <type>', "the customer's aggregate", 'customer')
     .option(
       '--append-id <uuid>',
@@ -37,7 +37,7 @@ export function addAppendCommand(program: Command, parts: ProgramParts): void {
     )
     .option(
       '--expected <revision>',
-      'append only if the stream is in this state: any, no_stream, stream_exists, or its last revision',
+      'append only if this is the last revision; also: any, no_stream, stream_exists',
       parseExpected,
       'any',
     )

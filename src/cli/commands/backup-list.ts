@@ -23,7 +23,7 @@ Examples:
   $ ringfold backup list s3://backups/shop --json
 
 A backup is whole if its files, and those of the backups that it continues, are
-there with their sizes. \`ringfold backup verify\` also reads them.`;
+present and have the right sizes. \`ringfold backup verify\` also reads them.`;
 
 const COLUMNS: readonly Column[] = [
   { head: 'backup' },

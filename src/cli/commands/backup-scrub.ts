@@ -22,9 +22,9 @@ Examples:
   $ ringfold backup scrub /backups --removed-before 7d
   $ ringfold backup scrub s3://backups/shop --removed-before 0s
 
-An erased customer cannot be restored any more. The command needs no cluster: it
-erases the removals that some backup has seen, so back up first. If it breaks
-off, the backups stay good; run it again.`;
+An erased customer cannot be restored. The command does not contact the cluster:
+it only knows the removals that a backup has recorded, so back up first. If it
+is interrupted, the backups stay valid; run it again.`;
 
 /** A number alone is refused: whoever types 7 for seven days would erase everything. */
 export function parseAge(text: string): number {

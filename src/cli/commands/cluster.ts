@@ -44,7 +44,7 @@ export function addClusterCommand(program: Command, parts: ProgramParts): void {
       'address of the first node; each further node is 10 ports higher. Port 0 picks free ports',
       DEFAULT_ADDRESS,
     )
-    .argument('[options...]', 'after --: options of `ringfold start` for all nodes')
+    .argument('[options...]', 'options of `ringfold start` for all nodes; put `--` before them')
     .addHelpText('after', EXAMPLES);
   setAction<ClusterOptions, [string[]]>(command, parts, (session, options, extra) =>
     runCluster(session, parts, options, extra),
@@ -58,7 +58,7 @@ Examples:
   $ ringfold cluster -- --model ./my-model.ts --partitions 16
 
 Run it again with the same directory to continue with the same cluster. If a
-node ends, the command shows how to start it again.
+node exits, the command shows how to restart it.
 Press Ctrl-C twice to stop without waiting for the nodes. Without a terminal,
 and with --json, the command prints one line for each change.`;
 

@@ -38,7 +38,7 @@ export function addConsumersCommand(program: Command, parts: ProgramParts): void
   const forget = list
     .command('forget')
     .description('Delete a consumer. Stop its processes first.')
-    .argument('<consumer>', 'its name')
+    .argument('<consumer>', "the consumer's name")
     .option('-y, --yes', 'also drop its states, timers and unhandled events')
     .addHelpText('after', FORGET_EXAMPLES);
   setAction<{ yes?: boolean }, [string]>(forget, parts, (session, { yes }, name) =>
@@ -48,7 +48,7 @@ export function addConsumersCommand(program: Command, parts: ProgramParts): void
 
 function addEventsArguments(command: Command): Command {
   return command
-    .argument('<consumer>', 'its name')
+    .argument('<consumer>', "the consumer's name")
     .option('--customer <id>', "only this customer's events (default: all failed events)");
 }
 
@@ -73,7 +73,7 @@ const SKIP_EXAMPLES = `
 Examples:
   $ ringfold consumers skip mail --customer ana
 
-The consumer goes on with the customer's next event.
+The consumer continues with the customer's next event.
 Exit code 3: there is no such event.`;
 
 const FORGET_EXAMPLES = `

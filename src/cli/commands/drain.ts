@@ -7,7 +7,7 @@ import type { ProgramParts } from '../program-parts.js';
 import { type Session, setAction } from '../session.js';
 import { findMember } from '../status/find-member.js';
 
-const NODE = 'id of the node, the beginning of its id, or one of its addresses';
+const NODE = 'node id, a prefix of the id, or an address of the node';
 
 /** `drain`, and `undrain` that takes it back. */
 export function addDrainCommands(program: Command, parts: ProgramParts): void {
@@ -46,7 +46,7 @@ Examples:
   $ ringfold drain 10.0.0.7:7400 --control 10.0.0.5:7401
 
 The command returns at once, and the node moves its data in the background. Its
-process ends when the cluster has removed it.
+process exits when the cluster has removed it.
 See docs/guides/replace-a-node.md.`;
 
 const UNDRAIN_EXAMPLES = `

@@ -34,7 +34,7 @@ Examples:
   $ ringfold events alice --backwards --limit 5
   $ ringfold events alice --from 10 --json | jq -c '[.revision, .type]'
 
-On a terminal, long lines are cut. Use --json to see all data.
+On a terminal, long lines are truncated. Use --json to see all data.
 Exit code 3: no events were found.`;
 
 async function listEvents(

@@ -21,7 +21,7 @@ export function addFindCommand(program: Command, parts: ProgramParts): void {
     .command('find')
     .description('Find customers by email, phone, tag or another index.')
     .argument('<index>', 'email, phone, tag, order, last-order, or an index of your model')
-    .argument('[key]', 'what to find; without it, a range of keys or all');
+    .argument('[key]', 'the key to find; omit it to list a range of keys, or all');
   addListOptions(addKeyOptions(command))
     .option('--states', 'show the states as well')
     .addHelpText('after', FIND_EXAMPLES);
@@ -41,7 +41,7 @@ Exit code 3: no customer was found.`;
 export function addCustomersCommand(program: Command, parts: ProgramParts): void {
   const command = program.command('customers').description('List all customers.');
   addListOptions(command)
-    .option('--page-token <token>', 'continue after an earlier list that ended at its --limit')
+    .option('--page-token <token>', 'continue a list that stopped at its --limit')
     .option('--states', 'show the states as well')
     .addHelpText('after', CUSTOMERS_EXAMPLES);
   setAction<CustomersCommandOptions>(command, parts, listAll);

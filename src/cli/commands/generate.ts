@@ -31,7 +31,7 @@ export function addGenerateCommand(program: Command, parts: ProgramParts): void 
     .description('Generate sample customers of a shop.')
     .option('--seed <number>', 'the same seed gives the same customers', parseSeed, 1)
     .option('--customers <count>', 'number of customers', parseCount, 100)
-    .option('--events-per-customer <count>', 'events of each customer (default: mostly 5 to 50)', parseCount)
+    .option('--events-per-customer <count>', 'events per customer (default: mostly 5 to 50)', parseCount)
     .option('--from <time>', `time of the first events (default: ${FROM})`, parseTime)
     .option('--until <time>', `time of the last events (default: ${UNTIL})`, parseTime)
     .option('--send', 'append the events instead of printing them')

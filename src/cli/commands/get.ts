@@ -20,9 +20,9 @@ export function addGetCommand(program: Command, parts: ProgramParts): void {
     .description("Show a customer's state, now or at an earlier time.")
     .argument('<customerId>', "the customer's id")
     .option('--aggregate <type>', "the customer's aggregate", 'customer')
-    .option('--at-revision <revision>', 'the state after this revision', parseRevision)
+    .option('--at-revision <revision>', 'show the state after this revision', parseRevision)
     .addOption(
-      new Option('--at-time <time>', 'the state as recorded at this time')
+      new Option('--at-time <time>', 'show the state as recorded at this time')
         .argParser(parseTime)
         .conflicts('atRevision'),
     )

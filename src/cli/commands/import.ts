@@ -26,28 +26,31 @@ export function addImportCommand(program: Command, parts: ProgramParts): void {
     .addOption(new Option('--decimal <sign>', 'decimal sign, for amounts like 1,049').choices(DECIMAL_SIGNS))
     .option(
       '--time-zone <name>',
-      'zone of times without one, like Europe/Berlin (default: from the mapping, else refused)',
+      'time zone for times that have none, like Europe/Berlin (default: from the mapping, else refused)',
       parseTimeZone,
     )
-    .option('--currency <code>', 'currency of amounts without one, like EUR')
+    .option('--currency <code>', 'currency for amounts that have none, like EUR')
     .option('--dry-run', 'show the first events and the reconciliation; change nothing')
     .option('--keep-going', 'continue after bad lines and list them at the end')
     .option('--refused <file>', 'like --keep-going; write the bad lines to this file')
-    .option('--source <name>', 'name of the source; equal lines of two sources are separate events', '')
+    .option('--source <name>', 'name of the source; identical lines from two sources are separate events', '')
     .addOption(
-      new Option('--on-change <what>', 'if an event differs from the imported one')
+      new Option('--on-change <what>', 'what to do if an event differs from the one imported before')
         .choices(ON_CHANGE)
         .default('fail'),
     )
     .addOption(
-      new Option('--on-overlap <what>', 'if a shop and a payment provider may report the same payment')
+      new Option(
+        '--on-overlap <what>',
+        'what to do if a shop and a payment provider may report the same payment',
+      )
         .choices(ON_OVERLAP)
         .default('fail'),
     )
     .addOption(
       new Option(
         '--on-removed <what>',
-        'events of removed customers (default: skip them, and end with exit code 1)',
+        'what to do with events of removed customers (default: skip them, and exit with code 1)',
       ).choices(ON_REMOVED),
     )
     .addHelpText('after', EXAMPLES);
@@ -80,11 +83,12 @@ A line of a jsonl file is one event, or several that are stored together:
 
 A list of customers is compared with the store, and the difference is appended.
 Events with the same "key", and orders with the same id, are the same event.
-Other events are compared by their content: equal lines of two files are the
-same event, unless --source differs.
+Other events are compared by content: identical lines in two files are the same
+event, unless --source differs.
 
-The ready mappings of WooCommerce, Stripe and HubSpot read times without a zone
-as UTC, unless you set --time-zone.
+The built-in mappings for WooCommerce, Stripe and HubSpot read times without a
+zone as UTC, unless you set --time-zone.
 
 Without --keep-going, the import stops at the first bad line.
-Exit code 1: some lines were skipped. docs/reference/import.md describes all formats.`;
+For all formats, see docs/reference/import.md.
+Exit code 1: some lines were skipped.`;

@@ -49,7 +49,7 @@ export function addPartitionsCommand(program: Command, parts: ProgramParts): voi
     .argument('<partition>', 'number of the partition', parsePartition);
   addControlOption(move)
     .requiredOption('--from <node>', 'node that has the replica now')
-    .requiredOption('--to <node>', 'node that gets it')
+    .requiredOption('--to <node>', 'node to move it to')
     .addHelpText('after', MOVE_EXAMPLES);
   setAction<MoveOptions, [number]>(move, parts, (session, options, partition) =>
     movePartition(session, parts, options, partition),
@@ -72,7 +72,7 @@ Examples:
   $ ringfold partitions split 3
   $ ringfold partitions move 3 --from 3f2a91c0 --to 10.0.0.7:7400
 
-The load is the number of requests in one second, over all replicas.`;
+The load is the number of requests per second, summed over all replicas.`;
 
 const SPLIT_EXAMPLES = `
 Examples:
@@ -80,14 +80,14 @@ Examples:
   $ ringfold partitions split 3 --at 0x30000000
 
 The command returns at once, and the partition is split in the background. It
-serves requests all the time. A split cannot be undone.`;
+keeps serving requests. A split cannot be undone.`;
 
 const MOVE_EXAMPLES = `
 Examples:
   $ ringfold partitions move 3 --from 3f2a91c0 --to 10.0.0.7:7400
 
-A node is named by its id, the beginning of its id, or one of its addresses. The
-command returns at once, and the data moves in the background.`;
+Name a node by its id, a prefix of the id, or one of its addresses. The command
+returns at once, and the data moves in the background.`;
 
 function parseHash(text: string): number {
   const hash = /^(?:\d{1,10}|0x[0-9a-f]{1,8})$/i.test(text) ? Number(text) : HASH_SPACE_SIZE;

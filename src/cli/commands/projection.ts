@@ -12,7 +12,7 @@ export function addProjectionCommand(program: Command, parts: ProgramParts): voi
     .command('projection')
     .description('Show the totals of a projection.')
     .argument('<name>', 'a projection of your model')
-    .argument('[key]', 'one key; without it, a range of keys or all');
+    .argument('[key]', 'the key to show; omit it to list a range of keys, or all');
   addListOptions(addKeyOptions(command)).addHelpText('after', EXAMPLES);
   setAction<KeysCommandOptions, [string, string | undefined]>(command, parts, projection);
 }

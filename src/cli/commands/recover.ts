@@ -43,9 +43,9 @@ Examples:
   $ ringfold recover --data-dir ./data --accept-loss
   $ ringfold recover --data-dir ./data --accept-loss --force-new-cluster
 
-Stop the node first. Without --accept-loss this command changes nothing; before
-you add it, copy the directory.
-In a cluster, a node gets damaged data again from the other nodes by itself.
+Stop the node first. Without --accept-loss this command changes nothing. Copy
+the directory before you add that option.
+In a cluster, a node replaces damaged data from the other nodes by itself.
 --accept-loss is then refused, unless you add --force-new-cluster.
 See docs/reference/recovery.md.
 Exit code 6: the directory is damaged and was not repaired.`;

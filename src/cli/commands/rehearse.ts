@@ -16,7 +16,7 @@ export function addRehearseCommand(program: Command, parts: ProgramParts): void 
   const command = program
     .command('rehearse')
     .description("Compare a new model's states with the current ones.")
-    .argument('<modelFiles...>', 'the new model: all files for --model of `start`')
+    .argument('<modelFiles...>', 'all files of the new model, as you would pass them to `start --model`')
     .option('--rate <events>', 'maximum events per second', parseCount, RATE)
     .addHelpText('after', EXAMPLES);
   setAction<RehearseCommandOptions, [string[]]>(command, parts, (session, options, files) =>
@@ -35,7 +35,8 @@ Examples:
 
 This command lists the states that differ and changes nothing. With --json it
 prints one line for each of them, then a line with the totals.
-Exit code 9: some states differ. 1: the new model cannot fold some.`;
+Exit code 9: some states differ.
+Exit code 1: the new model cannot fold some streams.`;
 
 async function rehearse(
   session: Session,

@@ -20,9 +20,9 @@ Examples:
   $ ringfold removals > removals.jsonl
   $ ringfold restore monday --removals removals.jsonl
 
-The list names removed customers by a digest of their ids. Its last line has an
-end mark, and a restore refuses a list that is empty or cut short. A directory
-of backups keeps such a ledger by itself; the list adds what was removed after
+The list names removed customers by a digest of their ids. Its last line marks
+the end, so a restore can refuse an empty or truncated list. A directory of
+backups already keeps a ledger of removals; this list adds the removals since
 the last backup.`;
 
 async function listRemovals(session: Session, admin: AdminClient): Promise<ExitCode> {

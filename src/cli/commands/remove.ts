@@ -21,8 +21,8 @@ export function addRemoveCommand(program: Command, parts: ProgramParts): void {
     .description('Remove a customer, or one stream, for good.')
     .argument('<customerId>', "the customer's id")
     .option('--aggregate <type>', 'remove only the stream of this aggregate')
-    .option('--expected <revision>', 'only if this is the last revision of the stream', parseRevision)
-    .option('-y, --yes', 'do not ask (required without a terminal)')
+    .option('--expected <revision>', 'remove only if this is the last revision of the stream', parseRevision)
+    .option('-y, --yes', 'do not ask for confirmation (required without a terminal)')
     .addHelpText('after', EXAMPLES);
   setAction<RemoveCommandOptions, [string]>(command, parts, remove);
 }

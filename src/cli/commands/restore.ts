@@ -18,12 +18,15 @@ interface RestoreCommandOptions extends ClusterRestoreOptions {
 export function addRestoreCommand(program: Command, parts: ProgramParts): void {
   const command = program
     .command('restore')
-    .description('Restore a backup into a new cluster, or one customer into any.')
+    .description('Restore a backup into a new cluster, or restore one customer.')
     .argument('<directory>', 'directory, file, s3://bucket/prefix, or - for stdin')
     .option('--until <time>', 'leave out events that were recorded later', parseTime)
-    .option('--customer <customerId>', 'only this customer; the cluster may have data')
+    .option('--customer <customerId>', 'restore only this customer; the cluster need not be empty')
     .addOption(
-      new Option('--removals <file>', 'leave out what `ringfold removals` has listed').conflicts('customer'),
+      new Option(
+        '--removals <file>',
+        'leave out the data listed in this file from `ringfold removals`',
+      ).conflicts('customer'),
     )
     .option('--ignore-ledger', 'also restore customers that were removed after the backup')
     .option('--rate <size>', 'write at most this much per second, like 20MiB', parseRate)
@@ -41,12 +44,12 @@ Examples:
   $ ssh storage 'cat ringfold.backup' | ringfold restore -
 
 The backup goes to the cluster at --address, which may have any number of nodes
-and partitions. That cluster answers no request until the restore is complete,
-and then has the accounts of the backup, unless it has its own. If a restore
-breaks off, run the same command again.
+and partitions. That cluster refuses requests until the restore is complete. It
+gets the accounts of the backup, unless it has its own. If a restore is
+interrupted, run the same command again.
 
 Customers that were removed after the backup stay removed, if a later backup in
-the same directory has seen it. --customer brings back such a customer.
+the same directory has recorded the removal. --customer brings one back anyway.
 See docs/guides/back-up-and-restore.md.`;
 
 async function restore(

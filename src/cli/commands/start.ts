@@ -15,9 +15,7 @@ export function addStartCommand(program: Command, parts: ProgramParts): void {
   const command = program
     .command('start')
     .description('Start a node. Ctrl-C stops it.')
-    .addOption(
-      new Option('--config <file>', `JSON file with options by name (env: ${CONFIG_FILE_ENVIRONMENT})`),
-    )
+    .addOption(new Option('--config <file>', `JSON file with options (env: ${CONFIG_FILE_ENVIRONMENT})`))
     .option('--until-stdin-ends', 'stop when standard input ends, for programs that start nodes')
     .addHelpText('after', EXAMPLES);
   let group = FIRST_GROUP;
@@ -36,8 +34,8 @@ const GROUPS: Partial<Record<ConfigOption['name'], string>> = {
   gossipKey: 'Keys and certificates:',
   heartbeatMs: 'Timing and moves in a cluster:',
   model: 'Model and partitions:',
-  foldCacheBytes: 'Memory, and how much at once:',
-  eraseWithinMs: 'Others:',
+  foldCacheBytes: 'Memory and concurrency:',
+  eraseWithinMs: 'Erasure, indexes and logging:',
 };
 
 const EXAMPLES = `
@@ -47,8 +45,8 @@ Examples:
   $ ringfold start --ephemeral --model ./my-model.ts
   $ ringfold start --data-dir ./b --listen 127.0.0.1:7410 --join 127.0.0.1:7403
 
-If an option is set twice, flags win over environment variables, and these over
-the file.`;
+A flag takes precedence over an environment variable, and a variable over the
+file.`;
 
 /** The others, like `<path>`, say by themselves what may be given. */
 const PLACEHOLDERS_WITH_RANGE = ['number', 'size', 'duration', 'choice'];

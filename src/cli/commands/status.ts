@@ -34,7 +34,7 @@ export function addStatusCommand(program: Command, parts: ProgramParts): void {
   addControlOption(command)
     .option('--watch', 'repeat until Ctrl-C')
     .addOption(
-      new Option('--interval <duration>', 'with --watch: time between two updates, like 500ms')
+      new Option('--interval <duration>', 'with --watch: time between updates, like 500ms')
         .argParser(parseDeadline)
         .default(INTERVAL_MS_DEFAULT, '2s'),
     )
@@ -51,10 +51,10 @@ Examples:
   $ ringfold status
   $ ringfold status --control 10.0.0.5:7401 --watch
   $ ringfold status --json | jq -r '.findings[].message'
-  $ ringfold status > /dev/null || echo "the cluster needs a look"
+  $ ringfold status > /dev/null || echo "the cluster has a problem"
 
-The command asks each node at its control port, or by way of the node at
---control if it cannot reach it. --deadline is the time for each answer
+The command asks each node at its control port. If it cannot reach a node, it
+asks through the node at --control. --deadline applies to each answer
 (default: 2s).
 
 Exit code 7: the cluster has a problem. Warnings do not change the exit code.

@@ -55,7 +55,7 @@ export function addTailCommand(program: Command, parts: ProgramParts): void {
     .option('--aggregate <type>', 'only events of this aggregate; may be repeated', collect)
     .option('--type <eventType>', 'only events of this type; may be repeated', collect)
     .option('--removals', 'also print removals')
-    .option('--until-caught-up', 'end after the events stored so far')
+    .option('--until-caught-up', 'exit after the events stored so far')
     .option('--limit <count>', 'maximum number of events', parseCount)
     .option('--exec <command>', 'run this command for each event, with the event as JSON on stdin')
     .option('--batch <count>', 'with --exec: maximum events per run, one per line (default: 1)', parseCount)
@@ -72,8 +72,8 @@ export function addTailCommand(program: Command, parts: ProgramParts): void {
       ).conflicts(['checkpoint', 'checkpointFile', 'removals', 'untilCaughtUp', 'limit', 'batch']),
     )
     .option('--no-imported', 'with --consumer: leave out imported events')
-    .option('--concurrency <count>', 'with --consumer: commands at a time (default: 1)', parseCount)
-    .option('--timeout <duration>', 'with --consumer: time for one run (default: 60s)', parseDeadline)
+    .option('--concurrency <count>', 'with --consumer: commands that run at a time (default: 1)', parseCount)
+    .option('--timeout <duration>', 'with --consumer: time limit for one run (default: 60s)', parseDeadline)
     .addHelpText('after', EXAMPLES);
   setAction<TailCommandOptions>(command, parts, tail);
 }
@@ -86,10 +86,9 @@ Examples:
   $ ringfold tail --checkpoint-file mail.checkpoint --exec ./send-mail
   $ ringfold tail --consumer mail --type registered --exec ./send-mail
 
-The checkpoint moves past an event when the command of --exec has ended with
-exit code 0, when --ack has received the acknowledgement, or, without these
-options, when the output was read. After a crash some events are repeated; none
-is missed.
+The checkpoint moves past an event once the --exec command has succeeded, or
+--ack has received the acknowledgement. Without these options it moves once the
+output has been read. After a crash some events are repeated; none is missed.
 
 With --consumer the cluster keeps the position. $EVENT_ID is the same at every
 attempt, and an event is parked after --retries: see \`ringfold consumers\`.`;

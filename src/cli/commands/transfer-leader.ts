@@ -12,7 +12,7 @@ export function addTransferLeaderCommand(program: Command, parts: ProgramParts):
     .command('transfer-leader')
     .description('Make another node the leader of a partition.')
     .argument('<partition>', 'number of the partition', parsePartition)
-    .argument('<node>', 'new leader: id of the node, the beginning of its id, or one of its addresses');
+    .argument('<node>', 'new leader: node id, a prefix of the id, or an address of the node');
   addControlOption(command).addHelpText('after', EXAMPLES);
   setAction<ControlOptions, [number, string]>(command, parts, (session, options, partition, node) =>
     transferLeader(session, parts, options, partition, node),

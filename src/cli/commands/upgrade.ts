@@ -17,7 +17,7 @@ export function addUpgradeCommand(program: Command, parts: ProgramParts): void {
     .command('upgrade')
     .description('Turn on the features of a new version, once all nodes run it.');
   addControlOption(command)
-    .option('--check', 'only list the nodes that run an older version')
+    .option('--check', 'only list the nodes that still need the new version')
     .addHelpText('after', EXAMPLES);
   setAction<UpgradeCommandOptions>(command, parts, (session, options) =>
     withAdmin(session, parts, options, (admin) => upgrade(session, options, admin)),
@@ -30,11 +30,11 @@ Examples:
   $ ringfold upgrade --control 10.0.0.5:7401
   $ ringfold upgrade --check --json | jq -r '.inTheWay[].address'
 
-First install the new version on every node, one node after the other. After
-this command you cannot go back to the older version.
+First install the new version on every node, one node at a time. After this
+command you cannot downgrade.
 See docs/guides/upgrade.md.
 
-Exit code 7: some nodes run an older version. Nothing was changed.`;
+Exit code 7: some nodes still need the new version. Nothing was changed.`;
 
 async function upgrade(
   session: Session,

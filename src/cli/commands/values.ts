@@ -28,9 +28,9 @@ export function addValuesCommand(program: Command, parts: ProgramParts): void {
     .command('values')
     .description("Show or change a customer's values: state that needs no history.")
     .argument('<customerId>', "the customer's id")
-    .argument('[name]', "the value's name; without it, all are listed")
+    .argument('[name]', "the value's name; omit it to list all values")
     .addOption(
-      new Option('--set <json>', 'put this value: JSON, `@file`, or `-` for stdin').conflicts('delete'),
+      new Option('--set <json>', 'store this value: JSON, @file, or - for stdin').conflicts('delete'),
     )
     .option('--ttl <duration>', 'with --set: delete the value after this time', parseTtl)
     .option('--delete', 'delete the value')

@@ -17,9 +17,9 @@ export interface KeysCommandOptions {
 
 export function addKeyOptions(command: Command): Command {
   return command
-    .option('--prefix <text>', 'keys that begin with this text, or lists with these members')
-    .option('--from <key>', 'from this key on')
-    .option('--to <key>', 'up to this key, and without it')
+    .option('--prefix <text>', 'keys that begin with this text, or with these list items')
+    .option('--from <key>', 'first key of the range')
+    .option('--to <key>', 'end of the range; this key is not included')
     .option('--descending', 'highest key first');
 }
 
