@@ -12,18 +12,13 @@ import type { Logger } from '../../ports/logger.js';
 import { answerSizeBytes } from '../answer-size.js';
 import { type CallMemory, NO_ROOM } from '../memory-budget.js';
 import { checkHost, checkOrigin, PREFLIGHT_HEADERS } from './browser-guard.js';
-import { clusterOperations } from './cluster-operations.js';
 import { isConsoleFile, serveConsole } from './console-files.js';
-import { consumerOperations } from './consumer-operations.js';
-import { customerOperations } from './customer-operations.js';
 import type { HttpEnvironment } from './environment.js';
-import { feedOperation } from './feed.js';
 import { jsonText } from './json-text.js';
-import { nodeOperations } from './node-operations.js';
 import { openApiDocument } from './openapi.js';
 import type { Operation } from './operation.js';
+import { operationsOf } from './operations.js';
 import { HttpRefusal, PROBLEM_TYPE, problemOf } from './problem.js';
-import { queryOperations } from './query-operations.js';
 import {
   badEncoding,
   hasBody,
@@ -35,7 +30,6 @@ import {
   readParameters,
 } from './request-input.js';
 import { memoryOf } from './request-memory.js';
-import { valueOperations } from './value-operations.js';
 
 const JSON_TYPE = 'application/json; charset=utf-8';
 /** A full page, and the rows that it is made of. */
@@ -50,17 +44,9 @@ const TOKEN_IN_QUERY =
 
 /** The routes of one HTTP port. */
 export async function createApp(environment: HttpEnvironment): Promise<RequestListener> {
-  const { control, softwareVersion } = environment;
+  const { softwareVersion } = environment;
   const app = createFramework(environment);
-  const operations = {
-    customers: customerOperations(environment),
-    values: valueOperations(environment),
-    queries: queryOperations(environment),
-    feed: [feedOperation(environment)],
-    consumers: consumerOperations(environment),
-    node: nodeOperations(environment),
-    cluster: control === undefined ? [] : clusterOperations(environment, control),
-  };
+  const operations = operationsOf(environment);
   for (const operation of Object.values(operations).flat()) {
     app.route({
       method: operation.method,

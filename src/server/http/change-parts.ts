@@ -17,8 +17,8 @@ export const IDEMPOTENCY_HEADER = {
     'A UUID or another unique text. Requests with the same key for a customer are applied once.',
 };
 export const CHANGE_HEADERS = {
-  'If-Match': 'Only if this is still the `ETag`, such as `"3"`.',
-  'If-None-Match': '`*`: only if it does not exist yet.',
+  'If-Match': 'Write only if this is still the `ETag`, such as `"3"`.',
+  'If-None-Match': 'With `*`, write only if the stream or value does not exist yet.',
   ...IDEMPOTENCY_HEADER,
 };
 

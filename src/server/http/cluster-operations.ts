@@ -4,8 +4,8 @@ import type { ControlPlane, Diagnosis, HttpEnvironment } from './environment.js'
 import { type Operation, operation } from './operation.js';
 import * as schemas from './schemas.js';
 
-const nodeId = z.string().min(1).describe('The whole id of a node.');
-const partition = z.int().min(0).max(LIMITS.partitionCountMax);
+const nodeId = z.string().min(1).describe('The full id of a node.');
+const partition = z.int().min(0).max(LIMITS.partitionCountMax).describe('The number of the partition.');
 
 /** Served on the control plane's port only, which admits only operators. */
 export function clusterOperations({ clock }: HttpEnvironment, control: ControlPlane): Operation[] {
@@ -15,6 +15,7 @@ export function clusterOperations({ clock }: HttpEnvironment, control: ControlPl
       method: 'GET',
       path: '/v1/cluster',
       summary: 'Get the nodes, partitions and problems of the cluster',
+      rights: '`--operate`',
       parameters: {},
       answer: schemas.Cluster,
       run: async (_, { context }) => clusterJson(await control.diagnose(context)),
@@ -24,6 +25,7 @@ export function clusterOperations({ clock }: HttpEnvironment, control: ControlPl
       method: 'GET',
       path: '/v1/cluster/load',
       summary: 'Get the counts and durations of the requests that this node has answered',
+      rights: '`--operate`',
       parameters: {},
       answer: schemas.Load,
       async run() {
@@ -46,19 +48,21 @@ function changes({ admin }: ControlPlane): Operation[] {
       method: 'POST',
       path: `/v1/cluster/nodes/{nodeId}/${action}`,
       summary,
+      rights: '`--operate`',
       parameters: { nodeId },
       status: 204,
       run: ({ nodeId }, { context }) => admin[action](nodeId, context),
     });
   return [
-    draining('drain', 'Begin to move all data off a node, which then leaves the cluster'),
+    draining('drain', 'Start moving all data off a node, which then leaves the cluster'),
     draining('undrain', 'Cancel the draining of a node'),
     operation({
       id: 'transferLeader',
       method: 'POST',
       path: '/v1/cluster/partitions/{partition}/transfer-leader',
       summary: 'Make another replica the leader of a partition',
-      parameters: { partition, to: nodeId },
+      rights: '`--operate`',
+      parameters: { partition, to: nodeId.describe('The full id of the new leader.') },
       status: 204,
       run: ({ partition, to }, { context }) => admin.transferLeader(partition, to, context),
     }),
@@ -66,7 +70,8 @@ function changes({ admin }: ControlPlane): Operation[] {
       id: 'splitPartition',
       method: 'POST',
       path: '/v1/cluster/partitions/{partition}/split',
-      summary: 'Begin to split a partition in two',
+      summary: 'Start splitting a partition in two',
+      rights: '`--operate`',
       parameters: { partition },
       status: 202,
       answer: schemas.Split,

@@ -8,6 +8,9 @@ import { type Operation, operation } from './operation.js';
 import { PAGE } from './request-parts.js';
 import * as schemas from './schemas.js';
 
+const RIGHTS_TO_CHANGE = '`--operate`, or `--consumer` for this consumer';
+const name = z.string().describe("The consumer's name.");
+
 /** What `ringfold consumers` does. */
 export function consumerOperations({ consumers }: HttpEnvironment): Operation[] {
   const change = (
@@ -24,9 +27,14 @@ export function consumerOperations({ consumers }: HttpEnvironment): Operation[] 
       method: 'POST',
       path: `/v1/consumers/{name}/${action}`,
       summary,
+      rights: RIGHTS_TO_CHANGE,
       parameters: {
-        name: z.string(),
-        customerId: z.string().min(1).optional().describe('Default: all customers.'),
+        name,
+        customerId: z
+          .string()
+          .min(1)
+          .optional()
+          .describe("Only this customer's events. Default: all failed events."),
       },
       answer: schemas.EventCount,
       run: async (parameters, { context }) => ({ events: await change(action, parameters, context) }),
@@ -37,7 +45,8 @@ export function consumerOperations({ consumers }: HttpEnvironment): Operation[] 
       method: 'GET',
       path: '/v1/consumers',
       summary: 'List the consumers, with their lag and failed events',
-      parameters: { limit: PAGE.limit.describe('Failed events of each consumer.') },
+      rights: '`--operate`, or `--consumer` for the consumers to list',
+      parameters: { limit: PAGE.limit.describe('Maximum number of failed events per consumer.') },
       answer: schemas.ConsumerList,
       async run({ limit }, { context }) {
         const views = await consumers.listConsumers(
@@ -47,14 +56,15 @@ export function consumerOperations({ consumers }: HttpEnvironment): Operation[] 
         return { consumers: views.map(consumerJson) };
       },
     }),
-    resolving('retry', 'Attempt failed events again, now'),
-    resolving('skip', 'Give failed events up'),
+    resolving('retry', 'Retry failed events now'),
+    resolving('skip', 'Give up on failed events'),
     operation({
       id: 'forgetConsumer',
       method: 'DELETE',
       path: '/v1/consumers/{name}',
       summary: 'Delete a consumer that no process uses',
-      parameters: { name: z.string() },
+      rights: RIGHTS_TO_CHANGE,
+      parameters: { name },
       status: 204,
       async run(parameters, { context }) {
         await change('forget', parameters, context);

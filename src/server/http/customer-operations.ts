@@ -28,6 +28,7 @@ function getCustomer({ store }: HttpEnvironment): Operation {
     method: 'GET',
     path: '/v1/customers/{id}',
     summary: "Get a customer's state",
+    rights: '`--read` for the aggregate',
     parameters: {
       ...STREAM,
       atRevision,
@@ -77,6 +78,7 @@ function appendEvents({ store }: HttpEnvironment): Operation {
     method: 'POST',
     path: '/v1/customers/{id}/events',
     summary: 'Append an event, or several atomically',
+    rights: '`--append` for the aggregate',
     parameters: STREAM,
     headers: CHANGE_HEADERS,
     body: schemas.NewEvents,
@@ -109,11 +111,14 @@ function listEvents({ store, limits }: HttpEnvironment): Operation {
     method: 'GET',
     path: '/v1/customers/{id}/events',
     summary: "List a customer's events",
+    rights: '`--read` for the aggregate',
     parameters: {
       ...STREAM,
-      direction: z.enum(['forwards', 'backwards']).default('forwards'),
-      fromRevision: schemas.count.optional(),
-      toRevision: schemas.count.optional().describe('The last one, in the direction of reading.'),
+      direction: z.enum(['forwards', 'backwards']).default('forwards').describe('The order of the events.'),
+      fromRevision: schemas.count.optional().describe('The first revision to read.'),
+      toRevision: schemas.count
+        .optional()
+        .describe('The last revision to read, in the order of `direction`.'),
       ...PAGE,
       ...FRESHNESS,
     },
@@ -162,9 +167,13 @@ function explainValue({ store }: HttpEnvironment): Operation {
     method: 'GET',
     path: '/v1/customers/{id}/why',
     summary: 'List the events behind a part of the state',
+    rights: '`--read` for the aggregate',
     parameters: {
       ...STREAM,
-      path: z.string().optional().describe('Such as `profile.email` or `tags[0]`. Default: the whole state.'),
+      path: z
+        .string()
+        .optional()
+        .describe('The part to explain, such as `profile.email` or `tags[0]`. Default: the whole state.'),
       atRevision,
     },
     answer: schemas.Explanation,
@@ -186,8 +195,9 @@ function removeCustomer({ store }: HttpEnvironment): Operation {
     method: 'DELETE',
     path: '/v1/customers/{id}',
     summary: 'Remove a customer for good',
+    rights: "`--remove '*'`, or `--remove` for the one aggregate",
     parameters: { ...CUSTOMER, aggregate: schemas.aggregate.optional().describe('Remove only this stream.') },
-    headers: { 'If-Match': 'With `aggregate`: only if the stream is at this revision.' },
+    headers: { 'If-Match': 'With `aggregate`: remove the stream only if it is at this revision.' },
     answer: schemas.Removed,
     async run({ id, aggregate }, call) {
       if (call.header('idempotency-key') !== undefined)

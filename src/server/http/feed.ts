@@ -18,18 +18,30 @@ import { type Operation, operation } from './operation.js';
 import * as schemas from './schemas.js';
 
 const PARAMETERS = {
-  from: z.enum(['now', 'beginning']).default('now'),
+  from: z.enum(['now', 'beginning']).default('now').describe('Where to start without a checkpoint.'),
   checkpoint: z
     .string()
     .min(1)
     .optional()
     .describe('Continue after the message with this id. Overrides `from`.'),
-  aggregate: z.array(schemas.aggregate).max(LIMITS.filterValuesMax).default([]),
-  type: z.array(z.string()).max(LIMITS.filterValuesMax).default([]),
-  partition: z.array(z.int().min(0)).max(LIMITS.partitionCountMax).default([]),
+  aggregate: z
+    .array(schemas.aggregate)
+    .max(LIMITS.filterValuesMax)
+    .default([])
+    .describe('Only events of this aggregate. Can be repeated.'),
+  type: z
+    .array(z.string())
+    .max(LIMITS.filterValuesMax)
+    .default([])
+    .describe('Only events of this type. Can be repeated.'),
+  partition: z
+    .array(z.int().min(0))
+    .max(LIMITS.partitionCountMax)
+    .default([])
+    .describe('Only events of this partition. Can be repeated.'),
   removals: z.boolean().default(false).describe('Also send `removed` messages.'),
   untilCaughtUp: z.boolean().default(false).describe('End after the events stored so far.'),
-  limit: z.int().min(1).optional().describe('End after so many events and removals.'),
+  limit: z.int().min(1).optional().describe('End after this many events and removals.'),
 };
 type FeedParameters = z.output<z.ZodObject<typeof PARAMETERS>>;
 
@@ -49,6 +61,7 @@ export function feedOperation(environment: HttpEnvironment): Operation {
     method: 'GET',
     path: '/v1/feed',
     summary: 'Follow the events of all customers',
+    rights: '`--read`. Without `aggregate`, the feed covers what the account may read',
     description:
       'Server-Sent Events. A message without a name holds a `RecordedEvent`. The others are `caught-up`, ' +
       '`checkpoint`, `removed`, and `problem`, which ends the feed. An `EventSource` that reconnects after the end of a feed with `limit` or ' +

@@ -36,7 +36,7 @@ export function openApiDocument(
   };
 }
 
-function componentSchemas(): object {
+export function componentSchemas(): Record<string, z.core.JSONSchema.JSONSchema> {
   const { schemas } = z.toJSONSchema(COMPONENTS, {
     uri,
     io: 'input',
@@ -47,12 +47,12 @@ function componentSchemas(): object {
 }
 
 function describe(operation: Operation, tag: string): object {
-  const { id, summary, description, body, answer, etag, status = 200, isStream } = operation;
+  const { id, summary, description, rights, body, answer, etag, status = 200, isStream } = operation;
   return {
     operationId: id,
     tags: [tag],
     summary,
-    description,
+    description: [description, `Required rights: ${rights}.`].filter(Boolean).join('\n\n'),
     parameters: parametersOf(operation),
     requestBody: body && { required: true, content: contentOf(body) },
     responses: {

@@ -12,7 +12,7 @@ const deadlineMs = z
   .min(1)
   .max(HTTP_LIMITS.deadlineMsMax)
   .default(DEADLINE_MS_DEFAULT)
-  .describe('Maximum time for the request.');
+  .describe('Time limit for the request, in milliseconds.');
 
 /** A request that has been admitted and checked. */
 export interface Call<Body = unknown> {
@@ -33,6 +33,8 @@ interface Description {
   readonly path: string;
   readonly summary: string;
   readonly description?: string;
+  /** What an account needs, as options of `ringfold access grant`. For the documentation; the store enforces it. */
+  readonly rights: string;
   /** Request headers, each with its meaning. */
   readonly headers?: Readonly<Record<string, string>>;
   /** What the answer's `ETag` holds, if it has one. */

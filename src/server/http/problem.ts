@@ -7,7 +7,7 @@ import type { Problem } from './schemas.js';
 export const PROBLEM_TYPE = 'application/problem+json';
 
 /** Only retryable errors have a status that generic clients retry: 429, 503, 504. */
-const STATUS_BY_CODE: Readonly<Record<ErrorCode, number>> = {
+export const HTTP_STATUS_BY_CODE: Readonly<Record<ErrorCode, number>> = {
   INVALID_ARGUMENT: 400,
   REQUEST_TOO_LARGE: 413,
   UNKNOWN_AGGREGATE: 400,
@@ -62,7 +62,7 @@ export function problemOf(thrown: unknown, logger: Logger): Problem {
     return { title, status, detail, code: title.toUpperCase().replaceAll(' ', '_'), retryable: false };
   }
   const { code, message: detail, retryable, retryAfterMs, details } = failureOf(thrown, logger);
-  const status = STATUS_BY_CODE[code];
+  const status = HTTP_STATUS_BY_CODE[code];
   // Details are text once they have passed between nodes, so they are text always.
   const texts = Object.entries(details).map(([name, value]) => [name, String(value)]);
   return {

@@ -11,14 +11,14 @@ import { search, withStates } from './search.js';
 
 const KEYS = {
   key: z.string().optional().describe('Only this key.'),
-  prefix: z.string().optional().describe('Keys that begin with this text, or lists with these members.'),
-  from: z.string().optional().describe('From this key on.'),
-  to: z.string().optional().describe('Up to this key, and without it.'),
+  prefix: z.string().optional().describe('Keys that begin with this text, or with these list items.'),
+  from: z.string().optional().describe('The first key of the range.'),
+  to: z.string().optional().describe('The end of the range. This key is not included.'),
   keyFormat: z
     .enum(['text', 'json'])
     .default('text')
-    .describe('`json` is for keys that are numbers or lists.'),
-  descending: z.boolean().default(false),
+    .describe('Use `json` for keys that are numbers or lists.'),
+  descending: z.boolean().default(false).describe('Start with the highest key.'),
   ...PAGE,
 };
 const states = z.boolean().default(false).describe('Include the states.');
@@ -35,7 +35,17 @@ function findCustomers(environment: HttpEnvironment): Operation {
     method: 'GET',
     path: '/v1/customers',
     summary: 'Find customers by an index, or list all',
-    parameters: { index: z.string().min(1).optional().describe('Such as `email`.'), ...KEYS, states },
+    rights:
+      '`--index` for the index, or `--read` for its aggregate without `--masked`. To list all: `--read customer` or `--operate`',
+    parameters: {
+      index: z
+        .string()
+        .min(1)
+        .optional()
+        .describe('The index to search, such as `email`. Omit it to list all customers.'),
+      ...KEYS,
+      states,
+    },
     answer: schemas.CustomerPage,
     async run({ index, states, ...keys }, { context }) {
       const page = await queries.find({ index, ...keysRequest(keys) }, context);
@@ -55,6 +65,7 @@ function searchCustomers(environment: HttpEnvironment): Operation {
     method: 'GET',
     path: '/v1/search',
     summary: 'Search the ids and all indexes at once',
+    rights: '`--read` or `--index`. The search covers only what the account may read',
     parameters: {
       q: z.string().min(1).max(LIMITS.keyBytesMax).describe('An id, a key, or the beginning of a key.'),
       states,
@@ -75,7 +86,8 @@ function readProjection({ queries }: HttpEnvironment): Operation {
     method: 'GET',
     path: '/v1/projections/{name}',
     summary: 'Read the totals of a projection',
-    parameters: { name: z.string().min(1), ...KEYS },
+    rights: '`--projection` for the projection, or `--read` for its aggregate without `--masked`',
+    parameters: { name: z.string().min(1).describe("The projection's name."), ...KEYS },
     answer: schemas.ProjectionPage,
     async run({ name, ...keys }, { context }) {
       const page = await queries.readProjection({ projection: name, ...keysRequest(keys) }, context);

@@ -10,17 +10,27 @@ import { aggregate } from './schemas.js';
 const PAGE_ITEMS_DEFAULT = 100;
 
 export const CUSTOMER = { id: z.string().min(1).describe("The customer's id.") };
-export const STREAM = { ...CUSTOMER, aggregate: aggregate.default('customer') };
+export const STREAM = {
+  ...CUSTOMER,
+  aggregate: aggregate.default('customer').describe('The aggregate of the stream.'),
+};
 export const PAGE = {
-  limit: z.int().min(1).max(LIMITS.pageItemsMax).default(PAGE_ITEMS_DEFAULT),
-  pageToken: z.string().optional().describe('The `nextPageToken` of the page before.'),
+  limit: z
+    .int()
+    .min(1)
+    .max(LIMITS.pageItemsMax)
+    .default(PAGE_ITEMS_DEFAULT)
+    .describe('Maximum number of items in the page.'),
+  pageToken: z.string().optional().describe('The `nextPageToken` of the previous page.'),
 };
 export const FRESHNESS = {
   consistency: z
     .enum(['linearizable', 'session', 'eventual'])
     .optional()
-    .describe('Default: `session` with a `sessionToken`, else `linearizable`.'),
-  sessionToken: z.string().optional().describe('Of an earlier answer.'),
+    .describe(
+      'How fresh the answer must be. Default: `session` if there is a `sessionToken`, otherwise `linearizable`.',
+    ),
+  sessionToken: z.string().optional().describe('The `sessionToken` of an earlier answer.'),
 };
 
 export function freshnessOf({

@@ -12,7 +12,10 @@ function named<Schema extends z.ZodType>(id: string, schema: Schema): Schema {
 export const count = z.int().min(0).meta({ format: 'int64' });
 export const time = z.string().meta({ format: 'date-time' });
 export const aggregate = z.string().min(1).max(LIMITS.aggregateTypeBytesMax);
-export const ttlMs = count.min(1).max(LIMITS.valueTtlMsMax).describe('Delete the value after this time.');
+export const ttlMs = count
+  .min(1)
+  .max(LIMITS.valueTtlMsMax)
+  .describe('Delete the value after this many milliseconds.');
 const UINT32_MAX = 2 ** 32 - 1;
 const listOf = <Item extends z.ZodType>(item: Item) => z.array(item).readonly();
 const names = listOf(z.string());
@@ -33,7 +36,7 @@ export const Problem = named(
     title: z.string(),
     status: z.int(),
     detail: z.string().describe('What was wrong, and what to do.'),
-    code: z.string().describe('For programs, such as `REVISION_CONFLICT`.'),
+    code: z.string().describe('The error code, such as `REVISION_CONFLICT`.'),
     retryable: z.boolean().describe('The same request may succeed later.'),
     retryAfterMs: z.number().optional(),
     details: z.record(z.string(), z.string()).optional(),
@@ -47,7 +50,11 @@ export const NewEvent = named(
     data: z.unknown().optional().describe('The model checks it. Default: `{}`.'),
     metadata: metadata.optional(),
     occurredAt: time.optional().describe('Default: now.'),
-    version: count.min(1).max(UINT32_MAX).optional().describe('Of the event type. Default: the newest.'),
+    version: count
+      .min(1)
+      .max(UINT32_MAX)
+      .optional()
+      .describe('The version of the event type. Default: the newest.'),
   }),
 );
 export const NewEvents = named('NewEvents', z.union([NewEvent, z.array(NewEvent)]));
@@ -74,7 +81,7 @@ export const EventPage = named(
   'EventPage',
   z.object({
     events: listOf(RecordedEvent),
-    lastRevision: count.optional().describe('Of the stream. Absent if it has no events.'),
+    lastRevision: count.optional().describe('The last revision of the stream. Absent if it has no events.'),
     nextPageToken,
   }),
 );
@@ -139,7 +146,9 @@ export const Write = named(
             name: z.string(),
             value: z.unknown().optional(),
             delete: z.boolean().optional(),
-            expectedVersion: count.optional().describe('0: the value must not exist.'),
+            expectedVersion: count
+              .optional()
+              .describe('The version that the value must have; 0 if it must not exist.'),
             ttlMs: ttlMs.optional(),
           })
           .refine(
@@ -155,7 +164,7 @@ export const Written = named(
   'Written',
   z.object({
     appends: listOf(z.object(revisions)),
-    valueVersion: count.describe('Of every value that was put.'),
+    valueVersion: count.describe('The new version of every value that was stored.'),
     repeated,
     sessionToken,
   }),
@@ -171,7 +180,7 @@ export const FoundCustomer = named(
     state: z
       .unknown()
       .optional()
-      .describe('With `states`. Absent if it cannot be read, or the page is full.'),
+      .describe('Only with `states`. Absent if the state cannot be read, or the page is full.'),
     revision: count.optional(),
     recordedAt: time.optional(),
   }),
@@ -204,7 +213,7 @@ export const FailedEvent = named(
     customerId: z.string(),
     aggregate: z.string(),
     revision: z.int(),
-    timer: z.string().optional().describe('Its name, if a timer failed.'),
+    timer: z.string().optional().describe('The name of the timer, if a timer failed.'),
     parked: z.boolean(),
     attempts: count,
     message: z.string(),
@@ -216,7 +225,7 @@ export const Consumer = named(
   z.object({
     name: z.string(),
     aggregates: names,
-    eventTypes: names.describe('Empty: all.'),
+    eventTypes: names.describe('An empty list means all types.'),
     imported: z.boolean().optional().describe('False if it leaves out imported events; otherwise absent.'),
     processes: count,
     appendsBehind: count,
@@ -246,7 +255,7 @@ export const Caller = named(
         consumers: names,
       })
       .optional(),
-    plane: z.enum(['data', 'control']).describe('Of this port.'),
+    plane: z.enum(['data', 'control']).describe('The kind of port that answered.'),
     ports: z
       .object({ client: count, control: count, controlHttp: count.optional() })
       .describe('Other ports of this node.'),
@@ -269,7 +278,7 @@ export const Member = named(
   'Member',
   z.object({
     nodeId: z.string(),
-    address: z.string().describe('For gRPC clients.'),
+    address: z.string().describe('The address for gRPC clients.'),
     zone: z.string(),
     status: z.string().describe('`active`, `draining`, `dead` or `removed`.'),
     health: z.string().describe('`alive`, `suspect`, `failed`, `left` or `unknown`.'),
@@ -305,7 +314,7 @@ export const Cluster = named(
     lastBackup: z
       .object({ id: z.string(), location: z.string(), takenAtMs: count, ageMs: count })
       .optional()
-      .describe('The last good backup. Absent: none was recorded.'),
+      .describe('The last successful backup. Absent if none was recorded.'),
   }),
 );
 export const Split = named('Split', z.object({ child: count, atHash: count }));
@@ -320,7 +329,7 @@ export const Durations = named(
 export const Load = named(
   'Load',
   z.object({
-    atMs: z.number().describe('On a clock that starts with the process, like the counts.'),
+    atMs: z.number().describe('Time since the process started. The counts start then too.'),
     appends: Durations,
     lookups: Durations,
   }),

@@ -24,7 +24,7 @@ import { invalid } from './request-input.js';
 import { CUSTOMER, FRESHNESS, freshnessOf } from './request-parts.js';
 import * as schemas from './schemas.js';
 
-const VALUE = { ...CUSTOMER, name: z.string().min(1) };
+const VALUE = { ...CUSTOMER, name: z.string().min(1).describe("The value's name.") };
 const VALUE_PATH = '/v1/customers/{id}/values/{name}';
 
 /** State without history, and writes that change it together with streams. */
@@ -38,6 +38,7 @@ function listValues({ store }: HttpEnvironment): Operation {
     method: 'GET',
     path: '/v1/customers/{id}/values',
     summary: "List the names of a customer's values",
+    rights: '`--read customer` without `--masked`, or `--value` for the values to list',
     parameters: { ...CUSTOMER, ...FRESHNESS },
     answer: schemas.ValueList,
     isLookup: true,
@@ -61,6 +62,7 @@ function getValue({ store }: HttpEnvironment): Operation {
     method: 'GET',
     path: VALUE_PATH,
     summary: 'Get a value',
+    rights: '`--read customer` without `--masked`, or `--value` for this value',
     parameters: { ...VALUE, ...FRESHNESS },
     answer: schemas.AnyJson,
     etag: 'The version of the value.',
@@ -93,7 +95,8 @@ function putValue(environment: HttpEnvironment): Operation {
     id: 'putValue',
     method: 'PUT',
     path: VALUE_PATH,
-    summary: 'Put a value',
+    summary: 'Store a value',
+    rights: '`--append customer`',
     parameters: { ...VALUE, ttlMs: schemas.ttlMs.optional() },
     headers: CHANGE_HEADERS,
     body: schemas.AnyJson,
@@ -115,6 +118,7 @@ function deleteValue(environment: HttpEnvironment): Operation {
     method: 'DELETE',
     path: VALUE_PATH,
     summary: 'Delete a value',
+    rights: '`--append customer`',
     parameters: VALUE,
     headers: CHANGE_HEADERS,
     answer: schemas.Written,
@@ -138,6 +142,7 @@ function writeCustomer(environment: HttpEnvironment): Operation {
     method: 'POST',
     path: '/v1/customers/{id}/writes',
     summary: 'Change several streams and values of a customer atomically',
+    rights: '`--append` for each aggregate, and `--append customer` for values',
     parameters: CUSTOMER,
     headers: IDEMPOTENCY_HEADER,
     body: schemas.Write,

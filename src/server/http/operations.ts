@@ -1,0 +1,23 @@
+import { clusterOperations } from './cluster-operations.js';
+import { consumerOperations } from './consumer-operations.js';
+import { customerOperations } from './customer-operations.js';
+import type { HttpEnvironment } from './environment.js';
+import { feedOperation } from './feed.js';
+import { nodeOperations } from './node-operations.js';
+import type { Operation } from './operation.js';
+import { queryOperations } from './query-operations.js';
+import { valueOperations } from './value-operations.js';
+
+/** The operations of one HTTP port, by their OpenAPI tag. */
+export function operationsOf(environment: HttpEnvironment): Record<string, Operation[]> {
+  const { control } = environment;
+  return {
+    customers: customerOperations(environment),
+    values: valueOperations(environment),
+    queries: queryOperations(environment),
+    feed: [feedOperation(environment)],
+    consumers: consumerOperations(environment),
+    node: nodeOperations(environment),
+    cluster: control === undefined ? [] : clusterOperations(environment, control),
+  };
+}
