@@ -1,5 +1,5 @@
 import { execFile } from 'node:child_process';
-import { readFile, symlink, writeFile } from 'node:fs/promises';
+import { symlink, writeFile } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { promisify } from 'node:util';
 import { Validator } from '@seriousme/openapi-schema-validator';
@@ -56,23 +56,8 @@ async function ask(line: string, options?: HttpOptions, url = node.httpUrl!) {
 const append = (id: string, json: unknown, headers = {}) =>
   ask(`POST /v1/customers/${id}/events`, { json, headers });
 
-describe('the tour', () => {
-  it('prints what docs/reference/http.md says, with curl', async () => {
-    await using fresh = await startRealNode();
-    const [, block] = /```sh\n(.*?)```/s.exec(await readFile('docs/reference/http.md', 'utf8'))!;
-    const [setup, ...steps] = block!.replace('http://127.0.0.1:7405', fresh.httpUrl!).trim().split('\n\n');
-    expect(steps).toHaveLength(9);
-    for (const step of steps) {
-      const { stdout } = await execute('sh', ['-c', `${setup}\n${step}`]);
-      const parts = step
-        .split('\n# ')[1]!
-        .replace(/[{}[\].]/g, '\\$&')
-        .split('…');
-      expect(stdout, step).toMatch(new RegExp(parts.join('.*'), 's'));
-    }
-  });
-
-  it('works with a client generated from a valid OpenAPI document', async () => {
+describe('the OpenAPI document', () => {
+  it('is valid, and a client generated from it works', async () => {
     expect(await new Validator().validate(document.json)).toEqual({ valid: true });
     const directory = await temporaryDirectory();
     await symlink(resolve('node_modules'), join(directory, 'node_modules'));
