@@ -29,7 +29,7 @@ export function fromPlainText(text: string): string {
   const convert = (prose: string) =>
     prose
       .replace(/[<*]/g, '\\$&')
-      .replace(/(?<![\w-])(--[a-z][a-z-]*|[A-Z][A-Z0-9]*(?:_[A-Z0-9]+)+)/g, '`$1`')
+      .replace(/(?<![\w-])(--[a-z][a-z-]*|\$?[A-Z][A-Z0-9]*(?:_[A-Z0-9]+)+|(?<=env: )[A-Z]+)/g, '`$1`')
       .replace(/\bdocs\/((?:reference|guides)\/)([\w-]+)\.md\b/g, (_, directory: string, name: string) => {
         const target = directory === 'reference/' ? name : `../${directory}${name}`;
         return `[${name.replaceAll('-', ' ')}](${target}.md)`;
@@ -38,4 +38,13 @@ export function fromPlainText(text: string): string {
     .split(/(`[^`]*`)/)
     .map((part, at) => (at % 2 === 0 ? convert(part) : part))
     .join('');
+}
+
+/** Links to a heading, by GitHub's rules for anchors. */
+export function linkTo(text: string, heading: string, page = ''): string {
+  const anchor = heading
+    .toLowerCase()
+    .replace(/[^\w -]/g, '')
+    .replaceAll(' ', '-');
+  return `[${text}](${page}#${anchor})`;
 }

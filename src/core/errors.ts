@@ -1,9 +1,9 @@
 import { withoutTokens } from '../lib/token-text.js';
 
 /**
- * Everything that can go wrong, as a closed set: `code → retryable`. Retryable means that the very same
+ * The closed set of error codes: `code → retryable`. Retryable means that the same
  * request may succeed later (an append with the same append id is never applied twice).
- * What each one means and what to do is in docs/reference/errors.md.
+ * docs/reference/errors.md explains each code and what to do about it.
  */
 export const ERROR_CODES = {
   // The request is wrong; repeating it is pointless.
@@ -14,7 +14,7 @@ export const ERROR_CODES = {
   INVALID_EVENT: false,
   INVALID_CHECKPOINT: false,
   INVALID_SESSION_TOKEN: false,
-  // The answer is no.
+  // The request is valid, but refused.
   UNAUTHENTICATED: false,
   PERMISSION_DENIED: false,
   REVISION_CONFLICT: false,
@@ -24,7 +24,7 @@ export const ERROR_CODES = {
   FOLD_FAILED: false,
   MODEL_OUTDATED: false,
   STAGE_FAILED: false,
-  // Not now.
+  // Temporary failures.
   STAGE_UNAVAILABLE: true,
   RESOURCE_EXHAUSTED: true,
   UNAVAILABLE: true,
@@ -33,7 +33,7 @@ export const ERROR_CODES = {
   STORAGE_FULL: true,
   DEADLINE_EXCEEDED: true,
   CANCELLED: false,
-  // The store is hurt; a person has to look.
+  // The store is damaged and needs an operator.
   STORAGE_DAMAGED: false,
   STORAGE_FAILED: false,
   // Starting and configuring.

@@ -17,12 +17,12 @@ export const LIMITS = {
   restoredAtATimeMax: 256,
   /**
    * Appends never get this far, and the revisions that follow must stay exact numbers.
-   * @limit import Highest revision in an imported export. The line is refused.
+   * @limit grpc Highest revision in a `Restore` request. The history is refused.
    */
   restoredRevisionMax: 2 ** 48,
   /**
    * All later values of the partition get higher versions, and these must stay exact numbers.
-   * @limit import Highest version of a value in an imported export. The line is refused.
+   * @limit grpc Highest version of a value in a `Restore` request. The history is refused.
    */
   restoredVersionMax: 2 ** 48,
   /** The end of the year 9999. An event may have occurred any time before that, and the difference is stored. */

@@ -57,7 +57,7 @@ const SLACK_EVENTS_MIN = 16;
 const CUTS_WAITING_MAX = 1000;
 /**
  * Streams are truncated in rounds, because erasing their events may rewrite all files of the partition.
- * @limit model Delay before a stream that exceeds `retain` is truncated. The next round truncates it.
+ * @limit model Time between truncation rounds for `retain`. A stream that grows too long waits for the next round.
  */
 const CUT_INTERVAL_MS = 3_600_000;
 /** Then the node looks after other things. */

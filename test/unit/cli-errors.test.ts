@@ -1,4 +1,3 @@
-import { readFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -11,7 +10,6 @@ import { startRealNode } from '../support/real-node.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 
 const CODES = Object.keys(ERROR_CODES) as ErrorCode[];
-const CLI_DOCS = readFileSync(join(import.meta.dirname, '..', '..', 'docs', 'reference', 'cli.md'), 'utf8');
 
 describe('exit codes', () => {
   it.each(CODES)('%s has one that is not 0, and a hint or none on purpose', (code) => {
@@ -22,14 +20,6 @@ describe('exit codes', () => {
 
   it('that are one number mean one thing', () => {
     expect(new Set(Object.values(EXIT)).size).toBe(Object.keys(EXIT_MEANINGS).length);
-  });
-
-  it.each(Object.entries(EXIT))('%s is in docs/reference/cli.md', (name, code) => {
-    expect(CLI_DOCS).toContain(`| ${code} | ${EXIT_MEANINGS[name as keyof typeof EXIT]} |`);
-  });
-
-  it.each(CODES)('%s is in the table of docs/reference/cli.md, at its exit code', (code) => {
-    expect(CLI_DOCS).toMatch(new RegExp(`^\\| ${exitCodeOf(code)} \\|.*\`${code}\``, 'm'));
   });
 });
 

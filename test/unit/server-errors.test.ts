@@ -1,5 +1,3 @@
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { Metadata, status } from '@grpc/grpc-js';
 import { describe, expect, it } from 'vitest';
 import { CODE_BY_STATUS, errorFromStatus } from '../../src/client/error-mapping.js';
@@ -32,16 +30,6 @@ describe.each(CODES)('%s', (code) => {
     const isRetriedBlindly = [status.UNAVAILABLE, status.RESOURCE_EXHAUSTED].includes(STATUS_BY_CODE[code]);
     // A closed node is away, and another call may reach it again.
     if (isRetriedBlindly && code !== 'CLOSED') expect(ERROR_CODES[code]).toBe(true);
-  });
-
-  it('is documented with its status', () => {
-    const errorsDocument = readFileSync(
-      join(import.meta.dirname, '..', '..', 'docs', 'reference', 'errors.md'),
-      'utf8',
-    );
-    expect(errorsDocument).toContain(`\n| \`${code}\` | `);
-    const row = new RegExp(`^\\| ${status[STATUS_BY_CODE[code]]} \\|.*\`${code}\``, 'm');
-    expect(errorsDocument).toMatch(row);
   });
 });
 
