@@ -1,7 +1,7 @@
 import { defineConfig } from 'vitest/config';
 
 /** Tests of single parts. They need Node.js alone, and a file takes a few seconds at most. */
-const QUICK = ['test/{unit,property,conformance}/**/!(*.slow).test.ts', 'test/docs/{links,words}.test.ts'];
+const QUICK = ['test/{unit,property,conformance}/**/!(*.slow).test.ts'];
 
 /** They wait for nothing and no clock judges them, so CI runs them at low priority beside the other steps. */
 const SIMULATED = ['test/sim/**/!(*.slow).test.ts'];
