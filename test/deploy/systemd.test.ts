@@ -1,0 +1,191 @@
+// Installs the units as the guide says, and runs their commands as systemd would. Their sandbox is not applied: strace
+// records what the commands do, and the test compares that with what the sandbox allows.
+import { execFileSync } from 'node:child_process';
+import { appendFileSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { EXIT } from '../../src/cli/exit-codes.js';
+import { CONFIG_OPTIONS } from '../../src/config.js';
+import { codeBlocks } from '../docs/markdown.js';
+import { hasNamespaces } from '../support/network-namespaces.js';
+import { hasProgram } from '../support/not-tested.js';
+import { finished } from '../support/ringfold-process.js';
+import { SystemdHost } from './systemd-host.js';
+
+const UNITS = '/etc/systemd/system';
+/** systemd-analyze rates a service from 0 to 100; one without any sandbox has 96. */
+const EXPOSURE_MAX = 20;
+const MODEL = `import { defineAggregate } from 'ringfold/model';
+import { z } from 'zod';
+const events = { visited: { schema: z.object({}), fold: (count: number) => count + 1 } };
+export default defineAggregate({ type: 'visits', stateVersion: 1, initial: 0, events });`;
+
+const canRun = hasProgram('systemd-analyze') && hasProgram('strace') && hasNamespaces();
+
+describe.skipIf(!canRun)('the systemd units', () => {
+  it('pass the checks of systemd-analyze', async () => {
+    const host = await install();
+    // It only warns of a setting that it does not know.
+    const { stdout, stderr } = await host.run(`systemd-analyze verify ${UNITS}/ringfold*`);
+    expect(stdout + stderr).toBe('');
+    for (const name of ['ringfold', 'ringfold-backup'])
+      await host.run(
+        `systemd-analyze security --offline=true --threshold=${EXPOSURE_MAX} ${UNITS}/${name}.service`,
+      );
+    await host.run(
+      'systemctl --root=/ is-enabled ringfold; systemctl --root=/ is-enabled ringfold-backup.timer',
+    );
+    for (const name of ['ringfold', 'backup'])
+      expect(statSync(host.path(`/etc/ringfold/${name}.env`))).toMatchObject({ uid: 0, mode: 0o100600 });
+  });
+
+  it('allow all that a node does from start to stop, and all that a backup does', async () => {
+    const host = await install();
+    writeFileSync(host.path('/etc/ringfold/model.ts'), MODEL);
+    appendFileSync(
+      host.path('/etc/ringfold/ringfold.env'),
+      `RINGFOLD_LISTEN=0.0.0.0:7400
+      RINGFOLD_ADVERTISE=localhost
+      RINGFOLD_GOSSIP_KEY=${Buffer.alloc(32, 7).toString('base64')}
+      RINGFOLD_MODEL=/etc/ringfold/model.ts
+      RINGFOLD_READ_LOG=/var/log/ringfold/reads.jsonl`,
+    );
+    const node = await startService(host, 'ringfold');
+    await node.printed('Ringfold is ready');
+    await host.run(`ringfold append ada tagged '{"tag":"new"}'; ringfold get ada`);
+    const { stdout: token } = await host.run('ringfold access grant backup --operate');
+    appendFileSync(host.path('/etc/ringfold/backup.env'), `RINGFOLD_TOKEN=${token}`);
+
+    const backup = await startService(host, 'ringfold-backup');
+    expect(await backup.ended).toMatchObject({ exitCode: 0, stdout: expect.stringMatching(/^1 event/) });
+    node.stop();
+    expect(await node.ended).toMatchObject({ exitCode: 0 });
+
+    for (const { settings, trace } of [node, backup]) {
+      const [used, allowed] = [usedIn(trace()), allowedBy(settings)];
+      expect(used.calls).toContain('execve');
+      expect(used.calls.filter((call) => !allowed.calls.has(call))).toEqual([]);
+      expect(used.families).toContain('AF_INET');
+      expect(used.families.filter((family) => !allowed.families.includes(family))).toEqual([]);
+      expect(used.paths.some((path) => path.startsWith('/var/lib/'))).toBe(true);
+      const isWritable = (path: string) =>
+        allowed.paths.some((parent) => `${path}/`.startsWith(`${parent}/`));
+      expect(used.paths.filter((path) => !isWritable(path))).toEqual([]);
+      expect(settings.MemoryDenyWriteExecute).toBeUndefined();
+    }
+  });
+});
+
+describe('the files of the node', () => {
+  const read = (name: string) => readFileSync(`deploy/systemd/${name}`, 'utf8');
+
+  it('prevent a restart after a wrong configuration and after a removal', () => {
+    const { RestartPreventExitStatus } = settingsIn(read('ringfold.service'));
+    expect(RestartPreventExitStatus).toEqual([`${EXIT.invalid} ${EXIT.removed}`]);
+  });
+
+  it('suggest only options that exist', () => {
+    const suggested = read('ringfold.env').match(/RINGFOLD_\w+/g)!;
+    expect(CONFIG_OPTIONS.map(({ environment }) => environment)).toEqual(expect.arrayContaining(suggested));
+  });
+});
+
+async function install(): Promise<SystemdHost> {
+  const host = await SystemdHost.open();
+  const script = codeBlocks('docs/guides/systemd.md').map(({ text }) => text);
+  // With --root, systemctl enables a unit without a running systemd.
+  await host.run(script.join('').replaceAll('systemctl enable --now', 'systemctl --root=/ enable'));
+  return host;
+}
+
+/** The values of each `NAME=VALUE` in a unit or an environment file. */
+type Settings = Partial<Record<string, string[]>>;
+
+function settingsIn(text: string): Settings {
+  const settings: Settings = {};
+  for (const [, name, value] of text.matchAll(/^ *(\w+)=(.*)$/gm))
+    settings[name!] = [...(settings[name!] ?? []), value!];
+  return settings;
+}
+
+const directoriesOf = ({ StateDirectory = [], LogsDirectory = [] }: Settings) => [
+  ...StateDirectory.map((name) => `/var/lib/${name}`),
+  ...LogsDirectory.map((name) => `/var/log/${name}`),
+];
+
+/** Runs the `ExecStart` of a service under strace, with its user, directories and environment. */
+async function startService(host: SystemdHost, name: string) {
+  const read = (path: string) => readFileSync(host.path(path), 'utf8');
+  const settings = settingsIn(read(`${UNITS}/${name}.service`));
+  const variables = settingsIn(
+    [...(settings.Environment ?? []), ...settings.EnvironmentFile!.map(read)].join('\n'),
+  );
+  const environment = Object.fromEntries(
+    Object.entries(variables).map(([key, values]) => [key, values!.at(-1)!]),
+  );
+  const command = settings
+    .ExecStart![0]!.split(' ')
+    .map((word) => word.replace(/\$\{(\w+)\}/, (_, key) => environment[key]!));
+  const user = settings.User![0]!;
+  await host.run(`install -d -o ${user} -m 700 ${directoriesOf(settings).join(' ')}`);
+
+  const traceFile = `/run/${name}.trace`;
+  const strace = ['strace', '--follow-forks', '--decode-fds=path', '--quiet=all', '--output', traceFile];
+  const child = host.spawn([...strace, '--user', user, ...command], environment);
+  const ended = finished(child);
+  let output = '';
+  child.stdout!.on('data', (chunk) => {
+    output += chunk;
+  });
+  return {
+    settings,
+    ended,
+    trace: () => read(traceFile),
+    printed: (text: string) =>
+      Promise.race([
+        expect.poll(() => output, { timeout: 120_000 }).toContain(text),
+        ended.then(({ stderr }) => expect(output, stderr).toContain(text)),
+      ]),
+    /** Each line of the trace begins with a process id. */
+    stop: () => process.kill(Number.parseInt(read(traceFile), 10), 'SIGTERM'),
+  };
+}
+
+const CHANGES_FILES =
+  /^(creat|mkdir|rmdir|unlink|rename|link|symlink|truncate|f?chmod|[fl]?chown|utime|mknod)/;
+
+function usedIn(trace: string) {
+  const calls = new Set<string>();
+  const families = new Set<string>();
+  const paths = new Set<string>();
+  for (const [, call, args] of trace.matchAll(/^\d+ +(\w+)\((.*)$/gm) as Iterable<[string, string, string]>) {
+    calls.add(call);
+    if (call === 'socket') families.add(args.split(',')[0]!);
+    const writes = call.startsWith('open') ? /O_WRONLY|O_RDWR|O_CREAT/.test(args) : CHANGES_FILES.test(call);
+    // A relative path follows the descriptor of its directory: 5</var/lib>, "name".
+    if (writes)
+      for (const [, directory = '/', path] of args.matchAll(/(?:<([^>]*)>, )?"([^"]*)"/g))
+        paths.add(resolve(directory, path!));
+  }
+  return { calls: [...calls], families: [...families], paths: [...paths] };
+}
+
+function allowedBy(settings: Settings) {
+  const calls = new Set<string>();
+  for (const filter of settings.SystemCallFilter!)
+    for (const call of filter.replace('~', '').split(' ').flatMap(callsOf))
+      if (filter.startsWith('~')) calls.delete(call);
+      else calls.add(call);
+  return {
+    calls,
+    families: settings.RestrictAddressFamilies![0]!.split(' '),
+    paths: [...directoriesOf(settings), '/dev/null', ...(settings.PrivateTmp?.[0] === 'yes' ? ['/tmp'] : [])],
+  };
+}
+
+/** Expands a group such as `@system-service`, as the installed systemd defines it. */
+function callsOf(name: string): string[] {
+  if (!name.startsWith('@')) return [name];
+  const listing = execFileSync('systemd-analyze', ['syscall-filter', name], { encoding: 'utf8' });
+  return [...listing.matchAll(/^ +([@\w-]+)$/gm)].flatMap(([, member]) => callsOf(member!));
+}
