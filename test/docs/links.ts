@@ -53,8 +53,8 @@ export function deadMentions(tree: Tree, file: string): string[] {
   return [...text.matchAll(MENTION)]
     .filter(([, heading, before = '', mentioned, anchor = '']) => {
       const path = mentioned!.replace(/[./]+$/, '');
-      // Other sites have a docs directory, and so do the tests.
-      if (before.includes('//') || before.endsWith('test/') || path.endsWith('.js')) return false;
+      // Other sites have a docs directory, and so do the tests and the scripts.
+      if (before.includes('//') || /(?:test|scripts)\/$/.test(before) || /\.[jt]s$/.test(path)) return false;
       // A decision may be named by its number alone.
       if (/\/decisions\/\d{4}$/.test(path))
         return ![...tree.keys()].some((other) => other.startsWith(`${path}-`));

@@ -24,7 +24,8 @@ describe.runIf(hasNamespaces())('the runner of pages', () => {
     ));
 
   it.each<[string, Block[], RegExp]>([
-    ['a command fails', [['sh', 'true\nls missing\ntrue']], /a\.md:2: .*No such file.*page:3: exit code 2/s],
+    ['a command fails', [['sh', 'true\nls missing\ntrue']], /a\.md:3: .*No such file.*page:3: exit code 2/s],
+    ['the start of a list fails', [['sh', 'false &&\n  true\ntrue']], /a\.md:2: a command failed/],
     ['a pipeline fails', [['console', '$ false | cat']], /a\.md:2: a command failed/],
     ['the output differs', [['console', '$ echo a\na\n$ echo b\nc']], /a\.md:4: the output differs/],
     ['a command should fail', [['console fails', '$ true']], /should fail/],

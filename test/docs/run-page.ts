@@ -14,7 +14,7 @@ import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { type CodeBlock, ROOT } from './markdown.js';
 import { type Outcome, PageShell, quoted } from './page-shell.js';
-import { exchangesOf, matchesShown } from './transcript.js';
+import { commandsOf, exchangesOf, matchesShown } from './transcript.js';
 import { typeErrors } from './type-check.js';
 
 const DECLARES_CLIENT = /\b(?:const|let|using) client\b|^import .*\bclient\b.* from/m;
@@ -55,7 +55,9 @@ class PageRun {
     if (form === `${language} file`) return this.writeFile(block);
     switch (form) {
       case 'sh':
-        return this.expectSuccess(line, text, await this.shell.run(text, line));
+        for (const { command, line } of commandsOf(block))
+          this.expectSuccess(line, command, await this.shell.run(command, line));
+        return;
       case 'sh background until':
       case 'sh background name until': {
         const name = attributes.name ?? `line-${line}`;

@@ -30,6 +30,17 @@ export function exchangesOf({ text, line }: CodeBlock): Exchange[] {
   return exchanges;
 }
 
+/** Splits an `sh` block into commands. Within a script, bash would ignore a failure on the left of `&&`. */
+export function commandsOf({ text, line }: CodeBlock): Omit<Exchange, 'shown'>[] {
+  const commands: Omit<Exchange, 'shown'>[] = [];
+  for (const [index, content] of text.trimEnd().split('\n').entries()) {
+    const last = commands.at(-1);
+    if (last !== undefined && isIncomplete(last.command)) last.command += `\n${content}`;
+    else commands.push({ command: content, line: line + index });
+  }
+  return commands;
+}
+
 function isIncomplete(command: string): boolean {
   return command.endsWith('\\') || spawnSync('bash', ['-n', '-c', command]).stderr.length > 0;
 }
