@@ -1,6 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { EXIT } from '../../src/cli/exit-codes.js';
 import { RingfoldError } from '../../src/core/errors.js';
+import { FEATURE_LEVEL } from '../../src/core/feature-levels.js';
 import { run } from '../support/command-line.js';
 import { FakeMembers } from '../support/fake-members.js';
 import { nodeIdOf } from '../support/made-up-cluster.js';
@@ -17,6 +18,9 @@ function halfWay(): FakeMembers {
   }));
 }
 
+/** These nodes know level 2, which is less than the command knows. */
+const OUTDATED_NOTE = expect.stringContaining(`does not know feature level ${FEATURE_LEVEL}`);
+
 const methods = ({ admin }: FakeMembers) => admin.calls.map(({ method, request }) => [method, request]);
 
 describe('ringfold upgrade', () => {
@@ -24,16 +28,25 @@ describe('ringfold upgrade', () => {
     const members = upgradable();
     const result = await run(['upgrade'], { adminAt: members.at });
     expect(result).toMatchObject({
-      ...{ exitCode: EXIT.ok, stderr: '' },
+      ...{ exitCode: EXIT.ok, stderr: OUTDATED_NOTE },
       stdout: 'The cluster uses feature level 2. Older versions cannot open its data.\n',
     });
     expect(members.cluster.featureLevel).toBe(2);
   });
 
+  it('adds no note if the nodes run the version of the command', async () => {
+    const members = upgradable().change(({ members }) => ({
+      members: members.map((member) => ({ ...member, featureLevelMax: FEATURE_LEVEL })),
+    }));
+    members.admin.featureLevelMax = FEATURE_LEVEL;
+    expect(await run(['upgrade'], { adminAt: members.at })).toMatchObject({ exitCode: EXIT.ok, stderr: '' });
+    expect(members.cluster.featureLevel).toBe(FEATURE_LEVEL);
+  });
+
   it('with --check changes nothing', async () => {
     const members = upgradable();
     const result = await run(['upgrade', '--check'], { adminAt: members.at });
-    expect(result).toMatchObject({ exitCode: EXIT.ok, stderr: '' });
+    expect(result).toMatchObject({ exitCode: EXIT.ok, stderr: OUTDATED_NOTE });
     expect(result.stdout).toContain('All nodes are ready for feature level 2; the cluster uses 1.');
     expect(methods(members)).toEqual([['upgrade', { checkOnly: true }]]);
     expect(members.cluster.featureLevel).toBe(1);

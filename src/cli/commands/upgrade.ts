@@ -1,6 +1,7 @@
 import type { Command } from 'commander';
 import type { AdminClient, UpgradeOptions, UpgradeView } from '../../client/admin-types.js';
 import { RingfoldError } from '../../core/errors.js';
+import { FEATURE_LEVEL } from '../../core/feature-levels.js';
 import { counted, printable } from '../../lib/printable.js';
 import { addControlOption, type ControlOptions, withAdmin } from '../control-session.js';
 import { EXIT, type ExitCode } from '../exit-codes.js';
@@ -43,7 +44,14 @@ async function upgrade(
 ): Promise<ExitCode> {
   const view = await ask(admin, { ...session.callOptions, checkOnly: check });
   await session.out.line(session.settings.json ? upgradeJson(view) : upgradeText(session, view, check));
-  return view.inTheWay.length > 0 ? EXIT.degraded : EXIT.ok;
+  if (view.inTheWay.length > 0) return EXIT.degraded;
+  // A node compares the others with its own version, so an outdated one finds nothing to do.
+  if (view.featureLevelMax < FEATURE_LEVEL && !session.settings.json)
+    await session.notes.prose(
+      `The node at --control does not know feature level ${FEATURE_LEVEL}. ` +
+        'To reach that level, install this version on every node and run the command again.',
+    );
+  return EXIT.ok;
 }
 
 async function ask(admin: AdminClient, options: UpgradeOptions): Promise<UpgradeView> {
