@@ -133,7 +133,7 @@ function outcomeOf(aggregate: Aggregate, result: Result): Outcome<unknown> {
     'this test checks nothing: call then(), thenHas() or thenRefused() right after when()',
   );
   let isChecked = false;
-  // Test runners report this unhandled rejection, so a forgotten assertion cannot pass.
+  // This unhandled rejection fails a test that forgets its assertion.
   // The empty step lets an `await` of the outcome go first, which reports the same error.
   void Promise.resolve()
     .then()
