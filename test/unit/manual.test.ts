@@ -7,6 +7,7 @@ const TEXT_FILE =
 /** They name pages that do not exist, on purpose. */
 const CHECKERS = [
   'test/unit/manual.test.ts',
+  'test/unit/reference-regions.test.ts',
   'test/docs/links.ts',
   'test/docs/run-page.ts',
   'test/docs/run-page.test.ts',
