@@ -51,6 +51,7 @@ export class RunningPod {
     for (const path of ['bin', 'lib', 'lib64']) symlinkSync(`usr/${path}`, join(setup.root, path));
     symlinkSync('/ringfold/dist/main.js', join(setup.root, 'opt/ringfold'));
     writeFileSync(join(setup.root, 'etc/nsswitch.conf'), 'hosts: files\n');
+    writeFileSync(join(setup.root, 'etc/passwd'), 'node:x:1000:1000::/home/node:/bin/bash\n');
   }
 
   get isRunning(): boolean {
