@@ -14,8 +14,8 @@ describe('a generated region of the reference', () => {
   });
 
   it('keeps help text from being read as markup', () => {
-    expect(fromPlainText("--read '*' or <name>, as in `a <b>`; see docs/guides/a-b.md")).toBe(
-      "`--read` '\\*' or \\<name>, as in `a <b>`; see [a b](../guides/a-b.md)",
+    expect(fromPlainText("--read '*' or <name>, as in `a <b>`; see docs/guides/use-http.md")).toBe(
+      "`--read` '\\*' or \\<name>, as in `a <b>`; see [use http](../guides/use-http.md)",
     );
     expect(table(['option'], [['`<name|file>`']])).toContain('| `<name\\|file>` |');
   });

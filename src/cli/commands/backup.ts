@@ -31,11 +31,11 @@ export function addBackupCommand(program: Command, parts: ProgramParts): void {
     .option('--since <directory>', 'back up only what is new since this backup')
     .option(
       '--every <duration>',
-      'keep running, and make a backup below the directory in this interval',
+      'keep running, and add a backup to the directory at this interval',
       parseEvery,
     )
     .option('--once', 'do one round of --every and exit, for cron jobs')
-    .option('--keep <duration>', 'with --every or --once: delete older backups', parseInterval)
+    .option('--keep <duration>', 'with --every or --once: delete backups older than this', parseInterval)
     .option(
       '--scrub-after <duration>',
       'with --every or --once: erase customers from the backups this long after their removal',
@@ -78,8 +78,8 @@ AWS_PROFILE. AWS_ENDPOINT_URL names a server other than AWS.
 
 If a directory is named like a command, write ./list.
 
-The cluster serves requests all the time. A backup that continues another one
-needs it for a restore. See docs/guides/back-up-and-restore.md.`;
+The cluster keeps serving requests. Restoring an incremental backup also needs
+the earlier ones. See docs/guides/back-up-and-restore.md.`;
 
 function parseInterval(text: string): number {
   const durationMs = parseDurationMs(text);

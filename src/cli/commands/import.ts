@@ -90,5 +90,5 @@ The built-in mappings for WooCommerce, Stripe and HubSpot read times without a
 zone as UTC, unless you set --time-zone.
 
 Without --keep-going, the import stops at the first bad line.
-For all formats, see docs/reference/import.md.
+For all formats, see docs/reference/import-formats.md.
 Exit code 1: some lines were skipped.`;
