@@ -11,15 +11,15 @@ const LONG_TIMEOUT_MS = 1_200_000;
 export default defineConfig({
   test: {
     projects: [
-      { extends: true, test: { name: 'quick', include: QUICK } },
+      // Quick tests share a worker's modules, because most would take longer to load than to run. The others get a
+      // process each, so that a socket or timer which one file leaves behind cannot disturb the next.
+      { extends: true, test: { name: 'quick', include: QUICK, isolate: false } },
       {
         extends: true,
         test: { name: 'slow', include: ['test/**/*.test.ts'], exclude: [...QUICK, ...SIMULATED] },
       },
       { extends: true, test: { name: 'simulated', include: SIMULATED, testTimeout: LONG_TIMEOUT_MS } },
     ],
-    // A worker loads and optimises the modules once for all its files. Most files would take longer to load than to run.
-    isolate: false,
     // With RINGFOLD_THOROUGH=1 tests with chance in them try many more times.
     // Only what hangs should meet it: how fast tests run is the benchmarks' business.
     testTimeout: process.env.RINGFOLD_THOROUGH === '1' ? LONG_TIMEOUT_MS : 240_000,
