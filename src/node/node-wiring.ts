@@ -246,6 +246,8 @@ export class NodeWiring {
       ...{ clock, logger },
       ownNodeId: identity.nodeId,
       nodeIds: () => [identity.nodeId, ...this.seat.otherMembers()],
+      leaderIds: () =>
+        this.local.map.inOrder.map((number) => this.groups.table.leaderNodeId(groupOf(number))),
       level: this.level,
       isMember: () => this.record !== undefined,
       hasAccounts: () => this.gate.accounts.length > 0,

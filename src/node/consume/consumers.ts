@@ -27,6 +27,8 @@ export interface ConsumersOptions {
   ownNodeId: string;
   /** All members, this node among them. */
   nodeIds: () => readonly string[];
+  /** The last known leader of each partition; undefined where none is known. */
+  leaderIds: () => readonly (string | undefined)[];
   clock: Clock;
   logger: Logger;
   level: Pick<ClusterLevel, 'known' | 'confirmRefusal'>;
@@ -105,7 +107,8 @@ export class Consumers implements EventConsumers {
   async listConsumers(request: ListConsumersRequest, context: CallContext): Promise<readonly ConsumerView[]> {
     const { nodeId } = request;
     if (nodeId === undefined) {
-      const views = await this.askAll('listConsumers', request, context);
+      // People decide by an inventory whether to forget a consumer.
+      const views = await this.askAll('listConsumers', request, context, request.withInventory === true);
       return mergeViews(views.flat(), request.limit);
     }
     if (this.isElsewhere({ nodeId })) return await this.pass(nodeId, 'listConsumers', request, context);
@@ -119,13 +122,16 @@ export class Consumers implements EventConsumers {
   async changeConsumer(request: ChangeConsumerRequest, context: CallContext): Promise<number> {
     const { nodeId, consumer, action, customerId } = request;
     if (nodeId === undefined) {
-      const known = await this.listConsumers({ nodeId, consumer, limit: 1 }, context);
+      // Nothing may be forgotten by halves, so a missing leader stops the call before it changes anything.
+      const isForget = action === 'forget';
+      const views = await this.askAll('listConsumers', { nodeId, consumer, limit: 1 }, context, isForget);
+      const known = mergeViews(views.flat(), 1);
       if (known.length === 0)
         throw new RingfoldError('INVALID_ARGUMENT', `there is no consumer '${consumer}'`, {
           details: { consumer },
         });
-      if (action === 'forget') checkUnused(consumer, known[0]!.sessions);
-      const counts = await this.askAll('changeConsumer', request, context);
+      if (isForget) checkUnused(consumer, known[0]!.sessions);
+      const counts = await this.askAll('changeConsumer', request, context, isForget);
       return counts.reduce((sum, count) => sum + count, 0);
     }
     if (this.isElsewhere({ nodeId })) return await this.pass(nodeId, 'changeConsumer', request, context);
@@ -246,20 +252,26 @@ export class Consumers implements EventConsumers {
     return nodeId !== '' && nodeId !== this.options.ownNodeId;
   }
 
+  /**
+   * Leaves out nodes that do not answer, because others soon lead their partitions.
+   * @param needsAllPartitions fails instead if such a node may still lead one
+   */
   private async askAll<Name extends 'listConsumers' | 'changeConsumer'>(
     name: Name,
     request: Parameters<Consumers[Name]>[0],
     context: CallContext,
+    needsAllPartitions: boolean,
   ): Promise<Awaited<ReturnType<Consumers[Name]>>[]> {
     const ask = this[name] as (request: unknown, context: CallContext) => ReturnType<Consumers[Name]>;
-    const asked = this.options.nodeIds().map((nodeId) => ask.call(this, { ...request, nodeId }, context));
+    const nodeIds = this.options.nodeIds();
+    // Read before the calls: a successor may answer before it takes over.
+    const leaderIds = new Set(needsAllPartitions ? this.options.leaderIds() : []);
+    const asked = nodeIds.map((nodeId) => ask.call(this, { ...request, nodeId }, context));
     const answers = await Promise.allSettled(asked);
-    // What a node led that does not answer is led by others soon; but nothing may be forgotten by halves.
-    const isToBeWhole = 'action' in request && request.action === 'forget';
-    return answers.flatMap((answer) => {
+    return answers.flatMap((answer, at) => {
       if (answer.status === 'fulfilled') return [answer.value];
       const error = RingfoldError.from(answer.reason);
-      if (isToBeWhole || !error.retryable) throw error;
+      if (!error.retryable || leaderIds.has(nodeIds[at]) || leaderIds.has(undefined)) throw error;
       return [];
     });
   }
