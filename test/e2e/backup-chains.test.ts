@@ -279,6 +279,23 @@ describe('ringfold backup --once', () => {
     await expectRestorable(third!);
   });
 
+  it('makes a full backup if --keep finds damage in the chain that it has just continued', async () => {
+    await aChain(9);
+    const [first] = await aChain(2, 1);
+    // The check before a backup misses this damage, as it may in a chain that is too large to read whole.
+    const { create } = diskStore;
+    let damage: Promise<void> | undefined;
+    vi.spyOn(diskStore, 'create').mockImplementation(async (file) => {
+      if (file.endsWith(PART)) damage ??= flipByte(join(first, PART));
+      await damage;
+      return await create(file);
+    });
+    const result = await runOn(shop, ['backup', repository, '--once', '--keep', '7d']);
+    expect(result.stderr).toContain('cannot be restored');
+    expect(result.exitCode).toBe(0);
+    await expectRestorable((await backupsIn(repository)).at(-1)!);
+  });
+
   it('fails if it has made no backup', async () => {
     vi.spyOn(DirectoryTarget, 'create').mockRejectedValue(
       new RingfoldError('STORAGE_FULL', 'the disk is full'),

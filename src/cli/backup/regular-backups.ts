@@ -123,6 +123,11 @@ class Schedule {
     this.#previous = made;
     if (previous !== undefined) await this.#reportOtherCluster(previous, made);
     await this.#reportingFailure('old backups stay', () => this.#cleanUp(made, lock));
+    // `--every` starts a new chain in its next round. The next `--once` would not know of the damage.
+    if (everyMs === 0 && this.#unrestorable.has(made.manifest.id)) {
+      await this.#note('making a full backup, because the chain is damaged');
+      await this.#backUp(undefined);
+    }
     return startedAtMs + everyMs;
   }
 
