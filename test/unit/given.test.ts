@@ -99,6 +99,14 @@ describe('thenRefused', () => {
     expect(() => given(cart).when(none).thenRefused('sku')).toThrow(/another reason than "sku": .*count/);
   });
 
+  it('refuses a reason that is neither a text nor a pattern, which would match any message', () => {
+    const check = () =>
+      given(cart)
+        .when(none)
+        .thenRefused({ code: 'UNKNOWN_EVENT' } as never);
+    expect(check).toThrow('thenRefused() takes a text or a regular expression');
+  });
+
   it('does not take a bad history, a failing fold or a mistake in the test for a refusal', () => {
     expect(thrownBy(() => given(cart, [none]).when(tea).thenRefused()).code).toBe('INVALID_EVENT');
     const failing = folding(() => JSON.parse('{'));

@@ -165,6 +165,9 @@ function outcomeOf(aggregate: Aggregate, result: Result): Outcome<unknown> {
     },
     thenRefused(reason = '') {
       isChecked = true;
+      // `search` would turn any other object into a pattern that matches every message.
+      if (typeof reason !== 'string' && typeof reason?.exec !== 'function')
+        throw misuse('thenRefused() takes a text or a regular expression');
       if (!('refusal' in result))
         throw failure(`'${aggregate.type}' accepted the append instead of refusing it`);
       const { message } = result.refusal;
