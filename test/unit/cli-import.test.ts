@@ -1,6 +1,8 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
+import { progressNote } from '../../src/cli/import/import-summary.js';
+import { ImportTally } from '../../src/cli/import/import-tally.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import { run } from '../support/command-line.js';
 import { FakeClient } from '../support/fake-client.js';
@@ -42,10 +44,16 @@ describe('ringfold import', () => {
     const path = join(directory, 'rows.txt');
     await writeFile(path, ' 00004 0001 19970101  2   29.33\r\n 00004 0001 19970118  2   29.73\r\n');
     const { stdout, client } = await run(['import', path]);
-    expect(stdout).toMatch(/^2 lines, 2 events imported, \d\.\d s, [\d,]+ events\/s\nMapping /);
+    expect(stdout).toMatch(/^2 lines, 2 events imported, \d\.\d s, [\d,]+ events?\/s\nMapping /);
     expect(client.log[1]).toMatchObject({ customerId: 'cdnow-0001', occurredAt: new Date('1997-01-18') });
     const again = await run(['import', path], { client });
     expect(again.stdout).toMatch(/^2 lines, 0 events imported, 2 events already stored, /);
+  });
+
+  it('writes a rate of one event in the singular', () => {
+    const tally = new ImportTally(false);
+    vi.spyOn(tally, 'eventsPerSecond', 'get').mockReturnValue(1.2);
+    expect(progressNote(tally)).toBe('0 events  1 event/s');
   });
 
   it('keeps the order of each customer over many batches, with several under way', async () => {

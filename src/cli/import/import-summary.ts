@@ -75,5 +75,5 @@ export async function writeReports(session: Session, fileName: string, tally: Im
 }
 
 function rate(tally: ImportTally): string {
-  return `${Math.round(tally.eventsPerSecond).toLocaleString('en-US')} events/s`;
+  return `${counted(Math.round(tally.eventsPerSecond), 'event')}/s`;
 }
