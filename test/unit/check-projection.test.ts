@@ -60,6 +60,16 @@ it('takes the time of an event as a client does, or in milliseconds', () => {
   ]);
 });
 
+it('takes any data that the schema accepts, even if it is not JSON', () => {
+  const visits = defineAggregate({
+    ...{ type: 'visits', stateVersion: 1, initial: 0 },
+    events: { seen: { schema: z.coerce.string().default('never'), fold: (state) => state + 1 } },
+  });
+  const events = [undefined, new Date(0)].map((data) => ({ type: 'seen', data }));
+  const counts = define({ from: { aggregate: visits }, key: () => 'all', add: (total: number) => total + 1 });
+  expect(checkProjection(counts, events)).toEqual([{ key: 'all', value: 2 }]);
+});
+
 let calls = 0;
 it.each<[string, object, string]>([
   [

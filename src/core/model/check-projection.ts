@@ -7,14 +7,7 @@ import type { Key, ProjectedEvent, Projection } from './derived.js';
 import { isSameJson } from './json-value.js';
 import { compareKeys } from './ordered-key.js';
 import { projectedEvent } from './projected-event.js';
-import {
-  occurredAtMsOf,
-  SimulatedStream,
-  TEST_CUSTOMER_ID,
-  type TestEvent,
-  testTimeMs,
-  throughJson,
-} from './simulated-stream.js';
+import { occurredAtMsOf, TEST_CUSTOMER_ID, type TestEvent, testTimeMs } from './simulated-stream.js';
 
 /** An event that a projection counts in a test. */
 export interface GivenEvent extends TestEvent {
@@ -73,18 +66,22 @@ interface CountedByKey {
 
 /** Checked as an append would check them, and with the state of their customer after each. */
 function projectedEvents(aggregate: Aggregate, events: readonly GivenEvent[]): Numbered[] {
-  const customers = new Map<string, { stream: SimulatedStream; state: unknown }>();
-  return events.map((event, at) => {
-    const { customerId = TEST_CUSTOMER_ID, occurredAtMs = occurredAtMsOf(event, `events[${at}]`) } = event;
-    const { stream, state: before } = customers.get(customerId) ?? {
-      stream: new SimulatedStream(aggregate, customerId),
+  const customers = new Map<string, { state: unknown; revision: number }>();
+  return events.map(({ customerId = TEST_CUSTOMER_ID, metadata = {}, ...given }, at) => {
+    const givenMs = given.occurredAtMs ?? occurredAtMsOf(given, `events[${at}]`);
+    const occurredAtMs = givenMs ?? testTimeMs(at);
+    const { state: before, revision } = customers.get(customerId) ?? {
       state: aggregate.initial,
+      revision: 0,
     };
-    const revision = stream.length;
-    stream.append(event, { occurredAtMs, recordedAtMs: occurredAtMs ?? testTimeMs(at) }, `events[${at}]`);
-    const state = throughJson(aggregate.fold(before, stream.read(revision)));
-    customers.set(customerId, { stream, state });
-    return { at, event: projectedEvent(aggregate, stream.read(revision), () => state) };
+    const checked = aggregate.check(given.type, given.version, given.data);
+    const event = {
+      ...{ type: given.type, ...checked, metadata, customerId, revision },
+      ...{ occurredAtMs, isTimeGiven: givenMs !== undefined, recordedAtMs: occurredAtMs },
+    };
+    const state = aggregate.fold(before, event);
+    customers.set(customerId, { state, revision: revision + 1 });
+    return { at, event: projectedEvent(aggregate, event, () => state) };
   });
 }
 
