@@ -2,7 +2,8 @@ name: Release
 
 on:
   push:
-    tags: ['v*']
+    # A prerelease such as v1.0.0-rc.1 must not become `latest`, so it does not match.
+    tags: ['v[0-9]+.[0-9]+.[0-9]+']
 
 permissions: {}
 

@@ -293,7 +293,7 @@ describe('one customer', () => {
     );
     await client.remove('ana');
     const back = await runOn(node, ['restore', at('one'), '--customer', 'ana']);
-    expect(back.stderr).toContain('take these events for new ones');
+    expect(back.stderr).toContain('treat these events as new');
     expect(back.stdout).toBe(
       'ana: 2 events restored, under new revisions, 0 already there; 1 value restored, 0 already there\n',
     );

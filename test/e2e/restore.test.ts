@@ -199,7 +199,7 @@ describe('--until', () => {
         step.kind === 'check' ? take() : Promise.reject(new RingfoldError('CANCELLED', 'killed')),
     });
     expect(stderr).toMatch(
-      /Values cannot be turned back.*which is after --until.*Removals are not turned back/,
+      /Values cannot be turned back.*which is after --until.*--until does not undo removals/,
     );
   });
 

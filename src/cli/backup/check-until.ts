@@ -55,7 +55,7 @@ export function untilNotes(chain: readonly Backup[], untilMs: number): string[] 
     );
   if (has(({ removals }) => removals))
     notes.push(
-      'Removals are not turned back: what the backup knows as removed stays removed, even if that was after --until.',
+      '--until does not undo removals: removed customers stay removed, even if you removed them after that time.',
     );
   return notes;
 }

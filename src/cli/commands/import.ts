@@ -86,7 +86,7 @@ Events with the same "key", and orders with the same id, are the same event.
 Other events are compared by content: identical lines in two files are the same
 event, unless --source differs.
 
-The built-in mappings for WooCommerce, Stripe and HubSpot read times without a
+The ready mappings for WooCommerce, Stripe and HubSpot read times without a
 zone as UTC, unless you set --time-zone.
 
 Without --keep-going, the import stops at the first bad line.

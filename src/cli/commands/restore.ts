@@ -115,7 +115,7 @@ async function restoreOne(
     await notes.prose(`${printable(removal.text)} This restore has brought that data back.`);
   await out.line(settings.json ? JSON.stringify({ customerId, ...totals }) : customerText(name, totals));
   if (totals.movedEvents > 0 && !settings.json)
-    await notes.prose('Consumers, subscribers and projections take these events for new ones.');
+    await notes.prose('Consumers, subscribers and projections treat these events as new.');
   return EXIT.ok;
 }
 
