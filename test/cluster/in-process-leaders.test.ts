@@ -75,6 +75,11 @@ describe('a node is not ready while stopping another one would cost the majority
     await using cluster = await MemoryCluster.start({ nodes: 3, settings });
     const leader = cluster.leaderOf(0)!;
     const late = cluster.running.find((member) => member !== leader)!;
+    // The leader promotes a replica before that replica hears of it.
+    await waitUntil(
+      () => late.node.groups.replicas.get(groupOf(0))?.log?.raft.isVoter === true,
+      'the node votes',
+    );
     await cluster.stop(late);
     for (let order = 0; order < 100; order++) {
       const append = anAppend('ada', [anOrder(`o${order}`)], { appendId: appendIdOf(order + 1) });
