@@ -314,6 +314,19 @@ describe('a node', () => {
     }
   });
 
+  it('reports how many partitions its cluster has, and that each has a leader', async () => {
+    await using node = await startRealNode({
+      partitions: 3,
+      ephemeral: false,
+      dataDir: await temporaryDirectory(),
+    });
+    const counts = async () => {
+      const text = await (await fetch(`http://${node.metricsAddress}/metrics`)).text();
+      return ['ringfold_partitions', 'ringfold_leaderless_partitions'].map((name) => sampleOf(text, name));
+    };
+    await expect.poll(counts, { timeout: 5000 }).toEqual([3, 0]);
+  });
+
   it('is not ready while it stops', async () => {
     const node = await startRealNode();
     // It is given a moment to say something.
