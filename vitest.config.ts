@@ -30,7 +30,7 @@ export default defineConfig({
     // `npm run coverage`: what stands for the promises (docs/internals/correctness.md).
     coverage: {
       provider: 'v8',
-      include: ['src/core/**', 'src/partition/**', 'src/node/**'],
+      include: ['src/core/**', 'src/partition/**', 'src/service/**', 'src/engines/**'],
       reporter: ['text', 'html', 'json-summary'],
     },
   },

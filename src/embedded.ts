@@ -29,6 +29,7 @@ import type { ClusterAdmin } from './core/cluster-admin.js';
 import type { CallContext, CustomerStore } from './core/customer-store.js';
 import type { RingfoldError } from './core/errors.js';
 import type { Model, Stage } from './core/model/index.js';
+import { type NodeParts, RingfoldNode } from './engines/raft/node.js';
 import {
   type HttpPorts,
   type HttpServices,
@@ -37,17 +38,16 @@ import {
   startHttpPorts,
 } from './http-ports.js';
 import { formatHostPort, isLoopback, parseHostPort, portAfter } from './lib/host-port.js';
-import { guardedServices } from './node/access/guarded-services.js';
-import { type NodeParts, RingfoldNode } from './node/node.js';
-import { NODE_METRIC_DEFINITIONS } from './node/node-metrics.js';
-import { MeteredCustomerStore } from './node/serve/metered-customer-store.js';
-import { routeUpdates } from './node/serve/route-updates.js';
 import type { Logger } from './ports/logger.js';
 import { startControlServer } from './server/control-server.js';
 import { type GrpcServer, startGrpcServer } from './server/grpc-server.js';
 import { refuseTaken } from './server/listen.js';
 import { MemoryBudget } from './server/memory-budget.js';
 import { type MetricsServer, startMetricsServer } from './server/metrics-server.js';
+import { guardedServices } from './service/access/guarded-services.js';
+import { MeteredCustomerStore } from './service/metered-customer-store.js';
+import { NODE_METRIC_DEFINITIONS } from './service/node-metrics.js';
+import { routeUpdates } from './service/routing/route-updates.js';
 import { SOFTWARE_VERSION } from './software-version.js';
 
 export type { Config } from './config.js';

@@ -17,9 +17,9 @@ import { systemClock } from './adapters/system-clock.js';
 import { systemRandom } from './adapters/system-random.js';
 import { RingfoldError } from './core/errors.js';
 import type { RecoverOptions, RecoveryReport } from './core/recovery-report.js';
-import { recoverStore } from './node/recovery/recover-store.js';
-import { ALL_ROWS } from './node/recovery/recovery.js';
-import { RecoveryLog } from './node/recovery/recovery-log.js';
+import { recoverStore } from './engines/raft/recovery/recover-store.js';
+import { ALL_ROWS } from './engines/raft/recovery/recovery.js';
+import { RecoveryLog } from './engines/raft/recovery/recovery-log.js';
 import type { Logger } from './ports/logger.js';
 
 export type { RecoveryReport } from './core/recovery-report.js';

@@ -1,7 +1,7 @@
 import { Option } from 'commander';
 import type { TlsOptions } from '../client/types.js';
 import { RingfoldError } from '../core/errors.js';
-import { readTextFile } from './input/text-file.js';
+import { readTextFile } from '../tools/input/text-file.js';
 
 /** Files in PEM. Undefined members were not named. */
 export interface TlsFiles {

@@ -3,9 +3,9 @@ import picocolors from 'picocolors';
 import { RingfoldError } from '../core/errors.js';
 import { printable, printableLines } from '../lib/printable.js';
 import { wrapWords } from '../lib/wrap-words.js';
+import { fileError } from '../tools/input/text-file.js';
 import { EXIT, exitCodeOf } from './exit-codes.js';
 import { hintOf } from './hints.js';
-import { fileError } from './input/text-file.js';
 import { columnsOf, type OutputStream, type Terminal } from './terminal.js';
 
 /** Messages stand beside `error:` and `hint:`. */

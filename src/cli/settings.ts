@@ -1,6 +1,6 @@
 import { type Command, Option } from 'commander';
+import { parseDeadline } from '../tools/input/arguments.js';
 import { type TlsFiles, tlsFilesOf, tlsOptions } from './client-tls.js';
-import { parseDeadline } from './input/arguments.js';
 import type { Terminal } from './terminal.js';
 
 /** The options that every command understands. */

@@ -1,7 +1,7 @@
+import { GrpcAdminClient } from './admin/grpc-admin-client.js';
 import type { AdminClient } from './admin-types.js';
-import { Connection } from './connection.js';
-import { GrpcAdminClient } from './grpc-admin-client.js';
-import { headersWith, targetOf } from './target.js';
+import { Connection } from './transport/connection.js';
+import { headersWith, targetOf } from './transport/target.js';
 import type { ConnectOptions } from './types.js';
 
 /** What a cluster has to agree on may take as long as the election of a leader, and more. */

@@ -1,8 +1,8 @@
-import { ClusterConnections } from './cluster-connections.js';
-import { NearCache } from './near-cache.js';
-import { NearCachedClient } from './near-cached-client.js';
+import { NearCache } from './cache/near-cache.js';
+import { NearCachedClient } from './cache/near-cached-client.js';
 import { RingfoldClient } from './ringfold-client.js';
-import { targetOf } from './target.js';
+import { ClusterConnections } from './transport/cluster-connections.js';
+import { targetOf } from './transport/target.js';
 import type { Client, ConnectOptions } from './types.js';
 
 const DEADLINE_MS_DEFAULT = 10_000;

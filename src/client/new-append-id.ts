@@ -1,5 +1,5 @@
 import { uuidText } from '../lib/uuid.js';
-import { appendIdBytes } from './append-request.js';
+import { appendIdBytes } from './calls/append-request.js';
 
 /** An append id of the kind that costs nodes least (UUID version 7), for callers that need it before they append. */
 export function newAppendId(): string {

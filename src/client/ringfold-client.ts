@@ -6,25 +6,29 @@ import type { Key } from '../core/model/derived.js';
 import type { Model } from '../core/model/model.js';
 import { checkCustomerId } from '../core/names.js';
 import { type AggregateClient, aggregateClient, aggregateOf } from './aggregate-client.js';
-import { appendMany } from './append-many.js';
-import { appendRequest } from './append-request.js';
-import { type CallBounds, callBounds } from './call-bounds.js';
-import { callRemoval } from './call-removal.js';
+import { appendMany } from './calls/append-many.js';
+import { appendRequest } from './calls/append-request.js';
+import { callRemoval } from './calls/call-removal.js';
+import { askClusterId, askFeatureLevel } from './calls/cluster-facts.js';
+import { QueryClient } from './calls/customer-queries.js';
+import { CustomerValues } from './calls/customer-values.js';
+import { explain } from './calls/explain.js';
+import { getMany } from './calls/get-many.js';
+import { readHistories, restoreHistories } from './calls/histories.js';
+import { getRequest, readRequest } from './calls/lookup-request.js';
+import { CALL_OPTIONS, prepareCall } from './calls/prepared-call.js';
+import { StreamReading } from './calls/read-events.js';
+import { removeRequest } from './calls/remove-request.js';
+import { appendResult, lookup } from './calls/results.js';
+import { ClientSession } from './calls/session.js';
+import { subscribeRequest } from './calls/subscribe-request.js';
+import { GrpcSubscription } from './calls/subscription.js';
+import { Turns } from './calls/turns.js';
+import { UPDATE_RETRIES_DEFAULT, update } from './calls/update.js';
 import { checkArray, checkedArguments, checkOptionNames, invalid, shown } from './check-arguments.js';
-import type { ClusterConnections, Route } from './cluster-connections.js';
-import { askClusterId, askFeatureLevel } from './cluster-facts.js';
+import { ConsumerControl } from './consume/consumer-control.js';
+import { EventConsumer } from './consume/event-consumer.js';
 import type { ConsumeOptions, Consumer, EventHandler } from './consume-types.js';
-import { ConsumerControl } from './consumer-control.js';
-import { QueryClient } from './customer-queries.js';
-import { CustomerValues } from './customer-values.js';
-import { EventConsumer } from './event-consumer.js';
-import { explain } from './explain.js';
-import { getMany } from './get-many.js';
-import { hedged } from './hedge.js';
-import { readHistories, restoreHistories } from './histories.js';
-import { getRequest, readRequest } from './lookup-request.js';
-import { callAt, exchangeWithOwner } from './owner-calls.js';
-import { CALL_OPTIONS, prepareCall } from './prepared-call.js';
 import type {
   FoundState,
   KeyRange,
@@ -35,14 +39,11 @@ import type {
   Pages,
   ProjectionClient,
 } from './query-types.js';
-import { StreamReading } from './read-events.js';
-import { removeRequest } from './remove-request.js';
-import { appendResult, lookup } from './results.js';
-import { withRetries } from './retry.js';
-import { ClientSession } from './session.js';
-import { subscribeRequest } from './subscribe-request.js';
-import { GrpcSubscription } from './subscription.js';
-import { Turns } from './turns.js';
+import { type CallBounds, callBounds } from './transport/call-bounds.js';
+import type { ClusterConnections, Route } from './transport/cluster-connections.js';
+import { hedged } from './transport/hedge.js';
+import { callAt, exchangeWithOwner } from './transport/owner-calls.js';
+import { withRetries } from './transport/retry.js';
 import type {
   AppendItem,
   AppendOptions,
@@ -73,7 +74,6 @@ import type {
   SubscriptionItem,
   UpdateOptions,
 } from './types.js';
-import { UPDATE_RETRIES_DEFAULT, update } from './update.js';
 import type { CustomerChanges, WriteOptions, WriteResult } from './value-types.js';
 
 const FRESHNESS_OPTIONS = ['consistency', 'sessionToken'];

@@ -1,11 +1,11 @@
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
-import { openBackup } from '../../src/cli/backup/repository.js';
-import { decodeHistories } from '../../src/client/encoded-histories.js';
+import { decodeHistories } from '../../src/client/calls/encoded-histories.js';
 import type { MarkedPosition } from '../../src/core/stream/history-marks.js';
-import { LocalMoments } from '../../src/node/backup/local-moments.js';
-import type { RingfoldNode } from '../../src/node/node.js';
+import type { RingfoldNode } from '../../src/engines/raft/node.js';
 import { streamOf } from '../../src/partition/backup/backup-rows.js';
+import { LocalMoments } from '../../src/service/backup/local-moments.js';
+import { openBackup } from '../../src/tools/backup/repository.js';
 import { collect } from '../support/collect.js';
 import { CrashStore } from '../support/crash-store.js';
 import { MemoryCluster } from '../support/memory-cluster.js';

@@ -1,11 +1,11 @@
 import { readdir, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { openBackup } from '../../src/cli/backup/repository.js';
 import type { BackupMoment, OpenPart } from '../../src/core/backup-admin.js';
 import type { TakeRequest } from '../../src/core/consumers.js';
-import type { RingfoldNode } from '../../src/node/node.js';
+import type { RingfoldNode } from '../../src/engines/raft/node.js';
 import { streamOf } from '../../src/partition/backup/backup-rows.js';
+import { openBackup } from '../../src/tools/backup/repository.js';
 import { collect } from '../support/collect.js';
 import { run } from '../support/command-line.js';
 import { MAIL, stayAtFeatureLevel } from '../support/consumed-node.js';

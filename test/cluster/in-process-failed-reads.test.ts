@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { MemoryStore } from '../../src/adapters/memory/memory-store.js';
-import { groupOf } from '../../src/node/partition-directory.js';
 import { StoreError } from '../../src/ports/key-value-store.js';
+import { groupOf } from '../../src/service/partition-directory.js';
 import { MemoryCluster, type MemoryNode } from '../support/memory-cluster.js';
 import { anyCall } from '../support/open-node.js';
 import { patiently } from '../support/patiently.js';

@@ -1,7 +1,7 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { RingfoldError } from '../../src/core/errors.js';
-import { groupOf } from '../../src/node/partition-directory.js';
-import { Snapshots } from '../../src/node/replica/snapshots.js';
+import { Snapshots } from '../../src/engines/raft/replica/snapshots.js';
+import { groupOf } from '../../src/service/partition-directory.js';
 import { CrashStore } from '../support/crash-store.js';
 import { MemoryCluster, type MemoryNode } from '../support/memory-cluster.js';
 import { anyCall } from '../support/open-node.js';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { customerHash } from '../../src/core/hash.js';
-import { groupOf } from '../../src/node/partition-directory.js';
-import { customerAddress } from '../../src/partition/keys.js';
+import { customerAddress } from '../../src/partition/rows/keys.js';
+import { groupOf } from '../../src/service/partition-directory.js';
 import { MemoryCluster, type MemoryNode } from '../support/memory-cluster.js';
 import { anyCall } from '../support/open-node.js';
 import { OrderWriter } from '../support/order-writer.js';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { CLUSTER_GROUP, groupOf } from '../../src/node/partition-directory.js';
-import type { SlotKeys } from '../../src/partition/keys.js';
+import type { SlotKeys } from '../../src/partition/rows/keys.js';
 import type { ByteRange } from '../../src/ports/key-value-store.js';
+import { CLUSTER_GROUP, groupOf } from '../../src/service/partition-directory.js';
 import { HurtStore } from '../support/hurt-store.js';
 import { MemoryCluster, type MemoryNode } from '../support/memory-cluster.js';
 import { OrderWriter } from '../support/order-writer.js';

@@ -1,8 +1,8 @@
 import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
 import { customerHash } from '../../src/core/hash.js';
-import type { NodeSettings } from '../../src/node/node.js';
-import { groupOf } from '../../src/node/partition-directory.js';
-import { PartitionSplitter } from '../../src/node/split/partition-splitter.js';
+import type { NodeSettings } from '../../src/engines/raft/node.js';
+import { PartitionSplitter } from '../../src/engines/raft/split/partition-splitter.js';
+import { groupOf } from '../../src/service/partition-directory.js';
 import { patchMethod } from '../sim/patch-method.js';
 import { MemoryCluster, type MemoryNode } from '../support/memory-cluster.js';
 import { anyCall } from '../support/open-node.js';

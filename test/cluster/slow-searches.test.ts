@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { expect, it, onTestFinished } from 'vitest';
 import { connect } from '../../src/client/index.js';
-import { KeyQueries } from '../../src/node/derive/key-queries.js';
+import { KeyQueries } from '../../src/service/queries/key-queries.js';
 import { patchMethod } from '../sim/patch-method.js';
 import { LocalCluster } from '../support/local-cluster.js';
 import { startRealNode } from '../support/real-node.js';

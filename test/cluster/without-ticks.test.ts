@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import type { NodeWiring } from '../../src/node/node-wiring.js';
+import type { NodeWiring } from '../../src/engines/raft/node-wiring.js';
 import { MemoryCluster } from '../support/memory-cluster.js';
 import { anyCall } from '../support/open-node.js';
 import { aGet, anAppend, anOrder } from '../support/store-requests.js';

@@ -1,14 +1,14 @@
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it, vi } from 'vitest';
-import { manifestText } from '../../src/cli/backup/manifest.js';
-import { openBackup } from '../../src/cli/backup/repository.js';
 import { connect, connectAdmin } from '../../src/client/index.js';
 import type { Client } from '../../src/client/types.js';
 import type { RestoreStep } from '../../src/core/backup-restore.js';
 import { defineAggregate, defineIndex, defineProjection, z } from '../../src/core/model/index.js';
 import { startNode } from '../../src/embedded.js';
 import { packRows, unpackRows } from '../../src/partition/backup/backup-rows.js';
+import { manifestText } from '../../src/tools/backup/manifest.js';
+import { openBackup } from '../../src/tools/backup/repository.js';
 import { run } from '../support/command-line.js';
 import { TestCluster } from '../support/restoring.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';

@@ -2,7 +2,7 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'v
 import { type Client, type ConsumeOptions, type Consumer, connect } from '../../src/client/index.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import type { RunningNode } from '../../src/embedded.js';
-import { ConsumerGroup } from '../../src/node/consume/consumer-group.js';
+import { ConsumerGroup } from '../../src/service/consumers/consumer-group.js';
 import { startRealNode } from '../support/real-node.js';
 
 let node: RunningNode;

@@ -7,7 +7,7 @@ import { sha256Digest } from '../../src/adapters/sha256-digest.js';
 import { connect } from '../../src/client/index.js';
 import { customer, sanitize } from '../../src/core/model/index.js';
 import type { StartNodeOptions } from '../../src/embedded.js';
-import { requestDigest } from '../../src/partition/prepare-append.js';
+import { requestDigest } from '../../src/partition/write/prepare-append.js';
 import { runAt, startRealNode } from '../support/real-node.js';
 import { anAppend, anEvent, aWrite } from '../support/store-requests.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';

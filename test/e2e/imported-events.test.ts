@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { expect, it, onTestFinished, vi } from 'vitest';
 import { connect, connectAdmin } from '../../src/client/index.js';
-import { Consumers } from '../../src/node/consume/consumers.js';
+import { Consumers } from '../../src/service/consumers/consumers.js';
 import { stayAtFeatureLevel } from '../support/consumed-node.js';
 import { connectFormat1Admin } from '../support/format-1-admin.js';
 import { runAt, startRealNode } from '../support/real-node.js';

@@ -3,7 +3,7 @@ import { systemClock } from '../../src/adapters/system-clock.js';
 import { connect } from '../../src/client/index.js';
 import { HASH_SPACE_SIZE } from '../../src/core/hash.js';
 import type { RouteUpdate } from '../../src/core/routes.js';
-import type { RingfoldNode } from '../../src/node/node.js';
+import type { RingfoldNode } from '../../src/engines/raft/node.js';
 import { type GrpcServer, startGrpcServer } from '../../src/server/grpc-server.js';
 import { openTestNode, silentLogger } from '../support/open-node.js';
 import { waitUntil } from '../support/wait-until.js';

@@ -1,13 +1,13 @@
 import { cp, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { AppendIds } from '../../src/cli/import/append-ids.js';
-import { jsonlParser } from '../../src/cli/import/jsonl.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import { type RunningNode, startNode } from '../../src/embedded.js';
 import { utf8Text } from '../../src/lib/bytes.js';
 import { Prng } from '../../src/lib/prng.js';
 import { type RecoveryReport, recover } from '../../src/recovery.js';
+import { AppendIds } from '../../src/tools/import/append-ids.js';
+import { jsonlParser } from '../../src/tools/import/jsonl.js';
 import { damageSomewhere } from '../support/leveldb-files.js';
 import { anyCall, silentLogger } from '../support/open-node.js';
 import { anAppend, anOrder, aRemove, eventsOf, stateOf } from '../support/store-requests.js';

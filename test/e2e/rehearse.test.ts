@@ -3,13 +3,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { loadModel } from '../../src/adapters/model-file.js';
-import type { ChangedState } from '../../src/cli/rehearse/rehearsal.js';
-import { generateShop } from '../../src/cli/shop/generate-shop.js';
 import { type Client, connect, type RecordedEvent } from '../../src/client/index.js';
 import { defineAggregate, type Model, z } from '../../src/core/model/index.js';
 import { valueAt } from '../../src/core/model/json-value.js';
 import { parsePath } from '../../src/core/model/path-text.js';
 import type { RunningNode } from '../../src/embedded.js';
+import { generateShop } from '../../src/tools/generate/generate-shop.js';
+import type { ChangedState } from '../../src/tools/rehearse/rehearsal.js';
 import { runAt, startRealNode } from '../support/real-node.js';
 
 const basket = defineAggregate({

@@ -4,8 +4,8 @@ import type { ConsumeOptions, Effects } from '../../src/client/consume-types.js'
 import type { Client } from '../../src/client/types.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import { defineAggregate, z } from '../../src/core/model/index.js';
-import { CustomerWrites } from '../../src/partition/customer-writes.js';
-import { Retention } from '../../src/partition/retention.js';
+import { Retention } from '../../src/partition/retention/retention.js';
+import { CustomerWrites } from '../../src/partition/write/customer-writes.js';
 import { collect } from '../support/collect.js';
 import { TestCluster } from '../support/restoring.js';
 import { waitUntil } from '../support/wait-until.js';

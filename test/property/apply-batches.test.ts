@@ -9,16 +9,16 @@ import { decodeLogEntry, encodeLogEntry } from '../../src/codec/log-entry.js';
 import { decodeCustomerRecord } from '../../src/codec/rows.js';
 import { customerHash } from '../../src/core/hash.js';
 import { decodeKey, encodeKey } from '../../src/core/model/ordered-key.js';
-import { cellOf, kindsWhere } from '../../src/core/row-kinds.js';
 import type { LogEntry, SetEntry } from '../../src/core/stream/log-entry.js';
 import { headOf } from '../../src/core/stream/records.js';
 import { timedUuid } from '../../src/lib/uuid.js';
-import { ByteBoundedCache } from '../../src/partition/byte-bounded-cache.js';
-import { CustomerRows } from '../../src/partition/customer-rows.js';
-import { DamageGuard } from '../../src/partition/damage-guard.js';
-import { FoldCache } from '../../src/partition/fold-cache.js';
-import { Interests } from '../../src/partition/interests.js';
-import { KeeperRows } from '../../src/partition/keepers/keeper-rows.js';
+import { FoldCache } from '../../src/partition/read/fold-cache.js';
+import { Interests } from '../../src/partition/read/interests.js';
+import { Restoration } from '../../src/partition/restore/restoration.js';
+import { ByteBoundedCache } from '../../src/partition/rows/byte-bounded-cache.js';
+import { CustomerRows } from '../../src/partition/rows/customer-rows.js';
+import { DamageGuard } from '../../src/partition/rows/damage-guard.js';
+import { KeeperRows } from '../../src/partition/rows/keeper-rows.js';
 import {
   customerDigest,
   kindAndSlotOf,
@@ -26,11 +26,11 @@ import {
   parseKeeperKey,
   ROW_KINDS,
   SlotKeys,
-} from '../../src/partition/keys.js';
-import type { Outcome } from '../../src/partition/outcome.js';
-import { Restoration } from '../../src/partition/restore/restoration.js';
+} from '../../src/partition/rows/keys.js';
+import { cellOf, kindsWhere } from '../../src/partition/rows/row-kinds.js';
 import { Splitting } from '../../src/partition/split/splitting.js';
-import { PartitionStateMachine } from '../../src/partition/state-machine.js';
+import type { Outcome } from '../../src/partition/write/outcome.js';
+import { PartitionStateMachine } from '../../src/partition/write/state-machine.js';
 import type { Row } from '../../src/ports/storage.js';
 import { drain } from '../support/rows.js';
 import { appendIdOf } from '../support/store-requests.js';

@@ -1,11 +1,11 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { generateShop } from '../../src/cli/shop/generate-shop.js';
 import type { FoldedEvent } from '../../src/core/model/aggregate.js';
 import { type EventsBehind, eventsBehind } from '../../src/core/model/events-behind.js';
 import { type Aggregate, customer, defineAggregate, z } from '../../src/core/model/index.js';
 import { PartialFold } from '../../src/core/model/partial-fold.js';
 import { Prng } from '../../src/lib/prng.js';
+import { generateShop } from '../../src/tools/generate/generate-shop.js';
 import { recorded } from '../support/given.js';
 
 type Path = readonly string[];

@@ -1,7 +1,7 @@
 import type { Client } from '@grpc/grpc-js';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { ExchangeStream } from '../../src/client/exchange-stream.js';
+import { ExchangeStream } from '../../src/client/transport/exchange-stream.js';
 import { CUSTOMER_STORE_SERVICE } from '../../src/codec/service.js';
 import type { CallContext, CustomerStore, GetRequest, GetResult } from '../../src/core/customer-store.js';
 import { RingfoldError } from '../../src/core/errors.js';

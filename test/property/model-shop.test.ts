@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { generateShop } from '../../src/cli/shop/generate-shop.js';
 import { customer } from '../../src/core/model/index.js';
+import { generateShop } from '../../src/tools/generate/generate-shop.js';
 
 describe('a shop of any seed', () => {
   it('has only events that the customer model takes, just as they are', () => {

@@ -3,7 +3,7 @@ import { customerHash } from '../../src/core/hash.js';
 import { customerModel, defineAggregate, z } from '../../src/core/model/index.js';
 import { utf8Text } from '../../src/lib/bytes.js';
 import { Prng } from '../../src/lib/prng.js';
-import { kindAndSlotOf, ROW_KINDS } from '../../src/partition/keys.js';
+import { kindAndSlotOf, ROW_KINDS } from '../../src/partition/rows/keys.js';
 import type { Row } from '../../src/ports/key-value-store.js';
 import { HurtStore } from '../support/hurt-store.js';
 import { moveReplica } from '../support/moved-replica.js';

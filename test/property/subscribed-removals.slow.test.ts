@@ -9,8 +9,8 @@ import type {
   SubscriptionStep,
 } from '../../src/core/customer-store.js';
 import { customerModel, defineAggregate, z } from '../../src/core/model/index.js';
+import type { RingfoldNode } from '../../src/engines/raft/node.js';
 import { Prng } from '../../src/lib/prng.js';
-import type { RingfoldNode } from '../../src/node/node.js';
 import { anyCall, openTestNode } from '../support/open-node.js';
 import { ShortPagesStore } from '../support/short-pages.js';
 import { anAppend, anEvent, aRemove, aSubscription } from '../support/store-requests.js';

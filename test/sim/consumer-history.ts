@@ -1,6 +1,6 @@
 import type { LogEntry } from '../../src/core/stream/log-entry.js';
-import { groupOf } from '../../src/node/partition-directory.js';
 import { consumerOf } from '../../src/partition/consumers/consumer-keepers.js';
+import { groupOf } from '../../src/service/partition-directory.js';
 
 /** An event that a handler has succeeded for, or a timer that was called. */
 export type Turn =

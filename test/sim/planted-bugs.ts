@@ -1,7 +1,7 @@
 import type { EncodedPayload } from '../../src/codec/peer-frame.js';
-import type { RaftOptions } from '../../src/core/raft/options.js';
-import type { Raft } from '../../src/core/raft/raft.js';
 import type { Ready } from '../../src/core/raft/types.js';
+import type { RaftOptions } from '../../src/engines/raft/consensus/options.js';
+import type { Raft } from '../../src/engines/raft/consensus/raft.js';
 import type { RowBatch } from '../../src/ports/storage.js';
 import { countOldTerms, type RaftInternals } from './raft-internals.js';
 import { raftSubject } from './raft-replica.js';

@@ -1,8 +1,8 @@
 import { customerHash } from '../../src/core/hash.js';
 import { equalKeyRanges, findKeyRange } from '../../src/core/key-range.js';
-import { RaftTiming } from '../../src/node/replica/raft-timing.js';
-import { FeedStep } from '../../src/partition/feed-step.js';
-import { Retention } from '../../src/partition/retention.js';
+import { RaftTiming } from '../../src/engines/raft/replica/raft-timing.js';
+import { FeedStep } from '../../src/partition/feed/feed-step.js';
+import { Retention } from '../../src/partition/retention/retention.js';
 import type { KeyValueStore } from '../../src/ports/key-value-store.js';
 import type { StoreImage } from '../support/sorted-store.js';
 import { foundCluster } from './founded-cluster.js';

@@ -1,4 +1,4 @@
-import { itemsOf } from '../../src/client/subscription-items.js';
+import { itemsOf } from '../../src/client/calls/subscription-items.js';
 import type { RemovalItem, SubscriptionItem } from '../../src/client/types.js';
 import { CUSTOMER_STORE_SERVICE } from '../../src/codec/service.js';
 import { RingfoldError } from '../../src/core/errors.js';

@@ -1,6 +1,6 @@
 import type { EncodedPayload } from '../../src/codec/peer-frame.js';
-import type { Raft } from '../../src/core/raft/raft.js';
 import type { ConfigurationChange } from '../../src/core/raft/types.js';
+import type { Raft } from '../../src/engines/raft/consensus/raft.js';
 
 /**
  * Learners are promoted once they have some of the log: until then they may not exist, and only learners are made when

@@ -1,6 +1,6 @@
 import { RingfoldError } from '../../src/core/errors.js';
-import type { Raft } from '../../src/core/raft/raft.js';
 import type { ReplicaId } from '../../src/core/raft/types.js';
+import type { Raft } from '../../src/engines/raft/consensus/raft.js';
 
 /** What a read asks of the core. */
 type ReadingRaft = Pick<Raft<unknown>, 'replicaId' | 'role' | 'term' | 'startRead' | 'isQuorum'>;

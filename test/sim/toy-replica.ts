@@ -1,7 +1,5 @@
 import type { EncodedPayload } from '../../src/codec/peer-frame.js';
 import { RingfoldError } from '../../src/core/errors.js';
-import type { RaftOptions } from '../../src/core/raft/options.js';
-import { Raft } from '../../src/core/raft/raft.js';
 import type {
   ConfigurationChange,
   Entry,
@@ -11,6 +9,8 @@ import type {
   ReplicaId,
   SnapshotMetadata,
 } from '../../src/core/raft/types.js';
+import type { RaftOptions } from '../../src/engines/raft/consensus/options.js';
+import { Raft } from '../../src/engines/raft/consensus/raft.js';
 import { utf8Bytes, utf8Text } from '../../src/lib/bytes.js';
 import type { Prng } from '../../src/lib/prng.js';
 import type { Clock } from '../../src/ports/clock.js';

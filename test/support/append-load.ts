@@ -1,6 +1,6 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import { hedged } from '../../src/client/hedge.js';
 import type { AppendResult, Client } from '../../src/client/index.js';
+import { hedged } from '../../src/client/transport/hedge.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import { customerHash } from '../../src/core/hash.js';
 import { equalKeyRanges, findKeyRange } from '../../src/core/key-range.js';

@@ -1,11 +1,11 @@
 import { expect } from 'vitest';
-import { join, list, nameOf, stopRequestsOn, writeText } from '../../src/cli/backup/files.js';
-import { isLockFile } from '../../src/cli/backup/lock.js';
-import { MANIFEST_FILE, manifestText } from '../../src/cli/backup/manifest.js';
-import { regularName } from '../../src/cli/backup/regular-name.js';
-import { openBackup, readRepository } from '../../src/cli/backup/repository.js';
 import { connectAdmin } from '../../src/client/index.js';
 import type { RunningNode } from '../../src/embedded.js';
+import { join, list, nameOf, stopRequestsOn, writeText } from '../../src/tools/backup/files.js';
+import { isLockFile } from '../../src/tools/backup/lock.js';
+import { MANIFEST_FILE, manifestText } from '../../src/tools/backup/manifest.js';
+import { regularName } from '../../src/tools/backup/regular-name.js';
+import { openBackup, readRepository } from '../../src/tools/backup/repository.js';
 import type { CommandLineOptions, CommandLineResult } from './command-line.js';
 import { runAt } from './real-node.js';
 import { waitUntil } from './wait-until.js';

@@ -1,6 +1,6 @@
 import { once } from 'node:events';
 import { isDeepStrictEqual } from 'node:util';
-import { recordedEvent } from '../../src/client/results.js';
+import { recordedEvent } from '../../src/client/calls/results.js';
 import type {
   AppendItem,
   AppendOptions,

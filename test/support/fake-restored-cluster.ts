@@ -7,9 +7,9 @@ import { PartitionMap } from '../../src/core/partition-map.js';
 import type { Cursor } from '../../src/core/stream/cursor.js';
 import { NO_BYTES } from '../../src/lib/bytes.js';
 import { stampRow } from '../../src/partition/backup/stamp-row.js';
-import { Feed } from '../../src/partition/feed.js';
-import { customerAddress, SlotKeys } from '../../src/partition/keys.js';
-import { Tail } from '../../src/partition/tail.js';
+import { Feed } from '../../src/partition/feed/feed.js';
+import { Tail } from '../../src/partition/feed/tail.js';
+import { customerAddress, SlotKeys } from '../../src/partition/rows/keys.js';
 import type { Storage } from '../../src/ports/storage.js';
 import { SortedStore } from './sorted-store.js';
 

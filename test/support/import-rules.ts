@@ -21,10 +21,20 @@ export const LAYER_RULES: Readonly<Record<string, LayerRule>> = {
   ports: { layers: ['core'], packages: [], builtins: false },
   codec: { layers: ['core', 'lib'], packages: ['protobufjs'], builtins: true },
   partition: { layers: ['core', 'ports', 'codec', 'lib'], packages: ['lru-cache'], builtins: true },
-  node: { layers: ['partition', 'core', 'ports', 'lib', 'codec'], packages: [], builtins: true },
+  api: { layers: ['codec', 'core', 'lib'], packages: [], builtins: false },
+  service: {
+    layers: ['engines', 'partition', 'api', 'ports', 'codec', 'core', 'lib'],
+    packages: [],
+    builtins: true,
+  },
+  engines: {
+    layers: ['service', 'partition', 'api', 'ports', 'codec', 'core', 'lib'],
+    packages: [],
+    builtins: true,
+  },
   adapters: { layers: ['ports', 'codec', 'core', 'lib'], packages: 'any and native', builtins: true },
   server: {
-    layers: ['node', 'codec', 'core', 'lib', 'ports'],
+    layers: ['service', 'api', 'codec', 'core', 'lib', 'ports'],
     packages: [
       '@grpc/grpc-js',
       '@grpc/proto-loader',
@@ -36,12 +46,16 @@ export const LAYER_RULES: Readonly<Record<string, LayerRule>> = {
     ],
     builtins: true,
   },
-  client: { layers: ['codec', 'core', 'lib'], packages: 'any', builtins: true },
-  cli: { layers: ['client', 'config.ts', 'core', 'lib'], packages: 'any', builtins: true },
+  client: { layers: ['api', 'codec', 'core', 'lib'], packages: 'any', builtins: true },
+  tools: { layers: ['cli', 'client', 'config.ts', 'core', 'lib'], packages: 'any', builtins: true },
+  cli: { layers: ['tools', 'client', 'config.ts', 'core', 'lib'], packages: 'any', builtins: true },
   'config.ts': { layers: ['config', 'lib', 'core/errors'], packages: ['zod'], builtins: true },
   // What config.ts is made of; nothing else imports it.
   config: { layers: ['lib'], packages: ['zod'], builtins: false },
 };
+
+/** The Raft algorithm is as pure as core, and has its rules. */
+const CONSENSUS = 'engines/raft/consensus/';
 
 /** They wire everything, so they may see everything in src, one another too. */
 export const COMPOSITION_ROOTS: readonly string[] = [
@@ -53,7 +67,7 @@ export const COMPOSITION_ROOTS: readonly string[] = [
 ];
 
 /** A backup holds rows, so the code that reads and writes backups knows their formats. */
-const ROW_FORMATS = /^(codec\/|partition\/(backup\/|keys\.ts$))/;
+const ROW_FORMATS = /^(codec\/|partition\/(backup\/|rows\/(keys|row-kinds)\.ts$))/;
 
 const NATIVE_PACKAGES = ['classic-level', '@node-rs/crc32'];
 
@@ -84,7 +98,8 @@ const FORBIDDEN_NAMES: Readonly<Record<string, { names: readonly string[]; rule:
     rule: 'core is pure; time, chance and the world are arguments',
   },
   partition: { names: TIME_AND_CHANCE, rule: 'partition takes time and chance from its ports' },
-  node: { names: TIME_AND_CHANCE, rule: 'node takes time and chance from its ports' },
+  service: { names: TIME_AND_CHANCE, rule: 'service takes time and chance from its ports' },
+  engines: { names: TIME_AND_CHANCE, rule: 'an engine takes time and chance from its ports' },
 };
 
 export interface SourceFile {
@@ -150,7 +165,7 @@ function targetOf(path: string, specifier: string): string {
 }
 
 function brokenByImport(path: string, { specifier, line }: FoundImport): string[] {
-  const layer = layerOf(path);
+  const layer = rulesOf(path);
   const complain = (rule: string) => [`src/${path}:${line} imports '${specifier}': ${rule}`];
   if (specifier.startsWith('.')) {
     const broken = brokenByTarget(path, layer, specifier, targetOf(path, specifier));
@@ -171,11 +186,12 @@ function brokenByTarget(path: string, layer: string, specifier: string, target: 
     return 'only src/codec imports generated code';
   }
   if (COMPOSITION_ROOTS.includes(layer) || targetLayer === layer) return undefined;
+  if (path.startsWith(CONSENSUS) && target.startsWith(CONSENSUS)) return undefined;
   if (COMPOSITION_ROOTS.includes(targetLayer)) return 'only a composition root imports another';
   const rule = LAYER_RULES[layer];
   if (rule === undefined)
     return `src/${path} belongs to no layer; give it one in test/support/import-rules.ts`;
-  if (path.startsWith('cli/backup/') && ROW_FORMATS.test(target)) return undefined;
+  if (path.startsWith('tools/backup/') && ROW_FORMATS.test(target)) return undefined;
   const allowed = rule.layers.some((name) => name === targetLayer || `${name}.ts` === target);
   return allowed ? undefined : `${layer} may import from ${listed(rule.layers)} only`;
 }
@@ -193,7 +209,7 @@ function brokenByPackage(layer: string, rule: LayerRule, specifier: string): str
 }
 
 function forbiddenNames(path: string, tokens: readonly Token[]): string[] {
-  const forbidden = FORBIDDEN_NAMES[layerOf(path)];
+  const forbidden = FORBIDDEN_NAMES[rulesOf(path)];
   if (forbidden === undefined) return [];
   return tokens.flatMap((token, at) => {
     // Of `a.b` both `a` and `a.b` are names; `b` is not, and neither is the key in `{ b: 1 }`.
@@ -205,7 +221,12 @@ function forbiddenNames(path: string, tokens: readonly Token[]): string[] {
   });
 }
 
-/** `core/raft/log.ts` → `core`; a file directly in src is a layer of its own. */
+/** The layer whose rules a file follows. */
+function rulesOf(path: string): string {
+  return path.startsWith(CONSENSUS) ? 'core' : layerOf(path);
+}
+
+/** `core/model/mask.ts` → `core`; a file directly in src is a layer of its own. */
 function layerOf(path: string): string {
   const slash = path.indexOf('/');
   return slash === -1 ? path : path.slice(0, slash);

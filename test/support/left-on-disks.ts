@@ -1,7 +1,7 @@
 import { readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { LevelDbStore } from '../../src/adapters/leveldb/leveldb-store.js';
-import { kindAndSlotOf, ROW_KINDS } from '../../src/partition/keys.js';
+import { kindAndSlotOf, ROW_KINDS } from '../../src/partition/rows/keys.js';
 import { findRemoved } from '../sim/checkers/removed-from-disk.js';
 import { copyOfDirectory } from './leveldb-files.js';
 import type { LocalCluster, LocalNode } from './local-cluster.js';

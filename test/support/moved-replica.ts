@@ -1,7 +1,7 @@
 import { storedValue } from '../../src/adapters/checked-storage/row-checksum.js';
 import { decodeReplicaPlace, encodeReplicaPlace, encodeSlots } from '../../src/codec/replica-rows.js';
-import { SLOT_KINDS } from '../../src/core/row-kinds.js';
-import { replicaKey, SLOTS_KEY, SlotKeys } from '../../src/partition/keys.js';
+import { replicaKey, SLOTS_KEY, SlotKeys } from '../../src/partition/rows/keys.js';
+import { SLOT_KINDS } from '../../src/partition/rows/row-kinds.js';
 import type { HurtStore } from './hurt-store.js';
 
 /**

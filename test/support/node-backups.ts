@@ -1,13 +1,13 @@
 import { expect } from 'vitest';
-import { mergedRows } from '../../src/cli/backup/merged-rows.js';
-import { openChain } from '../../src/cli/backup/repository.js';
-import { verifyBackup } from '../../src/cli/backup/verify-backup.js';
 import type { AdminClient } from '../../src/client/admin-types.js';
 import { CLUSTER_ADMIN_SERVICE } from '../../src/codec/cluster-admin-service.js';
 import type { BackupItem, OpenPart } from '../../src/core/backup-admin.js';
-import type { RingfoldNode } from '../../src/node/node.js';
+import type { RingfoldNode } from '../../src/engines/raft/node.js';
 import type { BackupRow } from '../../src/partition/backup/backup-rows.js';
 import { RowDigest, sumDigests } from '../../src/partition/backup/row-digest.js';
+import { mergedRows } from '../../src/tools/backup/merged-rows.js';
+import { openChain } from '../../src/tools/backup/repository.js';
+import { verifyBackup } from '../../src/tools/backup/verify-backup.js';
 import { type CommandLineResult, run } from './command-line.js';
 import { anyCall } from './open-node.js';
 

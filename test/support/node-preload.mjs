@@ -32,22 +32,24 @@ const CRASH_PLACES = {
     ]),
   ),
   'snapshot, half written': (reached) =>
-    patch(['node/replica/snapshot-installer.js', 'SnapshotInstaller'], 'write', { after: reached }),
+    patch(['engines/raft/replica/snapshot-installer.js', 'SnapshotInstaller'], 'write', { after: reached }),
   'snapshot, not switched on': (reached) => patch(REPLICATED_LOG, 'pause', { before: reached }),
 };
-const REPLICATED_LOG = ['node/replica/replicated-log.js', 'ReplicatedLog'];
+const REPLICATED_LOG = ['engines/raft/replica/replicated-log.js', 'ReplicatedLog'];
 
 const BUGS = {
   // A leader takes its own disk for a majority.
   'commits alone': () =>
-    patch(['core/raft/leadership.js', 'Leadership'], 'advanceCommit', {
+    patch(['engines/raft/consensus/leadership.js', 'Leadership'], 'advanceCommit', {
       after() {
         this.state.commitTo(this.state.log.durableIndex);
       },
     }),
   // What was removed looks as if it had never been there.
   'forgets removals': () =>
-    patch(['partition/customer-rows.js', 'CustomerRows'], 'latestTombstone', { result: () => undefined }),
+    patch(['partition/rows/customer-rows.js', 'CustomerRows'], 'latestTombstone', {
+      result: () => undefined,
+    }),
 };
 
 function isVote({ kind, isPreVote, isGranted }) {

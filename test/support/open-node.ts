@@ -8,7 +8,7 @@ import type { CallContext } from '../../src/core/customer-store.js';
 import type { RingfoldError } from '../../src/core/errors.js';
 import { customerModel } from '../../src/core/model/index.js';
 import type { Model } from '../../src/core/model/model.js';
-import { type NodeSettings, RingfoldNode } from '../../src/node/node.js';
+import { type NodeSettings, RingfoldNode } from '../../src/engines/raft/node.js';
 import type { Clock } from '../../src/ports/clock.js';
 import type { KeyValueStore } from '../../src/ports/key-value-store.js';
 import type { Logger } from '../../src/ports/logger.js';

@@ -1,5 +1,3 @@
-import type { RaftOptions } from '../../src/core/raft/options.js';
-import { Raft } from '../../src/core/raft/raft.js';
 import type {
   Configuration,
   Entry,
@@ -9,6 +7,8 @@ import type {
   Ready,
   SnapshotMetadata,
 } from '../../src/core/raft/types.js';
+import type { RaftOptions } from '../../src/engines/raft/consensus/options.js';
+import { Raft } from '../../src/engines/raft/consensus/raft.js';
 
 export type TestOptions = Omit<RaftOptions<string>, 'replicaId' | 'persisted'>;
 

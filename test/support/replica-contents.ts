@@ -1,8 +1,8 @@
 import { createHash } from 'node:crypto';
 import { openDataDirectory } from '../../src/adapters/data-directory/open-data-directory.js';
 import { decodeReplicaPlace } from '../../src/codec/replica-rows.js';
-import { packRows, SNAPSHOT_KINDS } from '../../src/node/replica/snapshot-rows.js';
-import { groupOfReplicaKey, REPLICA_KEYS, type RowKind, SlotKeys } from '../../src/partition/keys.js';
+import { packRows, SNAPSHOT_KINDS } from '../../src/engines/raft/replica/snapshot-rows.js';
+import { groupOfReplicaKey, REPLICA_KEYS, type RowKind, SlotKeys } from '../../src/partition/rows/keys.js';
 import type { ByteRange, Row, Storage } from '../../src/ports/storage.js';
 import type { LocalNode } from './local-cluster.js';
 

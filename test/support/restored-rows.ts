@@ -1,8 +1,8 @@
 import type { Account } from '../../src/core/access/account.js';
 import type { RestoreAnswer, RestoreStep } from '../../src/core/backup-restore.js';
 import { RingfoldError } from '../../src/core/errors.js';
+import type { RingfoldNode } from '../../src/engines/raft/node.js';
 import { groupBy } from '../../src/lib/group-by.js';
-import type { RingfoldNode } from '../../src/node/node.js';
 import {
   BACKUP_ROW_KINDS,
   type BackupRow,
@@ -10,7 +10,7 @@ import {
   compareRows,
   packRows,
 } from '../../src/partition/backup/backup-rows.js';
-import { RowCursor } from '../../src/partition/row-cursor.js';
+import { RowCursor } from '../../src/partition/rows/row-cursor.js';
 import type { MemoryNode } from './memory-cluster.js';
 import { anyCall } from './open-node.js';
 import { waitUntil } from './wait-until.js';

@@ -5,11 +5,11 @@ import type { EventConsumers, TakeRequest } from '../../src/core/consumers.js';
 import type { CustomerStore, RecordedEvent, WriteRequest } from '../../src/core/customer-store.js';
 import { customerModel as model } from '../../src/core/model/customer.js';
 import { NO_BYTES, utf8Bytes, utf8Text } from '../../src/lib/bytes.js';
-import type { AccountGate } from '../../src/node/access/account-gate.js';
-import { Caller } from '../../src/node/access/caller.js';
-import { guardedConsumers } from '../../src/node/access/guarded-consumers.js';
-import { guardedStore } from '../../src/node/access/guarded-store.js';
-import { maskedEvent } from '../../src/node/access/masked-reads.js';
+import type { AccountGate } from '../../src/service/access/account-gate.js';
+import { Caller } from '../../src/service/access/caller.js';
+import { guardedConsumers } from '../../src/service/access/guarded-consumers.js';
+import { guardedStore } from '../../src/service/access/guarded-store.js';
+import { maskedEvent } from '../../src/service/access/masked-reads.js';
 
 const CALL = { principal: 'shop', deadlineMs: Number.POSITIVE_INFINITY };
 const LOOKUP = { customerId: 'ana', consistency: 'linearizable', sessionToken: '' } as const;

@@ -13,7 +13,7 @@ import { RingfoldError } from '../../src/core/errors.js';
 import { defineAggregate } from '../../src/core/model/index.js';
 import { type MaskPath, masked, pathsWithin } from '../../src/core/model/mask.js';
 import { hexText, utf8Bytes } from '../../src/lib/bytes.js';
-import { AccountGate } from '../../src/node/access/account-gate.js';
+import { AccountGate } from '../../src/service/access/account-gate.js';
 import { silentLogger } from '../support/open-node.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 import { waitUntil } from '../support/wait-until.js';

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { randomUuid } from '../../src/lib/random-uuid.js';
 import { timedUuid } from '../../src/lib/uuid.js';
-import { AppendIdTimes } from '../../src/partition/append-id-times.js';
+import { AppendIdTimes } from '../../src/partition/write/append-id-times.js';
 
 const idAt = (timeMs: number) => Buffer.from(timedUuid(randomUuid(), timeMs));
 

@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import { AvoidedServers } from '../../src/node/subscribe/avoided-servers.js';
+import { AvoidedServers } from '../../src/service/subscribe/avoided-servers.js';
 import { ManualClock } from '../support/manual-clock.js';
 
 /** As Node's timers, which count from when the turn of the event loop began. */

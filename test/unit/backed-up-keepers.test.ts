@@ -19,8 +19,8 @@ import {
 import { KeepersPlan, type ListedPart } from '../../src/partition/backup/keepers-plan.js';
 import { keepersWithout } from '../../src/partition/backup/keepers-section.js';
 import { type Beginning, fingerprintOf, settingsOf } from '../../src/partition/consumers/consumer-keepers.js';
-import { SlotKeys } from '../../src/partition/keys.js';
-import { PassedBeforeRestore } from '../../src/partition/passed-events.js';
+import { PassedBeforeRestore } from '../../src/partition/feed/passed-events.js';
+import { SlotKeys } from '../../src/partition/rows/keys.js';
 import { collect } from '../support/collect.js';
 
 const ALL: KeyRange = { start: 0, end: HASH_SPACE_SIZE };

@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { RingfoldError } from '../../src/core/errors.js';
-import { BackgroundWriter } from '../../src/node/commit/background-writer.js';
+import { BackgroundWriter } from '../../src/engines/raft/commit/background-writer.js';
 import type { RowBatch } from '../../src/ports/storage.js';
 
 /** WAITING_MAX. */

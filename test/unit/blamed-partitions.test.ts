@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { decodeError, encodeError } from '../../src/codec/wire/error-detail.js';
 import { RingfoldError } from '../../src/core/errors.js';
-import { blamedOf, blaming, ofEach } from '../../src/node/subscribe/blamed-partitions.js';
+import { blamedOf, blaming, ofEach } from '../../src/service/subscribe/blamed-partitions.js';
 
 const gone = new RingfoldError('UNAVAILABLE', 'it is gone', { retryAfterMs: 50, details: { why: 'moved' } });
 const overNetwork = (error: RingfoldError) => decodeError(encodeError(error), 'INTERNAL')!;

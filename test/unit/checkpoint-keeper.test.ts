@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { CheckpointFile } from '../../src/cli/output/checkpoint-file.js';
-import { CheckpointKeeper } from '../../src/cli/tail/checkpoint-keeper.js';
+import { CheckpointKeeper } from '../../src/tools/tail/checkpoint-keeper.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 
 /** A consumer of which a test says how far it is. */

@@ -5,7 +5,7 @@ import { comparePlaces } from '../../src/core/key-pages.js';
 import { customer, defineIndex } from '../../src/core/model/index.js';
 import { encodeKey } from '../../src/core/model/ordered-key.js';
 import { groupBy } from '../../src/lib/group-by.js';
-import { ClashCount } from '../../src/node/derive/clash-count.js';
+import { ClashCount } from '../../src/service/queries/clash-count.js';
 import { ManualClock } from '../support/manual-clock.js';
 
 const login = defineIndex({

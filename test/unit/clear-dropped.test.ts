@@ -3,8 +3,8 @@ import { CheckedStorage } from '../../src/adapters/checked-storage.js';
 import { MemoryStore } from '../../src/adapters/memory/memory-store.js';
 import type { Keepers } from '../../src/core/stream/keepers.js';
 import { NO_BYTES } from '../../src/lib/bytes.js';
-import { clearDropped } from '../../src/partition/keepers/clear-dropped.js';
-import { parseKeeperKey, SlotKeys } from '../../src/partition/keys.js';
+import { parseKeeperKey, SlotKeys } from '../../src/partition/rows/keys.js';
+import { clearDropped } from '../../src/partition/views/clear-dropped.js';
 import type { RowBatch } from '../../src/ports/storage.js';
 import { drain } from '../support/rows.js';
 

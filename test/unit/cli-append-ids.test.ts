@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { AppendIds } from '../../src/cli/import/append-ids.js';
-import { canonicalJson } from '../../src/cli/import/canonical-json.js';
-import { OccurrenceCounter } from '../../src/cli/import/occurrence-counter.js';
+import { AppendIds } from '../../src/tools/import/append-ids.js';
+import { canonicalJson } from '../../src/tools/import/canonical-json.js';
+import { OccurrenceCounter } from '../../src/tools/import/occurrence-counter.js';
 
 describe('AppendIds', () => {
   it('are stable: a change would import everything twice', () => {

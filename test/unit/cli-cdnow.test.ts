@@ -1,9 +1,9 @@
 import { createReadStream } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { AppendIds } from '../../src/cli/import/append-ids.js';
-import { cdnowParser, parseCdnowRow, parseMinorUnits } from '../../src/cli/import/cdnow.js';
-import { BadLine, type ImportedAppend } from '../../src/cli/import/imported-append.js';
-import { LineReader } from '../../src/cli/input/line-reader.js';
+import { AppendIds } from '../../src/tools/import/append-ids.js';
+import { cdnowParser, parseCdnowRow, parseMinorUnits } from '../../src/tools/import/cdnow.js';
+import { BadLine, type ImportedAppend } from '../../src/tools/import/imported-append.js';
+import { LineReader } from '../../src/tools/input/line-reader.js';
 import { CDNOW_FILE, hasCdnow } from '../support/cdnow.js';
 
 describe('a CDNOW row', () => {

@@ -23,8 +23,8 @@ async function importing(client: FakeClient, lines: readonly Line[], ...words: s
 const typesIn = ({ log }: FakeClient) => log.map(({ type }) => type);
 const appendIdOfAnImportWithoutKeys = async (line: Line): Promise<FakeClient> => {
   // A note has no key of its own, so its id follows from its content, as that of an order once did.
-  const { AppendIds } = await import('../../src/cli/import/append-ids.js');
-  const { canonicalJson } = await import('../../src/cli/import/canonical-json.js');
+  const { AppendIds } = await import('../../src/tools/import/append-ids.js');
+  const { canonicalJson } = await import('../../src/tools/import/canonical-json.js');
   const client = new FakeClient();
   const { appendId } = new AppendIds('').next(canonicalJson(line));
   const { customerId, type, data } = line as { customerId: string; type: string; data: unknown };

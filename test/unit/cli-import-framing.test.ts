@@ -3,11 +3,11 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { FileNotes } from '../../src/cli/import/file-notes.js';
-import { readFile } from '../../src/cli/import/read-file.js';
-import { RefusedLine } from '../../src/cli/import/read-lines.js';
-import { TableRecords } from '../../src/cli/import/table/table-records.js';
-import { jsonFaultOf } from '../../src/cli/input/json-fault.js';
+import { FileNotes } from '../../src/tools/import/file-notes.js';
+import { readFile } from '../../src/tools/import/read-file.js';
+import { RefusedLine } from '../../src/tools/import/read-lines.js';
+import { TableRecords } from '../../src/tools/import/table/table-records.js';
+import { jsonFaultOf } from '../../src/tools/input/json-fault.js';
 import { run } from '../support/command-line.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 

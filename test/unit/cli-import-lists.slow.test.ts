@@ -1,9 +1,9 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { AppendIds } from '../../src/cli/import/append-ids.js';
 import { connect } from '../../src/client/index.js';
 import type { AppendItem, NewEvent } from '../../src/client/types.js';
+import { AppendIds } from '../../src/tools/import/append-ids.js';
 import { run } from '../support/command-line.js';
 import type { FakeClient } from '../support/fake-client.js';
 import { startGuardedNode } from '../support/guarded-node.js';

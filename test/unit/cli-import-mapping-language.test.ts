@@ -1,8 +1,8 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { RowGatherer } from '../../src/cli/import/rows/row-gatherer.js';
-import { Spool } from '../../src/cli/import/rows/spool.js';
+import { RowGatherer } from '../../src/tools/import/rows/row-gatherer.js';
+import { Spool } from '../../src/tools/import/rows/spool.js';
 import { run } from '../support/command-line.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 

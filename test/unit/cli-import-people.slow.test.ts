@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { AppendIds } from '../../src/cli/import/append-ids.js';
+import { AppendIds } from '../../src/tools/import/append-ids.js';
 import { ImportedFiles } from '../support/imported-files.js';
 import { startRealNode } from '../support/real-node.js';
 

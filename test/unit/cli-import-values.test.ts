@@ -1,16 +1,16 @@
 import Big from 'big.js';
 import { describe, expect, it } from 'vitest';
-import type { DecimalSign } from '../../src/cli/import/choices.js';
-import type { NumberedAppend } from '../../src/cli/import/imported-append.js';
-import { decimalSignOf, isOfOtherCurrency, parseDecimal } from '../../src/cli/import/mapping/amounts.js';
-import { countryCode } from '../../src/cli/import/mapping/countries.js';
-import { dateOrderOf, parseDate } from '../../src/cli/import/mapping/dates.js';
-import { moneyOf } from '../../src/cli/import/mapping/minor-units.js';
-import { explained } from '../../src/cli/import/values/explain-refusal.js';
-import { mendedData } from '../../src/cli/import/values/mend-values.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import { decimalsOf } from '../../src/lib/money.js';
 import { timeZone } from '../../src/lib/time-zone.js';
+import type { DecimalSign } from '../../src/tools/import/choices.js';
+import type { NumberedAppend } from '../../src/tools/import/imported-append.js';
+import { decimalSignOf, isOfOtherCurrency, parseDecimal } from '../../src/tools/import/mapping/amounts.js';
+import { countryCode } from '../../src/tools/import/mapping/countries.js';
+import { dateOrderOf, parseDate } from '../../src/tools/import/mapping/dates.js';
+import { moneyOf } from '../../src/tools/import/mapping/minor-units.js';
+import { explained } from '../../src/tools/import/values/explain-refusal.js';
+import { mendedData } from '../../src/tools/import/values/mend-values.js';
 
 const minorOf = (text: string, currency: string, sign?: DecimalSign) =>
   moneyOf(new Big(parseDecimal(text, decimalsOf(currency)!, sign)), currency).amountMinor;

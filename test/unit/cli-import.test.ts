@@ -1,9 +1,9 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it, vi } from 'vitest';
-import { progressNote } from '../../src/cli/import/import-summary.js';
-import { ImportTally } from '../../src/cli/import/import-tally.js';
 import { RingfoldError } from '../../src/core/errors.js';
+import { progressNote } from '../../src/tools/import/import-summary.js';
+import { ImportTally } from '../../src/tools/import/import-tally.js';
 import { run } from '../support/command-line.js';
 import { FakeClient } from '../support/fake-client.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { LineDecoder } from '../../src/cli/input/line-decoder.js';
-import { type Line, LineReader } from '../../src/cli/input/line-reader.js';
+import { LineDecoder } from '../../src/tools/input/line-decoder.js';
+import { type Line, LineReader } from '../../src/tools/input/line-reader.js';
 
 async function linesOf(pieces: readonly (string | Uint8Array)[], lineBytesMax = 100): Promise<Line[]> {
   async function* input(): AsyncGenerator<Uint8Array> {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { appendResult, lookup, recordedEvent } from '../../src/client/results.js';
-import { itemsOf } from '../../src/client/subscription-items.js';
+import { appendResult, lookup, recordedEvent } from '../../src/client/calls/results.js';
+import { itemsOf } from '../../src/client/calls/subscription-items.js';
 import type { SubscriptionStep } from '../../src/core/customer-store.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import { utf8Bytes } from '../../src/lib/bytes.js';

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { hedged } from '../../src/client/hedge.js';
+import { hedged } from '../../src/client/transport/hedge.js';
 
 const FOREVER = { deadlineAtMs: Number.POSITIVE_INFINITY };
 const NEVER = 2 ** 31 - 1;

@@ -1,12 +1,12 @@
 import { Metadata, status } from '@grpc/grpc-js';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { appendsToSendAgain } from '../../src/client/append-many.js';
-import { batchesOf } from '../../src/client/batches.js';
-import { errorFromStatus, provesNotExecuted } from '../../src/client/error-mapping.js';
-import { requestAfter } from '../../src/client/read-events.js';
-import { retryDelayMs } from '../../src/client/retry.js';
-import { StepCheckpoints } from '../../src/client/subscription-items.js';
+import { appendsToSendAgain } from '../../src/client/calls/append-many.js';
+import { requestAfter } from '../../src/client/calls/read-events.js';
+import { StepCheckpoints } from '../../src/client/calls/subscription-items.js';
+import { batchesOf } from '../../src/client/transport/batches.js';
+import { errorFromStatus, provesNotExecuted } from '../../src/client/transport/error-mapping.js';
+import { retryDelayMs } from '../../src/client/transport/retry.js';
 import { decodeCheckpoint, encodeCheckpoint } from '../../src/codec/checkpoint.js';
 import { ERROR_TRAILER } from '../../src/codec/service.js';
 import { batchOfEncoded } from '../../src/codec/wire/batch.js';

@@ -1,7 +1,7 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { appendRequest } from '../../src/client/append-request.js';
-import { getRequest } from '../../src/client/lookup-request.js';
+import { appendRequest } from '../../src/client/calls/append-request.js';
+import { getRequest } from '../../src/client/calls/lookup-request.js';
 import type { NewEvent } from '../../src/client/types.js';
 
 function thrownBy(act: () => unknown): Error {

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { targetOf } from '../../src/client/target.js';
+import { targetOf } from '../../src/client/transport/target.js';
 import type { ConnectOptions } from '../../src/client/types.js';
 
 const DEADLINE_MS = 10_000;

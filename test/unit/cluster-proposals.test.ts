@@ -3,7 +3,10 @@ import { encodeClusterCommand } from '../../src/codec/cluster-record.js';
 import { encodeClusterProposalAnswer } from '../../src/codec/peer-request.js';
 import type { ClusterRecord } from '../../src/core/cluster/record.js';
 import { type ErrorCode, RingfoldError } from '../../src/core/errors.js';
-import { ClusterProposals, type ClusterProposalsOptions } from '../../src/node/cluster/cluster-proposals.js';
+import {
+  ClusterProposals,
+  type ClusterProposalsOptions,
+} from '../../src/engines/raft/cluster/cluster-proposals.js';
 import { ManualClock } from '../support/manual-clock.js';
 
 const command = { kind: 'drain', nodeId: 'n3' } as const;

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import type { RingfoldError } from '../../src/core/errors.js';
 import { FEATURE_LEVEL } from '../../src/core/feature-levels.js';
-import { ClusterSeat, type ClusterSeatOptions } from '../../src/node/cluster/cluster-seat.js';
+import { ClusterSeat, type ClusterSeatOptions } from '../../src/engines/raft/cluster/cluster-seat.js';
 import { member, recordOf } from '../support/cluster-records.js';
 
 /** Node `a` of a cluster whose feature level the test sets; it reaches nobody. */

@@ -3,7 +3,7 @@ import type { ClusterCommand } from '../../src/core/cluster/commands.js';
 import type { MemberStatus } from '../../src/core/cluster/record.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import type { LeaderNews } from '../../src/core/raft/frame.js';
-import { ClusterWatch } from '../../src/node/cluster/cluster-watch.js';
+import { ClusterWatch } from '../../src/engines/raft/cluster/cluster-watch.js';
 import { FEATURE_LEVEL, member, recordOf } from '../support/cluster-records.js';
 import { ManualClock } from '../support/manual-clock.js';
 import { RecordingLogger } from '../support/recording-logger.js';

@@ -1,6 +1,6 @@
 import { describe, expect, it, vi } from 'vitest';
 import { NO_BYTES } from '../../src/lib/bytes.js';
-import { CustomerWrites } from '../../src/partition/customer-writes.js';
+import { CustomerWrites } from '../../src/partition/write/customer-writes.js';
 import { ConsumedNode, done, failure, HOUR_MS, nameOf } from '../support/consumed-node.js';
 import { anOrder } from '../support/store-requests.js';
 

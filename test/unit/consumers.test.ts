@@ -4,12 +4,12 @@ import { customerHash } from '../../src/core/hash.js';
 import { LIMITS } from '../../src/core/limits.js';
 import { activity, createModel, customerModel, enrich } from '../../src/core/model/index.js';
 import { NO_BYTES, utf8Bytes } from '../../src/lib/bytes.js';
-import type { ConsumersOptions } from '../../src/node/consume/consumers.js';
 import { Dispatcher } from '../../src/partition/consumers/dispatcher.js';
 import { NotedStreams } from '../../src/partition/consumers/noted-streams.js';
 import { SavedPosition } from '../../src/partition/consumers/saved-position.js';
 import { Window } from '../../src/partition/consumers/window.js';
-import { KeeperRows } from '../../src/partition/keepers/keeper-rows.js';
+import { KeeperRows } from '../../src/partition/rows/keeper-rows.js';
+import type { ConsumersOptions } from '../../src/service/consumers/consumers.js';
 import {
   ConsumedNode,
   done,

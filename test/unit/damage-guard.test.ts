@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { RingfoldError } from '../../src/core/errors.js';
-import { DamageGuard } from '../../src/partition/damage-guard.js';
+import { DamageGuard } from '../../src/partition/rows/damage-guard.js';
 
 const damage = new RingfoldError('STORAGE_DAMAGED', 'revision 3 of ada is missing');
 

@@ -1,7 +1,7 @@
 import { beforeEach, expect, it, vi } from 'vitest';
 import { RingfoldError } from '../../src/core/errors.js';
-import { DeriveSchedule } from '../../src/node/derive/derive-schedule.js';
 import type { Partition } from '../../src/partition/partition.js';
+import { DeriveSchedule } from '../../src/service/queries/derive-schedule.js';
 import { ManualClock } from '../support/manual-clock.js';
 import { RecordingLogger } from '../support/recording-logger.js';
 

@@ -2,8 +2,8 @@ import { expect, it } from 'vitest';
 import { RingfoldError } from '../../src/core/errors.js';
 import { FEATURE_LEVEL } from '../../src/core/feature-levels.js';
 import { customer, defineIndex, defineProjection } from '../../src/core/model/index.js';
-import { type Derived, DeriveStep } from '../../src/partition/keepers/derive-step.js';
-import { SlotKeys } from '../../src/partition/keys.js';
+import { SlotKeys } from '../../src/partition/rows/keys.js';
+import { type Derived, DeriveStep } from '../../src/partition/views/derive-step.js';
 import { ManualClock } from '../support/manual-clock.js';
 
 it('an event that fails at once for an index and later for a projection leaves no failure to nobody', async () => {

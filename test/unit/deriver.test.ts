@@ -2,11 +2,11 @@ import { expect, it } from 'vitest';
 import { encodeCursor } from '../../src/codec/checkpoint.js';
 import { FEATURE_LEVEL } from '../../src/core/feature-levels.js';
 import { customer, defineIndex } from '../../src/core/model/index.js';
-import type { Feed } from '../../src/partition/feed.js';
-import { idOf } from '../../src/partition/keepers/derive-step.js';
-import { Deriver } from '../../src/partition/keepers/deriver.js';
-import { SharedTurns } from '../../src/partition/keepers/shared-turns.js';
-import { SlotKeys } from '../../src/partition/keys.js';
+import type { Feed } from '../../src/partition/feed/feed.js';
+import { SlotKeys } from '../../src/partition/rows/keys.js';
+import { idOf } from '../../src/partition/views/derive-step.js';
+import { Deriver } from '../../src/partition/views/deriver.js';
+import { SharedTurns } from '../../src/partition/views/shared-turns.js';
 import { ManualClock } from '../support/manual-clock.js';
 
 it('goes on when what it knows is forgotten while it looks for customers who have left', async () => {

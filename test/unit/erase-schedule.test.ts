@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import { EraseSchedule } from '../../src/node/replica/erase-schedule.js';
-import { ERASURES_PER_RUN } from '../../src/partition/eraser.js';
+import { EraseSchedule } from '../../src/engines/raft/replica/erase-schedule.js';
+import { ERASURES_PER_RUN } from '../../src/partition/erasure/eraser.js';
 import type { Partition } from '../../src/partition/partition.js';
 import { ManualClock } from '../support/manual-clock.js';
 import { silentLogger } from '../support/open-node.js';

@@ -4,7 +4,7 @@ import type { CallContext, ExplainRequest, RecordedEvent } from '../../src/core/
 import { LIMITS } from '../../src/core/limits.js';
 import { defineAggregate, z } from '../../src/core/model/index.js';
 import { utf8Bytes, utf8Text } from '../../src/lib/bytes.js';
-import { type ExplainedStore, explainValue } from '../../src/partition/explain-value.js';
+import { type ExplainedStore, explainValue } from '../../src/partition/read/explain-value.js';
 
 const counter = defineAggregate({
   type: 'counter',

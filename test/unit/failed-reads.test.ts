@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import { FailedReads, READ_AGAIN_MS, READ_TRIES_MAX } from '../../src/node/replica/failed-reads.js';
+import { FailedReads, READ_AGAIN_MS, READ_TRIES_MAX } from '../../src/engines/raft/replica/failed-reads.js';
 import { ManualClock } from '../support/manual-clock.js';
 
 const GROUP = 3;

@@ -5,9 +5,9 @@ import { customerHash } from '../../src/core/hash.js';
 import type { Cursor } from '../../src/core/stream/cursor.js';
 import { NO_BYTES } from '../../src/lib/bytes.js';
 import { Prng } from '../../src/lib/prng.js';
-import { Feed } from '../../src/partition/feed.js';
-import { customerAddress, SlotKeys } from '../../src/partition/keys.js';
-import { Tail } from '../../src/partition/tail.js';
+import { Feed } from '../../src/partition/feed/feed.js';
+import { Tail } from '../../src/partition/feed/tail.js';
+import { customerAddress, SlotKeys } from '../../src/partition/rows/keys.js';
 import type { ByteRange, Row, Storage } from '../../src/ports/storage.js';
 import { anOrder } from '../support/store-requests.js';
 

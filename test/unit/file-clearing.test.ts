@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import { FileClearing } from '../../src/partition/file-clearing.js';
+import { FileClearing } from '../../src/partition/erasure/file-clearing.js';
 import type { ByteRange, Storage } from '../../src/ports/storage.js';
 
 const RANGES: ByteRange[] = [1, 2].map((byte) => ({ start: Buffer.of(byte), end: Buffer.of(byte + 1) }));

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { linesOf, parseHistoryLine } from '../../src/cli/histories/history-lines.js';
 import type { CustomerHistory } from '../../src/client/types.js';
 import type { RecordedEvent } from '../../src/core/customer-store.js';
 import { customerHash } from '../../src/core/hash.js';
 import { NO_BYTES, utf8Bytes, utf8Text } from '../../src/lib/bytes.js';
+import { linesOf, parseHistoryLine } from '../../src/tools/histories/history-lines.js';
 
 const appendId = Buffer.alloc(16, 7);
 const named = { customerId: 'ana "x"', customerHash: customerHash('', 'ana "x"'), customerDigest: NO_BYTES };

@@ -14,23 +14,16 @@ function allSourceFiles(): SourceFile[] {
     }));
 }
 
-/** `node/serve/routes.ts` → `node/serve`; other files stand for themselves. */
-function directoryInNode(path: string): string {
-  return /^node\/[^/]+(?=\/)/.exec(path)?.[0] ?? path;
-}
-
 /** Left to be untied. */
 const KNOWN_CIRCLES = [
   /^client\/(aggregate-client|check-arguments|types|consume-types|value-types|query-types)\.ts /,
 ];
 
 describe('imports', () => {
-  it('form no circle between files, nor between the directories of a node', () => {
+  it('form no circle between files', () => {
     const files = allSourceFiles();
     const isKnown = (circle: string) => KNOWN_CIRCLES.some((pattern) => pattern.test(circle));
     expect(circularImports(files).filter((circle) => !isKnown(circle))).toEqual([]);
-    const inNode = files.filter(({ path }) => path.startsWith('node/'));
-    expect(circularImports(inNode, directoryInNode)).toEqual([]);
   });
 
   it('are told where they form one', () => {
@@ -64,16 +57,16 @@ describe('the import rules', () => {
       'partition may import from core, ports, codec, lib only',
     ],
     ['partition/read.ts', "import '../codec/generated/messages.js'", 'only src/codec imports generated code'],
-    ['node/loop.ts', "const x = await import('../adapters/level.js')", 'node may import from partition,'],
-    ['adapters/level.ts', "import { Loop } from '../node/loop.js'", 'adapters may import from ports,'],
-    ['server/service.ts', "import { Level } from '../adapters/level.js'", 'server may import from node,'],
+    ['service/loop.ts', "const x = await import('../adapters/level.js')", 'service may import from'],
+    ['adapters/level.ts', "import { Loop } from '../service/loop.js'", 'adapters may import from ports,'],
+    ['server/service.ts', "import { Level } from '../adapters/level.js'", 'server may import from service,'],
     ['server/service.ts', "import { ClassicLevel } from 'classic-level'", 'server may use @grpc/grpc-js,'],
     ['client/connect.ts', "import { ClassicLevel } from 'classic-level'", 'client has no native code in it'],
-    ['client/connect.ts', "import { status } from '../server/status.js'", 'client may import from codec,'],
+    ['client/connect.ts', "import { status } from '../server/status.js'", 'client may import from api,'],
     [
       'cli/program.ts',
-      "type Node = import('../node/node.js').Node",
-      'cli may import from client, config.ts, core, lib only',
+      "type Node = import('../service/node.js').Node",
+      'cli may import from tools, client, config.ts, core, lib only',
     ],
     [
       'config.ts',
@@ -87,9 +80,9 @@ describe('the import rules', () => {
     ['core/stream/time.ts', 'const now = Date.now();', 'uses Date: core is pure'],
     ['core/stream/time.ts', 'setTimeout(run, 10);', 'uses setTimeout'],
     ['partition/read.ts', 'const now = Date.now();', 'partition takes time and chance from its ports'],
-    ['node/loop.ts', 'setImmediate(turn);', 'node takes time and chance from its ports'],
-    ['core/raft/tick.ts', 'const jitter = Math.random();', 'uses Math.random'],
-    ['core/raft/tick.ts', 'const text = `\x24{process.pid}`;', 'uses process'],
+    ['service/loop.ts', 'setImmediate(turn);', 'service takes time and chance from its ports'],
+    ['engines/raft/consensus/tick.ts', 'const jitter = Math.random();', 'uses Math.random'],
+    ['engines/raft/consensus/tick.ts', 'const text = `\x24{process.pid}`;', 'uses process'],
   ])('reject, in %s: %s', (path, source, complaint) => {
     const broken = brokenImportRules([{ path, source: `\n${source}\n` }]);
     expect(broken).toHaveLength(1);
@@ -103,11 +96,11 @@ describe('the import rules', () => {
     ['core/names.ts', 'const quoted = /[\'"`]/; const half = total / 2; const other = "import";'],
     ['core/model/customer.ts', "import { z } from 'zod';\nimport { assert } from '../../lib/assert.js';"],
     ['config.ts', "import { RingfoldError } from './core/errors.js'; import { z } from 'zod';"],
-    ['node/salvage.ts', 'const text = new Date(event.recordedAtMs).toISOString();'],
+    ['service/salvage.ts', 'const text = new Date(event.recordedAtMs).toISOString();'],
     ['codec/rows.ts', "import { ringfold } from './generated/messages.js';"],
     ['adapters/level.ts', "import { ClassicLevel } from 'classic-level';"],
     ['main.ts', "import { startNode } from './embedded.js';"],
-    ['main.ts', "import { Loop } from './node/loop.js'; import pino from 'pino';"],
+    ['main.ts', "import { Loop } from './service/loop.js'; import pino from 'pino';"],
   ])('accept, in %s: %s', (path, source) => {
     expect(brokenImportRules([{ path, source }])).toEqual([]);
   });

@@ -14,15 +14,15 @@ import { equalKeyRanges } from '../../src/core/key-range.js';
 import { PartitionMap } from '../../src/core/partition-map.js';
 import type { Cursor } from '../../src/core/stream/cursor.js';
 import { PASSED_ALL } from '../../src/core/stream/inherited-cursor.js';
-import { inheritedCursors } from '../../src/node/subscribe/inherited-checkpoint.js';
+import { firstUnreadRevision } from '../../src/partition/consumers/unread-events.js';
+import { FeedIds } from '../../src/server/http/feed-ids.js';
+import { inheritedCursors } from '../../src/service/subscribe/inherited-checkpoint.js';
 import {
   beginningOf,
   type Cursors,
   checkBounds,
   dividedCursors,
-} from '../../src/node/subscribe/subscription-start.js';
-import { firstUnreadRevision } from '../../src/partition/consumers/unread-events.js';
-import { FeedIds } from '../../src/server/http/feed-ids.js';
+} from '../../src/service/subscribe/subscription-start.js';
 import { FakeRestoredCluster, KEYS, REMOVABLE } from '../support/fake-restored-cluster.js';
 import { times } from '../support/thorough.js';
 

@@ -1,6 +1,6 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { RingfoldError } from '../../src/core/errors.js';
-import { Joining, type JoiningOptions } from '../../src/node/cluster/joining.js';
+import { Joining, type JoiningOptions } from '../../src/engines/raft/cluster/joining.js';
 import type { GossipMember } from '../../src/ports/membership.js';
 import type { PeerTarget } from '../../src/ports/peer-transport.js';
 import { ManualClock } from '../support/manual-clock.js';

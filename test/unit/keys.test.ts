@@ -8,7 +8,7 @@ import {
   parseStreamKey,
   ROW_KINDS,
   SlotKeys,
-} from '../../src/partition/keys.js';
+} from '../../src/partition/rows/keys.js';
 
 const customerIds = fc.string({ unit: 'grapheme', minLength: 1, maxLength: 60 });
 const types = fc.stringMatching(/^[a-z]{1,20}$/);

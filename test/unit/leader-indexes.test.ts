@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { encodeCheckpoint, encodeCursor } from '../../src/codec/checkpoint.js';
 import type { SubscriptionStep } from '../../src/core/customer-store.js';
 import { type ErrorCode, RingfoldError } from '../../src/core/errors.js';
-import { LeaderIndexes } from '../../src/node/subscribe/leader-indexes.js';
 import type { Partition } from '../../src/partition/partition.js';
+import { LeaderIndexes } from '../../src/service/subscribe/leader-indexes.js';
 import { ManualClock } from '../support/manual-clock.js';
 
 const refusal = (code: ErrorCode) => new RingfoldError(code, 'for a test');

@@ -1,7 +1,7 @@
 import { beforeEach, expect, it } from 'vitest';
 import type { IdentityAnswer } from '../../src/codec/peer-request.js';
 import type { Member } from '../../src/core/cluster/record.js';
-import { MemberSearch } from '../../src/node/cluster/member-search.js';
+import { MemberSearch } from '../../src/engines/raft/cluster/member-search.js';
 import type { Membership } from '../../src/ports/membership.js';
 import { member } from '../support/cluster-records.js';
 import { ManualClock } from '../support/manual-clock.js';

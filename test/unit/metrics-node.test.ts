@@ -1,12 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { PrometheusMetrics } from '../../src/adapters/prometheus-metrics.js';
 import type { ReplicaStatus } from '../../src/core/cluster-admin.js';
-import { commitMeter } from '../../src/node/commit/commit-meter.js';
-import { NODE_METRIC_DEFINITIONS } from '../../src/node/node-metrics.js';
-import { type NodeNumbers, reportNode } from '../../src/node/report-node.js';
-import { MeteredCustomerStore } from '../../src/node/serve/metered-customer-store.js';
-import { FoldCache, type SlotFoldCache } from '../../src/partition/fold-cache.js';
+import { commitMeter } from '../../src/engines/raft/commit/commit-meter.js';
+import { FoldCache, type SlotFoldCache } from '../../src/partition/read/fold-cache.js';
 import type { GossipHealth, GossipMember } from '../../src/ports/membership.js';
+import { MeteredCustomerStore } from '../../src/service/metered-customer-store.js';
+import { NODE_METRIC_DEFINITIONS } from '../../src/service/node-metrics.js';
+import { type NodeNumbers, reportNode } from '../../src/service/report-node.js';
 import { parseExposition, sampleOf } from '../support/exposition.js';
 import { FakeCustomerStore } from '../support/fake-customer-store.js';
 import { ManualClock } from '../support/manual-clock.js';

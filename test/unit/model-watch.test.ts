@@ -10,7 +10,7 @@ import {
   z,
 } from '../../src/core/model/index.js';
 import { summaryOf } from '../../src/core/model/model-summary.js';
-import { ModelWatch } from '../../src/node/cluster/model-watch.js';
+import { ModelWatch } from '../../src/engines/raft/cluster/model-watch.js';
 import { RecordingLogger } from '../support/recording-logger.js';
 
 const aggregate = (type: string, stateVersion = 1) =>

@@ -1,6 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import type { Connection } from '../../src/client/connection.js';
-import { NEAR_CACHE_STATES_MAX, NearCache, type NearCacheSettings } from '../../src/client/near-cache.js';
+import {
+  NEAR_CACHE_STATES_MAX,
+  NearCache,
+  type NearCacheSettings,
+} from '../../src/client/cache/near-cache.js';
+import type { Connection } from '../../src/client/transport/connection.js';
 import type { Lookup } from '../../src/client/types.js';
 import type { ExchangeResults } from '../../src/codec/exchange.js';
 import type { Confirmation } from '../../src/core/state-watch.js';

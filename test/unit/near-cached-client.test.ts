@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import type { ClusterConnections } from '../../src/client/cluster-connections.js';
-import type { NearCache } from '../../src/client/near-cache.js';
-import { NearCachedClient } from '../../src/client/near-cached-client.js';
+import type { NearCache } from '../../src/client/cache/near-cache.js';
+import { NearCachedClient } from '../../src/client/cache/near-cached-client.js';
+import type { ClusterConnections } from '../../src/client/transport/cluster-connections.js';
 
 const HITS = 20_000;
 

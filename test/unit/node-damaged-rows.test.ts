@@ -3,9 +3,9 @@ import { storedValue } from '../../src/adapters/checked-storage/row-checksum.js'
 import { encodeConfiguration, encodeEntryRow } from '../../src/codec/replica-rows.js';
 import { decodeApplied, decodeFounding } from '../../src/codec/rows.js';
 import { RingfoldError } from '../../src/core/errors.js';
-import type { RingfoldNode } from '../../src/node/node.js';
-import { CLUSTER_GROUP } from '../../src/node/partition-directory.js';
-import { FOUNDING_KEY, replicaKey, SLOTS_KEY, SlotKeys } from '../../src/partition/keys.js';
+import type { RingfoldNode } from '../../src/engines/raft/node.js';
+import { FOUNDING_KEY, replicaKey, SLOTS_KEY, SlotKeys } from '../../src/partition/rows/keys.js';
+import { CLUSTER_GROUP } from '../../src/service/partition-directory.js';
 import { HurtStore, keysOf } from '../support/hurt-store.js';
 import { anyCall, openTestNode, testSettings } from '../support/open-node.js';
 import { anAppend, anOrder, stateOf } from '../support/store-requests.js';

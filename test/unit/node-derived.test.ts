@@ -17,12 +17,12 @@ import {
   z,
 } from '../../src/core/model/index.js';
 import { selectKeys } from '../../src/core/model/ordered-key.js';
+import type { RingfoldNode } from '../../src/engines/raft/node.js';
+import type { PartitionSubject } from '../../src/engines/raft/replica/partition-subject.js';
 import { utf8Text } from '../../src/lib/bytes.js';
-import type { RingfoldNode } from '../../src/node/node.js';
-import { groupOf } from '../../src/node/partition-directory.js';
-import type { PartitionSubject } from '../../src/node/replica/partition-subject.js';
-import { Feed } from '../../src/partition/feed.js';
-import { SlotFoldCache } from '../../src/partition/fold-cache.js';
+import { Feed } from '../../src/partition/feed/feed.js';
+import { SlotFoldCache } from '../../src/partition/read/fold-cache.js';
+import { groupOf } from '../../src/service/partition-directory.js';
 import { anyCall, openTestNode } from '../support/open-node.js';
 import { drain } from '../support/rows.js';
 import { anAppend, anEvent, anOrder, aRemove } from '../support/store-requests.js';

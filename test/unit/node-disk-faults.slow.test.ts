@@ -2,16 +2,16 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { MemoryStore } from '../../src/adapters/memory/memory-store.js';
 import { customerHash, HASH_SPACE_SIZE } from '../../src/core/hash.js';
 import { createModel, customer, defineIndex } from '../../src/core/model/index.js';
-import type { RingfoldNode } from '../../src/node/node.js';
-import { groupOf } from '../../src/node/partition-directory.js';
-import { customerAddress, ROW_KINDS, type RowKind, replicaKey } from '../../src/partition/keys.js';
+import type { RingfoldNode } from '../../src/engines/raft/node.js';
 import type { Partition } from '../../src/partition/partition.js';
+import { customerAddress, ROW_KINDS, type RowKind, replicaKey } from '../../src/partition/rows/keys.js';
 import {
   type ByteRange,
   type RowScan,
   type ScanOptions,
   StoreError,
 } from '../../src/ports/key-value-store.js';
+import { groupOf } from '../../src/service/partition-directory.js';
 import { ConsumedNode } from '../support/consumed-node.js';
 import { aHistory } from '../support/histories.js';
 import { anyCall, openTestNode } from '../support/open-node.js';

@@ -2,8 +2,8 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { ExportPiece, ExportRequest } from '../../src/core/customer-store.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import { customerHash } from '../../src/core/hash.js';
+import type { RingfoldNode } from '../../src/engines/raft/node.js';
 import { NO_BYTES } from '../../src/lib/bytes.js';
-import type { RingfoldNode } from '../../src/node/node.js';
 import { anyCall, openTestNode } from '../support/open-node.js';
 import { anAppend, anOrder, aWrite } from '../support/store-requests.js';
 

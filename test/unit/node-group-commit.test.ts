@@ -1,8 +1,8 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { CheckedStorage } from '../../src/adapters/checked-storage.js';
 import { RingfoldError } from '../../src/core/errors.js';
-import { type BatchMember, GroupCommit } from '../../src/node/commit/group-commit.js';
-import { SlotKeys } from '../../src/partition/keys.js';
+import { type BatchMember, GroupCommit } from '../../src/engines/raft/commit/group-commit.js';
+import { SlotKeys } from '../../src/partition/rows/keys.js';
 import type { RowBatch, Storage } from '../../src/ports/storage.js';
 import { CrashStore } from '../support/crash-store.js';
 import { ManualClock } from '../support/manual-clock.js';

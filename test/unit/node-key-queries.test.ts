@@ -6,7 +6,7 @@ import { FEATURE_LEVEL, FEATURE_LEVELS } from '../../src/core/feature-levels.js'
 import { equalKeyRanges } from '../../src/core/key-range.js';
 import { builtInModel } from '../../src/core/model/built-in-model.js';
 import { PartitionMap } from '../../src/core/partition-map.js';
-import { KeyQueries, type KeyQueriesOptions } from '../../src/node/derive/key-queries.js';
+import { KeyQueries, type KeyQueriesOptions } from '../../src/service/queries/key-queries.js';
 import { anyCall } from '../support/open-node.js';
 
 const question = { index: 'email', keys: {}, limit: 10, pageToken: '', isDescending: false };

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { LogTail } from '../../src/engines/raft/replica/log-tail.js';
 import { Prng } from '../../src/lib/prng.js';
-import { LogTail } from '../../src/node/replica/log-tail.js';
 
 /** What an entry counts besides its payload. */
 const OVERHEAD_BYTES = 400;

@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { RingfoldError } from '../../src/core/errors.js';
-import type { RingfoldNode } from '../../src/node/node.js';
-import { groupOf } from '../../src/node/partition-directory.js';
+import type { RingfoldNode } from '../../src/engines/raft/node.js';
 import { type KeyValueStore, StoreError } from '../../src/ports/key-value-store.js';
+import { groupOf } from '../../src/service/partition-directory.js';
 import { CrashStore } from '../support/crash-store.js';
 import { keysOf } from '../support/hurt-store.js';
 import { anyCall, openTestNode } from '../support/open-node.js';

@@ -1,8 +1,8 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { RingfoldError } from '../../src/core/errors.js';
-import { Bandwidth } from '../../src/node/replica/bandwidth.js';
-import { Command, type CommandCodec } from '../../src/node/replica/command.js';
-import { Proposals } from '../../src/node/replica/proposals.js';
+import { Bandwidth } from '../../src/engines/raft/replica/bandwidth.js';
+import { Command, type CommandCodec } from '../../src/engines/raft/replica/command.js';
+import { Proposals } from '../../src/engines/raft/replica/proposals.js';
 import { ManualClock } from '../support/manual-clock.js';
 
 const CODEC: CommandCodec<string> = {

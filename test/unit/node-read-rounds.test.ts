@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { RingfoldError } from '../../src/core/errors.js';
 import type { ReadProbe } from '../../src/core/raft/frame.js';
-import { type ReadGroup, ReadRounds } from '../../src/node/commit/read-rounds.js';
+import { type ReadGroup, ReadRounds } from '../../src/engines/raft/commit/read-rounds.js';
 import { ManualClock } from '../support/manual-clock.js';
 
 const ROUND_TIMEOUT_MS = 150;

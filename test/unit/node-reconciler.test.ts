@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { MemberHealth } from '../../src/core/cluster-admin.js';
 import type { ConfigurationChange, Replica, ReplicaProgress } from '../../src/core/raft/types.js';
-import { Reconciler } from '../../src/node/cluster/reconciler.js';
-import type { Replica as LocalReplica } from '../../src/node/replica/replica.js';
+import { Reconciler } from '../../src/engines/raft/cluster/reconciler.js';
+import type { Replica as LocalReplica } from '../../src/engines/raft/replica/replica.js';
 import { ManualClock } from '../support/manual-clock.js';
 import { silentLogger } from '../support/open-node.js';
 

@@ -6,8 +6,8 @@ import { MemoryStore } from '../../src/adapters/memory/memory-store.js';
 import { encodeCursor } from '../../src/codec/checkpoint.js';
 import { customerModel, defineAggregate, z } from '../../src/core/model/index.js';
 import { encodeKey } from '../../src/core/model/ordered-key.js';
-import type { RingfoldNode } from '../../src/node/node.js';
-import { groupOf } from '../../src/node/partition-directory.js';
+import type { RingfoldNode } from '../../src/engines/raft/node.js';
+import { groupOf } from '../../src/service/partition-directory.js';
 import { anyCall, openTestNode } from '../support/open-node.js';
 import {
   anAppend,

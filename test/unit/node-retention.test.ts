@@ -5,13 +5,13 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { LevelDbStore } from '../../src/adapters/leveldb/leveldb-store.js';
 import { MemoryStore } from '../../src/adapters/memory/memory-store.js';
 import { systemClock } from '../../src/adapters/system-clock.js';
-import { StreamRehearsal } from '../../src/cli/rehearse/stream-rehearsal.js';
 import type { CustomerHistory } from '../../src/core/customer-store.js';
 import { customerHash } from '../../src/core/hash.js';
 import type { AggregateDefinition } from '../../src/core/model/definition.js';
 import { createModel, defineAggregate, defineProjection, z } from '../../src/core/model/index.js';
+import type { RingfoldNode } from '../../src/engines/raft/node.js';
 import { NO_BYTES, utf8Text } from '../../src/lib/bytes.js';
-import type { RingfoldNode } from '../../src/node/node.js';
+import { StreamRehearsal } from '../../src/tools/rehearse/stream-rehearsal.js';
 import { anyCall, openTestNode } from '../support/open-node.js';
 import { damageAll } from '../support/rows.js';
 import {

@@ -3,9 +3,9 @@ import type { CallContext, CustomerStore } from '../../src/core/customer-store.j
 import { RingfoldError } from '../../src/core/errors.js';
 import { equalKeyRanges } from '../../src/core/key-range.js';
 import { PartitionMap } from '../../src/core/partition-map.js';
-import type { CustomerCalls } from '../../src/node/serve/customer-calls.js';
-import { OwnerWatch } from '../../src/node/serve/owner-watch.js';
-import { RoutedCustomerStore } from '../../src/node/serve/routed-customer-store.js';
+import type { CustomerCalls } from '../../src/service/routing/customer-calls.js';
+import { OwnerWatch } from '../../src/service/routing/owner-watch.js';
+import { RoutedCustomerStore } from '../../src/service/routing/routed-customer-store.js';
 import { ManualClock } from '../support/manual-clock.js';
 import { anyCall } from '../support/open-node.js';
 import { aGet, anAppend, anOrder, appendIdOf, aRead, aRemove } from '../support/store-requests.js';

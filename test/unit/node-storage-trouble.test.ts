@@ -1,10 +1,10 @@
 import { afterEach, describe, expect, it } from 'vitest';
 import { CheckedStorage } from '../../src/adapters/checked-storage.js';
 import { RingfoldError } from '../../src/core/errors.js';
-import { BackgroundWriter } from '../../src/node/commit/background-writer.js';
-import type { RingfoldNode } from '../../src/node/node.js';
-import { READ_AGAIN_MS, READ_TRIES_MAX } from '../../src/node/replica/failed-reads.js';
-import { SLOTS_KEY } from '../../src/partition/keys.js';
+import { BackgroundWriter } from '../../src/engines/raft/commit/background-writer.js';
+import type { RingfoldNode } from '../../src/engines/raft/node.js';
+import { READ_AGAIN_MS, READ_TRIES_MAX } from '../../src/engines/raft/replica/failed-reads.js';
+import { SLOTS_KEY } from '../../src/partition/rows/keys.js';
 import type { Storage } from '../../src/ports/storage.js';
 import { CrashStore } from '../support/crash-store.js';
 import { ManualClock } from '../support/manual-clock.js';

@@ -1,10 +1,10 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { decodePeerFrame } from '../../src/codec/peer-frame.js';
 import type { LeaderNews, PeerFrame } from '../../src/core/raft/frame.js';
-import { TopologySpread } from '../../src/node/cluster/topology-spread.js';
-import { OutgoingFrames } from '../../src/node/commit/outgoing-frames.js';
-import { PartitionTable } from '../../src/node/replica/partition-table.js';
-import { RaftTiming } from '../../src/node/replica/raft-timing.js';
+import { TopologySpread } from '../../src/engines/raft/cluster/topology-spread.js';
+import { OutgoingFrames } from '../../src/engines/raft/commit/outgoing-frames.js';
+import { PartitionTable } from '../../src/engines/raft/replica/partition-table.js';
+import { RaftTiming } from '../../src/engines/raft/replica/raft-timing.js';
 import { ManualClock } from '../support/manual-clock.js';
 import { nobody } from '../support/nobody.js';
 

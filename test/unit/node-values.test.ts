@@ -8,8 +8,8 @@ import { systemClock } from '../../src/adapters/system-clock.js';
 import { encodeFounding } from '../../src/codec/rows.js';
 import { LIMITS } from '../../src/core/limits.js';
 import { builtInModel } from '../../src/core/model/built-in-model.js';
-import type { RingfoldNode } from '../../src/node/node.js';
-import { FOUNDING_KEY } from '../../src/partition/keys.js';
+import type { RingfoldNode } from '../../src/engines/raft/node.js';
+import { FOUNDING_KEY } from '../../src/partition/rows/keys.js';
 import { anyCall, openTestNode } from '../support/open-node.js';
 import {
   anAppend,

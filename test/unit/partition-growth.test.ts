@@ -3,9 +3,12 @@ import { MemoryStore } from '../../src/adapters/memory/memory-store.js';
 import { systemClock } from '../../src/adapters/system-clock.js';
 import { customerHash, HASH_SPACE_SIZE } from '../../src/core/hash.js';
 import { LIMITS } from '../../src/core/limits.js';
-import { PartitionGrowth, type PartitionGrowthOptions } from '../../src/node/split/partition-growth.js';
-import { leadingHash, SlotKeys } from '../../src/partition/keys.js';
+import {
+  PartitionGrowth,
+  type PartitionGrowthOptions,
+} from '../../src/engines/raft/split/partition-growth.js';
 import type { Partition } from '../../src/partition/partition.js';
+import { leadingHash, SlotKeys } from '../../src/partition/rows/keys.js';
 import type { ByteRange } from '../../src/ports/storage.js';
 import { anyCall, openTestNode, silentLogger } from '../support/open-node.js';
 import { drain } from '../support/rows.js';

@@ -1,10 +1,10 @@
 import { describe, expect, it } from 'vitest';
 import { encodePeerRequest, type PeerRequest } from '../../src/codec/peer-request.js';
 import { RingfoldError } from '../../src/core/errors.js';
-import type { ClusterProposals } from '../../src/node/cluster/cluster-proposals.js';
-import { CustomerCalls } from '../../src/node/serve/customer-calls.js';
-import { PeerService } from '../../src/node/serve/peer-service.js';
+import type { ClusterProposals } from '../../src/engines/raft/cluster/cluster-proposals.js';
+import { PeerService } from '../../src/engines/raft/peer-service.js';
 import type { PeerCallContext } from '../../src/ports/peer-transport.js';
+import { CustomerCalls } from '../../src/service/routing/customer-calls.js';
 import { collect } from '../support/collect.js';
 import { FakeCustomerStore } from '../support/fake-customer-store.js';
 import { ManualClock } from '../support/manual-clock.js';

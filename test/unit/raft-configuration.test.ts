@@ -1,8 +1,12 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { changedConfiguration, REPLICAS_MAX, votersOf } from '../../src/core/raft/configuration.js';
-import { ConfigurationHistory } from '../../src/core/raft/configuration-history.js';
 import type { Configuration, ConfigurationChange } from '../../src/core/raft/types.js';
+import {
+  changedConfiguration,
+  REPLICAS_MAX,
+  votersOf,
+} from '../../src/engines/raft/consensus/configuration.js';
+import { ConfigurationHistory } from '../../src/engines/raft/consensus/configuration-history.js';
 import { configurationOf } from '../support/raft-replica.js';
 
 const change: fc.Arbitrary<ConfigurationChange> = fc.oneof(

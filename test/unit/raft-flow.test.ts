@@ -1,8 +1,8 @@
 /** Bounds, and one past each. */
 import { describe, expect, it } from 'vitest';
-import { ENTRY_OVERHEAD_BYTES } from '../../src/core/raft/log.js';
-import { OUTBOX_MESSAGES_MAX } from '../../src/core/raft/outbox.js';
 import type { Message } from '../../src/core/raft/types.js';
+import { ENTRY_OVERHEAD_BYTES } from '../../src/engines/raft/consensus/log.js';
+import { OUTBOX_MESSAGES_MAX } from '../../src/engines/raft/consensus/outbox.js';
 import { RaftGroup } from '../support/raft-group.js';
 import type { TestOptions } from '../support/raft-replica.js';
 

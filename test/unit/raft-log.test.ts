@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { InFlightWindow } from '../../src/core/raft/in-flight-window.js';
-import { ENTRY_OVERHEAD_BYTES, RaftLog } from '../../src/core/raft/log.js';
 import type { Entry } from '../../src/core/raft/types.js';
+import { InFlightWindow } from '../../src/engines/raft/consensus/in-flight-window.js';
+import { ENTRY_OVERHEAD_BYTES, RaftLog } from '../../src/engines/raft/consensus/log.js';
 
 /** The same thing, as slow as may be. */
 class Oracle {

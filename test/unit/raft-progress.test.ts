@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { InFlightWindow } from '../../src/core/raft/in-flight-window.js';
-import { Progress } from '../../src/core/raft/progress.js';
+import { InFlightWindow } from '../../src/engines/raft/consensus/in-flight-window.js';
+import { Progress } from '../../src/engines/raft/consensus/progress.js';
 
 function progressAt(nextIndex: number): Progress {
   const replica = { id: 2, nodeId: 'b', role: 'voter' as const };

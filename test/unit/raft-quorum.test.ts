@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { indexOnQuorum, isQuorumOf, quorumSize, VoteCount } from '../../src/core/raft/quorum.js';
+import { indexOnQuorum, isQuorumOf, quorumSize, VoteCount } from '../../src/engines/raft/consensus/quorum.js';
 
 const indexes = fc.array(fc.nat({ max: 20 }), { minLength: 1, maxLength: 9 });
 

@@ -5,9 +5,9 @@ import { encodePosting } from '../../src/codec/keeper-rows.js';
 import type { KeyPlace } from '../../src/core/key-pages.js';
 import { encodeKey, selectKeys } from '../../src/core/model/ordered-key.js';
 import { NO_BYTES } from '../../src/lib/bytes.js';
-import { customerPart } from '../../src/partition/keepers/apply-set.js';
-import { readPostings } from '../../src/partition/keepers/read-keys.js';
-import { SlotKeys } from '../../src/partition/keys.js';
+import { SlotKeys } from '../../src/partition/rows/keys.js';
+import { readPostings } from '../../src/partition/views/read-keys.js';
+import { customerPart } from '../../src/partition/write/apply-set.js';
 import type { Storage } from '../../src/ports/storage.js';
 
 const CUSTOMERS = 1000;

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { recentEntries } from '../../src/cli/import/recent-entries.js';
+import { recentEntries } from '../../src/tools/import/recent-entries.js';
 
 it('forgets the least recently used entry beyond its bound', () => {
   const cache = recentEntries<number>(2).set('a', 1).set('b', 2);

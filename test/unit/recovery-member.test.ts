@@ -15,9 +15,9 @@ import {
   encodeFounding,
   encodeQuarantine,
 } from '../../src/codec/rows.js';
-import { SLOT_KINDS } from '../../src/core/row-kinds.js';
 import type { LogEntry } from '../../src/core/stream/log-entry.js';
-import { FOUNDING_KEY, replicaKey, SlotKeys } from '../../src/partition/keys.js';
+import { FOUNDING_KEY, replicaKey, SlotKeys } from '../../src/partition/rows/keys.js';
+import { SLOT_KINDS } from '../../src/partition/rows/row-kinds.js';
 import { HurtStore, keysOf, verdictOf } from '../support/hurt-store.js';
 import { anyCall, testSettings } from '../support/open-node.js';
 import { anAppend, anOrder, appendIdOf, eventsOf, orderIdsOf } from '../support/store-requests.js';

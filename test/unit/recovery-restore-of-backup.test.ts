@@ -1,8 +1,8 @@
 import { join } from 'node:path';
 import { beforeAll, expect, it } from 'vitest';
-import type { RingfoldNode } from '../../src/node/node.js';
-import { CLUSTER_GROUP } from '../../src/node/partition-directory.js';
+import type { RingfoldNode } from '../../src/engines/raft/node.js';
 import type { BackupRow } from '../../src/partition/backup/backup-rows.js';
+import { CLUSTER_GROUP } from '../../src/service/partition-directory.js';
 import { HurtStore, keysOf, verdictOf } from '../support/hurt-store.js';
 import { MemoryCluster } from '../support/memory-cluster.js';
 import { checkedRowsOf, runBackup } from '../support/node-backups.js';

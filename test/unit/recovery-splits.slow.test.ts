@@ -6,10 +6,16 @@ import { encodeEntryRow, encodeRange, encodeSplitCopy } from '../../src/codec/re
 import { decodeApplied } from '../../src/codec/rows.js';
 import { HASH_SPACE_SIZE } from '../../src/core/hash.js';
 import type { KeyRange } from '../../src/core/key-range.js';
-import type { RingfoldNode } from '../../src/node/node.js';
-import { groupOf } from '../../src/node/partition-directory.js';
-import { FOUNDING_KEY, kindAndSlotOf, replicaKey, SLOTS_KEY, SlotKeys } from '../../src/partition/keys.js';
+import type { RingfoldNode } from '../../src/engines/raft/node.js';
+import {
+  FOUNDING_KEY,
+  kindAndSlotOf,
+  replicaKey,
+  SLOTS_KEY,
+  SlotKeys,
+} from '../../src/partition/rows/keys.js';
 import type { Row } from '../../src/ports/key-value-store.js';
+import { groupOf } from '../../src/service/partition-directory.js';
 import { HurtStore, verdictOf } from '../support/hurt-store.js';
 import { placeOf } from '../support/moved-replica.js';
 import { anyCall, testSettings } from '../support/open-node.js';

@@ -8,9 +8,9 @@ import {
   encodeQuarantine,
 } from '../../src/codec/rows.js';
 import { INDEXES_SKIPPED } from '../../src/core/stream/history-marks.js';
-import { indexAfterJump } from '../../src/node/recovery/partition-recovery.js';
-import { RecoveryLog } from '../../src/node/recovery/recovery-log.js';
-import { FOUNDING_KEY } from '../../src/partition/keys.js';
+import { indexAfterJump } from '../../src/engines/raft/recovery/partition-recovery.js';
+import { RecoveryLog } from '../../src/engines/raft/recovery/recovery-log.js';
+import { FOUNDING_KEY } from '../../src/partition/rows/keys.js';
 import { HurtStore, keysOf, verdictOf } from '../support/hurt-store.js';
 import { anyCall, testSettings } from '../support/open-node.js';
 import { ALL_KEYS, drain } from '../support/rows.js';

@@ -1,8 +1,8 @@
 import { beforeEach, describe, expect, it } from 'vitest';
-import { AppendIds } from '../../src/cli/import/append-ids.js';
-import { jsonlParser } from '../../src/cli/import/jsonl.js';
 import { encodeFoldedState } from '../../src/codec/rows.js';
 import { customerModel, defineAggregate, z } from '../../src/core/model/index.js';
+import { AppendIds } from '../../src/tools/import/append-ids.js';
+import { jsonlParser } from '../../src/tools/import/jsonl.js';
 import { HurtStore, keysOf, verdictOf } from '../support/hurt-store.js';
 import { anyCall } from '../support/open-node.js';
 import {

@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { IdentityAnswer } from '../../src/codec/peer-request.js';
 import { RingfoldError } from '../../src/core/errors.js';
-import { RemovalCheck } from '../../src/node/cluster/removal-check.js';
+import { RemovalCheck } from '../../src/engines/raft/cluster/removal-check.js';
 
 let clusterId: string;
 let others: string[];

@@ -1,11 +1,11 @@
 import { readdir } from 'node:fs/promises';
 import { afterEach, expect, it, onTestFinished, vi } from 'vitest';
-import { readLedger, writeLedger } from '../../src/cli/backup/removals/ledger-file.js';
-import { type RemovedCustomer, union } from '../../src/cli/backup/removals/removal.js';
-import { indexRemovals } from '../../src/cli/backup/removals/removal-index.js';
-import { Scratch } from '../../src/cli/backup/removals/scratch.js';
 import { customerDigest } from '../../src/client/customer-digest.js';
 import { customerHash } from '../../src/core/hash.js';
+import { readLedger, writeLedger } from '../../src/tools/backup/removals/ledger-file.js';
+import { type RemovedCustomer, union } from '../../src/tools/backup/removals/removal.js';
+import { indexRemovals } from '../../src/tools/backup/removals/removal-index.js';
+import { Scratch } from '../../src/tools/backup/removals/scratch.js';
 import { collect } from '../support/collect.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 

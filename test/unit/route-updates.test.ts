@@ -1,11 +1,11 @@
 import { beforeAll, describe, expect, it } from 'vitest';
-import { RouteTable } from '../../src/client/route-table.js';
+import { RouteTable } from '../../src/client/transport/route-table.js';
 import type { MemberView, PartitionView, TopologyUpdate } from '../../src/core/cluster-admin.js';
 import { customerHash } from '../../src/core/hash.js';
 import { equalKeyRanges } from '../../src/core/key-range.js';
 import { PartitionMap } from '../../src/core/partition-map.js';
 import type { RoutePartition, RouteUpdate } from '../../src/core/routes.js';
-import { routeUpdates } from '../../src/node/serve/route-updates.js';
+import { routeUpdates } from '../../src/service/routing/route-updates.js';
 import { ManualClock } from '../support/manual-clock.js';
 
 const member = (nodeId: string, more: Partial<MemberView> = {}): MemberView => ({

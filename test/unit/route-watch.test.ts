@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
-import { CallsUnderWay } from '../../src/client/calls-under-way.js';
-import type { Connection } from '../../src/client/connection.js';
-import { RouteWatch } from '../../src/client/route-watch.js';
+import { CallsUnderWay } from '../../src/client/transport/calls-under-way.js';
+import type { Connection } from '../../src/client/transport/connection.js';
+import { RouteWatch } from '../../src/client/transport/route-watch.js';
 import { WakeUp } from '../../src/lib/wake-up.js';
 import { waitUntil } from '../support/wait-until.js';
 

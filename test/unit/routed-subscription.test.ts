@@ -4,8 +4,8 @@ import type { SubscribeRequest, SubscriptionStep } from '../../src/core/customer
 import { RingfoldError } from '../../src/core/errors.js';
 import { equalKeyRanges } from '../../src/core/key-range.js';
 import { PartitionMap } from '../../src/core/partition-map.js';
-import { RoutedSubscription } from '../../src/node/subscribe/routed-subscription.js';
 import type { Partition } from '../../src/partition/partition.js';
+import { RoutedSubscription } from '../../src/service/subscribe/routed-subscription.js';
 import { ManualClock } from '../support/manual-clock.js';
 import { anyCall } from '../support/open-node.js';
 

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
 import { equalKeyRanges } from '../../src/core/key-range.js';
 import { PartitionMap } from '../../src/core/partition-map.js';
-import { groupOf } from '../../src/node/partition-directory.js';
-import { PartitionTable } from '../../src/node/replica/partition-table.js';
-import { Routes } from '../../src/node/serve/routes.js';
+import { PartitionTable } from '../../src/engines/raft/replica/partition-table.js';
+import { groupOf } from '../../src/service/partition-directory.js';
+import { Routes } from '../../src/service/routing/routes.js';
 
 describe('the other replicas of a customer', () => {
   const group = groupOf(0);

@@ -1,5 +1,11 @@
 import { expect, it } from 'vitest';
-import { BACKUP_ROW_KINDS, cellOf, kindsWhere, ROW_KINDS, type RowKind } from '../../src/core/row-kinds.js';
+import {
+  BACKUP_ROW_KINDS,
+  cellOf,
+  kindsWhere,
+  ROW_KINDS,
+  type RowKind,
+} from '../../src/partition/rows/row-kinds.js';
 
 const kinds = Object.keys(ROW_KINDS) as RowKind[];
 

@@ -1,6 +1,6 @@
 import { ChildProcess } from 'node:child_process';
 import { afterEach, expect, it, vi } from 'vitest';
-import { runCommand } from '../../src/cli/tail/run-command.js';
+import { runCommand } from '../../src/tools/tail/run-command.js';
 
 afterEach(() => void vi.restoreAllMocks());
 

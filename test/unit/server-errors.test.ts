@@ -1,6 +1,6 @@
 import { Metadata, status } from '@grpc/grpc-js';
 import { describe, expect, it } from 'vitest';
-import { CODE_BY_STATUS, errorFromStatus } from '../../src/client/error-mapping.js';
+import { CODE_BY_STATUS, errorFromStatus } from '../../src/client/transport/error-mapping.js';
 import { ringfold } from '../../src/codec/generated/messages.js';
 import { ERROR_TRAILER } from '../../src/codec/service.js';
 import { cutToBytes } from '../../src/codec/wire/error-detail.js';

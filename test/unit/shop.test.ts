@@ -1,14 +1,14 @@
 import { createHash } from 'node:crypto';
 import { describe, expect, it } from 'vitest';
+import { type CustomerState, customer } from '../../src/core/model/index.js';
+import { uuidBytes } from '../../src/lib/uuid.js';
 import {
   generateShop,
   type ShopAppend,
   type ShopPlan,
   shopCustomerId,
-} from '../../src/cli/shop/generate-shop.js';
-import { MARKETS } from '../../src/cli/shop/markets.js';
-import { type CustomerState, customer } from '../../src/core/model/index.js';
-import { uuidBytes } from '../../src/lib/uuid.js';
+} from '../../src/tools/generate/generate-shop.js';
+import { MARKETS } from '../../src/tools/generate/markets.js';
 import { recorded } from '../support/given.js';
 import { thrownBy } from '../support/thrown-by.js';
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { SilentProgress } from '../../src/node/subscribe/silent-progress.js';
+import { SilentProgress } from '../../src/service/subscribe/silent-progress.js';
 import { ManualClock } from '../support/manual-clock.js';
 
 describe('progress without events', () => {

@@ -2,8 +2,12 @@ import { expect, it } from 'vitest';
 import { decodePeerRequest } from '../../src/codec/peer-request.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import { FEATURE_LEVEL } from '../../src/core/feature-levels.js';
-import { FEATURE_LEVEL_MIN } from '../../src/node/cluster/identity.js';
-import { SOFTWARE_QUESTION, softwareAnswer, softwareLevels } from '../../src/node/cluster/software-levels.js';
+import { FEATURE_LEVEL_MIN } from '../../src/engines/raft/cluster/identity.js';
+import {
+  SOFTWARE_QUESTION,
+  softwareAnswer,
+  softwareLevels,
+} from '../../src/engines/raft/cluster/software-levels.js';
 import type { PeerTransport } from '../../src/ports/peer-transport.js';
 import { member } from '../support/cluster-records.js';
 import { ManualClock } from '../support/manual-clock.js';

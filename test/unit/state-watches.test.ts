@@ -3,13 +3,13 @@ import { systemClock } from '../../src/adapters/system-clock.js';
 import type { GetRequest } from '../../src/core/customer-store.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import type { StateWatch } from '../../src/core/state-watch.js';
-import type { RingfoldNode } from '../../src/node/node.js';
+import type { RingfoldNode } from '../../src/engines/raft/node.js';
 import {
   CONFIRM_EPOCHS_MAX,
   CONFIRMS_AT_ONCE_MAX,
   NodeStateWatches,
   type NodeStateWatchesOptions,
-} from '../../src/node/serve/state-watches.js';
+} from '../../src/service/watches/state-watches.js';
 import { anyCall, openTestNode } from '../support/open-node.js';
 import { aGet, anAppend, anOrder, aRemove } from '../support/store-requests.js';
 

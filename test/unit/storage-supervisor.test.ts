@@ -1,7 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { CheckedStorage } from '../../src/adapters/checked-storage.js';
 import { type ErrorCode, RingfoldError } from '../../src/core/errors.js';
-import { StorageSupervisor } from '../../src/node/commit/storage-supervisor.js';
+import { StorageSupervisor } from '../../src/engines/raft/commit/storage-supervisor.js';
 import type { Storage } from '../../src/ports/storage.js';
 import { CrashStore } from '../support/crash-store.js';
 import { ManualClock } from '../support/manual-clock.js';

@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { encodeCheckpoint, encodeCursor } from '../../src/codec/checkpoint.js';
 import type { SubscriptionStep } from '../../src/core/customer-store.js';
 import { RingfoldError } from '../../src/core/errors.js';
-import { SubscriptionSource } from '../../src/node/subscribe/subscription-source.js';
+import { SubscriptionSource } from '../../src/service/subscribe/subscription-source.js';
 
 const at = (fromIndex: number) =>
   encodeCheckpoint({ clusterId: 'c', cursors: new Map([[3, encodeCursor({ fromIndex, sentEvents: 0 })]]) });

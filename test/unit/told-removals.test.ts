@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { SubscriptionStep } from '../../src/core/customer-store.js';
-import { tellingRemovals } from '../../src/node/subscribe/subscription-sources.js';
+import { tellingRemovals } from '../../src/service/subscribe/subscription-sources.js';
 import { collect } from '../support/collect.js';
 
 async function* sent(...steps: Partial<SubscriptionStep>[]): AsyncGenerator<SubscriptionStep> {

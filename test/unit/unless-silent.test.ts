@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net';
 import { expect, it, onTestFinished } from 'vitest';
-import type { ResponseStream } from '../../src/client/response-stream.js';
-import { SilentNode, unlessSilent } from '../../src/client/unless-silent.js';
+import type { ResponseStream } from '../../src/client/transport/response-stream.js';
+import { SilentNode, unlessSilent } from '../../src/client/transport/unless-silent.js';
 
 const SILENCE_MS = 50;
 

@@ -3,9 +3,9 @@ import type { Command } from 'commander';
 import type { AppendResult, Expected, NewEvent } from '../../client/types.js';
 import { RingfoldError } from '../../core/errors.js';
 import { counted, printable } from '../../lib/printable.js';
-import { parseCount, parseExpected, parseTime, parseUuid } from '../input/arguments.js';
-import { readEventsFile } from '../input/events-file.js';
-import { checkArgumentText, readJsonArgument } from '../input/json-argument.js';
+import { parseCount, parseExpected, parseTime, parseUuid } from '../../tools/input/arguments.js';
+import { readEventsFile } from '../../tools/input/events-file.js';
+import { checkArgumentText, readJsonArgument } from '../../tools/input/json-argument.js';
 import type { ProgramParts } from '../program-parts.js';
 import { type Session, setAction } from '../session.js';
 

@@ -1,8 +1,8 @@
 import type { Command } from 'commander';
 import { printable } from '../../lib/printable.js';
 import { sizeText } from '../../lib/size.js';
-import type { ListedBackup } from '../backup/list-backups.js';
-import { nameOf } from '../backup/locations.js';
+import type { ListedBackup } from '../../tools/backup/list-backups.js';
+import { nameOf } from '../../tools/backup/locations.js';
 import { EXIT, type ExitCode } from '../exit-codes.js';
 import { type Column, renderTable } from '../output/table.js';
 import type { ProgramParts } from '../program-parts.js';
@@ -39,7 +39,7 @@ const COLUMNS: readonly Column[] = [
 const CLUSTER_ID_LENGTH = 8;
 
 async function list({ settings, out, notes, colours }: Session, directory: string): Promise<ExitCode> {
-  const { listBackups } = await import('../backup/list-backups.js');
+  const { listBackups } = await import('../../tools/backup/list-backups.js');
   const backups = await listBackups(directory);
   if (settings.json) for (const backup of backups) await out.line(JSON.stringify(backup));
   else if (backups.length === 0) await notes.line(`${printable(directory)} has no backups`);

@@ -12,7 +12,7 @@ export function addScrubCommand(backup: Command, parts: ProgramParts): void {
     .addHelpText('after', EXAMPLES);
   setAction<{ removedBefore: number }, [string]>(command, parts, async (session, options, location) => {
     parts.letOthersGoFirst();
-    const { scrubAndReport } = await import('../backup/scrub/scrub-and-report.js');
+    const { scrubAndReport } = await import('../../tools/backup/scrub/scrub-and-report.js');
     return await scrubAndReport({ session, location, ageMs: options.removedBefore });
   });
 }

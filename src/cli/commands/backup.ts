@@ -57,7 +57,7 @@ export function addBackupCommand(program: Command, parts: ProgramParts): void {
 /** For a command that reads or writes backups, and the commands below it. */
 export function stopsRequestsWhenInterrupted(command: Command, { terminal }: ProgramParts): void {
   command.hook('preAction', async () => {
-    const { stopRequestsOn } = await import('../backup/files.js');
+    const { stopRequestsOn } = await import('../../tools/backup/files.js');
     stopRequestsOn(terminal.interrupted);
   });
 }
@@ -134,10 +134,10 @@ async function backUp(
       'a backup is no text for a terminal: redirect it, or name a directory',
     );
   // What reads and writes backups is loaded by these commands alone.
-  const { ByteRate } = await import('../backup/byte-rate.js');
+  const { ByteRate } = await import('../../tools/backup/byte-rate.js');
   const rate = new ByteRate(bytesPerSecond);
   if (isRegular) {
-    const { backUpRegularly } = await import('../backup/regular-backups.js');
+    const { backUpRegularly } = await import('../../tools/backup/regular-backups.js');
     return await backUpRegularly({
       session,
       admin,
@@ -148,8 +148,8 @@ async function backUp(
       rate,
     });
   }
-  const { openBackup } = await import('../backup/repository.js');
-  const { backUpOnce } = await import('../backup/back-up-once.js');
+  const { openBackup } = await import('../../tools/backup/repository.js');
+  const { backUpOnce } = await import('../../tools/backup/back-up-once.js');
   const base = since === undefined ? undefined : await openBackup(since);
   await backUpOnce({ session, admin, directory, base, rate });
   return EXIT.ok;

@@ -1,8 +1,8 @@
 import type { Command } from 'commander';
 import type { RecordedEvent } from '../../client/types.js';
 import { printable } from '../../lib/printable.js';
+import { parseCount, parseRevision } from '../../tools/input/arguments.js';
 import { EXIT, type ExitCode } from '../exit-codes.js';
-import { parseCount, parseRevision } from '../input/arguments.js';
 import { eventJson } from '../output/event-json.js';
 import { EventTable } from '../output/event-table.js';
 import type { ProgramParts } from '../program-parts.js';

@@ -1,9 +1,9 @@
 import type { Command } from 'commander';
 import type { CustomerHistory } from '../../client/types.js';
 import { counted, printable } from '../../lib/printable.js';
+import { linesOf } from '../../tools/histories/history-lines.js';
+import { collect } from '../../tools/input/arguments.js';
 import { EXIT, type ExitCode } from '../exit-codes.js';
-import { linesOf } from '../histories/history-lines.js';
-import { collect } from '../input/arguments.js';
 import { AtomicFile } from '../output/atomic-file.js';
 import { LineWriter } from '../output/line-writer.js';
 import { startProgress } from '../output/progress.js';

@@ -2,8 +2,13 @@ import type { Command } from 'commander';
 import type { FoundCustomer, FoundState, Pages } from '../../client/query-types.js';
 import type { CallOptions, Client } from '../../client/types.js';
 import { RingfoldError } from '../../core/errors.js';
+import {
+  addKeyOptions,
+  addListOptions,
+  type KeysCommandOptions,
+  keysMeant,
+} from '../../tools/input/key-argument.js';
 import { EXIT, type ExitCode } from '../exit-codes.js';
-import { addKeyOptions, addListOptions, type KeysCommandOptions, keysMeant } from '../input/key-argument.js';
 import { RowList } from '../output/row-list.js';
 import type { ProgramParts } from '../program-parts.js';
 import { type Session, setAction } from '../session.js';

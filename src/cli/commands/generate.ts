@@ -1,16 +1,16 @@
 import type { Command } from 'commander';
 import { RingfoldError } from '../../core/errors.js';
+import { generateShop, type ShopAppend, type ShopPlan } from '../../tools/generate/generate-shop.js';
+import { BATCH_DEADLINE_MS } from '../../tools/import/batch-deadline.js';
+import { failureError, stopError } from '../../tools/import/import-errors.js';
+import { progressNote, summaryJson, summaryText } from '../../tools/import/import-summary.js';
+import { ImportTally } from '../../tools/import/import-tally.js';
+import type { NumberedAppend } from '../../tools/import/imported-append.js';
+import { parseCount, parseSeed, parseTime } from '../../tools/input/arguments.js';
 import { EXIT, type ExitCode } from '../exit-codes.js';
-import { BATCH_DEADLINE_MS } from '../import/batch-deadline.js';
-import { failureError, stopError } from '../import/import-errors.js';
-import { progressNote, summaryJson, summaryText } from '../import/import-summary.js';
-import { ImportTally } from '../import/import-tally.js';
-import type { NumberedAppend } from '../import/imported-append.js';
-import { parseCount, parseSeed, parseTime } from '../input/arguments.js';
 import { type Progress, startProgress } from '../output/progress.js';
 import type { ProgramParts } from '../program-parts.js';
 import { type Session, setAction } from '../session.js';
-import { generateShop, type ShopAppend, type ShopPlan } from '../shop/generate-shop.js';
 
 interface GenerateCommandOptions {
   seed: number;
@@ -93,8 +93,8 @@ async function sendAll(
   progress: Progress,
 ): Promise<void> {
   const [{ AppendSender }, { AppendWriter }] = await Promise.all([
-    import('../import/append-sender.js'),
-    import('../import/append-writer.js'),
+    import('../../tools/import/append-sender.js'),
+    import('../../tools/import/append-writer.js'),
   ]);
   const callOptions = { deadlineMs: BATCH_DEADLINE_MS, ...session.callOptions };
   await session.withClient(async (client) => {

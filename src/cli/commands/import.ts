@@ -7,8 +7,8 @@ import {
   ON_CHANGE,
   ON_OVERLAP,
   ON_REMOVED,
-} from '../import/choices.js';
-import type { ImportCommandOptions } from '../import/import-file.js';
+} from '../../tools/import/choices.js';
+import type { ImportCommandOptions } from '../../tools/import/import-file.js';
 import type { ProgramParts } from '../program-parts.js';
 import { setAction } from '../session.js';
 
@@ -56,7 +56,7 @@ export function addImportCommand(program: Command, parts: ProgramParts): void {
     .addHelpText('after', EXAMPLES);
   setAction<ImportCommandOptions, [string]>(command, parts, async (session, options, file) => {
     // What reads files is loaded by this command alone.
-    const { importFile } = await import('../import/import-file.js');
+    const { importFile } = await import('../../tools/import/import-file.js');
     return await importFile(session, options, file);
   });
 }

@@ -1,7 +1,12 @@
 import type { Command } from 'commander';
 import { printable } from '../../lib/printable.js';
+import {
+  addKeyOptions,
+  addListOptions,
+  type KeysCommandOptions,
+  keysMeant,
+} from '../../tools/input/key-argument.js';
 import { EXIT, type ExitCode } from '../exit-codes.js';
-import { addKeyOptions, addListOptions, type KeysCommandOptions, keysMeant } from '../input/key-argument.js';
 import { RowList } from '../output/row-list.js';
 import type { ProgramParts } from '../program-parts.js';
 import { type Session, setAction } from '../session.js';

@@ -1,11 +1,16 @@
 import type { Command } from 'commander';
 import { counted } from '../../lib/printable.js';
+import { parseCount } from '../../tools/input/arguments.js';
+import { Rehearsal, type RehearsalTally } from '../../tools/rehearse/rehearsal.js';
+import {
+  changedStateJson,
+  changedStateText,
+  totalsJson,
+  totalsText,
+} from '../../tools/rehearse/rehearsal-report.js';
 import { EXIT, type ExitCode } from '../exit-codes.js';
-import { parseCount } from '../input/arguments.js';
 import { startProgress } from '../output/progress.js';
 import type { ProgramParts } from '../program-parts.js';
-import { Rehearsal, type RehearsalTally } from '../rehearse/rehearsal.js';
-import { changedStateJson, changedStateText, totalsJson, totalsText } from '../rehearse/rehearsal-report.js';
 import { type Session, setAction } from '../session.js';
 
 interface RehearseCommandOptions {

@@ -26,7 +26,7 @@ backups already keeps a ledger of removals; this list adds the removals since
 the last backup.`;
 
 async function listRemovals(session: Session, admin: AdminClient): Promise<ExitCode> {
-  const { removalLines } = await import('../backup/removals-file.js');
+  const { removalLines } = await import('../../tools/backup/removals-file.js');
   for await (const line of removalLines(admin, session.callOptions)) await session.out.line(line);
   return EXIT.ok;
 }

@@ -4,8 +4,8 @@ import type { Command } from 'commander';
 import type { RemoveResult } from '../../client/types.js';
 import { RingfoldError } from '../../core/errors.js';
 import { counted, printable } from '../../lib/printable.js';
+import { parseRevision } from '../../tools/input/arguments.js';
 import { EXIT, type ExitCode } from '../exit-codes.js';
-import { parseRevision } from '../input/arguments.js';
 import type { ProgramParts } from '../program-parts.js';
 import { type Session, setAction } from '../session.js';
 

@@ -1,12 +1,12 @@
 import { rm } from 'node:fs/promises';
 import { type Command, Option } from 'commander';
 import { counted, printable } from '../../lib/printable.js';
-import type { RestoredTotals } from '../backup/history-writer.js';
-import type { Backup } from '../backup/manifest.js';
-import type { ClusterRestoreOptions } from '../backup/restore-cluster.js';
-import { restoreTarget } from '../backup/restore-target.js';
+import type { RestoredTotals } from '../../tools/backup/history-writer.js';
+import type { Backup } from '../../tools/backup/manifest.js';
+import type { ClusterRestoreOptions } from '../../tools/backup/restore-cluster.js';
+import { restoreTarget } from '../../tools/backup/restore-target.js';
+import { parseTime } from '../../tools/input/arguments.js';
 import { EXIT, type ExitCode } from '../exit-codes.js';
-import { parseTime } from '../input/arguments.js';
 import type { ProgramParts } from '../program-parts.js';
 import { type Session, setAction } from '../session.js';
 import { parseRate, stopsRequestsWhenInterrupted } from './backup.js';
@@ -57,8 +57,8 @@ async function restore(
   options: RestoreCommandOptions,
   directory: string,
 ): Promise<ExitCode> {
-  const { openChain } = await import('../backup/repository.js');
-  const { isStreamed, spoolBackup } = await import('../backup/spool.js');
+  const { openChain } = await import('../../tools/backup/repository.js');
+  const { isStreamed, spoolBackup } = await import('../../tools/backup/spool.js');
   if (!(await isStreamed(directory))) return await restoreChain(session, options, await openChain(directory));
   const spool = await spoolBackup(directory, session);
   try {
@@ -79,7 +79,7 @@ async function restoreChain(
   chain: readonly Backup[],
 ): Promise<ExitCode> {
   if (options.customer !== undefined) return await restoreOne(session, options, chain, options.customer);
-  const { restoreCluster } = await import('../backup/restore-cluster.js');
+  const { restoreCluster } = await import('../../tools/backup/restore-cluster.js');
   await restoreCluster(session, options, chain);
   return EXIT.ok;
 }
@@ -90,11 +90,11 @@ async function restoreOne(
   chain: readonly Backup[],
   customerId: string,
 ): Promise<ExitCode> {
-  const { restoreCustomer } = await import('../backup/restore-customer.js');
-  const { checkReaches } = await import('../backup/check-until.js');
+  const { restoreCustomer } = await import('../../tools/backup/restore-customer.js');
+  const { checkReaches } = await import('../../tools/backup/check-until.js');
   const { callOptions, settings, notes, out } = session;
   if (until !== undefined) checkReaches(chain, until.getTime());
-  const { removalNote } = await import('../backup/removals-to-apply.js');
+  const { removalNote } = await import('../../tools/backup/removals-to-apply.js');
   const removal = isStreamed ? undefined : await removalNote(chain, customerId, session.stopped);
   const totals = await session.withClient((client) =>
     restoreCustomer({

@@ -8,18 +8,18 @@ import type {
 } from '../../client/types.js';
 import { RingfoldError } from '../../core/errors.js';
 import { printable } from '../../lib/printable.js';
+import { collect, parseCount, parseDeadline, parseRetries } from '../../tools/input/arguments.js';
+import { AcknowledgedOutput } from '../../tools/tail/acknowledged-output.js';
+import { CheckpointKeeper } from '../../tools/tail/checkpoint-keeper.js';
+import { consumeByCommand } from '../../tools/tail/command-consumer.js';
+import { CommandRuns } from '../../tools/tail/command-runs.js';
+import type { Delivery } from '../../tools/tail/delivery.js';
+import { PrintedOutput } from '../../tools/tail/printed-output.js';
+import { jsonLineOf, nameOf, textLineOf } from '../../tools/tail/told-line.js';
 import { EXIT, type ExitCode } from '../exit-codes.js';
-import { collect, parseCount, parseDeadline, parseRetries } from '../input/arguments.js';
 import { CheckpointFile } from '../output/checkpoint-file.js';
 import type { ProgramParts } from '../program-parts.js';
 import { type Session, setAction } from '../session.js';
-import { AcknowledgedOutput } from '../tail/acknowledged-output.js';
-import { CheckpointKeeper } from '../tail/checkpoint-keeper.js';
-import { consumeByCommand } from '../tail/command-consumer.js';
-import { CommandRuns } from '../tail/command-runs.js';
-import type { Delivery } from '../tail/delivery.js';
-import { PrintedOutput } from '../tail/printed-output.js';
-import { jsonLineOf, nameOf, textLineOf } from '../tail/told-line.js';
 
 interface TailCommandOptions {
   fromBeginning?: boolean;
@@ -132,7 +132,7 @@ function consumeOptionsOf(options: TailCommandOptions): ConsumeOptions {
 async function remarkOnTypos({ notes }: Session, { aggregate, type }: TailCommandOptions): Promise<void> {
   if (aggregate === undefined && type === undefined) return;
   // Loads the built-in model, which most runs do without.
-  const { filterTypos } = await import('../tail/filter-typos.js');
+  const { filterTypos } = await import('../../tools/tail/filter-typos.js');
   for (const typo of filterTypos(aggregate, type)) await notes.prose(printable(`warning: ${typo}`));
 }
 

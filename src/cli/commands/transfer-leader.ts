@@ -1,8 +1,8 @@
 import type { Command } from 'commander';
 import { printable } from '../../lib/printable.js';
+import { parsePartition } from '../../tools/input/arguments.js';
 import { addControlOption, type ControlOptions, withAdmin } from '../control-session.js';
 import { EXIT, type ExitCode } from '../exit-codes.js';
-import { parsePartition } from '../input/arguments.js';
 import type { ProgramParts } from '../program-parts.js';
 import { type Session, setAction } from '../session.js';
 import { findMember } from '../status/find-member.js';

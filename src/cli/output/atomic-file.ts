@@ -4,7 +4,7 @@ import { dirname } from 'node:path';
 import { finished } from 'node:stream/promises';
 import { RingfoldError } from '../../core/errors.js';
 import { syncDirectory } from '../../lib/directories.js';
-import { fileError } from '../input/text-file.js';
+import { fileError } from '../../tools/input/text-file.js';
 
 /** Customers' data: for the owner's eyes only. */
 const MODE = 0o600;

@@ -1,5 +1,5 @@
 import { RingfoldError } from '../../core/errors.js';
-import { readTextFile } from '../input/text-file.js';
+import { readTextFile } from '../../tools/input/text-file.js';
 import { AtomicFile, replaceFile } from './atomic-file.js';
 
 const CHECKPOINT_BYTES_MAX = 4 * 1024 * 1024;

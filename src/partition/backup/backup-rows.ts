@@ -1,7 +1,8 @@
 /** Customers' rows as a backup holds them: without their slot, and with all rows of one hash together. */
-import { BACKUP_ROW_KINDS, type BackupRowKind, ROW_KINDS } from '../../core/row-kinds.js';
+
 import { asBuffer } from '../../lib/bytes.js';
-import { parseStreamKey, SlotKeys, type StreamKeyParts } from '../keys.js';
+import { parseStreamKey, SlotKeys, type StreamKeyParts } from '../rows/keys.js';
+import { BACKUP_ROW_KINDS, type BackupRowKind, ROW_KINDS } from '../rows/row-kinds.js';
 
 export { BACKUP_ROW_KINDS, type BackupRowKind };
 

@@ -4,7 +4,6 @@ import { encodeKeepersChunk } from '../../codec/keepers-chunk.js';
 import { decodeCustomerRecord } from '../../codec/rows.js';
 import { customerHash } from '../../core/hash.js';
 import type { KeyRange } from '../../core/key-range.js';
-import type { KindsWhere } from '../../core/row-kinds.js';
 import { inheritCursor } from '../../core/stream/inherited-cursor.js';
 import type { KeeperRecord } from '../../core/stream/keepers.js';
 import {
@@ -18,7 +17,8 @@ import {
 import { asBuffer } from '../../lib/bytes.js';
 import type { Row, RowScan, Storage } from '../../ports/storage.js';
 import { consumerOf, fingerprintOf, settingsOf } from '../consumers/consumer-keepers.js';
-import { customerAddress, parseCutVersionKey, parseKeeperKey, type SlotKeys } from '../keys.js';
+import { customerAddress, parseCutVersionKey, parseKeeperKey, type SlotKeys } from '../rows/keys.js';
+import type { KindsWhere } from '../rows/row-kinds.js';
 import { customerOfTotal, customersNamedBy, withoutCustomers } from './keepers-section.js';
 
 export interface KeepersMomentOptions {

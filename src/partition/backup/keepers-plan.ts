@@ -10,7 +10,7 @@ import { narrowedCursor, PASSED_ALL } from '../../core/stream/inherited-cursor.j
 import type { BackedUpKeeper, KeeperDefinition } from '../../core/stream/keepers-chunk.js';
 import { groupBy } from '../../lib/group-by.js';
 import { consumerOf, fingerprintOf, keeperIdOf, settingsOf } from '../consumers/consumer-keepers.js';
-import { definitionOf } from '../keepers/derive-step.js';
+import { definitionOf } from '../views/derive-step.js';
 
 /** One part of a backup, and the list that its section begins with. */
 export interface ListedPart extends KeyRange {

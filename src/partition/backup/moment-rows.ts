@@ -1,7 +1,7 @@
 import type { KeyRange } from '../../core/key-range.js';
-import { BACKUP_ROW_KINDS, type BackupRowKind } from '../../core/row-kinds.js';
 import type { RowScan, Storage } from '../../ports/storage.js';
-import { hashOf, type SlotKeys } from '../keys.js';
+import { hashOf, type SlotKeys } from '../rows/keys.js';
+import { BACKUP_ROW_KINDS, type BackupRowKind } from '../rows/row-kinds.js';
 import type { BackupRow } from './backup-rows.js';
 
 /** Bounds the time for which a backup keeps other requests waiting. */

@@ -7,9 +7,9 @@ import { HistoryMarks, type MarkedPosition } from '../../core/stream/history-mar
 import { NEVER_RESTORED } from '../../core/stream/restoration.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Storage } from '../../ports/storage.js';
+import { notOfThisHistory } from '../history/snapshot-history.js';
 import type { Partition } from '../partition.js';
-import { notOfThisHistory } from '../snapshot-history.js';
-import { highestVersion } from '../value-versions.js';
+import { highestVersion } from '../values/value-versions.js';
 import { KeepersMoment } from './keepers-moment.js';
 import { MomentRows } from './moment-rows.js';
 import { PartRows } from './part-rows.js';

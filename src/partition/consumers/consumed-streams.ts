@@ -4,7 +4,7 @@ import { encodeKey } from '../../core/model/ordered-key.js';
 import { type ConsumedStream, UNKNOWN_STREAM } from '../../core/stream/consumed-stream.js';
 import type { TotalChange } from '../../core/stream/log-entry.js';
 import { asBuffer } from '../../lib/bytes.js';
-import type { SlotKeys } from '../keys.js';
+import type { SlotKeys } from '../rows/keys.js';
 
 /** A stream of which a consumer knows something. */
 export interface StreamName {

@@ -3,7 +3,7 @@ import type { ConsumerStart } from '../../core/consumers.js';
 import type { RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { Cursor } from '../../core/stream/cursor.js';
-import { messageSizeBytes } from '../message-size.js';
+import { messageSizeBytes } from '../read/message-size.js';
 import { ConsumedStreams, type StreamName } from './consumed-streams.js';
 import { checkAlike } from './consumer-keepers.js';
 import type { ConsumptionOptions } from './consumption-options.js';

@@ -5,7 +5,7 @@ import { LIMITS } from '../../core/limits.js';
 import { checkValueName } from '../../core/names.js';
 import type { ConsumerTimer } from '../../core/stream/consumed-stream.js';
 import { hexText, utf8Bytes, utf8Text } from '../../lib/bytes.js';
-import { writeSizeBytes } from '../prepare-append.js';
+import { writeSizeBytes } from '../write/prepare-append.js';
 
 export interface EffectsContext {
   readonly consumer: string;

@@ -1,7 +1,7 @@
 import { accepts, areAlike, type ConsumerFilter, covers } from '../../core/consumer-filter.js';
 import type { RecordedEvent } from '../../core/customer-store.js';
 import { type Cursor, reachedIndex } from '../../core/stream/cursor.js';
-import type { Feed } from '../feed.js';
+import type { Feed } from '../feed/feed.js';
 import type { StreamName } from './consumed-streams.js';
 import type { ConsumptionOptions } from './consumption-options.js';
 import { type Demand, filterFor, NO_DEMAND } from './demand.js';

@@ -5,8 +5,8 @@ import { customerHash } from '../../core/hash.js';
 import { decodeKey } from '../../core/model/ordered-key.js';
 import type { KeeperRecord } from '../../core/stream/keepers.js';
 import type { Row, Storage } from '../../ports/storage.js';
-import { parseKeeperKey, type SlotKeys } from '../keys.js';
-import { RowCursor } from '../row-cursor.js';
+import { parseKeeperKey, type SlotKeys } from '../rows/keys.js';
+import { RowCursor } from '../rows/row-cursor.js';
 import type { StreamName } from './consumed-streams.js';
 
 interface RowSource {

@@ -15,7 +15,7 @@ import type {
   WaitingEvent,
 } from '../../core/stream/consumed-stream.js';
 import { hexText, NO_BYTES, utf8Bytes } from '../../lib/bytes.js';
-import { writeSizeBytes } from '../prepare-append.js';
+import { writeSizeBytes } from '../write/prepare-append.js';
 import type { Place } from './window.js';
 
 /** @limit consumer Parked events per stream. The next event that fails waits for an operator. */

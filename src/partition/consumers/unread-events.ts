@@ -2,8 +2,8 @@ import { decodeCommit, indexOfCommit } from '../../codec/rows.js';
 import { customerHash } from '../../core/hash.js';
 import type { Cursor } from '../../core/stream/cursor.js';
 import type { Storage } from '../../ports/storage.js';
-import { customerAddress, parseStreamKey, type SlotKeys } from '../keys.js';
-import { PassedBeforeRestore, passedEndOf } from '../passed-events.js';
+import { PassedBeforeRestore, passedEndOf } from '../feed/passed-events.js';
+import { customerAddress, parseStreamKey, type SlotKeys } from '../rows/keys.js';
 import type { StreamName } from './consumed-streams.js';
 
 /** The search usually ends at the stream's last commit. */

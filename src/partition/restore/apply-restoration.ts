@@ -1,14 +1,14 @@
 import { decodeTombstone } from '../../codec/rows.js';
 import { RingfoldError } from '../../core/errors.js';
-import { ROW_KINDS } from '../../core/row-kinds.js';
 import type { RestorationEntry, RestoredRow } from '../../core/stream/log-entry.js';
 import { removedValueVersion } from '../../core/stream/records.js';
 import type { RowBatch } from '../../ports/storage.js';
-import type { CustomerRows } from '../customer-rows.js';
-import { applyRestoredSet } from '../keepers/apply-set.js';
-import type { KeeperRows } from '../keepers/keeper-rows.js';
-import type { SlotKeys } from '../keys.js';
-import type { Outcome } from '../outcome.js';
+import type { CustomerRows } from '../rows/customer-rows.js';
+import type { KeeperRows } from '../rows/keeper-rows.js';
+import type { SlotKeys } from '../rows/keys.js';
+import { ROW_KINDS } from '../rows/row-kinds.js';
+import { applyRestoredSet } from '../write/apply-set.js';
+import type { Outcome } from '../write/outcome.js';
 import type { Restoration } from './restoration.js';
 
 export interface RestorationTarget {

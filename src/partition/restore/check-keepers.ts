@@ -14,7 +14,7 @@ import type {
 } from '../../core/stream/keepers-chunk.js';
 import { compareBytes, latin1Text } from '../../lib/bytes.js';
 import { consumerOf, keeperIdOf, settingsOf } from '../consumers/consumer-keepers.js';
-import { decodeRuns } from '../keepers/total-runs.js';
+import { decodeRuns } from '../views/total-runs.js';
 
 const VIEW_ID = /^(index|projection)\/[\w-]{1,64}\/\d{1,16}$/;
 

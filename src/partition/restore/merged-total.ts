@@ -4,7 +4,7 @@ import type { Projection } from '../../core/model/derived.js';
 import type { Total } from '../../core/stream/keepers.js';
 import type { KeyedTotal } from '../../core/stream/keepers-chunk.js';
 import { utf8Bytes } from '../../lib/bytes.js';
-import { boundedRuns } from '../keepers/derive-expiring-totals.js';
+import { boundedRuns } from '../views/derive-expiring-totals.js';
 import {
   decodeRuns,
   encodeRuns,
@@ -12,7 +12,7 @@ import {
   mergeFor,
   type Run,
   totalOfRuns,
-} from '../keepers/total-runs.js';
+} from '../views/total-runs.js';
 
 /**
  * One row for the totals that two partitions had for a key. If `merge` fails, or this node's model lacks the projection,

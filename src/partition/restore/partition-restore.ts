@@ -2,15 +2,15 @@ import type { PartitionRestoreStep, RestoredPartition } from '../../core/backup-
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { Model } from '../../core/model/model.js';
-import { BACKUP_ROW_KINDS } from '../../core/row-kinds.js';
 import type { LogEntry, RestorationStep } from '../../core/stream/log-entry.js';
 import { assert } from '../../lib/assert.js';
 import type { Clock } from '../../ports/clock.js';
 import type { PartitionLog } from '../../ports/partition-log.js';
 import type { Storage } from '../../ports/storage.js';
-import type { SlotKeys } from '../keys.js';
-import type { Outcome } from '../outcome.js';
+import type { SlotKeys } from '../rows/keys.js';
+import { BACKUP_ROW_KINDS } from '../rows/row-kinds.js';
 import { movedOn } from '../split/splitting.js';
+import type { Outcome } from '../write/outcome.js';
 import { notBegun, otherRestore } from './apply-restoration.js';
 import type { Restoration } from './restoration.js';
 import type { RestoredKeepers } from './restored-keepers.js';

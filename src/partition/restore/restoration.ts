@@ -2,7 +2,7 @@ import { decodeRestoration, encodeRestoration } from '../../codec/restoration.js
 import { RingfoldError } from '../../core/errors.js';
 import { NEVER_RESTORED, type RestorationRecord } from '../../core/stream/restoration.js';
 import type { RowBatch, Storage } from '../../ports/storage.js';
-import type { SlotKeys } from '../keys.js';
+import type { SlotKeys } from '../rows/keys.js';
 
 export interface RestorationOptions {
   storage: Storage;

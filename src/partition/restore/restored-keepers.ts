@@ -23,10 +23,10 @@ import { Semaphore } from '../../lib/semaphore.js';
 import type { Clock } from '../../ports/clock.js';
 import { customerOfTotal } from '../backup/keepers-section.js';
 import { consumerOf } from '../consumers/consumer-keepers.js';
-import type { CustomerRows } from '../customer-rows.js';
-import { idOf } from '../keepers/derive-step.js';
-import type { KeeperRows } from '../keepers/keeper-rows.js';
-import { customerAddress, type SlotKeys } from '../keys.js';
+import type { CustomerRows } from '../rows/customer-rows.js';
+import type { KeeperRows } from '../rows/keeper-rows.js';
+import { customerAddress, type SlotKeys } from '../rows/keys.js';
+import { idOf } from '../views/derive-step.js';
 import { checkedKeepersChunk, checkKeeperRows, outOfOrder } from './check-keepers.js';
 import { mergedTotal } from './merged-total.js';
 

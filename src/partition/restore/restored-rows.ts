@@ -23,7 +23,7 @@ import {
   parseCustomerKey,
   parseStreamKey,
   type SlotKeys,
-} from '../keys.js';
+} from '../rows/keys.js';
 
 export interface RestoredRowsOptions {
   keys: SlotKeys;

@@ -1,13 +1,13 @@
 import { customerHash, HASH_SPACE_SIZE } from '../../core/hash.js';
 import { decodeKey } from '../../core/model/ordered-key.js';
-import { HASHED_KINDS, KEEPER_ROW_KINDS } from '../../core/row-kinds.js';
 import type { KeeperRecord } from '../../core/stream/keepers.js';
 import { asBuffer } from '../../lib/bytes.js';
 import type { BackgroundWrites } from '../../ports/background-writes.js';
 import type { ByteRange, Storage } from '../../ports/storage.js';
-import { FileClearing } from '../file-clearing.js';
-import { hashOfExpiry, parseKeeperKey, type SlotKeys } from '../keys.js';
-import { RowCursor } from '../row-cursor.js';
+import { FileClearing } from '../erasure/file-clearing.js';
+import { hashOfExpiry, parseKeeperKey, type SlotKeys } from '../rows/keys.js';
+import { RowCursor } from '../rows/row-cursor.js';
+import { HASHED_KINDS, KEEPER_ROW_KINDS } from '../rows/row-kinds.js';
 
 export interface LeftoversSource {
   storage: Storage;

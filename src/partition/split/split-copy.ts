@@ -1,11 +1,11 @@
 import { encodeSplitCopy, type SplitCopyRow } from '../../codec/replica-rows.js';
 import type { KeyRange } from '../../core/key-range.js';
-import { cellOf, kindsWhere, ROW_KINDS } from '../../core/row-kinds.js';
 import { asBuffer } from '../../lib/bytes.js';
 import type { BackgroundWrites } from '../../ports/background-writes.js';
 import type { Row, RowBatch, Storage } from '../../ports/storage.js';
-import type { KeeperRows } from '../keepers/keeper-rows.js';
-import { hashOf, hashOfExpiry, parseKeeperKey, SlotKeys } from '../keys.js';
+import type { KeeperRows } from '../rows/keeper-rows.js';
+import { hashOf, hashOfExpiry, parseKeeperKey, SlotKeys } from '../rows/keys.js';
+import { cellOf, kindsWhere, ROW_KINDS } from '../rows/row-kinds.js';
 
 export interface SplitCopyOptions {
   storage: Storage;

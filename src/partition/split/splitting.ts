@@ -9,8 +9,8 @@ import { RingfoldError } from '../../core/errors.js';
 import type { KeyRange } from '../../core/key-range.js';
 import type { SplitEntry } from '../../core/stream/log-entry.js';
 import type { RowBatch } from '../../ports/storage.js';
-import type { SlotKeys } from '../keys.js';
-import type { Outcome } from '../outcome.js';
+import type { SlotKeys } from '../rows/keys.js';
+import type { Outcome } from '../write/outcome.js';
 import { SplitCopy, type SplitCopyOptions } from './split-copy.js';
 
 export interface SplittingOptions extends SplitCopyOptions {

@@ -6,9 +6,9 @@ import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest }
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { TOKEN_PREFIX, withoutTokens } from '../../lib/token-text.js';
-import { Caller } from '../../node/access/caller.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Logger } from '../../ports/logger.js';
+import { Caller } from '../../service/access/caller.js';
 import { answerSizeBytes } from '../answer-size.js';
 import { type CallMemory, NO_ROOM } from '../memory-budget.js';
 import { checkHost, checkOrigin, PREFLIGHT_HEADERS } from './browser-guard.js';

@@ -6,7 +6,7 @@ import { LIMITS } from '../../core/limits.js';
 import { checkValueName } from '../../core/names.js';
 import { asBuffer } from '../../lib/bytes.js';
 import { momentText } from '../../lib/moment.js';
-import { CUSTOMER as CUSTOMER_AGGREGATE } from '../../node/access/caller.js';
+import { CUSTOMER as CUSTOMER_AGGREGATE } from '../../service/access/caller.js';
 import {
   appendIdOf,
   CHANGE_HEADERS,

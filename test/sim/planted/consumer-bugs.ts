@@ -1,12 +1,12 @@
 import type { WriteRequest } from '../../../src/core/customer-store.js';
 import { UNKNOWN_STREAM } from '../../../src/core/stream/consumed-stream.js';
-import { Consumers } from '../../../src/node/consume/consumers.js';
 import { ConsumedStreams, idOf } from '../../../src/partition/consumers/consumed-streams.js';
 import { Consumption } from '../../../src/partition/consumers/consumption.js';
 import { Dispatcher } from '../../../src/partition/consumers/dispatcher.js';
 import { EventReader } from '../../../src/partition/consumers/event-reader.js';
 import { Lanes } from '../../../src/partition/consumers/lanes.js';
 import { Window } from '../../../src/partition/consumers/window.js';
+import { Consumers } from '../../../src/service/consumers/consumers.js';
 import { patchMethod } from '../patch-method.js';
 import type { PlantedBug } from './planted-bug.js';
 import { manyConsumers } from './worlds.js';

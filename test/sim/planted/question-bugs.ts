@@ -1,9 +1,12 @@
 import type { Cursor } from '../../../src/core/stream/cursor.js';
 import type { LogEntry } from '../../../src/core/stream/log-entry.js';
-import { SNAPSHOT_KINDS } from '../../../src/node/replica/snapshot-rows.js';
-import { Deriver } from '../../../src/partition/keepers/deriver.js';
-import { KeeperRows } from '../../../src/partition/keepers/keeper-rows.js';
-import { PartitionStateMachine, type StateMachineOptions } from '../../../src/partition/state-machine.js';
+import { SNAPSHOT_KINDS } from '../../../src/engines/raft/replica/snapshot-rows.js';
+import { KeeperRows } from '../../../src/partition/rows/keeper-rows.js';
+import { Deriver } from '../../../src/partition/views/deriver.js';
+import {
+  PartitionStateMachine,
+  type StateMachineOptions,
+} from '../../../src/partition/write/state-machine.js';
 import { patchMethod } from '../patch-method.js';
 import type { PlantedBug } from './planted-bug.js';
 import {

@@ -1,7 +1,7 @@
-import { Leadership } from '../../../src/core/raft/leadership.js';
-import { ReadRounds } from '../../../src/node/commit/read-rounds.js';
-import { ReplicatedLog } from '../../../src/node/replica/replicated-log.js';
-import { SlotFoldCache } from '../../../src/partition/fold-cache.js';
+import { ReadRounds } from '../../../src/engines/raft/commit/read-rounds.js';
+import { Leadership } from '../../../src/engines/raft/consensus/leadership.js';
+import { ReplicatedLog } from '../../../src/engines/raft/replica/replicated-log.js';
+import { SlotFoldCache } from '../../../src/partition/read/fold-cache.js';
 import { sleepyWholeNodes } from '../bug-profiles.js';
 import { patchGetter, patchMethod } from '../patch-method.js';
 import type { PlantedBug } from './planted-bug.js';

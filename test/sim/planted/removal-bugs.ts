@@ -1,9 +1,9 @@
-import { ReplicatedLog } from '../../../src/node/replica/replicated-log.js';
-import { SNAPSHOT_KINDS } from '../../../src/node/replica/snapshot-rows.js';
-import { CustomerRows } from '../../../src/partition/customer-rows.js';
-import { Eraser } from '../../../src/partition/eraser.js';
-import { SlotFoldCache } from '../../../src/partition/fold-cache.js';
-import type { CustomerAddress } from '../../../src/partition/keys.js';
+import { ReplicatedLog } from '../../../src/engines/raft/replica/replicated-log.js';
+import { SNAPSHOT_KINDS } from '../../../src/engines/raft/replica/snapshot-rows.js';
+import { Eraser } from '../../../src/partition/erasure/eraser.js';
+import { SlotFoldCache } from '../../../src/partition/read/fold-cache.js';
+import { CustomerRows } from '../../../src/partition/rows/customer-rows.js';
+import type { CustomerAddress } from '../../../src/partition/rows/keys.js';
 import { patchMethod, together } from '../patch-method.js';
 import type { PlantedBug } from './planted-bug.js';
 import { manyRemovals, removalsInSnapshots } from './worlds.js';

@@ -1,5 +1,5 @@
-import { SNAPSHOT_KINDS } from '../../../src/node/replica/snapshot-rows.js';
-import { Eraser } from '../../../src/partition/eraser.js';
+import { SNAPSHOT_KINDS } from '../../../src/engines/raft/replica/snapshot-rows.js';
+import { Eraser } from '../../../src/partition/erasure/eraser.js';
 import { patchMethod } from '../patch-method.js';
 import type { PlantedBug } from './planted-bug.js';
 import { cutsInSnapshots, manyCuts } from './worlds.js';

@@ -1,6 +1,6 @@
-import { PartitionSplitter } from '../../../src/node/split/partition-splitter.js';
-import { Feed } from '../../../src/partition/feed.js';
-import { ROW_KINDS, type RowKind } from '../../../src/partition/keys.js';
+import { PartitionSplitter } from '../../../src/engines/raft/split/partition-splitter.js';
+import { Feed } from '../../../src/partition/feed/feed.js';
+import { ROW_KINDS, type RowKind } from '../../../src/partition/rows/keys.js';
 import { SplitCopy } from '../../../src/partition/split/split-copy.js';
 import { Splitting } from '../../../src/partition/split/splitting.js';
 import { patchMethod, together } from '../patch-method.js';

@@ -1,9 +1,9 @@
 import type { Cursor, ScanCursor } from '../../../src/core/stream/cursor.js';
-import { RoutedSubscription } from '../../../src/node/subscribe/routed-subscription.js';
-import { Feed } from '../../../src/partition/feed.js';
-import type { FeedStep } from '../../../src/partition/feed-step.js';
+import { Feed } from '../../../src/partition/feed/feed.js';
+import type { FeedStep } from '../../../src/partition/feed/feed-step.js';
+import { PAST_ALL_REMOVALS } from '../../../src/partition/feed/removal-scan.js';
 import { Partition } from '../../../src/partition/partition.js';
-import { PAST_ALL_REMOVALS } from '../../../src/partition/removal-scan.js';
+import { RoutedSubscription } from '../../../src/service/subscribe/routed-subscription.js';
 import { patchGetter, patchMethod } from '../patch-method.js';
 import type { PlantedBug } from './planted-bug.js';
 import { manySubscribers, subscribersAndRemovals } from './worlds.js';

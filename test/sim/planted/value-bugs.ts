@@ -1,4 +1,4 @@
-import { CustomerRows } from '../../../src/partition/customer-rows.js';
+import { CustomerRows } from '../../../src/partition/rows/customer-rows.js';
 import { patchMethod } from '../patch-method.js';
 import type { PlantedBug } from './planted-bug.js';
 import { manyValues } from './worlds.js';

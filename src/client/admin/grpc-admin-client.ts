@@ -1,0 +1,282 @@
+import { CLUSTER_ADMIN_SERVICE } from '../../codec/cluster-admin-service.js';
+import type { Method } from '../../codec/method.js';
+import type { AccessChange } from '../../core/access/access-admin.js';
+import type { Account } from '../../core/access/account.js';
+import type {
+  MemberEvent,
+  MemberList,
+  NodeView,
+  PartitionList,
+  SnapshotPiece,
+  SplitView,
+  TopologyUpdate,
+  UpgradeView,
+} from '../../core/cluster-admin.js';
+import { RingfoldError } from '../../core/errors.js';
+import { HASH_SPACE_SIZE } from '../../core/hash.js';
+import type {
+  AdminClient,
+  BackupCalls,
+  DescribeNodeOptions,
+  MovePartitionOptions,
+  RecordBackupOptions,
+  SnapshotOptions,
+  SplitPartitionOptions,
+  UpgradeOptions,
+} from '../admin-types.js';
+import { CALL_OPTIONS, type PreparedCall, prepareCall } from '../calls/prepared-call.js';
+import { checkedArguments, checkOptionNames, checkText, invalid, shown } from '../check-arguments.js';
+import { type CallBounds, callBounds } from '../transport/call-bounds.js';
+import type { Connection } from '../transport/connection.js';
+import { isTransient, withRetries } from '../transport/retry.js';
+import { StreamBreaks } from '../transport/stream-breaks.js';
+import { unlessSilent } from '../transport/unless-silent.js';
+import { type WatchMethod, watch } from '../transport/watch.js';
+import type { CallOptions } from '../types.js';
+import { accessControl } from './access-control.js';
+import { changeAccess } from './change-access.js';
+
+const NOTHING = {};
+const DESCRIBE_OPTIONS: readonly string[] = [...CALL_OPTIONS, 'nodeId'];
+const UPGRADE_OPTIONS: readonly string[] = [...CALL_OPTIONS, 'checkOnly'];
+const SPLIT_OPTIONS: readonly string[] = [...CALL_OPTIONS, 'partition', 'atHash'];
+const SNAPSHOT_OPTIONS: readonly string[] = [...CALL_OPTIONS, 'partition', 'since', 'removalsOnly'];
+const RECORD_BACKUP_OPTIONS: readonly string[] = [...CALL_OPTIONS, 'clusterId', 'backup'];
+const MOVE_OPTIONS: readonly string[] = [...CALL_OPTIONS, 'partition', 'fromNodeId', 'toNodeId'];
+
+/** The control plane's client over one connection. What each method does is in admin-types.ts. */
+export class GrpcAdminClient implements AdminClient {
+  readonly access = accessControl({
+    list: (options) => this.call(CLUSTER_ADMIN_SERVICE.listAccounts, options, () => NOTHING),
+    change: (...call) => this.changeAccounts(...call),
+  });
+  readonly backups: BackupCalls = {
+    begin: async (request, options = {}) =>
+      this.call(CLUSTER_ADMIN_SERVICE.beginBackup, options, () => request),
+    // After any other failure, the part is lost.
+    read: (request, options = {}) =>
+      this.stream(CLUSTER_ADMIN_SERVICE.readBackup, options, () => request, CALL_OPTIONS, isBusy),
+    keep: async (moment, options = {}) => {
+      await this.call(CLUSTER_ADMIN_SERVICE.keepBackup, options, () => moment);
+    },
+    end: async (moment, options = {}) => {
+      await this.call(CLUSTER_ADMIN_SERVICE.endBackup, options, () => moment);
+    },
+  };
+  private readonly connect: (token?: string) => Connection;
+  private readonly connection: Connection;
+  private readonly deadlineMs: number;
+
+  /** @param connect uses the caller's credentials, unless it is given a token */
+  constructor(connect: (token?: string) => Connection, deadlineMs: number) {
+    this.connect = connect;
+    this.connection = connect();
+    this.deadlineMs = deadlineMs;
+  }
+
+  async listMembers(options: CallOptions = {}): Promise<MemberList> {
+    return this.call(CLUSTER_ADMIN_SERVICE.listMembers, options, () => NOTHING);
+  }
+
+  async listPartitions(options: CallOptions = {}): Promise<PartitionList> {
+    return this.call(CLUSTER_ADMIN_SERVICE.listPartitions, options, () => NOTHING);
+  }
+
+  async describeNode(options: DescribeNodeOptions = {}): Promise<NodeView> {
+    const request = () => (options.nodeId === undefined ? NOTHING : nodeRequest(options.nodeId));
+    return this.call(CLUSTER_ADMIN_SERVICE.describeNode, options, request, DESCRIBE_OPTIONS);
+  }
+
+  watchTopology(options: CallOptions = {}): AsyncIterable<TopologyUpdate> {
+    return this.watch(CLUSTER_ADMIN_SERVICE.watchTopology, options);
+  }
+
+  watchMembers(options: CallOptions = {}): AsyncIterable<MemberEvent> {
+    return this.watch(CLUSTER_ADMIN_SERVICE.watchMembers, options);
+  }
+
+  async transferLeader(partition: number, toNodeId: string, options: CallOptions = {}): Promise<void> {
+    await this.call(CLUSTER_ADMIN_SERVICE.transferLeader, options, () => {
+      checkPartition(partition);
+      checkText(toNodeId, 'toNodeId');
+      return { partition, toNodeId };
+    });
+  }
+
+  async drain(nodeId: string, options: CallOptions = {}): Promise<void> {
+    await this.call(CLUSTER_ADMIN_SERVICE.drain, options, () => nodeRequest(nodeId));
+  }
+
+  async undrain(nodeId: string, options: CallOptions = {}): Promise<void> {
+    await this.call(CLUSTER_ADMIN_SERVICE.undrain, options, () => nodeRequest(nodeId));
+  }
+
+  async upgrade(options: UpgradeOptions = {}): Promise<UpgradeView> {
+    const request = () => {
+      const { checkOnly = false } = options;
+      if (typeof checkOnly === 'boolean') return { checkOnly };
+      throw invalid(`checkOnly must be true or false, not ${shown(checkOnly)}`);
+    };
+    return this.call(CLUSTER_ADMIN_SERVICE.upgrade, options, request, UPGRADE_OPTIONS);
+  }
+
+  async splitPartition(options: SplitPartitionOptions): Promise<SplitView> {
+    const request = () => {
+      const { partition, atHash } = options;
+      checkPartition(partition);
+      if (atHash !== undefined && !isHash(atHash))
+        throw invalid(`atHash must be a whole number from 0 to 4294967295, not ${shown(atHash)}`);
+      return { partition, atHash };
+    };
+    return this.call(CLUSTER_ADMIN_SERVICE.splitPartition, options, request, SPLIT_OPTIONS);
+  }
+
+  async recordBackup(options: RecordBackupOptions): Promise<void> {
+    const request = () => {
+      const { clusterId, backup } = options;
+      checkText(clusterId, 'clusterId');
+      checkText(backup?.id, 'backup.id');
+      checkText(backup.location, 'backup.location');
+      if (!Number.isSafeInteger(backup.takenAtMs))
+        throw invalid(`backup.takenAtMs must be a whole number, not ${shown(backup.takenAtMs)}`);
+      return { clusterId, backup };
+    };
+    await this.call(CLUSTER_ADMIN_SERVICE.recordBackup, options, request, RECORD_BACKUP_OPTIONS);
+  }
+
+  async movePartition(options: MovePartitionOptions): Promise<void> {
+    const request = () => {
+      const { partition, fromNodeId, toNodeId } = options;
+      checkPartition(partition);
+      checkText(fromNodeId, 'fromNodeId');
+      checkText(toNodeId, 'toNodeId');
+      return { partition, fromNodeId, toNodeId };
+    };
+    await this.call(CLUSTER_ADMIN_SERVICE.movePartition, options, request, MOVE_OPTIONS);
+  }
+
+  snapshot(options: SnapshotOptions): AsyncGenerator<SnapshotPiece, void, undefined> {
+    const request = () => {
+      const { partition, since, removalsOnly } = options;
+      checkPartition(partition);
+      return { partition, since, removalsOnly };
+    };
+    return this.stream(CLUSTER_ADMIN_SERVICE.snapshot, options, request, SNAPSHOT_OPTIONS, isTransient);
+  }
+
+  async close(): Promise<void> {
+    this.connection.close();
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
+  /** All calls may be repeated: they ask, or say how things shall be. */
+  private call<Request, Response>(
+    method: Method<Request, unknown, Response>,
+    options: CallOptions,
+    request: () => Request,
+    known = CALL_OPTIONS,
+  ): Promise<Response> {
+    const { bounds, attempt } = this.prepare(method, options, request, known);
+    return withRetries(this.connection, bounds, attempt);
+  }
+
+  /** A stream of stored data. It is asked for again only before its first item. */
+  private async *stream<Request, Item>(
+    method: Method<Request, unknown, Item>,
+    options: CallOptions,
+    request: () => Request,
+    known: readonly string[],
+    mayRepeat: (error: RingfoldError) => boolean,
+  ): AsyncGenerator<Item, void, undefined> {
+    const { connection, deadlineMs } = this;
+    const { bounds, encoded } = checkedArguments(() => {
+      checkOptionNames(options, known);
+      const encoded = method.requestSerialize(request());
+      return { encoded, bounds: callBounds(options, Number.POSITIVE_INFINITY) };
+    });
+    const breaks = new StreamBreaks(connection, bounds);
+    for (let hasBegun = false; ; ) {
+      try {
+        const items = connection.serverStream(method, encoded, bounds);
+        for await (const item of unlessSilent(items, connection.address, () => deadlineMs)) {
+          hasBegun = true;
+          yield item;
+        }
+        return;
+      } catch (thrown) {
+        const error = RingfoldError.from(thrown);
+        if (hasBegun || !mayRepeat(error)) throw error;
+        await breaks.wait(error, deadlineMs);
+      }
+    }
+  }
+
+  private prepare<Request, Response>(
+    method: Method<Request, unknown, Response>,
+    options: CallOptions,
+    request: () => Request,
+    known: readonly string[],
+  ): PreparedCall<Response> {
+    const { connection, deadlineMs } = this;
+    return prepareCall({
+      ...{ options, known, deadlineMs },
+      request: () => method.requestSerialize(request()),
+      send: (encoded, within) => connection.unary(method, encoded, within),
+    });
+  }
+
+  private changeAccounts(
+    change: () => AccessChange,
+    options: CallOptions,
+    known: readonly string[],
+    newToken?: string,
+  ): Promise<readonly Account[]> {
+    const { bounds, attempt } = this.prepare(CLUSTER_ADMIN_SERVICE.changeAccess, options, change, known);
+    return changeAccess(change(), newToken, {
+      send: () => withRetries(this.connection, bounds, attempt),
+      list: (token) => this.listAccounts(bounds, token),
+    });
+  }
+
+  private async listAccounts(bounds: CallBounds, token?: string): Promise<readonly Account[]> {
+    const method = CLUSTER_ADMIN_SERVICE.listAccounts;
+    const connection = token === undefined ? this.connection : this.connect(token);
+    try {
+      return await withRetries(this.connection, bounds, () =>
+        connection.unary(method, method.requestSerialize(NOTHING), bounds),
+      );
+    } finally {
+      if (connection !== this.connection) connection.close();
+    }
+  }
+
+  private watch<Item>(method: WatchMethod<Item>, options: CallOptions): AsyncIterable<Item> {
+    const bounds = checkedArguments(() => {
+      checkOptionNames(options, CALL_OPTIONS);
+      return callBounds(options, Number.POSITIVE_INFINITY);
+    });
+    return watch(this.connection, method, bounds, this.deadlineMs);
+  }
+}
+
+function isBusy({ code }: RingfoldError): boolean {
+  return code === 'RESOURCE_EXHAUSTED';
+}
+
+function nodeRequest(nodeId: string): { nodeId: string } {
+  checkText(nodeId, 'nodeId');
+  return { nodeId };
+}
+
+function checkPartition(partition: number): void {
+  if (!isHash(partition))
+    throw invalid(`partition must be a whole number of at least 0, not ${shown(partition)}`);
+}
+
+/** Numbers of partitions travel like hashes. */
+function isHash(value: number): boolean {
+  return Number.isSafeInteger(value) && value >= 0 && value < HASH_SPACE_SIZE;
+}

@@ -1,0 +1,107 @@
+import { checkEventCount } from '../../codec/wire/append.js';
+import { aggregateTypeOrDefault } from '../../codec/wire/checks.js';
+import type {
+  AppendRequest,
+  ExpectedRevision,
+  ProposedEvent,
+  StreamEvents,
+} from '../../core/customer-store.js';
+import { checkCustomerId, checkEventType } from '../../core/names.js';
+import { randomUuid } from '../../lib/random-uuid.js';
+import { timedUuid, uuidBytes, uuidText } from '../../lib/uuid.js';
+import { checkMemberNames, checkText, invalid, revisionNumber, shown, timeMs } from '../check-arguments.js';
+import type { AppendItem, Expected, NewEvent } from '../types.js';
+import { jsonBytes, metadataBytes } from './json-bytes.js';
+
+/** The request that an append stands for, with an append id in any case. @throws INVALID_ARGUMENT, REQUEST_TOO_LARGE */
+export function appendRequest(item: AppendItem): AppendRequest {
+  checkText(item.customerId, 'the customer id');
+  checkCustomerId(item.customerId);
+  const { aggregateType, expected, events } = streamEvents(item);
+  const { customerId, appendId, imported } = item;
+  const request: AppendRequest = {
+    customerId,
+    aggregateType,
+    appendId: appendIdBytes(appendId),
+    expected,
+    events,
+  };
+  if (imported === undefined) return request;
+  if (typeof imported !== 'boolean') throw invalid(`imported must be true or false, not ${shown(imported)}`);
+  request.isImported = imported;
+  return request;
+}
+
+/** What goes to one stream. @throws INVALID_ARGUMENT, REQUEST_TOO_LARGE */
+export function streamEvents(item: Pick<AppendItem, 'events' | 'aggregate' | 'expected'>): StreamEvents {
+  const events: readonly NewEvent[] = Array.isArray(item.events) ? item.events : [item.events];
+  checkEventCount(events.length);
+  return {
+    aggregateType: aggregateType(item.aggregate),
+    expected: expectedRevision(item.expected),
+    events: proposedEvents(events),
+  };
+}
+
+/** Default `customer`. @throws INVALID_ARGUMENT */
+export function aggregateType(aggregate: string | undefined): string {
+  if (aggregate === undefined) return aggregateTypeOrDefault('');
+  checkText(aggregate, 'the aggregate');
+  return aggregateTypeOrDefault(aggregate);
+}
+
+/** Neither by `map`, which passes over holes, nor by `Array.from`, which takes as long as all the rest. */
+function proposedEvents(events: readonly NewEvent[]): ProposedEvent[] {
+  const proposed: ProposedEvent[] = [];
+  for (let at = 0; at < events.length; at++) proposed.push(proposedEvent(events[at] as NewEvent, at));
+  return proposed;
+}
+
+const EVENT_MEMBERS = ['type', 'data', 'version', 'metadata', 'occurredAt'];
+
+function proposedEvent(event: NewEvent, at: number): ProposedEvent {
+  const place = `events[${at}]`;
+  if (typeof event !== 'object' || event === null) {
+    throw invalid(`${place} must be an object like { type, data }, not ${shown(event)}`);
+  }
+  checkMemberNames(event, EVENT_MEMBERS, place);
+  checkText(event.type, `${place}.type`);
+  checkEventType(event.type);
+  return {
+    type: event.type,
+    version: eventVersion(event.version, place),
+    data: jsonBytes(event.data, `${place}.data`),
+    metadata: metadataBytes(event.metadata, `${place}.metadata`),
+    occurredAtMs:
+      event.occurredAt === undefined ? undefined : timeMs(event.occurredAt, `${place}.occurredAt`),
+  };
+}
+
+const VERSION_MAX = 2 ** 32 - 1;
+
+function eventVersion(version: number | undefined, place: string): number | undefined {
+  if (version === undefined) return undefined;
+  if (!Number.isInteger(version) || version < 1 || version > VERSION_MAX) {
+    throw invalid(`${place}.version must be a whole number of at least 1, not ${shown(version)}`);
+  }
+  return version;
+}
+
+/** Default: a new one. @throws INVALID_ARGUMENT */
+export function appendIdBytes(appendId: string | undefined): Uint8Array {
+  if (appendId === undefined) return timedUuid(randomUuid(), Date.now());
+  const bytes = typeof appendId === 'string' ? uuidBytes(appendId) : undefined;
+  if (bytes === undefined) {
+    throw invalid(`appendId must be a UUID like ${uuidText(randomUuid())}, not ${shown(appendId)}`);
+  }
+  return bytes;
+}
+
+function expectedRevision(expected: Expected = 'any'): ExpectedRevision {
+  if (expected === 'any' || expected === 'no_stream' || expected === 'stream_exists')
+    return { kind: expected };
+  if (typeof expected === 'string') {
+    throw invalid(`expected must be any, no_stream, stream_exists or a revision, not ${shown(expected)}`);
+  }
+  return { kind: 'exact', revision: revisionNumber(expected, 'expected') };
+}

@@ -1,0 +1,40 @@
+import { CUSTOMER_STORE_SERVICE } from '../../codec/service.js';
+import { RingfoldError } from '../../core/errors.js';
+import type { RouteUpdate } from '../../core/routes.js';
+import type { CallBounds } from '../transport/call-bounds.js';
+import type { ClusterConnections } from '../transport/cluster-connections.js';
+import { withRetries } from '../transport/retry.js';
+
+export function askClusterId(nodes: ClusterConnections, bounds: CallBounds): Promise<string> {
+  return askRoutes(nodes, bounds, ({ clusterId }) => clusterId || undefined);
+}
+
+/** 0: the node is too old to say. */
+export function askFeatureLevel(nodes: ClusterConnections, bounds: CallBounds): Promise<number> {
+  return askRoutes(nodes, bounds, ({ isComplete, featureLevel = 0 }) =>
+    isComplete ? featureLevel : undefined,
+  );
+}
+
+/** Routes carry these facts, and every account may watch them. */
+function askRoutes<Fact>(
+  nodes: ClusterConnections,
+  bounds: CallBounds,
+  factOf: (update: RouteUpdate) => Fact | undefined,
+): Promise<Fact> {
+  const { watchRoutes } = CUSTOMER_STORE_SERVICE;
+  const request = watchRoutes.requestSerialize({});
+  return withRetries(nodes, bounds, async () => {
+    const connection = nodes.any();
+    try {
+      for await (const update of connection.serverStream(watchRoutes, request, bounds)) {
+        const fact = factOf(update);
+        if (fact !== undefined) return fact;
+      }
+      throw new RingfoldError('UNAVAILABLE', `${connection.address} belongs to no cluster yet`);
+    } catch (thrown) {
+      nodes.noteFailure(connection, RingfoldError.from(thrown));
+      throw thrown;
+    }
+  });
+}

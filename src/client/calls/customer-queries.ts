@@ -1,0 +1,250 @@
+import type { ExchangeResults } from '../../codec/exchange.js';
+import { CUSTOMER_STORE_SERVICE } from '../../codec/service.js';
+import type { KeysRequest } from '../../core/customer-queries.js';
+import { RingfoldError } from '../../core/errors.js';
+import { LIMITS } from '../../core/limits.js';
+import type { Key, KeySelection } from '../../core/model/derived.js';
+import { checkKey } from '../../core/model/ordered-key.js';
+import {
+  checkedArguments,
+  checkLimit,
+  checkMemberNames,
+  checkOneOf,
+  checkOptionNames,
+  checkText,
+  invalid,
+  shown,
+} from '../check-arguments.js';
+import type {
+  FoundCustomer,
+  FoundState,
+  KeyRange,
+  KeysOptions,
+  NamedIndex,
+  Pages,
+  ProjectionClient,
+} from '../query-types.js';
+import { type CallBounds, callBounds } from '../transport/call-bounds.js';
+import type { ClusterConnections } from '../transport/cluster-connections.js';
+import type { CalledMethod, Connection } from '../transport/connection.js';
+import { callAt } from '../transport/owner-calls.js';
+import { withRetries } from '../transport/retry.js';
+import type { CallOptions, Client } from '../types.js';
+import { parsedJson } from './json-bytes.js';
+import { CALL_OPTIONS } from './prepared-call.js';
+
+const LIST_OPTIONS = [...CALL_OPTIONS, 'limit', 'pageToken', 'states'];
+const FIND_OPTIONS = [...LIST_OPTIONS, 'descending'];
+const PROJECTION_OPTIONS = [...CALL_OPTIONS, 'limit', 'pageToken', 'descending'];
+/** States of a page are held in memory together. */
+const PAGE_STATES_MAX = 100;
+
+/** A node that is older may be upgraded meanwhile. */
+const OLDER_FOR_MS = 60_000;
+
+type QueryKind = 'find' | 'readProjection';
+type FindOptions = KeysOptions & { states?: boolean };
+
+/** A page of what was asked for, and the token of the next one. */
+interface Page<Item> {
+  readonly items: readonly Item[];
+  readonly nextPageToken: string;
+}
+
+/** Questions that concern all customers. Any node answers them, with the help of the others. */
+export class QueryClient {
+  private readonly nodes: ClusterConnections;
+  private readonly deadlineMs: number;
+  private readonly getMany: Client['getMany'];
+  /** Older nodes know these questions only as calls by themselves: until when they are not asked otherwise. */
+  private readonly olderUntilMs = new WeakMap<Connection, number>();
+
+  constructor(nodes: ClusterConnections, deadlineMs: number, getMany: Client['getMany']) {
+    this.nodes = nodes;
+    this.deadlineMs = deadlineMs;
+    this.getMany = getMany;
+  }
+
+  /** @param index undefined: all customers */
+  find(
+    index: NamedIndex<unknown> | string | undefined,
+    keys: Key | KeyRange,
+    options: FindOptions,
+  ): Pages<FoundCustomer | FoundState<unknown>> {
+    const { name, aggregate, states, request, bounds } = checkedArguments(() => {
+      checkOptionNames(options, index === undefined ? LIST_OPTIONS : FIND_OPTIONS);
+      const { states = false } = options;
+      checkOneOf(states, [true, false], 'states');
+      const named = typeof index === 'object' ? index : { name: index, aggregateType: undefined };
+      if (named.name !== undefined) checkText(named.name, 'the name of an index');
+      return {
+        ...{ name: named.name, aggregate: named.aggregateType, states },
+        ...keysRequest(keys, options),
+      };
+    });
+    const { find } = CUSTOMER_STORE_SERVICE;
+    const pageItemsMax = states ? PAGE_STATES_MAX : LIMITS.pageItemsMax;
+    return new PageReading(request, pageItemsMax, async (part) => {
+      const encoded = find.requestSerialize({ ...part, index: name });
+      const { customers, nextPageToken } = await this.call('find', find, encoded, part, bounds);
+      if (!states) return { items: customers, nextPageToken };
+      const ids = customers.map(({ customerId }) => customerId);
+      const outcomes = await this.getMany(ids, { ...this.optionsWithin(bounds), aggregate });
+      // What a lookup answers with inherits how it becomes JSON.
+      const items = customers.map((customer, at) => Object.assign(outcomes[at]!, customer));
+      return { items, nextPageToken };
+    });
+  }
+
+  projection<Total>(name: string): ProjectionClient<Total> {
+    const list = (keys: Key | KeyRange, options: KeysOptions) => {
+      const { request, bounds } = checkedArguments(() => {
+        checkOptionNames(options, PROJECTION_OPTIONS);
+        checkText(name, 'the name of a projection');
+        return keysRequest(keys, options);
+      });
+      const { readProjection } = CUSTOMER_STORE_SERVICE;
+      return new PageReading(request, LIMITS.pageItemsMax, async (part) => {
+        const encoded = readProjection.requestSerialize({ ...part, projection: name });
+        const page = await this.call('readProjection', readProjection, encoded, part, bounds);
+        const items = page.entries.map(({ key, value }) => ({
+          key,
+          value: parsedJson(value, 'a total') as Total,
+        }));
+        return { items, nextPageToken: page.nextPageToken };
+      });
+    };
+    return {
+      get: async (key, options = {}) => {
+        checkOptionNames(options, CALL_OPTIONS);
+        const [found] = await list(checkKey(key), { ...options, limit: 1 }).toArray();
+        return found?.value;
+      },
+      list: (keys = {}, options = {}) => list(keys, options),
+    };
+  }
+
+  private call<Kind extends QueryKind>(
+    kind: Kind,
+    method: CalledMethod<ExchangeResults[Kind]>,
+    request: Buffer,
+    { keys }: KeysRequest,
+    bounds: CallBounds,
+  ): Promise<ExchangeResults[Kind]> {
+    const { nodes } = this;
+    const within = { signal: bounds.signal, deadlineAtMs: this.deadlineOfPage(bounds) };
+    const isOfOneKey = keys.equals !== undefined;
+    return withRetries(nodes, within, () => this.ask(kind, method, request, isOfOneKey, within));
+  }
+
+  /** One key is asked for together with all calls of this turn: a call by itself costs more than the search. */
+  private async ask<Kind extends QueryKind>(
+    kind: Kind,
+    method: CalledMethod<ExchangeResults[Kind]>,
+    request: Buffer,
+    isOfOneKey: boolean,
+    bounds: CallBounds,
+  ): Promise<ExchangeResults[Kind]> {
+    const { nodes, olderUntilMs } = this;
+    const connection = nodes.any();
+    const askApart = () => callAt(nodes, connection, method, request, bounds);
+    if (!isOfOneKey || performance.now() < (olderUntilMs.get(connection) ?? 0)) return await askApart();
+    try {
+      return await connection.exchange({ kind, customerId: '', request, passOn: true }, bounds);
+    } catch (thrown) {
+      const error = RingfoldError.from(thrown);
+      if (error.code !== 'INVALID_ARGUMENT') {
+        nodes.noteFailure(connection, error);
+        throw error;
+      }
+      // The question may be wrong, or the node older than this way of asking it.
+      const answer = await askApart();
+      olderUntilMs.set(connection, performance.now() + OLDER_FOR_MS);
+      return answer;
+    }
+  }
+
+  private optionsWithin(bounds: CallBounds): CallOptions {
+    const leftMs = this.deadlineOfPage(bounds) - performance.now();
+    return { signal: bounds.signal, deadlineMs: Math.max(1, leftMs) };
+  }
+
+  /** The caller's deadline is for all pages. Without it, each page has the client's. */
+  private deadlineOfPage({ deadlineAtMs }: CallBounds): number {
+    return Number.isFinite(deadlineAtMs) ? deadlineAtMs : performance.now() + this.deadlineMs;
+  }
+}
+
+/** @throws INVALID_ARGUMENT */
+function keysRequest(
+  keys: Key | KeyRange,
+  options: KeysOptions,
+): { request: KeysRequest; bounds: CallBounds } {
+  const { limit = Number.POSITIVE_INFINITY, pageToken = '', descending = false } = options;
+  checkLimit(limit);
+  checkText(pageToken, 'pageToken');
+  checkOneOf(descending, [true, false], 'descending');
+  return {
+    request: { keys: selectionOf(keys), limit, pageToken, isDescending: descending },
+    bounds: callBounds(options, Number.POSITIVE_INFINITY),
+  };
+}
+
+function selectionOf(keys: Key | KeyRange): KeySelection {
+  if (typeof keys !== 'object' || keys === null || Array.isArray(keys)) return { equals: checkKey(keys) };
+  // A Date or a Map has no members either, and is no wish for everything.
+  if (Object.keys(keys).length === 0 && !isPlain(keys)) {
+    throw invalid(
+      `a key must be a text, a number or a list of them, or a range { prefix, from, to }, not ${shown(keys)}`,
+    );
+  }
+  checkMemberNames(keys, ['prefix', 'from', 'to'], 'a range of keys');
+  const { prefix, from, to } = keys as KeyRange;
+  for (const key of [prefix, from, to]) if (key !== undefined) checkKey(key);
+  return { prefix, from, to };
+}
+
+/** Also in another realm, which has an `Object` of its own. */
+function isPlain(value: object): boolean {
+  const prototype = Object.getPrototypeOf(value);
+  return prototype === null || Object.getPrototypeOf(prototype) === null;
+}
+
+/** Asks for page after page while it is iterated. */
+class PageReading<Item> implements Pages<Item> {
+  nextPageToken: string | undefined;
+  private readonly items: AsyncGenerator<Item, void, undefined>;
+
+  constructor(
+    request: KeysRequest,
+    pageItemsMax: number,
+    pageOf: (request: KeysRequest) => Promise<Page<Item>>,
+  ) {
+    this.items = this.read(request, pageItemsMax, pageOf);
+  }
+
+  [Symbol.asyncIterator](): AsyncIterator<Item> {
+    return this.items;
+  }
+
+  async toArray(): Promise<Item[]> {
+    const items: Item[] = [];
+    for await (const item of this.items) items.push(item);
+    return items;
+  }
+
+  private async *read(
+    request: KeysRequest,
+    pageItemsMax: number,
+    pageOf: (request: KeysRequest) => Promise<Page<Item>>,
+  ): AsyncGenerator<Item, void, undefined> {
+    let { limit, pageToken } = request;
+    do {
+      const page = await pageOf({ ...request, limit: Math.min(limit, pageItemsMax), pageToken });
+      yield* page.items;
+      limit -= page.items.length;
+      pageToken = page.nextPageToken;
+    } while (limit > 0 && pageToken !== '');
+    this.nextPageToken = pageToken || undefined;
+  }
+}

@@ -1,0 +1,12 @@
+import { CUSTOMER_STORE_SERVICE } from '../../codec/service.js';
+import type { CustomerHistory } from '../../core/customer-store.js';
+import { asBuffer, NO_BYTES } from '../../lib/bytes.js';
+
+/** What `histories` of a snapshot's piece says, or those of several pieces one after the other. @throws for other bytes */
+export function decodeHistories(histories: Uint8Array): readonly CustomerHistory[] {
+  return CUSTOMER_STORE_SERVICE.export.responseDeserialize(asBuffer(histories)).customers;
+}
+
+export function encodeHistories(customers: readonly CustomerHistory[]): Uint8Array {
+  return CUSTOMER_STORE_SERVICE.export.responseSerialize({ customers, cursor: NO_BYTES });
+}

@@ -1,0 +1,63 @@
+import { CUSTOMER_STORE_SERVICE } from '../../codec/service.js';
+import type { ExplainRequest } from '../../core/customer-store.js';
+import { parsePath } from '../../core/model/path-text.js';
+import { checkCustomerId } from '../../core/names.js';
+import { checkArray, checkText, invalid, revisionNumber, shown } from '../check-arguments.js';
+import type { ClusterConnections } from '../transport/cluster-connections.js';
+import { callAt } from '../transport/owner-calls.js';
+import { withRetries } from '../transport/retry.js';
+import type { ExplainOptions, Explanation } from '../types.js';
+import { answer } from './answer.js';
+import { aggregateType } from './append-request.js';
+import { parsedJson } from './json-bytes.js';
+import { CALL_OPTIONS, prepareCall } from './prepared-call.js';
+import { recordedEvent } from './results.js';
+
+const EXPLAIN_OPTIONS = [...CALL_OPTIONS, 'aggregate', 'atRevision'];
+
+/** `Client.explain`. */
+export async function explain<Value>(
+  nodes: ClusterConnections,
+  deadlineMs: number,
+  customerId: string,
+  path: string | readonly (string | number)[],
+  options: ExplainOptions,
+): Promise<Explanation<Value>> {
+  const method = CUSTOMER_STORE_SERVICE.explain;
+  const { bounds, attempt } = prepareCall({
+    ...{ options, known: EXPLAIN_OPTIONS, deadlineMs },
+    request: () => method.requestSerialize(explainRequest(customerId, path, options)),
+    send: (request, within) =>
+      callAt(nodes, nodes.routeTo(customerId).connection, method, request, within, customerId),
+  });
+  const { value, events, revision } = await withRetries(nodes, bounds, attempt);
+  return answer({
+    value: value.length === 0 ? undefined : (parsedJson(value, 'a value') as Value),
+    events: events.map(recordedEvent),
+    revision: BigInt(revision),
+  });
+}
+
+/** @throws INVALID_ARGUMENT */
+export function explainRequest(
+  customerId: string,
+  path: string | readonly (string | number)[],
+  { aggregate, atRevision }: ExplainOptions,
+): ExplainRequest {
+  checkText(customerId, 'the customer id');
+  checkCustomerId(customerId);
+  return {
+    customerId,
+    aggregateType: aggregateType(aggregate),
+    path: typeof path === 'string' ? parsePath(path) : membersOf(path),
+    atRevision: atRevision === undefined ? undefined : revisionNumber(atRevision, 'atRevision'),
+  };
+}
+
+function membersOf(path: readonly (string | number)[]): string[] {
+  checkArray(path, 'the path');
+  return path.map((member) => {
+    if (typeof member === 'string' || Number.isSafeInteger(member)) return String(member);
+    throw invalid(`the members of a path must be strings or whole numbers, not ${shown(member)}`);
+  });
+}

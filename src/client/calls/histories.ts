@@ -1,0 +1,74 @@
+import { CUSTOMER_STORE_SERVICE } from '../../codec/service.js';
+import { checkRequestSize } from '../../codec/wire/checks.js';
+import type { CustomerHistory, ExportPiece } from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
+import { LIMITS } from '../../core/limits.js';
+import { NO_BYTES } from '../../lib/bytes.js';
+import type { CallBounds } from '../transport/call-bounds.js';
+import type { ClusterConnections } from '../transport/cluster-connections.js';
+import { callAt } from '../transport/owner-calls.js';
+import type { ResponseStream } from '../transport/response-stream.js';
+import { isTransient, withRetries } from '../transport/retry.js';
+import { StreamBreaks } from '../transport/stream-breaks.js';
+import { unlessSilent } from '../transport/unless-silent.js';
+import type { RestoreOutcome } from '../types.js';
+
+/** What is stored, as it is stored; of one customer or of all. Goes on after the last piece when the answer breaks off. */
+export async function* readHistories(
+  nodes: ClusterConnections,
+  customerId: string | undefined,
+  bounds: CallBounds,
+  patienceMs: number,
+): AsyncGenerator<CustomerHistory, void, undefined> {
+  const method = CUSTOMER_STORE_SERVICE.export;
+  const breaks = new StreamBreaks(nodes, bounds);
+  let after = NO_BYTES;
+  for (;;) {
+    const connection = nodes.any();
+    try {
+      const request = method.requestSerialize({ customerId, after });
+      const pieces: ResponseStream<ExportPiece> = connection.serverStream(method, request, bounds);
+      for await (const { customers, cursor } of unlessSilent(pieces, connection.address, () => patienceMs)) {
+        breaks.progressed();
+        yield* customers;
+        after = cursor;
+      }
+      return;
+    } catch (thrown) {
+      const error = RingfoldError.from(thrown);
+      nodes.noteFailure(connection, error);
+      await breaks.wait(error, patienceMs);
+    }
+  }
+}
+
+/**
+ * Stores histories as they were, in one request; what fails for now is sent again.
+ * @throws REQUEST_TOO_LARGE, and what the request fails with as a whole
+ */
+export async function restoreHistories(
+  nodes: ClusterConnections,
+  histories: readonly CustomerHistory[],
+  bounds: CallBounds,
+): Promise<RestoreOutcome[]> {
+  const { restore } = CUSTOMER_STORE_SERVICE;
+  const outcomes = new Array<RestoreOutcome>(histories.length);
+  let places = [...histories.keys()];
+  await withRetries(nodes, bounds, async () => {
+    const request = restore.requestSerialize(places.map((at) => histories[at]!));
+    checkRequestSize(request, LIMITS.restoreBytesMax);
+    const results = await callAt(nodes, nodes.any(), restore, request, bounds);
+    for (const [index, result] of results.entries()) outcomes[places[index]!] = result;
+    places = places.filter((at) => isPassing(outcomes[at]!));
+    const failure = places.map((at) => outcomes[at]!).find(isPassing);
+    if (failure !== undefined) throw failure;
+  }).catch((thrown: unknown) => {
+    // Each failure is told where it belongs.
+    if (places.length === 0 || !places.some((at) => outcomes[at] !== undefined)) throw thrown;
+  });
+  return outcomes;
+}
+
+function isPassing(outcome: RestoreOutcome): outcome is RingfoldError {
+  return outcome instanceof RingfoldError && isTransient(outcome);
+}

@@ -1,0 +1,86 @@
+import { RingfoldError } from '../../core/errors.js';
+import { JSON_DEPTH_MAX, type JsonValue, NotJsonError, toJson } from '../../core/model/json.js';
+import { checkWholeCharacters, InexactJsonError } from '../../lib/exact-json.js';
+import { jsonPath } from '../../lib/json-path.js';
+import { shorten } from '../../lib/shorten.js';
+
+const PATH_LENGTH_MAX = 200;
+
+/**
+ * As `JSON.stringify`, which turns NaN into null, a Map into {} and a Date into a text without a word.
+ *
+ * @param what the value is, for errors
+ * @throws INVALID_EVENT for what would be stored as something else (details: `path`, `reason`)
+ */
+export function jsonText(value: unknown, what: string): string {
+  const text = JSON.stringify(isPlainJson(value, 0) ? value : jsonOf(value, what));
+  checkCharacters(text, what);
+  return text;
+}
+
+/** As `toJson` sees it, but without a copy: every append goes through here. What is not that plain may still be JSON. */
+function isPlainJson(value: unknown, depth: number): boolean {
+  if (typeof value === 'string' || typeof value === 'boolean' || value === null) return true;
+  if (typeof value === 'number') return Number.isFinite(value);
+  if (typeof value !== 'object' || depth > JSON_DEPTH_MAX) return false;
+  if (Array.isArray(value)) {
+    // Not `every`, which passes over holes.
+    for (let at = 0; at < value.length; at++) if (!isPlainJson(value[at], depth + 1)) return false;
+    return true;
+  }
+  const prototype = Object.getPrototypeOf(value);
+  if (prototype !== Object.prototype && prototype !== null) return false;
+  for (const name in value) {
+    const content = (value as Record<string, unknown>)[name];
+    if (content !== undefined && !isPlainJson(content, depth + 1)) return false;
+  }
+  return true;
+}
+
+function jsonOf(value: unknown, what: string): JsonValue {
+  try {
+    return toJson(value);
+  } catch (thrown) {
+    if (!(thrown instanceof NotJsonError)) throw thrown;
+    const { path, message } = thrown;
+    const passed = valuesAlong(path, value);
+    // A cycle is as deep as one cares to look.
+    const again = passed.findIndex(
+      (inside, depth) => typeof inside === 'object' && passed.indexOf(inside) < depth,
+    );
+    if (again !== -1)
+      throw notJson(what, jsonPath(path.slice(0, again)), 'is an object that contains it', thrown);
+    throw notJson(what, jsonPath(path), message, thrown, remedyFor(passed.at(-1)));
+  }
+}
+
+/** From the outermost on. */
+function valuesAlong(path: readonly PropertyKey[], value: unknown): unknown[] {
+  const passed = [value];
+  for (const member of path) passed.push((passed.at(-1) as Record<PropertyKey, unknown>)[member]);
+  return passed;
+}
+
+function remedyFor(value: unknown): string {
+  if (value instanceof Date) return '; write it with toISOString()';
+  if (typeof value === 'bigint') return '; write it as text, with String()';
+  if (typeof value === 'number') return '; leave it out when there is no number';
+  if (value === undefined) return '; write null, or leave it out';
+  return typeof value === 'object' ? '; use a plain object or an array' : '';
+}
+
+function checkCharacters(text: string, what: string): void {
+  try {
+    checkWholeCharacters(text);
+  } catch (thrown) {
+    if (!(thrown instanceof InexactJsonError)) throw thrown;
+    throw notJson(what, thrown.path, thrown.reason, thrown);
+  }
+}
+
+function notJson(what: string, path: string, reason: string, cause: Error, remedy = ''): RingfoldError {
+  const shown = shorten(path, PATH_LENGTH_MAX);
+  const place = shown === '' || shown.startsWith('[') ? `${what}${shown}` : `${what}.${shown}`;
+  const details = { path: shown, reason };
+  return new RingfoldError('INVALID_EVENT', `${place} ${reason}${remedy}`, { details, cause });
+}

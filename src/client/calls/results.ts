@@ -1,0 +1,64 @@
+import type * as domain from '../../core/customer-store.js';
+import { parseKeepingDigits } from '../../lib/exact-json.js';
+import { uuidText } from '../../lib/uuid.js';
+import type { AppendResult, Lookup, RecordedEvent } from '../types.js';
+import { answer, FoundLookup } from './answer.js';
+import { parsedJson } from './json-bytes.js';
+
+/** The domain's results as users see them: revisions as bigint, times as Date, data as values. */
+
+/** An append id that the client has made can only have been repeated by the client's own retry. */
+export function isCallersRepeat({ repeated }: { repeated: boolean }, givenId: string | undefined): boolean {
+  return repeated && givenId !== undefined;
+}
+
+/** @param givenId the caller's append id */
+export function appendResult(result: domain.AppendResult, givenId?: string): AppendResult {
+  const { sessionToken, beganStream = false, filteredEvents } = result;
+  const appended: AppendResult = {
+    firstRevision: BigInt(result.firstRevision),
+    lastRevision: BigInt(result.lastRevision),
+    sessionToken,
+    repeated: isCallersRepeat(result, givenId),
+    beganStream,
+  };
+  if (filteredEvents !== undefined) appended.filteredEvents = filteredEvents;
+  return answer(appended);
+}
+
+/** The state has the type that the caller says it has. */
+export function lookup<State>(result: domain.GetResult): Lookup<State> {
+  const { sessionToken } = result;
+  if (result.status === 'not_found') return { status: 'not_found', sessionToken };
+  const revision = BigInt(result.revision);
+  if (result.status === 'removed') return answer({ status: 'removed', revision, sessionToken });
+  const { stateVersion } = result;
+  const recordedAt = new Date(result.recordedAtMs);
+  if (result.status === 'not_modified') {
+    return answer({ status: 'not_modified', revision, stateVersion, recordedAt, sessionToken });
+  }
+  const state = parsedJson(result.state, 'a state') as State;
+  return new FoundLookup(state, revision, stateVersion, recordedAt, sessionToken);
+}
+
+export function recordedEvent(event: domain.RecordedEvent): RecordedEvent {
+  const { customerId, type, version, metadata } = event;
+  return answer({
+    customerId,
+    aggregate: event.aggregateType,
+    revision: BigInt(event.revision),
+    type,
+    version,
+    data: parsedJson(event.data, 'event data'),
+    metadata:
+      metadata.length === 0
+        ? {}
+        : (parsedJson(metadata, 'metadata', parseKeepingDigits) as Record<string, unknown>),
+    occurredAt: new Date(event.occurredAtMs),
+    isTimeGiven: event.isTimeGiven ?? false,
+    recordedAt: new Date(event.recordedAtMs),
+    appendId: uuidText(event.appendId),
+    ...(event.actor !== undefined && { actor: event.actor }),
+    ...(event.isImported && { imported: true }),
+  });
+}

@@ -1,0 +1,99 @@
+import { decodeSessionToken } from '../../codec/session-token.js';
+import { invalid } from '../check-arguments.js';
+import type { ClusterConnections } from '../transport/cluster-connections.js';
+import type {
+  AppendOptions,
+  AppendResult,
+  Client,
+  Decide,
+  GetOptions,
+  Lookup,
+  NewEvent,
+  ReadOptions,
+  RecordedEvent,
+  Session,
+  UpdateOptions,
+} from '../types.js';
+import { CustomerValues } from './customer-values.js';
+
+interface Position {
+  readonly token: string;
+  readonly generation: number;
+  readonly index: number;
+}
+
+/** Remembers for each partition how far it has written or read, and asks replicas to be as far. */
+export class ClientSession implements Session {
+  private readonly client: Client;
+  private readonly nodes: ClusterConnections;
+  /** By partition, as the cluster was founded. A token of another part of one has the read ask the leader. */
+  private readonly positions = new Map<number, Position>();
+  private clusterId: string | undefined;
+  /** A restored cluster has taken the place of the first one. It has other partitions, so no position holds any more. */
+  private hasChangedCluster = false;
+  readonly values: CustomerValues;
+
+  /** @param deadlineMs of calls that have none */
+  constructor(client: Client, nodes: ClusterConnections, deadlineMs: number) {
+    this.client = client;
+    this.nodes = nodes;
+    this.values = new CustomerValues(nodes, deadlineMs, this);
+  }
+
+  async append(
+    customerId: string,
+    events: NewEvent | readonly NewEvent[],
+    options?: AppendOptions,
+  ): Promise<AppendResult> {
+    const result = await this.client.append(customerId, events, options);
+    this.note(result.sessionToken);
+    return result;
+  }
+
+  async get<State = unknown>(customerId: string, options: GetOptions = {}): Promise<Lookup<State>> {
+    checkNoFreshness(options);
+    const found = await this.client.get<State>(customerId, { ...options, ...this.freshness(customerId) });
+    this.note(found.sessionToken);
+    return found;
+  }
+
+  read(customerId: string, options: ReadOptions = {}): AsyncIterable<RecordedEvent> {
+    checkNoFreshness(options);
+    return this.client.read(customerId, { ...options, ...this.freshness(customerId) });
+  }
+
+  async update<State = unknown>(
+    customerId: string,
+    decide: Decide<State>,
+    options?: UpdateOptions,
+  ): Promise<AppendResult | undefined> {
+    const result = await this.client.update(customerId, decide, options);
+    if (result !== undefined) this.note(result.sessionToken);
+    return result;
+  }
+
+  /** While it is not known which partition the customer is in, only the newest is fresh enough for certain. */
+  freshness(customerId: string): Pick<GetOptions, 'consistency' | 'sessionToken'> {
+    const partition = this.nodes.partitionOf(customerId)?.partition;
+    if (partition === undefined || this.hasChangedCluster) return { consistency: 'linearizable' };
+    const position = this.positions.get(partition);
+    // Nothing of it was seen yet: whatever a replica has is fresh enough.
+    if (position === undefined) return { consistency: 'eventual' };
+    return { consistency: 'session', sessionToken: position.token };
+  }
+
+  note(token: string): void {
+    const { clusterId, partition, generation, index } = decodeSessionToken(token);
+    this.clusterId ??= clusterId;
+    this.hasChangedCluster ||= clusterId !== this.clusterId;
+    const known = this.positions.get(partition);
+    if (known !== undefined && known.generation === generation && known.index >= index) return;
+    this.positions.set(partition, { token, generation, index });
+  }
+}
+
+/** Types do not let anybody say it; without them it would be ignored. @throws INVALID_ARGUMENT */
+function checkNoFreshness(options: Pick<GetOptions, 'consistency' | 'sessionToken'>): void {
+  if (options?.consistency === undefined && options?.sessionToken === undefined) return;
+  throw invalid('a session says itself how fresh its reads are: leave out consistency and sessionToken');
+}

@@ -1,0 +1,127 @@
+import { decodeCheckpoint, encodeCheckpoint } from '../../codec/checkpoint.js';
+import type * as domain from '../../core/customer-store.js';
+import type { RecordedEvent, RemovalItem, StreamRemoval, SubscriptionItem } from '../types.js';
+import { answer } from './answer.js';
+import { recordedEvent } from './results.js';
+
+/**
+ * The checkpoints inside a step. After its last item it is the step's own. Before that it is the one before the
+ * step, with the cursors of the items so far in the place of those of their partitions. They are put together
+ * only when asked for: few callers keep one for every event.
+ */
+export class StepCheckpoints {
+  private readonly before: string;
+  private readonly step: domain.SubscriptionStep;
+  private readonly places: readonly (domain.SubscribedRemoval | domain.SubscribedEvent)[];
+  private cursors: Map<number, Uint8Array> | undefined;
+  /** So many items are in `cursors`. */
+  private included = 0;
+
+  /** `before`: what the step goes on from; empty when the subscription began with it. */
+  constructor(before: string, step: domain.SubscriptionStep) {
+    this.before = before;
+    this.step = step;
+    this.places = [...(step.removals ?? []), ...step.events];
+  }
+
+  /** Resumes after the item at this place in the step: removals come first. */
+  after(at: number): string {
+    if (at === this.places.length - 1) return this.step.checkpoint;
+    if (this.cursors === undefined || this.included > at + 1) this.startAgain();
+    const cursors = this.cursors as Map<number, Uint8Array>;
+    for (; this.included <= at; this.included++) {
+      const { partition, cursor } = this.places[this.included]!;
+      cursors.set(partition, cursor);
+    }
+    const { clusterId } = decodeCheckpoint(this.step.checkpoint);
+    return encodeCheckpoint({ clusterId, cursors });
+  }
+
+  private startAgain(): void {
+    this.cursors = new Map(this.before === '' ? [] : decodeCheckpoint(this.before).cursors);
+    this.included = 0;
+  }
+}
+
+/** `console.log` of an item shows what it is to callers. */
+const INSPECT = Symbol.for('nodejs.util.inspect.custom');
+
+class EventItem {
+  readonly kind = 'event';
+  readonly event: RecordedEvent;
+  private readonly checkpoints: StepCheckpoints;
+  private readonly at: number;
+
+  constructor(event: RecordedEvent, checkpoints: StepCheckpoints, at: number) {
+    this.event = event;
+    this.checkpoints = checkpoints;
+    this.at = at;
+  }
+
+  get checkpoint(): string {
+    return this.checkpoints.after(this.at);
+  }
+
+  toJSON(): SubscriptionItem {
+    const { kind, event, checkpoint } = this;
+    return { kind, event, checkpoint };
+  }
+
+  [INSPECT](): SubscriptionItem {
+    return this.toJSON();
+  }
+}
+
+class RemovedItem {
+  readonly kind = 'removed';
+  readonly removal: StreamRemoval;
+  private readonly checkpoints: StepCheckpoints;
+  private readonly at: number;
+
+  constructor(removal: StreamRemoval, checkpoints: StepCheckpoints, at: number) {
+    this.removal = removal;
+    this.checkpoints = checkpoints;
+    this.at = at;
+  }
+
+  get checkpoint(): string {
+    return this.checkpoints.after(this.at);
+  }
+
+  toJSON(): RemovalItem {
+    const { kind, removal, checkpoint } = this;
+    return { kind, removal, checkpoint };
+  }
+
+  [INSPECT](): RemovalItem {
+    return this.toJSON();
+  }
+}
+
+/** What a consumer gets of a step: removals, events, and the sign that the past is done with. */
+export function* itemsOf(
+  step: domain.SubscriptionStep,
+  before: string,
+): Generator<SubscriptionItem | RemovalItem> {
+  const checkpoints = new StepCheckpoints(before, step);
+  const removals = step.removals ?? [];
+  for (const [at, { removal }] of removals.entries()) {
+    yield new RemovedItem(streamRemoval(removal), checkpoints, at);
+  }
+  for (const [at, { event }] of step.events.entries()) {
+    yield new EventItem(recordedEvent(event), checkpoints, removals.length + at);
+  }
+  if (step.caughtUp) yield { kind: 'caughtUp', checkpoint: step.checkpoint };
+}
+
+function streamRemoval(removal: domain.StreamRemoval): StreamRemoval {
+  const { customerId, customerDigest, aggregateType, lastRevision, lastRecordedAtMs, audit } = removal;
+  return answer({
+    ...(customerId !== '' && { customerId }),
+    customerDigest: Buffer.from(customerDigest).toString('hex'),
+    aggregate: aggregateType,
+    lastRevision: BigInt(lastRevision),
+    lastRecordedAt: new Date(lastRecordedAtMs),
+    ...(audit && { audit: { actor: audit.actor, at: new Date(audit.atMs) } }),
+  });
+}

@@ -1,0 +1,85 @@
+import { type DeliveryDone, NO_EFFECTS } from '../../core/consumers.js';
+import { LIMITS } from '../../core/limits.js';
+import { checkCustomerId, checkValueName } from '../../core/names.js';
+import { NO_BYTES } from '../../lib/bytes.js';
+import { similarName } from '../../lib/similar-name.js';
+import { appendRequest } from '../calls/append-request.js';
+import { jsonBytes } from '../calls/json-bytes.js';
+import { valueChange } from '../calls/write-request.js';
+import { checkArray, checkMemberNames, checkText, invalid, shown } from '../check-arguments.js';
+import type { Effects } from '../consume-types.js';
+
+const EFFECTS = ['state', 'append', 'values', 'later', 'cancel'];
+
+/**
+ * What a handler has returned, for the node. A result that is not meant as effects leads to nothing.
+ * @param onDoubt is told the members of an ignored result that may be effects under quite other names
+ * @throws INVALID_ARGUMENT
+ */
+export function outcomeOf(result: unknown, onDoubt: (members: readonly string[]) => void): DeliveryDone {
+  if (typeof result !== 'object' || result === null || ArrayBuffer.isView(result)) return NO_EFFECTS;
+  if (isMeantAsEffects(result)) return checkedEffects(result);
+  const doubtful = (Array.isArray(result) ? result : [result]).find(isPlainObject);
+  const members = Object.keys(doubtful ?? {});
+  if (members.length > 0) onDoubt(members);
+  return NO_EFFECTS;
+}
+
+function isMeantAsEffects(result: object): boolean {
+  const names = Object.keys(result);
+  const isEffect = (name: string) => EFFECTS.includes(name);
+  if (!isPlainObject(result)) return names.length > 0 && names.every(isEffect);
+  // Answers of other systems often have a `status` or a `value`, but seldom one that is an object and nothing else.
+  const isMisspelt = (name: string) =>
+    similarName(name, EFFECTS) !== undefined && typeof result[name] === 'object';
+  return names.some(isEffect) || names.every(isMisspelt);
+}
+
+function isPlainObject(value: unknown): value is Record<string, unknown> {
+  if (typeof value !== 'object' || value === null) return false;
+  const prototype = Object.getPrototypeOf(value);
+  return prototype === null || prototype === Object.prototype;
+}
+
+function checkedEffects(effects: Effects): DeliveryDone {
+  checkMemberNames(effects, EFFECTS, 'what a handler returns');
+  const { state, append = [], values = [], later = [], cancel = [] } = effects;
+  for (const [name, list] of Object.entries({ append, values, later, cancel })) checkArray(list, name);
+  return {
+    kind: 'done',
+    state: state === undefined ? undefined : state === null ? NO_BYTES : jsonBytes(state, 'state'),
+    writes: [
+      ...Array.from(append, (item, at) => {
+        checkMemberNames(item, ['customerId', 'aggregate', 'events'], `append[${at}]`);
+        const { customerId, ...stream } = appendRequest(item);
+        return { customerId, appendId: NO_BYTES, streams: [stream], values: [] };
+      }),
+      ...Array.from(values, ({ customerId, ...change }, at) => {
+        checkText(customerId, `values[${at}].customerId`);
+        checkCustomerId(customerId);
+        return {
+          customerId,
+          appendId: NO_BYTES,
+          streams: [],
+          values: [valueChange(change, `values[${at}]`)],
+        };
+      }),
+    ],
+    later: Array.from(later, (timer, at) => {
+      checkMemberNames(timer, ['name', 'afterMs', 'data'], `later[${at}]`);
+      const { name, afterMs, data } = timer;
+      checkText(name, `later[${at}].name`);
+      checkValueName(name);
+      if (!(Number.isFinite(afterMs) && afterMs >= 0 && afterMs <= LIMITS.valueTtlMsMax))
+        throw invalid(
+          `later[${at}].afterMs must be from 0 to ${LIMITS.valueTtlMsMax}, not ${shown(afterMs)}`,
+        );
+      const bytes = data === undefined ? NO_BYTES : jsonBytes(data, `later[${at}].data`);
+      return { name, afterMs: Math.round(afterMs), data: bytes };
+    }),
+    cancelled: Array.from(cancel, (name, at) => {
+      checkText(name, `cancel[${at}]`);
+      return name;
+    }),
+  };
+}

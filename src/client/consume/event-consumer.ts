@@ -1,0 +1,395 @@
+import {
+  type ConsumerSettings,
+  type ConsumerStart,
+  type Delivery,
+  type DeliveryFailed,
+  UNTIL_RETRIED_MS,
+} from '../../core/consumers.js';
+import { RingfoldError } from '../../core/errors.js';
+import { FEATURE_LEVELS } from '../../core/feature-levels.js';
+import { LIMITS } from '../../core/limits.js';
+import { checkAggregateType, checkConsumerName, checkEventType } from '../../core/names.js';
+import { printable } from '../../lib/printable.js';
+import { answer } from '../calls/answer.js';
+import { askFeatureLevel } from '../calls/cluster-facts.js';
+import { parsedJson } from '../calls/json-bytes.js';
+import { recordedEvent } from '../calls/results.js';
+import {
+  checkArray,
+  checkedArguments,
+  checkOneOf,
+  checkOptionNames,
+  checkText,
+  invalid,
+  reasonOf,
+  shown,
+  timeMs,
+} from '../check-arguments.js';
+import type { Attempt, ConsumeOptions, Consumer, EventHandler, TimerCall } from '../consume-types.js';
+import type { ClusterConnections } from '../transport/cluster-connections.js';
+import { isTransient } from '../transport/retry.js';
+import type { RecordedEvent } from '../types.js';
+import { CustomerTurns } from './customer-turns.js';
+import { outcomeOf } from './effects.js';
+import { EventSource, type Outcome } from './event-source.js';
+
+/** How often it is looked whether there are other nodes. */
+const LOOK_MS = 250;
+/** Delays between attempts grow no further. */
+const DOUBLINGS_MAX = 30;
+const TIME_MS_MAX = 2 ** 31 - 1;
+const WARNING_INTERVAL_MS = 10_000;
+/** Nodes answer every 1.5 s, also when they have no events. */
+const SILENCE_WARNED_MS = 5_000;
+
+const NUMBERS = {
+  concurrency: { standard: 16, max: 1_000 },
+  attempts: { standard: 5, max: 1_000_000 },
+  retryMs: { standard: 1_000, max: TIME_MS_MAX },
+  retryMsMax: { standard: 60_000, max: TIME_MS_MAX },
+  timeoutMs: { standard: 60_000, max: TIME_MS_MAX },
+} as const;
+const OPTIONS = [
+  ...['from', 'aggregates', 'eventTypes', 'imported', 'onFailure', 'onTimer', 'onError', 'signal'],
+  ...Object.keys(NUMBERS),
+];
+
+/** Takes events from every node and runs the handler, for several customers at a time. */
+export class EventConsumer implements Consumer {
+  readonly closed: Promise<void>;
+  private readonly nodes: ClusterConnections;
+  private readonly consumer: ConsumerSettings;
+  private readonly start: ConsumerStart;
+  private readonly numbers: Record<keyof typeof NUMBERS, number>;
+  private readonly options: ConsumeOptions;
+  private readonly handler: EventHandler;
+  private readonly madeAtMs = performance.now();
+  private readonly beganAtMs = Date.now();
+  private readonly sources = new Map<string, EventSource>();
+  private readonly turns: CustomerTurns;
+  /** Resolves when it is closing and no handler is at work. */
+  private readonly idle: Promise<void>;
+  private readonly warned = new Set<string>();
+  /** Undefined: it has warned that no node answers. */
+  private answeredAtMs: number | undefined = performance.now();
+  private warnedAtMs = Number.NEGATIVE_INFINITY;
+  /** No new events. */
+  private readonly closing = new AbortController();
+  private failure: RingfoldError | undefined;
+
+  /** @throws INVALID_ARGUMENT */
+  constructor(nodes: ClusterConnections, name: string, options: ConsumeOptions, handler: EventHandler) {
+    this.nodes = nodes;
+    this.options = options;
+    this.handler = handler;
+    const { consumer, start, numbers } = checkedArguments(() => settingsOf(name, options, handler));
+    this.consumer = consumer;
+    this.start = start;
+    this.numbers = numbers;
+    this.turns = new CustomerTurns(numbers.concurrency);
+    this.idle = new Promise((resolve) => {
+      this.closing.signal.addEventListener('abort', () => resolve(this.turns.stop()));
+    });
+    const { signal } = options;
+    if (signal?.aborted) this.closing.abort();
+    signal?.addEventListener('abort', () => this.closing.abort(), { once: true });
+    this.closed = this.run();
+  }
+
+  close(): Promise<void> {
+    this.closing.abort();
+    return this.closed;
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
+  private async run(): Promise<void> {
+    const { signal } = this.closing;
+    const takers = new Set<Promise<void>>();
+    if (this.consumer.skipsImported) await this.checkImportMarks().catch(this.fail);
+    while (!signal.aborted) {
+      try {
+        for (const nodeId of this.nodes.followNodes()) {
+          if (this.sources.has(nodeId)) continue;
+          const source = this.sourceAt(nodeId);
+          this.sources.set(nodeId, source);
+          const forget = () => {
+            if (signal.aborted) return;
+            this.sources.delete(nodeId);
+            void source.leave();
+          };
+          const taker = source.run(signal).then(forget, this.fail);
+          takers.add(taker);
+          void taker.then(() => takers.delete(taker));
+        }
+        this.warnOfSilence();
+        await this.nodes.pause(LOOK_MS, { deadlineAtMs: Number.POSITIVE_INFINITY, signal });
+      } catch (thrown) {
+        // Unless it was told to end, its client was.
+        if (!signal.aborted) this.fail(thrown);
+      }
+    }
+    const sources = [...this.sources.values()];
+    await Promise.all(takers);
+    if (this.turns.isBusy) await this.stayUntilIdle(sources);
+    await Promise.all(sources.map((source) => source.leave()));
+    if (this.failure !== undefined && this.failure.code !== 'CLOSED') throw this.failure;
+  }
+
+  /** An older node would ignore `imported: false`, and hand out the events. @throws INVALID_ARGUMENT */
+  private async checkImportMarks(): Promise<void> {
+    const { signal } = this.closing;
+    while (!signal.aborted) {
+      try {
+        const bounds = { deadlineAtMs: performance.now() + SILENCE_WARNED_MS, signal };
+        if ((await askFeatureLevel(this.nodes, bounds)) >= FEATURE_LEVELS.importedEvents) return;
+        throw invalid(
+          'this cluster cannot leave out imported events yet: run `ringfold upgrade` once all its nodes have the new software',
+        );
+      } catch (thrown) {
+        const error = RingfoldError.from(thrown);
+        if (signal.aborted) return;
+        if (!isTransient(error) && error.code !== 'DEADLINE_EXCEEDED') throw error;
+        this.warnOfSilence();
+      }
+    }
+  }
+
+  /** Nodes must hear from the process while its last handlers work, or they would give those events to others. */
+  private async stayUntilIdle(sources: readonly EventSource[]): Promise<void> {
+    const staying = new AbortController();
+    const calls = Promise.allSettled(sources.map((source) => source.run(staying.signal)));
+    await this.idle;
+    staying.abort();
+    await calls;
+  }
+
+  private sourceAt(nodeId: string): EventSource {
+    const source: EventSource = new EventSource({
+      ...{ nodes: this.nodes, nodeId },
+      request: () => ({
+        consumer: this.consumer,
+        capacity: this.closing.signal.aborted ? 0 : this.numbers.concurrency,
+        start: this.agedStart,
+      }),
+      onDeliveries: (deliveries) => {
+        this.answeredAtMs = performance.now();
+        for (const delivery of deliveries) {
+          const { subject } = delivery;
+          const { customerId } = subject.kind === 'event' ? subject.event : subject.timer;
+          this.turns.add({ customerId, run: () => this.handle(source, delivery) });
+        }
+      },
+      onRefusal: (delivery, error) =>
+        source.finish(
+          delivery,
+          error.retryable ? this.failed(error, delivery) : this.unstorable(error, delivery),
+        ),
+      onUntold: (delivery, cause) => {
+        const message = `the handler's result reached no node, so it may be called again: ${cause.message}`;
+        void this.report(new RingfoldError(cause.code, message, { cause }), delivery);
+      },
+    });
+    return source;
+  }
+
+  /** Nodes hear of it at different times, and their clocks may differ from this one. */
+  private get agedStart(): ConsumerStart {
+    return { ...this.start, beganAgoMs: performance.now() - this.madeAtMs, beganAtMs: this.beganAtMs };
+  }
+
+  /** The cluster refuses the consumer: nothing would become of more attempts. */
+  private readonly fail = (thrown: unknown): void => {
+    this.failure ??= RingfoldError.from(thrown);
+    this.closing.abort();
+  };
+
+  /** Never rejects. */
+  private async handle(source: EventSource, delivery: Delivery): Promise<void> {
+    if (isPoisonous(delivery)) {
+      const message = `${delivery.losses} processes in a row ended or fell silent while they had this event`;
+      return source.finish(delivery, this.failed(new RingfoldError('CANCELLED', message), delivery));
+    }
+    const controller = new AbortController();
+    let result: unknown;
+    try {
+      result = this.call(delivery, controller);
+      if (isThenable(result)) result = await this.inTime(result, controller);
+    } catch (thrown) {
+      return source.finish(delivery, this.failed(thrown, delivery));
+    }
+    source.finish(delivery, this.succeeded(result, delivery));
+  }
+
+  private succeeded(result: unknown, delivery: Delivery): Outcome {
+    try {
+      return outcomeOf(result, this.onDoubt);
+    } catch (thrown) {
+      return this.unstorable(RingfoldError.from(thrown), delivery);
+    }
+  }
+
+  /** The handler has done its work. Another call would do it again, only to return the same. */
+  private unstorable(cause: RingfoldError, delivery: Delivery): Outcome {
+    const message =
+      `the handler has run, but its result cannot be stored: ${cause.message}. It is not called again until ` +
+      `\`ringfold consumers retry ${this.consumer.name}\`; \`skip\` goes on without the result`;
+    const error = new RingfoldError(cause.code, message, { cause, details: cause.details });
+    const isParked = this.options.onFailure === 'park';
+    return { ...this.failed(error, delivery), retryAfterMs: UNTIL_RETRIED_MS, isParked };
+  }
+
+  private inTime(result: PromiseLike<unknown>, controller: AbortController): Promise<unknown> {
+    const { timeoutMs } = this.numbers;
+    let timer: NodeJS.Timeout | undefined;
+    return new Promise((resolve, reject) => {
+      timer = setTimeout(() => {
+        const error = new RingfoldError(
+          'DEADLINE_EXCEEDED',
+          `the handler has taken longer than ${timeoutMs} ms`,
+        );
+        reject(error);
+        controller.abort(error);
+      }, timeoutMs);
+      result.then(resolve, reject);
+    }).finally(() => clearTimeout(timer));
+  }
+
+  private call(delivery: Delivery, controller: AbortController): unknown {
+    const { state, key: id, attempt } = delivery;
+    const known = state.length === 0 ? undefined : parsedJson(state, 'a state');
+    const context: Attempt = {
+      state: known,
+      id,
+      attempt,
+      // A controller makes its signal on first use, which costs more than many handlers do.
+      get signal() {
+        return controller.signal;
+      },
+    };
+    const subject = subjectOf(delivery);
+    if (!('name' in subject)) return this.handler(subject, context);
+    const { onTimer } = this.options;
+    if (onTimer !== undefined) return onTimer(subject, context);
+    throw new Error(`the timer '${subject.name}' has come, but the consumer has no onTimer`);
+  }
+
+  private failed(thrown: unknown, delivery: Delivery): DeliveryFailed {
+    const error = thrown instanceof Error ? thrown : new Error(shown(thrown));
+    void this.report(error, delivery);
+    const { attempt } = delivery;
+    const { retryMs, retryMsMax, attempts } = this.numbers;
+    return {
+      kind: 'failed',
+      message: String(error.message).slice(0, LIMITS.consumerMessageLengthMax),
+      retryAfterMs: Math.min(retryMsMax, retryMs * 2 ** Math.min(attempt - 1, DOUBLINGS_MAX)),
+      isParked: this.options.onFailure === 'park' && (attempt >= attempts || isPoisonous(delivery)),
+    };
+  }
+
+  /** Never rejects. */
+  private async report(error: Error, delivery: Delivery): Promise<void> {
+    try {
+      await (this.options.onError ?? this.warnOfFailure)(error, subjectOf(delivery));
+    } catch (thrown) {
+      this.warnOnce('RINGFOLD_ON_ERROR_FAILED', `onError has failed: ${reasonOf(thrown)}`);
+    }
+  }
+
+  private readonly warnOfFailure = (error: Error): void => {
+    if (performance.now() - this.warnedAtMs < WARNING_INTERVAL_MS) return;
+    this.warnedAtMs = performance.now();
+    const message = `consumer '${this.consumer.name}': an attempt has failed. See \`ringfold consumers\`, or set onError`;
+    // The error may quote what a customer wrote.
+    const detail = String(error.stack ?? error)
+      .split('\n')
+      .map((line) => printable(line))
+      .join('\n');
+    process.emitWarning(message, { code: 'RINGFOLD_HANDLER_FAILED', detail });
+  };
+
+  /** A consumer without a node looks the same as one without events. */
+  private warnOfSilence(): void {
+    if (this.answeredAtMs === undefined || performance.now() - this.answeredAtMs < SILENCE_WARNED_MS) return;
+    this.answeredAtMs = undefined;
+    const message = `consumer '${this.consumer.name}': no node answers; still trying. Check the address, and that a node runs`;
+    process.emitWarning(message, { code: 'RINGFOLD_NO_NODE' });
+  }
+
+  private readonly onDoubt = (members: readonly string[]): void =>
+    this.warnOnce(
+      'RINGFOLD_RESULT_IGNORED',
+      `a handler's result with ${shown(members.join(', '))} is ignored. Return nothing, or one object with state, append, values, later or cancel`,
+    );
+
+  private warnOnce(code: string, message: string): void {
+    if (this.warned.has(code)) return;
+    this.warned.add(code);
+    process.emitWarning(`consumer '${this.consumer.name}': ${message}`, { code });
+  }
+}
+
+function isThenable(value: unknown): value is PromiseLike<unknown> {
+  return typeof (value as PromiseLike<unknown> | undefined)?.then === 'function';
+}
+
+/** It may be what ends the processes, and then no handler would live to report the failure. */
+function isPoisonous({ losses }: Delivery): boolean {
+  return losses >= LIMITS.consumerLossesMax;
+}
+
+function subjectOf({ subject }: Delivery): RecordedEvent | TimerCall {
+  if (subject.kind === 'event') return recordedEvent(subject.event);
+  const { customerId, aggregateType: aggregate, name, data, dueAtMs } = subject.timer;
+  return answer({
+    ...{ customerId, aggregate, name, dueAt: new Date(dueAtMs) },
+    data: data.length === 0 ? undefined : parsedJson(data, 'the data of a timer'),
+  });
+}
+
+/** @throws INVALID_ARGUMENT */
+function settingsOf(name: string, options: ConsumeOptions, handler: EventHandler) {
+  checkText(name, "the consumer's name");
+  checkConsumerName(name);
+  checkOptionNames(options, OPTIONS);
+  if (typeof handler !== 'function') throw invalid(`the handler must be a function, not ${shown(handler)}`);
+  const {
+    aggregates = ['customer'],
+    eventTypes = [],
+    onFailure = 'wait',
+    from = 'now',
+    imported = true,
+  } = options;
+  if (typeof imported !== 'boolean') throw invalid(`imported must be true or false, not ${shown(imported)}`);
+  checkOneOf(onFailure, ['wait', 'park'], 'onFailure');
+  const consumer: ConsumerSettings = {
+    name,
+    aggregateTypes: namesOf(aggregates, 'aggregates', checkAggregateType),
+    eventTypes: namesOf(eventTypes, 'eventTypes', checkEventType),
+    ...(!imported && { skipsImported: true }),
+  };
+  if (aggregates.length === 0) throw invalid('aggregates is empty; leave it out for `customer`');
+  const numbers = Object.entries(NUMBERS).map(([option, { standard, max }]) => {
+    const value = options[option as keyof typeof NUMBERS] ?? standard;
+    if (Number.isInteger(value) && value >= 1 && value <= max) return [option, value];
+    throw invalid(`${option} must be a whole number from 1 to ${max}, not ${shown(value)}`);
+  });
+  return { consumer, start: startOf(from), numbers: Object.fromEntries(numbers) };
+}
+
+function startOf(from: NonNullable<ConsumeOptions['from']>): ConsumerStart {
+  if (from instanceof Date) return { kind: 'time', recordedFromMs: timeMs(from, 'from') };
+  checkOneOf(from, ['now', 'beginning'], 'from');
+  return from === 'now' ? { kind: 'now', beganAgoMs: 0 } : { kind: 'beginning' };
+}
+
+function namesOf(names: readonly string[], what: string, check: (name: string) => void): readonly string[] {
+  checkArray(names, what);
+  return Array.from(names, (name, at) => {
+    checkText(name, `${what}[${at}]`);
+    check(name);
+    return name;
+  });
+}

@@ -1,0 +1,188 @@
+import { randomUUID } from 'node:crypto';
+import { CUSTOMER_STORE_SERVICE } from '../../codec/service.js';
+import { type Delivery, type FinishedDelivery, NO_EFFECTS, type TakeRequest } from '../../core/consumers.js';
+import { RingfoldError } from '../../core/errors.js';
+import { LIMITS } from '../../core/limits.js';
+import type { ClusterConnections } from '../transport/cluster-connections.js';
+import { isTransient, retryDelayMs } from '../transport/retry.js';
+
+/** Of a call that asks for events, when there are none. */
+const WAIT_MS = 1_500;
+/** For a node that does not answer. */
+const CALL_MS_MAX = 5_000;
+/**
+ * @limit consumer Time for a closing consumer to save its results. `onError` is called, and the events are delivered
+ * again.
+ */
+const TELL_MS_MAX = 10_000;
+const LEAVE_MS_MAX = 1_000;
+const FAILURES_COUNTED_MAX = 10;
+
+export type Outcome = FinishedDelivery['outcome'];
+
+export interface EventSourceOptions {
+  nodes: ClusterConnections;
+  nodeId: string;
+  request: () => Omit<
+    TakeRequest,
+    'nodeId' | 'sessionId' | 'waitMs' | 'receivedId' | 'isLeaving' | 'doneIds'
+  >;
+  onDeliveries: (deliveries: readonly Delivery[]) => void;
+  /** The node takes nothing of what the delivery has led to. */
+  onRefusal: (delivery: Delivery, error: RingfoldError) => void;
+  /** The node was not told what became of the delivery, and will hand it out again. */
+  onUntold: (delivery: Delivery, error: RingfoldError) => void;
+}
+
+interface Finished {
+  readonly delivery: Delivery;
+  readonly outcome: Outcome;
+}
+
+/** A consumer's events of one node: takes them, and tells what became of them. */
+export class EventSource {
+  private readonly options: EventSourceOptions;
+  private readonly sessionId = randomUUID();
+  /** Until then a result is never given up: the node waits for it as long as the session lives. */
+  private givesUpAtMs = Number.POSITIVE_INFINITY;
+  /** The last delivery that has come. */
+  private receivedId = 0;
+  private finished: Finished[] = [];
+  private telling: Promise<void> | undefined;
+
+  constructor(options: EventSourceOptions) {
+    this.options = options;
+  }
+
+  /** Until it is told to stop, or the node has left the cluster. @throws why the consumer is refused */
+  async run(signal: AbortSignal): Promise<void> {
+    const { nodes, nodeId, onDeliveries } = this.options;
+    for (let failures = 0; !signal.aborted && nodes.followNodes().includes(nodeId); ) {
+      const plain = this.takePlain();
+      const doneIds = plain.map(({ delivery }) => delivery.id);
+      try {
+        const deliveries = await this.take(
+          { waitMs: WAIT_MS, isLeaving: false, doneIds },
+          CALL_MS_MAX,
+          signal,
+        );
+        failures = 0;
+        this.receivedId = deliveries.at(-1)?.id ?? this.receivedId;
+        // Handlers that have nothing to wait for end in this turn. The next call tells of them before `tellAll` can.
+        const turn = new Promise((resolve) => setImmediate(resolve));
+        onDeliveries(deliveries);
+        await turn;
+      } catch (thrown) {
+        const error = RingfoldError.from(thrown);
+        // The call may not have arrived.
+        if (error.code !== 'CLOSED')
+          for (const { delivery, outcome } of plain) this.finish(delivery, outcome);
+        if (signal.aborted) return;
+        if (!isTransient(error) && error.code !== 'DEADLINE_EXCEEDED') throw error;
+        failures = Math.min(failures + 1, FAILURES_COUNTED_MAX);
+        await this.pause(failures, error, signal);
+      }
+    }
+  }
+
+  finish(delivery: Delivery, outcome: Outcome): void {
+    this.finished.push({ delivery, outcome });
+    this.telling ??= this.tellAll();
+  }
+
+  /** Others get at once what this process has not finished. */
+  async leave(): Promise<void> {
+    this.givesUpAtMs = performance.now() + TELL_MS_MAX;
+    await this.telling;
+    // Otherwise the node finds out by itself, a few seconds later.
+    await this.take({ waitMs: 0, isLeaving: true, doneIds: [] }, LEAVE_MS_MAX, undefined).catch(
+      () => undefined,
+    );
+  }
+
+  /** Events that have led to nothing: the node cannot refuse that, so they need no answer. */
+  private takePlain(): Finished[] {
+    const plain: Finished[] = [];
+    const others: Finished[] = [];
+    for (const one of this.finished) {
+      const isPlain = one.outcome === NO_EFFECTS && one.delivery.subject.kind === 'event';
+      (isPlain && plain.length < LIMITS.consumerCapacityMax ? plain : others).push(one);
+    }
+    this.finished = others;
+    return plain;
+  }
+
+  private async take(
+    call: Pick<TakeRequest, 'waitMs' | 'isLeaving' | 'doneIds'>,
+    withinMs: number,
+    signal: AbortSignal | undefined,
+  ): Promise<readonly Delivery[]> {
+    const { nodes, nodeId, request } = this.options;
+    const { takeEvents } = CUSTOMER_STORE_SERVICE;
+    const { sessionId, receivedId } = this;
+    const encoded = takeEvents.requestSerialize({ ...request(), ...call, nodeId, sessionId, receivedId });
+    return await nodes
+      .connectionTo(nodeId)
+      .unary(takeEvents, encoded, { deadlineAtMs: performance.now() + withinMs, signal });
+  }
+
+  /** What has ended while a call is under way is told together with the next one. */
+  private async tellAll(): Promise<void> {
+    // Handlers that have nothing to wait for end together.
+    await new Promise((resolve) => setImmediate(resolve));
+    while (this.finished.length > 0)
+      await this.tellPatiently(this.finished.splice(0, LIMITS.consumerCapacityMax));
+    this.telling = undefined;
+  }
+
+  /** Never rejects. */
+  private async tellPatiently(told: readonly Finished[]): Promise<void> {
+    for (let failures = 1; ; failures = Math.min(failures + 1, FAILURES_COUNTED_MAX)) {
+      try {
+        return await this.tell(told);
+      } catch (thrown) {
+        const error = RingfoldError.from(thrown);
+        const isShutOut = ['CLOSED', 'UNAUTHENTICATED', 'PERMISSION_DENIED'].includes(error.code);
+        if (isShutOut || performance.now() > this.givesUpAtMs) {
+          for (const { delivery } of told) this.options.onUntold(delivery, error);
+          return;
+        }
+        const isRefused = error.code === 'REQUEST_TOO_LARGE' || error.code === 'INVALID_ARGUMENT';
+        if (isRefused && told.length > 1) {
+          // One outcome can spoil a whole call, and must not hold up the others.
+          const half = told.length >> 1;
+          await this.tellPatiently(told.slice(0, half));
+          return await this.tellPatiently(told.slice(half));
+        }
+        const { delivery, outcome } = told[0]!;
+        if (isRefused && outcome.kind === 'done') return this.options.onRefusal(delivery, error);
+        await this.pause(failures, error, undefined);
+      }
+    }
+  }
+
+  private async tell(told: readonly Finished[]): Promise<void> {
+    const { nodes, nodeId, request, onRefusal } = this.options;
+    const { finishEvents } = CUSTOMER_STORE_SERVICE;
+    const { consumer } = request();
+    const { sessionId } = this;
+    const deliveries = told.map(({ delivery: { id }, outcome }) => ({ id, outcome }));
+    const encoded = finishEvents.requestSerialize({ nodeId, consumer: consumer.name, sessionId, deliveries });
+    const results = await nodes
+      .connectionTo(nodeId)
+      .unary(finishEvents, encoded, { deadlineAtMs: performance.now() + CALL_MS_MAX, signal: undefined });
+    // Cancelled: somebody else has the event by now.
+    for (const [at, error] of results.entries())
+      if (error !== undefined && error.code !== 'CANCELLED') onRefusal(told[at]!.delivery, error);
+  }
+
+  private async pause(
+    failures: number,
+    error: RingfoldError,
+    signal: AbortSignal | undefined,
+  ): Promise<void> {
+    const bounds = { deadlineAtMs: Number.POSITIVE_INFINITY, signal };
+    // Whoever has ended it looks by itself.
+    await this.options.nodes.pause(retryDelayMs(failures, error.retryAfterMs), bounds).catch(() => undefined);
+  }
+}

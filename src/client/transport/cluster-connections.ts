@@ -1,0 +1,327 @@
+import { CLUSTER_HEADER } from '../../codec/service.js';
+import { RingfoldError } from '../../core/errors.js';
+import type { RoutePartition } from '../../core/routes.js';
+import { formatHostPort, parseHostPort } from '../../lib/host-port.js';
+import type { CallBounds } from './call-bounds.js';
+import { CallsUnderWay, type Pauses } from './calls-under-way.js';
+import { Connection, type StateKeeper } from './connection.js';
+import { ConnectionPool } from './connection-pool.js';
+import { HungNodes, PATIENCE_MS_MAX, PROBE_AFTER_MS } from './hung-nodes.js';
+import { RouteTable } from './route-table.js';
+import { RouteWatch } from './route-watch.js';
+import type { Target } from './target.js';
+
+/** How often connections are looked at while the client is in use. */
+const TICK_MS = 250;
+/** A client that asks nothing for so long holds no stream open, so that a program that has done its work can end. */
+const REST_AFTER_MS = 1_000;
+/** Until a call is made again at its customer's new owner. */
+const ANSWER_GRACE_MS = 50;
+/** A node that has answered none of its calls for so long is not asked for what others can answer, until it does. */
+const SILENCE_DOUBTED_MS = 1_000;
+/** @limit client Unused node addresses that a client remembers. Further ones are not remembered. */
+const ADDRESSES_MAX = 1_000;
+
+export interface Route {
+  readonly connection: Connection;
+  /** It may not be the owner: it has to be asked in a way that lets it pass the request on. */
+  readonly isPassedOn: boolean;
+}
+
+/**
+ * The nodes of a cluster as a client uses them: whom to ask first. A client may be unable to reach the addresses that
+ * nodes tell of each other, so it asks an owner itself once it is connected to it; until then other nodes pass requests on.
+ * Addresses once seen are kept, so that a client outlives every node that it began with.
+ */
+export class ClusterConnections implements Pauses {
+  private readonly underWay = new CallsUnderWay();
+  private readonly table = new RouteTable();
+  private readonly hung = new HungNodes();
+  private readonly pool: ConnectionPool;
+  /** All that were ever told of, those that the client was given first. */
+  private readonly addresses = new Set<string>();
+  private readonly watch: RouteWatch;
+  /** Whoever is asked for what any node can do. */
+  private current: string;
+  private readonly discovers: boolean;
+  private usedAtMs = 0;
+  private isUsed = false;
+  private turn = 0;
+  private ticker: NodeJS.Timeout | undefined;
+  private abandonTimer: NodeJS.Timeout | undefined;
+
+  /** @param keeper keeps states that come from these nodes */
+  constructor(
+    { seeds, credentials, headers, discover }: Pick<Target, 'seeds' | 'headers' | 'credentials' | 'discover'>,
+    keeper?: StateKeeper,
+  ) {
+    const given = new Set(seeds.map(formatHostPort));
+    const fromNodes = headers();
+    this.pool = new ConnectionPool((address) => {
+      const metadata = given.has(address) ? headers() : fromNodes;
+      return new Connection(parseHostPort(address)!, credentials, keeper, () => metadata);
+    });
+    this.discovers = discover;
+    for (const seed of given) this.addresses.add(seed);
+    this.current = formatHostPort(seeds[0]!);
+    this.watch = new RouteWatch({
+      next: (isRepeated) => this.likely(isRepeated),
+      pauses: this.underWay,
+      onUpdate: (update) => {
+        // What is at an address that a node has told may be another cluster's from here.
+        if (update.clusterId !== '') fromNodes.set(CLUSTER_HEADER, update.clusterId);
+        this.table.apply(update);
+        if (!discover) return;
+        this.noteAddresses();
+        if (update.partitions.length > 0) this.abandonLater();
+      },
+      onFailure: (connection, error) => this.noteFailure(connection, error),
+      onSilence: (connection, error) => this.leaveSilent(connection, error),
+    });
+  }
+
+  /** Who owns the customer's partition, or somebody who passes requests on to that one. */
+  routeTo(customerId: string): Route {
+    this.beginOrGoOn();
+    const owner = this.discovers ? this.table.ownerAddress(customerId) : undefined;
+    if (owner === undefined) return { connection: this.likely(), isPassedOn: true };
+    const connection = this.pool.connected(owner);
+    if (connection !== undefined) return { connection, isPassedOn: false };
+    this.pool.prepare(owner);
+    return { connection: this.replicasOf(customerId)[0] ?? this.likely(), isPassedOn: true };
+  }
+
+  /** Somebody who has a replica of the customer's partition, in turn. */
+  routeToReplica(customerId: string): Route {
+    this.beginOrGoOn();
+    const replicas = this.discovers ? this.replicasOf(customerId) : [];
+    if (replicas.length === 0) return this.routeTo(customerId);
+    this.turn++;
+    return { connection: replicas[this.turn % replicas.length]!, isPassedOn: true };
+  }
+
+  /** Undefined while nothing is known. */
+  partitionOf(customerId: string): RoutePartition | undefined {
+    return this.table.partitionOf(customerId);
+  }
+
+  /** Somebody who is likely to answer, for what any node can do. */
+  any(isAnother = false): Connection {
+    this.beginOrGoOn();
+    return this.likely(isAnother);
+  }
+
+  /**
+   * Ids of the cluster's nodes, also for a client that asks only those it was given. Empty while they are not known.
+   * @throws UNAUTHENTICATED
+   */
+  followNodes(): readonly string[] {
+    this.beginOrGoOn();
+    this.watch.start();
+    if (this.table.nodeIds.length === 0 && this.watch.refusal !== undefined) throw this.watch.refusal;
+    return this.table.nodeIds;
+  }
+
+  /** To this node, or to another one that passes calls on. */
+  connectionTo(nodeId: string): Connection {
+    this.beginOrGoOn();
+    const address = this.discovers ? this.table.addressOf(nodeId) : undefined;
+    if (address === undefined) return this.likely();
+    const connection = this.pool.connected(address);
+    if (connection === undefined) this.pool.prepare(address);
+    return connection ?? this.likely();
+  }
+
+  /** Without asking anything it is in use: what was kept stays watched. */
+  noteUse(): void {
+    this.beginOrGoOn();
+  }
+
+  /** Who should be asked at once instead; undefined: nobody, wait before you ask again. */
+  afterFailure({ connection, isPassedOn }: Route, error: RingfoldError): Route | undefined {
+    this.noteFailure(connection, error);
+    const { ownerAddress } = error.details;
+    if (isPassedOn || error.code !== 'NOT_OWNER') return undefined;
+    if (typeof ownerAddress !== 'string' || parseHostPort(ownerAddress) === undefined) return undefined;
+    // From here, another node is at that address.
+    if (ownerAddress === connection.address) return { connection, isPassedOn: true };
+    const owner = this.pool.connected(ownerAddress);
+    if (owner !== undefined) return { connection: owner, isPassedOn: false };
+    this.pool.prepare(ownerAddress);
+    return { connection, isPassedOn: true };
+  }
+
+  /** What the transport could not do is not asked of this node again for a moment, unless it can be reached anew. */
+  noteFailure(connection: Connection, { code, details }: RingfoldError): void {
+    const isUnreachable = code === 'UNAVAILABLE' && details.grpcStatus !== undefined;
+    if (!isUnreachable || !this.pool.has(connection)) return;
+    if (connection.isConnected) this.pool.avoid(connection.address);
+    else this.pool.prepare(connection.address);
+  }
+
+  /**
+   * For a request that must not be sent twice: resolves when the connection for it is alive.
+   * @throws RingfoldError
+   */
+  async checkConnection(customerId: string, bounds: CallBounds): Promise<void> {
+    const { connection } = this.routeTo(customerId);
+    try {
+      await connection.greet(bounds, customerId);
+    } catch (thrown) {
+      const error = RingfoldError.from(thrown);
+      this.noteFailure(connection, error);
+      throw error;
+    }
+  }
+
+  /** What waits for it is asked of others, if there are any; one that is alone may still come back in time. */
+  private leaveSilent(connection: Connection, error: RingfoldError): void {
+    this.noteFailure(connection, error);
+    if (this.othersInTurn().length > 0 && this.pool.has(connection)) this.pool.remove(connection, 'hangs');
+  }
+
+  /** A node that hangs may lead nothing, or the client may not follow routes: then no change of leaders moves its calls. */
+  private leaveHungNodes(): void {
+    const { pool, hung, discovers } = this;
+    if (this.addresses.size < 2) return;
+    for (const connection of pool) {
+      if (!connection.isConnected) continue;
+      // Without routes, which arrive every second, nothing else shows that a node has stopped in the middle of a stream.
+      if (!discovers || connection.isDeadFor(PROBE_AFTER_MS)) connection.probeIfQuietFor(PROBE_AFTER_MS);
+      if (!connection.isDeadFor(PROBE_AFTER_MS) || !this.prepareAnother(connection)) continue;
+      if (!hung.isHung(connection)) continue;
+      pool.avoid(connection.address);
+      // With routes, calls to an owner move when its successor is known.
+      if (discovers && hung.patienceMs(connection) < PATIENCE_MS_MAX) connection.abandonLookups();
+      else pool.remove(connection, 'hangs');
+      hung.doublePatience(connection);
+    }
+  }
+
+  /** Whether another node is connected. If none is, connects to the others in the background. */
+  private prepareAnother({ address }: Connection): boolean {
+    const others = [this.current, ...this.othersInTurn()].filter((other) => other !== address);
+    if (others.some((other) => this.pool.connected(other) !== undefined)) return true;
+    for (const other of others) this.pool.prepare(other);
+    return false;
+  }
+
+  private beginOrGoOn(): void {
+    this.isUsed = true;
+    if (this.ticker !== undefined) return;
+    this.usedAtMs = performance.now();
+    if (this.discovers) this.watch.start();
+    this.ticker = setInterval(() => {
+      this.restWhenIdle();
+      // What came while this process itself was busy is taken first.
+      setImmediate(() => this.lookAtConnections());
+    }, TICK_MS).unref();
+  }
+
+  private lookAtConnections(): void {
+    if (this.ticker === undefined) return;
+    this.leaveHungNodes();
+    this.pool.replaceForgotten();
+    // One after the other, until one answers.
+    if (!this.pool.hasConnected) this.pool.prepareNow(this.nextAddress());
+  }
+
+  private restWhenIdle(): void {
+    const nowMs = performance.now();
+    if (this.isUsed) this.usedAtMs = nowMs;
+    this.isUsed = false;
+    if (nowMs - this.usedAtMs < REST_AFTER_MS) return;
+    const connections = [...this.pool];
+    const callCount = connections.reduce((sum, connection) => sum + connection.callCount, 0);
+    if (callCount > (this.watch.isWatching ? 1 : 0)) return;
+    this.rest();
+    for (const connection of connections) connection.rest();
+  }
+
+  private rest(): void {
+    clearInterval(this.ticker);
+    this.ticker = undefined;
+    this.watch.stop();
+  }
+
+  pause(delayMs: number, bounds: CallBounds, sooner?: Promise<void>): Promise<void> {
+    return this.underWay.pause(delayMs, bounds, sooner);
+  }
+
+  throwIfEnded(bounds: CallBounds): void {
+    this.underWay.throwIfEnded(bounds);
+  }
+
+  /** Calls under way fail with CLOSED. Idempotent. */
+  close(): void {
+    this.rest();
+    clearTimeout(this.abandonTimer);
+    this.underWay.close();
+    this.pool.close();
+  }
+
+  /** An owner that has just resigned answers all who wait for it; one that hangs, or was cut off, does not. */
+  private abandonLater(): void {
+    this.abandonTimer ??= setTimeout(() => {
+      this.abandonTimer = undefined;
+      for (const connection of this.pool) {
+        connection.abandon((customerId) => {
+          const owner = this.table.ownerAddress(customerId);
+          return owner !== undefined && owner !== connection.address;
+        });
+      }
+    }, ANSWER_GRACE_MS).unref();
+  }
+
+  /** A node that is connected; while there is none, one that may become so. */
+  private likely(isAnother = false): Connection {
+    const { pool } = this;
+    const connection = pool.connected(this.current);
+    if (connection !== undefined && !isAnother) return connection;
+    const others = this.othersInTurn();
+    const next = others.find((address) => pool.connected(address) !== undefined);
+    if (next !== undefined) this.current = next;
+    else if (!pool.at(this.current).isConnected && pool.isAvoided(this.current))
+      this.current = others.find((address) => !pool.isAvoided(address)) ?? this.current;
+    return pool.at(this.current);
+  }
+
+  /** Those that have a replica, are connected and answer, the owner first. */
+  private replicasOf(customerId: string): Connection[] {
+    const replicas: Connection[] = [];
+    for (const address of this.table.replicaAddresses(customerId)) {
+      const connection = this.pool.connected(address);
+      if (connection === undefined) this.pool.prepare(address);
+      else if (!connection.isSilentFor(SILENCE_DOUBTED_MS)) replicas.push(connection);
+    }
+    return replicas;
+  }
+
+  private nextAddress(): string {
+    const all = [...this.othersInTurn(), this.current];
+    return all[this.turn++ % all.length]!;
+  }
+
+  /** The members first, then whoever was ever told of; from the current one on. */
+  private othersInTurn(): string[] {
+    const members = this.discovers ? this.table.nodeAddresses : [];
+    const all = [...new Set([...members, ...this.addresses])];
+    const at = all.indexOf(this.current);
+    return [...all.slice(at + 1), ...all.slice(0, Math.max(0, at))];
+  }
+
+  /** Connections to nodes that have left are let go of. */
+  private noteAddresses(): void {
+    const members = this.table.nodeAddresses;
+    for (const address of members) {
+      if (this.addresses.size < ADDRESSES_MAX && parseHostPort(address) !== undefined)
+        this.addresses.add(address);
+    }
+    if (members.length === 0) return;
+    for (const connection of this.pool) {
+      const { address, callCount } = connection;
+      if (members.includes(address) || address === this.current || callCount > 0) continue;
+      this.pool.remove(connection, 'has left the cluster');
+    }
+  }
+}

@@ -1,0 +1,111 @@
+import { type StatusObject, status } from '@grpc/grpc-js';
+import { ERROR_TRAILER, OTHER_CLUSTER } from '../../codec/service.js';
+import { decodeError } from '../../codec/wire/error-detail.js';
+import { type ErrorCode, RingfoldError } from '../../core/errors.js';
+import { connectionFailure } from '../../lib/connection-failure.js';
+
+/**
+ * What a failure is taken for when its status is all there is: from the transport or a proxy, or with a code of a
+ * newer node.
+ */
+export const CODE_BY_STATUS: Readonly<Record<status, ErrorCode>> = {
+  [status.OK]: 'INTERNAL',
+  // Cancelled by the caller is known here without asking; this is the other side going away.
+  [status.CANCELLED]: 'UNAVAILABLE',
+  [status.UNKNOWN]: 'INTERNAL',
+  [status.INVALID_ARGUMENT]: 'INVALID_ARGUMENT',
+  [status.DEADLINE_EXCEEDED]: 'DEADLINE_EXCEEDED',
+  [status.NOT_FOUND]: 'INVALID_ARGUMENT',
+  [status.ALREADY_EXISTS]: 'INVALID_ARGUMENT',
+  [status.PERMISSION_DENIED]: 'INVALID_CONFIGURATION',
+  [status.RESOURCE_EXHAUSTED]: 'RESOURCE_EXHAUSTED',
+  [status.FAILED_PRECONDITION]: 'INVALID_ARGUMENT',
+  [status.ABORTED]: 'INVALID_ARGUMENT',
+  [status.OUT_OF_RANGE]: 'INVALID_ARGUMENT',
+  [status.UNIMPLEMENTED]: 'INVALID_CONFIGURATION',
+  [status.INTERNAL]: 'INTERNAL',
+  [status.UNAVAILABLE]: 'UNAVAILABLE',
+  [status.DATA_LOSS]: 'STORAGE_DAMAGED',
+  [status.UNAUTHENTICATED]: 'INVALID_CONFIGURATION',
+};
+
+/** How grpc-js ends a call whose stream was reset, and how it says that a message was too long for it. */
+const RESET = /^Received RST_STREAM/;
+const TOO_LARGE = /larger than max/;
+
+/** Answered before a node has begun with a request. */
+const PROOF_OF_REFUSAL: ReadonlySet<ErrorCode> = new Set(['RESOURCE_EXHAUSTED', 'NOT_OWNER']);
+
+/** How OpenSSL and grpc-js put it when one side uses TLS and the other does not, or not with what is asked for. */
+const TLS_MISTAKES: readonly (readonly [RegExp, string])[] = [
+  [
+    /wrong version number|packet length too long/,
+    'this port does not use TLS; connect without it, or use the port of a node with a certificate',
+  ],
+  [
+    /alert certificate required/,
+    'the node requires a client certificate: --cert and --key, or `tls` in a program',
+  ],
+  [
+    /Last error: Failed to connect/,
+    'the node closed the connection at once. If it uses TLS, connect with --ca, or `tls` in a program; ' +
+      'if not, it may still be starting',
+  ],
+];
+
+/** How grpc-js ends a call that it never had a connection for, or that the node has not begun with. */
+const NEVER_SENT = new RegExp(
+  `^(No connection established|Name resolution failed for target|Stream refused by server|Channel closed before call started|${OTHER_CLUSTER})`,
+);
+
+/** The error that a failed call stands for. */
+export function errorFromStatus(failure: StatusObject, address: string): RingfoldError {
+  const [trailer] = failure.metadata.get(ERROR_TRAILER);
+  if (trailer instanceof Buffer) {
+    const answered = decodeError(trailer, CODE_BY_STATUS[failure.code]);
+    if (answered !== undefined) return answered;
+  }
+  const code = transportCode(failure);
+  return new RingfoldError(code, `${address}: ${reasonOf(failure, code)}`, {
+    details: {
+      address,
+      grpcStatus: status[failure.code],
+      ...(failure.code === status.UNAVAILABLE && NEVER_SENT.test(failure.details) && { neverSent: true }),
+    },
+  });
+}
+
+function reasonOf({ code, details }: StatusObject, mapped: ErrorCode): string {
+  const mistake = TLS_MISTAKES.find(([pattern]) => pattern.test(details));
+  if (mistake !== undefined) return mistake[1];
+  if (code === status.UNIMPLEMENTED) {
+    const port = details.includes('ClusterAdmin') ? 'control' : 'client';
+    return `this is not the ${port} port of a node, or the node runs an older version`;
+  }
+  return `${EXPLANATIONS[mapped] ?? 'the call failed'}: ${connectionFailure(details)}`;
+}
+
+/** The node has answered; everything else comes from the transport, or from this side. */
+function isAnswer({ details }: RingfoldError): boolean {
+  return details.grpcStatus === undefined;
+}
+
+/**
+ * The request has certainly not been carried out, and never will be: the node had no room for it, sent it elsewhere, or
+ * was never reached. The transport says RESOURCE_EXHAUSTED in the middle of a call too, and a newer node might.
+ */
+export function provesNotExecuted(error: RingfoldError): boolean {
+  if (!isAnswer(error)) return error.details.neverSent === true;
+  return PROOF_OF_REFUSAL.has(error.code) && error.details.unknownCode === undefined;
+}
+
+function transportCode({ code, details }: StatusObject): ErrorCode {
+  if (code === status.INTERNAL && RESET.test(details)) return 'UNAVAILABLE';
+  if (code === status.RESOURCE_EXHAUSTED && TOO_LARGE.test(details)) return 'REQUEST_TOO_LARGE';
+  return CODE_BY_STATUS[code];
+}
+
+const EXPLANATIONS: Partial<Record<ErrorCode, string>> = {
+  UNAVAILABLE: 'cannot be reached',
+  DEADLINE_EXCEEDED: 'did not answer in time',
+};

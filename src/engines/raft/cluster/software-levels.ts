@@ -1,0 +1,84 @@
+import { CLUSTER_ADMIN_SERVICE } from '../../../codec/cluster-admin-service.js';
+import { encodePeerRequest } from '../../../codec/peer-request.js';
+import type { Member } from '../../../core/cluster/record.js';
+import type { CallContext } from '../../../core/customer-store.js';
+import { RingfoldError } from '../../../core/errors.js';
+import { FEATURE_LEVEL } from '../../../core/feature-levels.js';
+import type { Clock } from '../../../ports/clock.js';
+import type { PeerTransport } from '../../../ports/peer-transport.js';
+import { FEATURE_LEVEL_MIN } from './identity.js';
+
+/** The call by which nodes ask each other: that of operators, which only tells. */
+export const SOFTWARE_QUESTION = 'Upgrade';
+/** A node that is there answers at once. */
+const ANSWER_MS_MAX = 2000;
+
+const { requestSerialize, responseSerialize, responseDeserialize } = CLUSTER_ADMIN_SERVICE.upgrade;
+
+/** What this node's software knows, for another node that asks. */
+export function softwareAnswer(featureLevel: number): Uint8Array {
+  return responseSerialize({ featureLevel, featureLevelMax: FEATURE_LEVEL, inTheWay: [] });
+}
+
+export interface SoftwareLevelsOptions {
+  readonly ownNodeId: string;
+  readonly clock: Clock;
+  readonly peers: PeerTransport;
+}
+
+/**
+ * The highest feature level that each member's software knows, by its own word. The record may be wrong: software of
+ * level 1 that takes the place of newer software does not tell. Of a member that does not answer the record is believed.
+ */
+export async function softwareLevels(
+  members: readonly Member[],
+  options: SoftwareLevelsOptions,
+  context: CallContext,
+): Promise<ReadonlyMap<string, number>> {
+  const levels = members.map(async (member): Promise<[string, number]> => {
+    const level =
+      member.nodeId === options.ownNodeId ? FEATURE_LEVEL : await levelOf(member, options, context);
+    return [member.nodeId, level];
+  });
+  return new Map(await Promise.all(levels));
+}
+
+/**
+ * Asks another node for its software's level, and for the cluster's level as it knows it.
+ * @throws UNAVAILABLE, DEADLINE_EXCEEDED, CANCELLED
+ */
+export async function askLevels(
+  nodeId: string,
+  { clock, peers }: Pick<SoftwareLevelsOptions, 'clock' | 'peers'>,
+  { principal, deadlineMs, signal }: CallContext,
+): Promise<{ featureLevel: number; featureLevelMax: number }> {
+  const request = requestSerialize({ checkOnly: true });
+  const question = encodePeerRequest({
+    kind: 'customer_call',
+    method: SOFTWARE_QUESTION,
+    request,
+    principal,
+  });
+  const within = { deadlineMs: Math.min(deadlineMs, clock.monotonicMs() + ANSWER_MS_MAX), signal };
+  try {
+    return responseDeserialize(await peers.call({ nodeId }, question, within));
+  } catch (thrown) {
+    if (RingfoldError.from(thrown).code !== 'INVALID_ARGUMENT') throw thrown;
+    // Only software of the lowest level does not know the question.
+    return { featureLevel: FEATURE_LEVEL_MIN, featureLevelMax: FEATURE_LEVEL_MIN };
+  }
+}
+
+async function levelOf(
+  member: Member,
+  options: SoftwareLevelsOptions,
+  context: CallContext,
+): Promise<number> {
+  try {
+    return (await askLevels(member.nodeId, options, context)).featureLevelMax;
+  } catch (thrown) {
+    const error = RingfoldError.from(thrown);
+    if (error.code === 'CANCELLED') throw error;
+    return member.featureLevelMax;
+  }
+}

@@ -1,0 +1,287 @@
+import { RingfoldError } from '../../../core/errors.js';
+import type { ReadConfirmation, ReadProbe } from '../../../core/raft/frame.js';
+import type { ReplicaId } from '../../../core/raft/types.js';
+import type { Clock } from '../../../ports/clock.js';
+
+/** What a round has to know of a group whose leadership it confirms. */
+export interface ReadGroup {
+  readonly group: number;
+  readonly replicaId: ReplicaId;
+  readonly term: number;
+  readonly isLeader: boolean;
+  isQuorum(replicas: Iterable<ReplicaId>): boolean;
+  /** Nodes of the other voters. */
+  voterNodeIds(): Iterable<string>;
+}
+
+export interface ReadRoundsOptions {
+  clock: Clock;
+  groupOf: (group: number) => ReadGroup | undefined;
+  sendProbe: (nodeId: string, probe: ReadProbe) => void;
+  /** A round without enough answers is given up, and those who wait join the next one. */
+  roundTimeoutMs: number;
+  /** So long those who wait wait at most. */
+  waitMaxMs: number;
+  /**
+   * Unlike those of this node's earlier processes: a node that could not be reached may answer one of their questions
+   * when it is linked again, and that says nothing of the term of today.
+   */
+  firstRound: number;
+}
+
+/** Reads of one group that wait together. */
+interface Waiter {
+  /** Of the first of them. */
+  readonly sinceMs: number;
+  readonly promise: Promise<void>;
+  readonly resolve: () => void;
+  readonly reject: (error: RingfoldError) => void;
+}
+
+interface Pending {
+  readonly term: number;
+  readonly waiters: Waiter[];
+  readonly confirmedBy: Set<ReplicaId>;
+  /** Whom reads join that come before the round begins. */
+  joined: Waiter | undefined;
+  asked: readonly string[];
+  /** They are asked only when the others do not answer soon. */
+  spared: readonly string[];
+}
+
+interface Round {
+  readonly groups: Map<number, Pending>;
+  /** Answers are due any moment. */
+  isQuick: boolean;
+  cancelTimer: () => void;
+}
+
+/** Rounds that may be on their way at once. */
+const ROUNDS_MAX = 4;
+/** Fewer reads wait until the round before is over: a round costs as much as many reads. */
+const READS_PER_ROUND_MIN = 16;
+/** The nodes that were spared are asked when a round takes longer. */
+const SPARED_MS = 20;
+/** A node that took longer is spared for so long, where others suffice. */
+const SLOW_MS = 30_000;
+
+/**
+ * Read index for all groups of a node together: a round asks other nodes which of the named (group, term) are still
+ * theirs, too. Reads that arrive after a round was sent wait for the next one: only answers to questions asked after
+ * their arrival prove that nobody else could have been elected before. A round asks no more nodes than a quorum needs,
+ * and the others when those do not answer soon.
+ */
+export class ReadRounds {
+  private readonly options: ReadRoundsOptions;
+  private readonly rounds = new Map<number, Round>();
+  private next = new Map<number, Pending>();
+  private nextReads = 0;
+  private readonly slowUntilMs = new Map<string, number>();
+  private isScheduled = false;
+  private lastRound: number;
+
+  constructor(options: ReadRoundsOptions) {
+    this.options = options;
+    this.lastRound = options.firstRound - 1;
+  }
+
+  /** Counted since the start. */
+  get begun(): number {
+    return this.lastRound - this.options.firstRound + 1;
+  }
+
+  /** Resolves when a quorum has confirmed, after this call, that this node's replica leads the group in the term. */
+  confirm(group: number, term: number): Promise<void> {
+    const pending = this.pendingOf(group, term);
+    const waiter = pending.joined ?? this.newWaiter(pending);
+    this.nextReads++;
+    this.schedule();
+    return waiter.promise;
+  }
+
+  /** What this node can confirm of another's probe. */
+  answer(probe: ReadProbe): ReadConfirmation {
+    const groups: { group: number; replica: ReplicaId }[] = [];
+    for (const { group, term } of probe.groups) {
+      const own = this.options.groupOf(group);
+      if (own !== undefined && own.term === term) groups.push({ group, replica: own.replicaId });
+    }
+    return { round: probe.round, groups };
+  }
+
+  onConfirmation({ round: number, groups }: ReadConfirmation): void {
+    const round = this.rounds.get(number);
+    if (round === undefined) return;
+    for (const { group, replica } of groups) {
+      const pending = round.groups.get(group);
+      const own = this.options.groupOf(group);
+      if (pending === undefined || own === undefined) continue;
+      pending.confirmedBy.add(replica);
+      if (!own.isQuorum(pending.confirmedBy)) continue;
+      round.groups.delete(group);
+      if (own.isLeader && own.term === pending.term) for (const { resolve } of pending.waiters) resolve();
+      else giveUp(pending.waiters, leaderChanged());
+    }
+    if (round.groups.size === 0) this.end(number, round);
+  }
+
+  close(error: RingfoldError): void {
+    for (const [number, round] of this.rounds) {
+      this.end(number, round);
+      for (const { waiters } of round.groups.values()) giveUp(waiters, error);
+    }
+    for (const { waiters } of this.next.values()) giveUp(waiters, error);
+    this.next.clear();
+  }
+
+  private pendingOf(group: number, term: number): Pending {
+    const known = this.next.get(group);
+    if (known?.term === term) return known;
+    if (known !== undefined) giveUp(known.waiters, leaderChanged());
+    const pending: Pending = {
+      term,
+      waiters: [],
+      joined: undefined,
+      confirmedBy: new Set(),
+      asked: [],
+      spared: [],
+    };
+    this.next.set(group, pending);
+    return pending;
+  }
+
+  private newWaiter(pending: Pending): Waiter {
+    let [resolve, reject]: [() => void, Waiter['reject']] = [() => undefined, () => undefined];
+    const promise = new Promise<void>((onConfirmed, onError) => {
+      resolve = onConfirmed;
+      reject = onError;
+    });
+    const waiter = { sinceMs: this.options.clock.monotonicMs(), promise, resolve, reject };
+    pending.waiters.push(waiter);
+    pending.joined = waiter;
+    return waiter;
+  }
+
+  private schedule(): void {
+    if (this.isScheduled || this.next.size === 0) return;
+    if (this.rounds.size >= ROUNDS_MAX) return;
+    if (this.nextReads < READS_PER_ROUND_MIN && [...this.rounds.values()].some(({ isQuick }) => isQuick))
+      return;
+    this.isScheduled = true;
+    this.options.clock.defer(() => {
+      this.isScheduled = false;
+      this.begin();
+    });
+  }
+
+  private begin(): void {
+    const groups = this.next;
+    this.next = new Map();
+    this.nextReads = 0;
+    const probes: Probes = new Map();
+    for (const [group, pending] of groups) {
+      const own = this.options.groupOf(group);
+      if (own === undefined || !own.isLeader || own.term !== pending.term) {
+        groups.delete(group);
+        giveUp(pending.waiters, leaderChanged());
+        continue;
+      }
+      pending.confirmedBy.add(own.replicaId);
+      // The last other voter may have left since: nobody would answer.
+      if (own.isQuorum(pending.confirmedBy)) {
+        groups.delete(group);
+        for (const { resolve } of pending.waiters) resolve();
+        continue;
+      }
+      const others = this.bestFirst([...own.voterNodeIds()], probes);
+      // With this node, they are a majority.
+      pending.asked = others.splice(0, Math.ceil(others.length / 2));
+      pending.spared = others;
+      for (const nodeId of pending.asked) askAbout(probes, nodeId, group, pending.term);
+    }
+    if (groups.size === 0) return;
+    this.lastRound++;
+    const number = this.lastRound;
+    const { clock } = this.options;
+    // Answers may wait in the event loop behind this timer.
+    const cancelTimer = clock.schedule(SPARED_MS, () => clock.defer(() => this.askSpared(number)));
+    this.rounds.set(number, { groups, isQuick: true, cancelTimer });
+    this.send(number, probes);
+  }
+
+  /** Quick ones before slow ones, and few for all groups together; all in turn. */
+  private bestFirst(nodeIds: string[], probes: Probes): string[] {
+    const nowMs = this.options.clock.monotonicMs();
+    const rankOf = (nodeId: string) =>
+      ((this.slowUntilMs.get(nodeId) ?? 0) > nowMs ? 2 : 0) + (probes.has(nodeId) ? 0 : 1);
+    const first = this.lastRound % Math.max(1, nodeIds.length);
+    return [...nodeIds.slice(first), ...nodeIds.slice(0, first)].sort((a, b) => rankOf(a) - rankOf(b));
+  }
+
+  private askSpared(number: number): void {
+    const round = this.rounds.get(number);
+    if (round === undefined) return;
+    const { clock, roundTimeoutMs } = this.options;
+    const slowUntilMs = clock.monotonicMs() + SLOW_MS;
+    const probes: Probes = new Map();
+    for (const [group, { term, asked, spared }] of round.groups) {
+      for (const nodeId of asked) this.slowUntilMs.set(nodeId, slowUntilMs);
+      for (const nodeId of spared) askAbout(probes, nodeId, group, term);
+    }
+    round.cancelTimer = clock.schedule(roundTimeoutMs - SPARED_MS, () => this.retry(number));
+    this.send(number, probes);
+    round.isQuick = false;
+    this.schedule();
+  }
+
+  private send(round: number, probes: Probes): void {
+    for (const [nodeId, groups] of probes) this.options.sendProbe(nodeId, { round, groups });
+  }
+
+  /** Frames may be lost: those who wait are asked for once more. */
+  private retry(number: number): void {
+    const round = this.rounds.get(number);
+    if (round === undefined) return;
+    this.rounds.delete(number);
+    const oldestMs = this.options.clock.monotonicMs() - this.options.waitMaxMs;
+    for (const [group, { term, waiters }] of round.groups) {
+      const patient = waiters.filter(({ sinceMs }) => sinceMs > oldestMs);
+      giveUp(
+        waiters.filter(({ sinceMs }) => sinceMs <= oldestMs),
+        noQuorum(),
+      );
+      if (patient.length > 0) this.pendingOf(group, term).waiters.push(...patient);
+    }
+    this.schedule();
+  }
+
+  private end(number: number, round: Round): void {
+    round.cancelTimer();
+    this.rounds.delete(number);
+    this.schedule();
+  }
+}
+
+/** What each node is asked. */
+type Probes = Map<string, { group: number; term: number }[]>;
+
+function askAbout(probes: Probes, nodeId: string, group: number, term: number): void {
+  const groups = probes.get(nodeId);
+  if (groups === undefined) probes.set(nodeId, [{ group, term }]);
+  else groups.push({ group, term });
+}
+
+function giveUp(waiters: readonly Waiter[], error: RingfoldError): void {
+  for (const { reject } of waiters) reject(error);
+}
+function leaderChanged(): RingfoldError {
+  return new RingfoldError('UNAVAILABLE', 'the partition has changed its leader; try again');
+}
+
+function noQuorum(): RingfoldError {
+  return new RingfoldError(
+    'UNAVAILABLE',
+    'no majority of the partition’s replicas has answered: a linearizable read has to wait until they are back ' +
+      '(consistency eventual reads what is here)',
+  );
+}

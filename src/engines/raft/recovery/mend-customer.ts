@@ -1,0 +1,84 @@
+import {
+  decodeCommit,
+  encodeAppendRecord,
+  encodeCustomerRecord,
+  encodeErasure,
+  encodeTombstone,
+} from '../../../codec/rows.js';
+import type { RecordedEvent } from '../../../core/customer-store.js';
+import { assert } from '../../../lib/assert.js';
+import { NO_BYTES, utf8Text } from '../../../lib/bytes.js';
+import { uuidText } from '../../../lib/uuid.js';
+import { recordedEvent } from '../../../partition/read/recorded-event.js';
+import { type CustomerAddress, customerAddress, type SlotKeys } from '../../../partition/rows/keys.js';
+import type { CustomerVerdict } from './judge-customer.js';
+import type { Recovery } from './recovery.js';
+
+/** Makes a customer's rows what the verdict says. What is readable and cannot stay is salvaged first. */
+export async function mendCustomer(
+  recovery: Recovery,
+  verdict: CustomerVerdict,
+  keys: SlotKeys,
+): Promise<void> {
+  const { evidence, tombstone, tombstoneWas } = verdict;
+  const { hash, digest, name } = evidence;
+  if (name !== undefined)
+    await mendNamed(recovery, verdict, keys, customerAddress(name.space, name.customerId, hash));
+  if (tombstoneWas !== 'right' && tombstone !== undefined)
+    recovery.put(keys.tombstone(hash, digest), encodeTombstone(tombstone));
+  const appendKey = (appendIdHex: string) => keys.appendId(hash, digest, Buffer.from(appendIdHex, 'hex'));
+  for (const { appendIdHex } of verdict.appendsToForget) recovery.delete(appendKey(appendIdHex));
+  for (const { appendIdHex, firstRevision, lastRevision, index } of verdict.appendsToRebuild) {
+    // The commit does not tell what the caller had sent: without a digest, a retry is taken for the same request.
+    const record = { firstRevision, lastRevision, index, requestDigest: NO_BYTES };
+    recovery.put(appendKey(appendIdHex), encodeAppendRecord(record));
+  }
+}
+
+async function mendNamed(
+  recovery: Recovery,
+  { evidence, streams, record, recordWasRight, valuesToDelete }: CustomerVerdict,
+  keys: SlotKeys,
+  address: CustomerAddress,
+): Promise<void> {
+  for (const { aggregateType, stranded, resurfaced } of streams) {
+    for (const { firstRevision } of stranded) {
+      const key = keys.commit(address, aggregateType, firstRevision);
+      const { value: commit } = await recovery.read(key, decodeCommit);
+      assert(commit !== undefined, 'a commit that was read can be read once more');
+      const placed = { customerId: address.customerId, aggregateType, firstRevision, commit };
+      for (const at of commit.events.keys())
+        await recovery.parts.salvage.line(salvagedLine(recordedEvent(placed, at)));
+      recovery.delete(key);
+    }
+    // Deleted at once, and left to the eraser as well, which sees to it that they are gone from disk.
+    for (const { firstRevision } of resurfaced)
+      recovery.delete(keys.commit(address, aggregateType, firstRevision));
+    const lastGone = resurfaced.at(-1);
+    if (lastGone !== undefined)
+      recovery.put(
+        keys.erasure(address.hash, evidence.digest, aggregateType),
+        encodeErasure(lastGone.lastRevision),
+      );
+  }
+  for (const name of valuesToDelete) recovery.delete(keys.value(address, name));
+  if (recordWasRight) return;
+  if (record === undefined) recovery.delete(keys.customer(address));
+  else recovery.put(keys.customer(address), encodeCustomerRecord(record));
+}
+
+/** One line of JSON for an event, the same that `ringfold export` writes and `ringfold import` reads. */
+function salvagedLine(event: RecordedEvent): string {
+  return JSON.stringify({
+    customerId: event.customerId,
+    aggregate: event.aggregateType,
+    revision: event.revision,
+    type: event.type,
+    version: event.version,
+    data: JSON.parse(utf8Text(event.data)),
+    metadata: event.metadata.length === 0 ? {} : JSON.parse(utf8Text(event.metadata)),
+    occurredAt: new Date(event.occurredAtMs).toISOString(),
+    recordedAt: new Date(event.recordedAtMs).toISOString(),
+    appendId: uuidText(event.appendId),
+  });
+}

@@ -1,0 +1,261 @@
+import { decodeReplicaState, encodeMark } from '../../../codec/replica-rows.js';
+import {
+  decodeApplied,
+  decodeQuarantine,
+  decodeStoredValue,
+  decodeVersionOffset,
+  encodeApplied,
+  encodeVersionOffset,
+} from '../../../codec/rows.js';
+import { HASH_SPACE_SIZE } from '../../../core/hash.js';
+import type { KeyRange } from '../../../core/key-range.js';
+import type { RecoveredPartition } from '../../../core/recovery-report.js';
+import { INDEXES_SKIPPED } from '../../../core/stream/history-marks.js';
+import { removedValueVersion } from '../../../core/stream/records.js';
+import { NO_BYTES } from '../../../lib/bytes.js';
+import { customerAddress, parseStreamKey, SlotKeys } from '../../../partition/rows/keys.js';
+import { cellOf, HASHED_KINDS, kindsWhere, type RowKind } from '../../../partition/rows/row-kinds.js';
+import { partitionOf } from '../../../service/partition-directory.js';
+import { type CustomerEvidence, customersOf } from './customer-evidence.js';
+import { describeCustomer } from './describe-customer.js';
+import { countEvents, judgeCustomer } from './judge-customer.js';
+import { KeeperRecovery } from './keeper-recovery.js';
+import { mendCustomer } from './mend-customer.js';
+import { type Recovery, understood } from './recovery.js';
+import type { FoundReplica } from './store-layout.js';
+
+/** Where a log goes on that had this index last. A multiple, so that the jump can be told from what is lost later. */
+export function indexAfterJump(highestIndex: number): number {
+  return (Math.floor(highestIndex / INDEXES_SKIPPED) + 2) * INDEXES_SKIPPED;
+}
+
+/** How far a restore has filled a partition. */
+type Restored = 'partly' | 'wholly' | undefined;
+
+/** Looks one partition over, and mends it. */
+export class PartitionRecovery {
+  private readonly recovery: Recovery;
+  private readonly number: number;
+  private readonly keys: SlotKeys;
+  private readonly useless = new Map<RowKind, number>();
+  /** How many indexes rows tell of, by the stretch of `INDEXES_SKIPPED` that they are in; the first one is 1. */
+  private readonly seen = new Map<number, number>();
+  private highestIndex = 0;
+  /** The highest version of a value that is ahead of the log. Only a restore or an import stores such versions. */
+  private highestVersion = 0;
+  /** Entries of its log may be of customers that are in another partition now. */
+  private readonly wasSplit: boolean;
+  private readonly restored: Restored;
+  /** As far as rows tell. */
+  private term = 0;
+
+  /** @param range since the partition was split: rows of other hashes are left over from before */
+  constructor(
+    recovery: Recovery,
+    { group, slot, ...rows }: FoundReplica,
+    range: KeyRange | undefined,
+    restored: Restored,
+  ) {
+    this.restored = restored;
+    this.recovery = recovery;
+    this.number = partitionOf(group);
+    this.keys = new SlotKeys(slot);
+    this.keys.range = range ?? this.keys.range;
+    this.wasSplit = range !== undefined;
+    // Entries before that may all be of customers that have left.
+    this.highestIndex = Math.max(rows.range.value?.index ?? 0, rows.state.value?.logStart.index ?? 0);
+  }
+
+  /**
+   * @param isSuspect the store as a whole is damaged, so this partition may have lost rows without a trace
+   * @param mark is stored if the partition is mended, so that no earlier backup is continued
+   */
+  async run(isSuspect: boolean, mark: number | undefined): Promise<RecoveredPartition> {
+    const { recovery, keys, number: partition } = this;
+    const { log } = recovery;
+    const before = { problems: log.problems, customers: recovery.customers, events: recovery.events };
+    const quarantine = await recovery.read(keys.quarantine(), decodeQuarantine);
+    if (quarantine.value !== undefined || quarantine.isDamaged)
+      log.warning(
+        this.where,
+        `it was taken out of service: ${quarantine.value?.reason ?? 'the reason cannot be read'}`,
+      );
+    const noteUseless = (kind: RowKind, key: Uint8Array) => {
+      this.useless.set(kind, (this.useless.get(kind) ?? 0) + 1);
+      recovery.delete(key);
+    };
+    if (this.restored === 'partly') await this.checkPartlyRestored(noteUseless);
+    else
+      for await (const customer of customersOf(recovery, keys, noteUseless))
+        await this.recoverCustomer(customer);
+    // Whoever meets a damaged one fails all the same.
+    for (const kind of kindsWhere('recover', 'kept', 'rebuilt'))
+      for await (const page of recovery.pages(keys.all(kind)))
+        for (const { key, damaged } of page) if (damaged) noteUseless(kind, key);
+    const keepers = new KeeperRecovery(recovery, keys, this.where);
+    await keepers.check();
+    await this.checkLeftovers();
+    await this.checkApplied();
+    this.countMissingEntries();
+    for (const [kind, count] of [...this.useless].toSorted()) {
+      const rows = count === 1 ? `a ${kind} row is damaged` : `${count} ${kind} rows are damaged`;
+      if (kind === 'cut') log.damage(this.where, `${rows}; states are counted from the events that are left`);
+      else if (cellOf(kind, 'recover') === 'rebuilt')
+        log.warning(this.where, `${rows}; nothing is lost with that`);
+      else log.damage(this.where, rows);
+    }
+    const isDamaged = log.problems > before.problems;
+    if (isDamaged || isSuspect) await this.mend(keepers, mark);
+    const mended = recovery.parts.acceptsLoss ? 'recovered' : 'damaged';
+    return {
+      partition,
+      state: isDamaged ? mended : 'healthy',
+      customers: recovery.customers - before.customers,
+      events: recovery.events - before.events,
+    };
+  }
+
+  /** Missing rows are no loss here, and nothing needs mending: the restore writes all rows again when it continues. */
+  private async checkPartlyRestored(noteUseless: (kind: RowKind, key: Uint8Array) => void): Promise<void> {
+    const { recovery, keys } = this;
+    recovery.log.note(
+      this.where,
+      'its restore is not finished: start the node, and run `ringfold restore` again',
+    );
+    for (const kind of kindsWhere('recover', 'judged'))
+      for await (const page of recovery.pages(keys.all(kind)))
+        for (const { key, damaged } of page) if (damaged) noteUseless(kind, key);
+  }
+
+  /** The node deletes what customers left behind when they went to another partition, but stops at a damaged row. */
+  private async checkLeftovers(): Promise<void> {
+    const { recovery, keys } = this;
+    const { start, end } = keys.range;
+    const left = [
+      { start: 0, end: start },
+      { start: end, end: HASH_SPACE_SIZE },
+    ];
+    let damaged = 0;
+    for (const range of left.filter((one) => one.end > one.start))
+      for (const kind of HASHED_KINDS)
+        for await (const page of recovery.pages(keys.ofHashes(kind, range))) {
+          for (const row of page.filter((one) => one.damaged)) {
+            recovery.delete(row.key);
+            damaged++;
+          }
+        }
+    if (damaged > 0)
+      recovery.log.warning(
+        this.where,
+        `rows that a split has left over are damaged: ${damaged}; nothing is lost`,
+      );
+  }
+
+  private get where(): string {
+    return `partition ${this.number}`;
+  }
+
+  private async recoverCustomer(evidence: CustomerEvidence): Promise<void> {
+    const { recovery } = this;
+    this.noteIndexes(evidence);
+    this.noteVersions(evidence);
+    const verdict = judgeCustomer(evidence);
+    describeCustomer(verdict, this.number, recovery.log);
+    const events = verdict.streams.reduce((sum, { kept }) => sum + countEvents(kept), 0);
+    recovery.events += events;
+    if (events > 0) recovery.customers++;
+    await mendCustomer(recovery, verdict, this.keys);
+  }
+
+  /** All rows of an entry are of one customer. */
+  private noteIndexes({ commits, appends, tombstone }: CustomerEvidence): void {
+    const indexes = new Set<number>();
+    for (const ofStream of commits.values()) for (const { index } of ofStream) indexes.add(index);
+    for (const { record } of appends) indexes.add(record.index);
+    for (const { index } of [...(tombstone?.streams ?? []), ...(tombstone?.cuts ?? [])]) indexes.add(index);
+    for (const index of indexes) {
+      const stretch = Math.ceil(index / INDEXES_SKIPPED);
+      this.seen.set(stretch, (this.seen.get(stretch) ?? 0) + 1);
+      this.highestIndex = Math.max(this.highestIndex, index);
+    }
+  }
+
+  private noteVersions({ values, appends, tombstone }: CustomerEvidence): void {
+    const note = (version: number, index: number) => {
+      if (version > index) this.highestVersion = Math.max(this.highestVersion, version);
+    };
+    for (const { head, index } of values.values()) note(head.version, index);
+    for (const { record } of appends) note(record.valueVersion ?? 0, record.index);
+    note(removedValueVersion(tombstone), tombstone?.customerRemovedIndex ?? 0);
+  }
+
+  /** If the offset's row is lost, new versions must still be above all that were given out. */
+  private async mendVersions(): Promise<void> {
+    const { recovery, keys, highestVersion } = this;
+    await recovery.flush();
+    const { value: offset = 0 } = await recovery.read(keys.valueVersions(), decodeVersionOffset);
+    if (highestVersion > this.highestIndex + offset)
+      recovery.put(keys.valueVersions(), encodeVersionOffset(highestVersion));
+  }
+
+  private async checkApplied(): Promise<void> {
+    const { recovery, keys, highestIndex } = this;
+    const { value: applied, isDamaged } = await recovery.read(keys.applied(), decodeApplied);
+    const { value: state } = await recovery.read(keys.replicaState(), decodeReplicaState);
+    this.term = Math.max(applied?.term ?? 0, state?.hardState.term ?? 0);
+    this.highestIndex = Math.max(highestIndex, applied?.index ?? 0);
+    if (isDamaged || (applied?.index ?? 0) < highestIndex)
+      recovery.log.warning(
+        this.where,
+        `how far its log was applied is not known; there are rows up to index ${highestIndex}`,
+      );
+  }
+
+  /**
+   * Rows of one entry stand in several tables, but in one batch: only when batches are missing do entries go without
+   * a trace but the index that they had. (So do removals that a later one of the same stream has
+   * replaced, and deletions of expired values.) What was lost
+   * before the last jump was told then. Of a partition that was split or restored nothing can be told.
+   */
+  private countMissingEntries(): void {
+    const { log } = this.recovery;
+    if (log.lost.batches === undefined || this.wasSplit || this.restored !== undefined) return;
+    let stretch = Math.floor(this.highestIndex / INDEXES_SKIPPED);
+    const inLast = (this.highestIndex % INDEXES_SKIPPED) - (this.seen.get(stretch + 1) ?? 0);
+    // Each leader begins its term with an entry that leaves no row, and a lone node leads in every term: `mend` sees to it
+    // that the term tells how many there were since the jump.
+    let missing = inLast - (this.term % INDEXES_SKIPPED);
+    for (let seen = this.seen.get(stretch); seen; seen = this.seen.get(--stretch))
+      missing += INDEXES_SKIPPED - seen;
+    if (missing <= 0) return;
+    log.lose('logEntries', missing);
+    const entries = missing === 1 ? '1 append or removal' : `${missing} appends or removals`;
+    log.damage(this.where, `nothing but the place in the log is left of ${entries}`);
+  }
+
+  private async mend(keepers: KeeperRecovery, mark: number | undefined): Promise<void> {
+    const { recovery, keys } = this;
+    await keepers.mend();
+    // All of them: which ones were made from what is gone is not worth finding out.
+    for (const kind of kindsWhere('recover', 'rebuilt'))
+      for await (const page of recovery.pages(keys.all(kind)))
+        for (const { key } of page) recovery.delete(key);
+    // Each value that ends has an expiry row.
+    for await (const page of recovery.pages(keys.all('value'))) {
+      for (const row of page) {
+        const place = parseStreamKey(row.key);
+        const { expiresAtMs = 0 } = understood(row, decodeStoredValue) ?? {};
+        if (place === undefined || expiresAtMs === 0) continue;
+        const address = customerAddress(place.space, place.customerId, place.hash);
+        recovery.put(keys.expiry(address, place.aggregateType, expiresAtMs), NO_BYTES);
+      }
+    }
+    await this.mendVersions();
+    recovery.delete(keys.quarantine());
+    const term = (Math.floor(this.term / INDEXES_SKIPPED) + 1) * INDEXES_SKIPPED;
+    const index = indexAfterJump(this.highestIndex);
+    recovery.put(keys.applied(), encodeApplied({ index, term }));
+    if (mark !== undefined) recovery.put(keys.mark(index), encodeMark(mark));
+    await recovery.flush();
+  }
+}

@@ -1,0 +1,311 @@
+import { encodeClusterRecord } from '../../../codec/cluster-record.js';
+import { decodeLogEntry } from '../../../codec/log-entry.js';
+import {
+  decodeEntryRow,
+  decodeMark,
+  decodeReplicaPlace,
+  encodeConfiguration,
+  encodeEntryRow,
+  encodeRange,
+  encodeReplicaPlace,
+  encodeReplicaState,
+  encodeSlots,
+} from '../../../codec/replica-rows.js';
+import { decodeApplied, encodeApplied, type Founding } from '../../../codec/rows.js';
+import type { ClusterRecord } from '../../../core/cluster/record.js';
+import { FEATURE_LEVEL } from '../../../core/feature-levels.js';
+import { isSameRange, type KeyRange } from '../../../core/key-range.js';
+import {
+  indexOfEntryKey,
+  REPLICA_KEYS,
+  replicaKey,
+  SLOTS_KEY,
+  SlotKeys,
+} from '../../../partition/rows/keys.js';
+import { SLOT_KINDS } from '../../../partition/rows/row-kinds.js';
+import type { FoundRow } from '../../../ports/recoverable-storage.js';
+import type { ByteRange } from '../../../ports/storage.js';
+import { CLUSTER_GROUP, partitionOf } from '../../../service/partition-directory.js';
+import { foundingRecord } from '../cluster/identity.js';
+import { finishedRestoreOf } from './found-restore.js';
+import { type Reading, type Recovery, understood } from './recovery.js';
+import type { FoundReplica, StoreLayout } from './store-layout.js';
+
+/** What a node is told when it founds a cluster, where nothing tells what it was. */
+const USUAL_REPLICATION_FACTOR = 3;
+
+const NO_POSITION = { index: 0, term: 0 };
+const NOTHING_LOST = "no customer's data is lost with that";
+
+/**
+ * alone: what is here is nowhere else. member: other nodes have replicas of the same groups. leaving: what is here is
+ * to become a cluster of its own.
+ */
+export type Standing = 'alone' | 'member' | 'leaving';
+
+// ---- what is wrong
+
+/** Looks at what the groups keep for themselves: places, terms, votes, members, and logs. */
+export async function checkRaftRows(
+  recovery: Recovery,
+  layout: StoreLayout,
+  standing: Standing,
+): Promise<void> {
+  const { log } = recovery;
+  const { slots, replicas, damagedPlaces } = layout;
+  // A node that has just joined has no slots yet.
+  if (slots.isDamaged || (slots.value === undefined && replicas.length > 0))
+    log.damage('the store', `the row that says which slots are free is lost; ${NOTHING_LOST}`);
+  if (damagedPlaces > 0)
+    log.damage('the store', `rows that say which replicas are here are damaged: ${damagedPlaces}`);
+  const { divided, record, straySlots } = layout;
+  if (standing === 'alone' && slots.value !== undefined && straySlots.length > 0)
+    log.damage(
+      'the store',
+      `rows are left that belong to no partition, in slot ${straySlots}; ${NOTHING_LOST}`,
+    );
+  if (standing === 'alone' && divided !== undefined && record !== undefined && !isDividedSo(record, divided))
+    log.damage('the cluster group', `its record is older than what the partitions say; ${NOTHING_LOST}`);
+  for (const replica of replicas) {
+    const { group, place } = replica;
+    const where = group === CLUSTER_GROUP ? 'the cluster group' : `partition ${partitionOf(group)}`;
+    if (place !== 'new') {
+      await checkReplica(recovery, replica, standing, (what) => log.damage(where, what));
+      if (group !== CLUSTER_GROUP)
+        await checkSplits(recovery, replica, layout.rangeSinceSplit(replica), standing, (what) =>
+          log.damage(where, what),
+        );
+      continue;
+    }
+    log.damage(where, 'nothing of it is here: it begins anew, empty');
+    if (standing === 'leaving' && group !== CLUSTER_GROUP) log.lose('partitions');
+  }
+}
+
+async function checkReplica(
+  recovery: Recovery,
+  replica: FoundReplica,
+  standing: Standing,
+  damage: (what: string) => void,
+): Promise<void> {
+  const { group, slot, place, configuration, state, applied, record } = replica;
+  const keys = new SlotKeys(slot);
+  const { index: appliedIndex, term: appliedTerm } = applied.value ?? NO_POSITION;
+  if (place === 'found')
+    damage(`the row that says where its rows are is lost; they are in slot ${slot}, so ${NOTHING_LOST}`);
+  const check = (what: string, row: Reading<unknown>) => {
+    // A replica that has just been made, of a group with others, has little yet.
+    if (row.isDamaged || (row.value === undefined && standing === 'alone'))
+      damage(`the row with ${what} is lost; ${NOTHING_LOST}`);
+  };
+  check('who belongs to its group', configuration);
+  check('term and vote of its replica', state);
+  if (group === CLUSTER_GROUP) {
+    check("the cluster's record", record);
+    // Partitions' are looked at with their customers.
+    if (applied.isDamaged || appliedIndex < (record.value?.index ?? 0))
+      damage(`how far its log was applied is not known; ${NOTHING_LOST}`);
+  }
+  // A replica that others bring up to date may have applied more than its own term; a lone one cannot.
+  const term = state.value?.hardState.term ?? appliedTerm;
+  if (standing === 'alone' && appliedTerm > term)
+    damage(`its term is said to be ${term}, but entries of term ${appliedTerm} are applied; ${NOTHING_LOST}`);
+  const marks = await countDamaged(recovery, keys.all('mark'), ({ value }) => decodeMark(value));
+  if (marks > 0)
+    damage(`marks of its history are damaged: ${marks}; checkpoints of that time are not known any more`);
+
+  const log = await readLog(recovery, replica);
+  if (log.damaged > 0) damage(`entries of its log are damaged: ${log.damaged}`);
+  if (log.cutOff === 0 || standing === 'member') return;
+  // What the cluster has agreed on is void in a new one.
+  if (standing === 'leaving' && group === CLUSTER_GROUP) return;
+  recovery.log.lose('unappliedEntries', log.cutOff);
+  damage(`entries after a gap in its log, which may have been acknowledged, are given up: ${log.cutOff}`);
+}
+
+/** @param due what its row is to say; undefined: there is to be none */
+async function checkSplits(
+  recovery: Recovery,
+  { range, splitCopy }: FoundReplica,
+  due: KeyRange | undefined,
+  standing: Standing,
+  damage: (what: string) => void,
+): Promise<void> {
+  const isAsDue = due === undefined ? range.value === undefined : isSameRange(due, range.value);
+  // Others may have told a node of one part of a partition before the other.
+  if (range.isDamaged || (standing === 'alone' && !isAsDue))
+    damage(`the row that says which hashes it has is lost; ${NOTHING_LOST}`);
+  if (splitCopy.isDamaged)
+    damage(`the row that says where the part is that is to be split off is lost; ${NOTHING_LOST}`);
+  if (splitCopy.value === undefined) return;
+  const keys = new SlotKeys(splitCopy.value.slot);
+  let damaged = 0;
+  for (const kind of SLOT_KINDS) damaged += await countDamaged(recovery, keys.all(kind), () => undefined);
+  if (damaged > 0)
+    damage(`rows of the part that is to be split off are damaged: ${damaged}; ${NOTHING_LOST}`);
+}
+
+/** The record may still be to hear that a split is done. */
+function isDividedSo(record: ClusterRecord, divided: readonly KeyRange[]): boolean {
+  let { partitions } = record;
+  for (const { partition, child, atHash } of record.splits) {
+    if (divided[child] === undefined || divided[child].start === divided[child].end) continue;
+    partitions = partitions.with(child, { start: atHash, end: partitions[partition]!.end });
+    partitions = partitions.with(partition, { start: partitions[partition]!.start, end: atHash });
+  }
+  const isSo = ({ start, end }: KeyRange, number: number) =>
+    start === end || isSameRange({ start, end }, partitions[number]);
+  return divided.length <= partitions.length && divided.every(isSo);
+}
+
+interface FoundLog {
+  /** Commands that follow what is applied: the node applies them when it starts. */
+  unapplied: { term: number; payload: Uint8Array }[];
+  /** Further entries, after one that is damaged or missing. */
+  cutOff: number;
+  damaged: number;
+}
+
+async function readLog(recovery: Recovery, { group, slot, applied }: FoundReplica): Promise<FoundLog> {
+  const keys = new SlotKeys(slot);
+  const appliedIndex = applied.value?.index ?? 0;
+  // A cluster's record is rebuilt from what is applied. Where that is not known, nothing tells what comes next.
+  let next = group === CLUSTER_GROUP || applied.value === undefined ? 0 : appliedIndex + 1;
+  const found: FoundLog = { unapplied: [], cutOff: 0, damaged: 0 };
+  for await (const page of recovery.pages(keys.all('entry'))) {
+    for (const row of page) {
+      const entry = understood(row, (value) => entryOf(group, keys, row.key, value));
+      if (entry === undefined) found.damaged++;
+      else if (entry.index === next) {
+        next++;
+        if (entry.kind === 'command' && !isSplit(group, entry.payload)) found.unapplied.push(entry);
+      } else if (entry.index > appliedIndex) found.cutOff++;
+    }
+  }
+  return found;
+}
+
+/** @throws for what is none. A node that cannot read a command does not start. */
+function entryOf(group: number, keys: SlotKeys, key: Uint8Array, value: Uint8Array) {
+  if (key.length !== keys.entry(0).length) throw new RangeError('not the key of an entry');
+  const entry = decodeEntryRow(indexOfEntryKey(key), value);
+  if (group !== CLUSTER_GROUP && entry.kind === 'command') decodeLogEntry(entry.payload);
+  return entry;
+}
+
+/** Such an entry goes by copies that are not kept: the split is done anew. */
+function isSplit(group: number, payload: Uint8Array): boolean {
+  return group !== CLUSTER_GROUP && decodeLogEntry(payload).kind === 'split';
+}
+
+/** Rows with a wrong checksum, and those that `read` throws on. */
+async function countDamaged(
+  recovery: Recovery,
+  range: ByteRange,
+  read: (row: FoundRow) => unknown,
+): Promise<number> {
+  let damaged = 0;
+  for await (const page of recovery.pages(range)) {
+    for (const row of page) if (!understood(row, () => [read(row)])) damaged++;
+  }
+  return damaged;
+}
+
+// ---- and mended
+
+/**
+ * Makes every replica the only one of its group, where its rows are. That is less than to let the node found itself
+ * anew: what the cluster has agreed on (removed nodes, the replication factor) stays, and no row of a partition has
+ * to move. After all partitions were mended.
+ *
+ * @param isNewCluster what the cluster had agreed on is void
+ */
+export async function mendRaftRows(
+  recovery: Recovery,
+  layout: StoreLayout,
+  founding: Founding,
+  isNewCluster: boolean,
+): Promise<void> {
+  // Damaged ones; in a new cluster also what is remembered of replicas that have left.
+  for await (const page of recovery.pages(REPLICA_KEYS)) {
+    for (const row of page)
+      if (isNewCluster || understood(row, decodeReplicaPlace) === undefined) recovery.delete(row.key);
+  }
+  await recovery.flush();
+  const { replicas, record, nextSlot, unusedSlots } = layout;
+  const { divided = [] } = layout;
+  const restore = await finishedRestoreOf(recovery, layout);
+  for (const replica of replicas) {
+    const appliedIndex = await mendReplica(recovery, replica, founding.nodeId, record?.index ?? 0);
+    if (replica.group !== CLUSTER_GROUP) {
+      const { slot, range } = replica;
+      const due = layout.rangeSinceSplit(replica);
+      const keys = new SlotKeys(slot);
+      if (due === undefined) recovery.delete(keys.rangeRow());
+      else recovery.put(keys.rangeRow(), encodeRange({ ...due, index: range.value?.index ?? appliedIndex }));
+      // The part that is to be split off is copied anew: its slot is cleared like all that hold no replica.
+      recovery.delete(keys.splitCopy());
+      continue;
+    }
+    const knowsRestore = restore === record?.restore;
+    if (record !== undefined && !isNewCluster && isDividedSo(record, divided) && knowsRestore) continue;
+    if (record === undefined || (!knowsRestore && record.accounts.length === 0))
+      recovery.log.warning(
+        'the cluster group',
+        'access control is off; if there were accounts, grant them again',
+      );
+    const cluster = {
+      ...founding,
+      partitionCount: layout.foundedCount,
+      replicationFactor: record?.replicationFactor ?? USUAL_REPLICATION_FACTOR,
+      featureLevel: record?.featureLevel ?? FEATURE_LEVEL,
+      // The node tells at its next start.
+      zone: '',
+    };
+    const anew = record === undefined || isNewCluster ? foundingRecord(cluster, appliedIndex) : record;
+    const partitions = divided.length === 0 ? anew.partitions : divided;
+    recovery.put(
+      new SlotKeys(replica.slot).record(),
+      encodeClusterRecord({ ...anew, partitions, splits: [], restore, accounts: record?.accounts ?? [] }),
+    );
+  }
+  // The node clears them when it runs.
+  recovery.put(SLOTS_KEY, encodeSlots({ nextSlot, discardedSlots: unusedSlots }));
+  await recovery.flush();
+}
+
+/** Returns up to where the group's log is applied. */
+async function mendReplica(
+  recovery: Recovery,
+  replica: FoundReplica,
+  nodeId: string,
+  recordIndex: number,
+): Promise<number> {
+  const { group, slot, replicaId, configuration, state } = replica;
+  const keys = new SlotKeys(slot);
+  const { unapplied } = await readLog(recovery, replica);
+  for await (const page of recovery.pages(keys.all('entry')))
+    for (const { key } of page) recovery.delete(key);
+  for await (const page of recovery.pages(keys.all('mark'))) {
+    for (const row of page) if (understood(row, decodeMark) === undefined) recovery.delete(row.key);
+  }
+  const { value } = await recovery.read(keys.applied(), decodeApplied);
+  const knownTerm = state.value?.hardState.term ?? 0;
+  let applied = value ?? NO_POSITION;
+  if (group === CLUSTER_GROUP) {
+    // What comes next must have a higher index than what the record was last changed by.
+    if (applied.index < recordIndex) applied = { index: recordIndex, term: knownTerm };
+    recovery.put(keys.applied(), encodeApplied(applied));
+    recovery.delete(keys.quarantine());
+  }
+  const replicas = [{ id: replicaId, nodeId, role: 'voter' as const }];
+  const nextReplicaId = Math.max(configuration.value?.nextReplicaId ?? 0, replicaId + 1);
+  const term = Math.max(knownTerm, applied.term, unapplied.at(-1)?.term ?? 0);
+  for (const [at, { payload }] of unapplied.entries())
+    recovery.put(keys.entry(applied.index + 1 + at), encodeEntryRow({ term, kind: 'command', payload }));
+  const hardState = { term, votedFor: 0 };
+  recovery.put(replicaKey(group), encodeReplicaPlace({ slot, replicaId, removedReplicaId: replicaId - 1 }));
+  recovery.put(keys.configuration(), encodeConfiguration({ replicas, nextReplicaId }));
+  recovery.put(keys.replicaState(), encodeReplicaState({ hardState, logStart: applied }));
+  return applied.index;
+}

@@ -1,0 +1,523 @@
+import { RingfoldError } from '../../../core/errors.js';
+import type {
+  Configuration,
+  ConfigurationChange,
+  Entry,
+  HardState,
+  Message,
+  Position,
+  Ready,
+  SnapshotMetadata,
+} from '../../../core/raft/types.js';
+import type { HistoryMarks } from '../../../core/stream/history-marks.js';
+import { assert } from '../../../lib/assert.js';
+import type { Clock } from '../../../ports/clock.js';
+import type { PartitionLog, ProposeOptions, StateMachine } from '../../../ports/partition-log.js';
+import type { RowBatch } from '../../../ports/storage.js';
+import type { BatchMember, GroupCommit } from '../commit/group-commit.js';
+import type { Raft } from '../consensus/raft.js';
+import { AppliedWaiters, type Waited } from './applied-waiters.js';
+import { Command, type CommandCodec } from './command.js';
+import { LogTail } from './log-tail.js';
+import { type Proposal, Proposals } from './proposals.js';
+import type { ReplicaObserver } from './replica-observer.js';
+import { electionUnderWay, fateUnknown, notReached, stoppedBy } from './replica-refusals.js';
+import type { ReplicaRows } from './replica-rows.js';
+import { isStill, type Seen, seenOf } from './seen-raft.js';
+import { WaitingRows } from './waiting-rows.js';
+
+export interface ReplicatedLogOptions<Value, Outcome> {
+  group: number;
+  raft: Raft<Command<Value>>;
+  /** What was in its log when it was opened. */
+  entries: readonly Entry<Command<Value>>[];
+  /** As of what was applied then. */
+  configuration: Configuration;
+  codec: CommandCodec<Value>;
+  rows: ReplicaRows;
+  machine: StateMachine<Value, Outcome>;
+  clock: Clock;
+  /** Proposals that may wait: the partition's mailbox. */
+  waitingMax: number;
+  /** What of the log stays for replicas that are behind, unless all have it. */
+  tailSizeBytesMax: number;
+  loop: Pick<GroupCommit, 'wake' | 'wakeSoon' | 'isUnderLoad' | 'stoppedBy'>;
+  host: LogHost;
+}
+
+/** The node, as all its logs see it. */
+export interface LogHost {
+  send(log: AnyLog, message: Message<Command<unknown>>): void;
+  /** Resolves when a quorum has confirmed, after the call, that the replica here leads the group in this term. */
+  confirmLeadership(group: number, term: number): Promise<void>;
+  /** What to tell callers who came to the wrong replica. */
+  notOwner(group: number): RingfoldError;
+  /** Role, term, leader or configuration are new, or committed by now. */
+  onChange(group: number): void;
+  /** The log cannot go on: its rows are damaged, or an entry is of a kind that is not known here. */
+  onStopped(log: AnyLog, error: RingfoldError): void;
+  readonly observer?: ReplicaObserver;
+}
+
+// biome-ignore lint/suspicious/noExplicitAny: groups of different kinds live in one registry; each knows its own types
+export type AnyLog = ReplicatedLog<any, any>;
+
+/** @limit read Time that a session read waits for the replica to catch up with its token. `UNAVAILABLE`. */
+const APPLY_WAIT_MAX_MS = 500;
+
+/** An entry and what it became. */
+interface Applied<Value, Outcome> {
+  readonly entry: Entry<Command<Value>>;
+  readonly outcome: Outcome | undefined;
+}
+
+interface Answer<Value, Outcome> {
+  readonly proposal: Proposal<Value, Outcome>;
+  readonly outcome: Outcome;
+}
+
+/** What is to be done when the batch is durable. */
+interface BatchUnderWay<Value, Outcome> {
+  readonly ready: Ready<Command<Value>>;
+  /** The batch has the rows of all entries up to here. */
+  readonly appliedTo: number;
+  readonly answers: readonly Answer<Value, Outcome>[];
+  readonly applied: readonly Applied<Value, Outcome>[];
+  /** It holds no entries: their rows stand for them. */
+  readonly isElided: boolean;
+}
+
+/**
+ * A replica of a group at work: the Raft core decides, and this does what it says, in the node's one loop.
+ *
+ * An entry is applied, and its proposer answered, as soon as a majority has it on disk. The rows that it becomes wait for
+ * the next batch: `collect` proposes, and puts hard state, entries and waiting rows into it. When the batch is durable,
+ * `settle` tells the core, shows the rows to readers, and sends what rests on the batch. Where this replica decides alone,
+ * an entry and its rows are in one batch, and answers wait for it.
+ */
+export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcome>, BatchMember {
+  readonly group: number;
+  readonly raft: Raft<Command<Value>>;
+  private readonly options: ReplicatedLogOptions<Value, Outcome>;
+  private readonly proposals: Proposals<Value, Outcome>;
+  private readonly applied: AppliedWaiters;
+  private readonly tail: LogTail;
+  private rows: ReplicaRows;
+  private machine: StateMachine<Value, Outcome>;
+  private isPaused = false;
+  /** What applied entries became: for the next batch. */
+  private readonly waitingRows = new WaitingRows();
+  /** To be told when that is durable, since nobody else has these entries. */
+  private answers: Answer<Value, Outcome>[] = [];
+  /** The observer is told of these then. */
+  private appliedNow: Applied<Value, Outcome>[] = [];
+  /** As of what is applied, and the entry that is being applied. */
+  private configuration: Configuration;
+  private applying: Position = { index: 0, term: 0 };
+  /** The last entry that was applied, if no batch has taken note of that yet. */
+  private lastApplied: Position | undefined;
+  private underWay: BatchUnderWay<Value, Outcome> | undefined;
+  private seen: Seen | undefined;
+  private failure: RingfoldError | undefined;
+
+  constructor(options: ReplicatedLogOptions<Value, Outcome>) {
+    this.options = options;
+    this.group = options.group;
+    this.raft = options.raft;
+    this.rows = options.rows;
+    this.configuration = options.configuration;
+    this.machine = options.machine;
+    this.proposals = new Proposals(options.clock, options.waitingMax);
+    this.applied = new AppliedWaiters(this.raft.applied);
+    this.tail = new LogTail(options.tailSizeBytesMax);
+    for (const entry of options.entries) this.tail.add(entry.index, sizeOf(entry));
+    // Nobody to ask: it leads from the start.
+    if (this.isOnlyReplica) this.raft.campaign();
+  }
+
+  // ---- for the partition
+
+  propose(value: Value, proposeOptions: ProposeOptions): Promise<Outcome> {
+    const refusal = this.whyNotToPropose();
+    if (refusal !== undefined) return Promise.reject(refusal);
+    const outcome = this.proposals.add(Command.of(value, this.options.codec), proposeOptions);
+    this.options.loop.wake(this);
+    return outcome;
+  }
+
+  get appliedIndex(): number {
+    return this.applied.index;
+  }
+
+  get appendIdsUntilMs(): number | undefined {
+    return this.rows.appendIdsUntilMs;
+  }
+
+  get marks(): HistoryMarks {
+    return this.rows.marks;
+  }
+
+  readBarrier(): Promise<void> | undefined {
+    const { isOnlyVoter } = this;
+    const { configurationIndex } = this.raft;
+    const hasAppliedAlone = isOnlyVoter && configurationIndex <= this.applied.index;
+    // What was answered by an only voter is in what it has applied, even if it can write no more.
+    if (this.failure !== undefined && hasAppliedAlone) return undefined;
+    if (this.failure !== undefined) throw this.failure;
+    const read = this.raft.startRead();
+    if (read === undefined) throw this.whyNotToRead();
+    // Nobody else can have been elected. What is not durable yet was not answered either, since it is the only voter;
+    // what came before may have been, by the others' disks.
+    if (hasAppliedAlone) return undefined;
+    if (isOnlyVoter) return this.caughtUp(configurationIndex);
+    return this.options.host.confirmLeadership(this.group, read.term).then(() => this.caughtUp(read.index));
+  }
+
+  whenApplied(index: number): Promise<void> | undefined {
+    if (index <= this.applied.index) return undefined;
+    const waited = this.await(index)!;
+    const cancel = this.options.clock.schedule(APPLY_WAIT_MAX_MS, () => waited.giveUp(notReached(index)));
+    return waited.promise.finally(cancel);
+  }
+
+  /** As `whenApplied`, however long it takes. */
+  async caughtUp(index: number): Promise<void> {
+    await this.await(index)?.promise;
+  }
+
+  /** What is applied and not written yet is so for nobody's sake: from now on somebody waits. */
+  private await(index: number): Waited | undefined {
+    const waited = this.applied.when(index);
+    if (waited !== undefined && this.isBatchDue) this.options.loop.wake(this);
+    return waited;
+  }
+
+  // ---- for the node
+
+  step(message: Message<Command<Value>>): void {
+    if (this.isAtRest) return;
+    this.raft.step(message);
+    this.pump();
+  }
+
+  tick(): void {
+    if (this.isAtRest) return;
+    this.raft.tick();
+    this.pump();
+  }
+
+  /** Applies what is committed, passes on what the core has to say, and asks for a batch when there is something to write. */
+  pump(): void {
+    if (!this.isAtRest) this.stopFor(this.apply(this.raft.takeCommitted()));
+    for (const message of this.raft.takeMessages(!this.options.loop.isUnderLoad))
+      this.options.host.send(this, message);
+    this.noteChanges();
+    if (this.isBatchDue) this.options.loop.wake(this);
+    else if (this.hasWork) this.options.loop.wakeSoon(this);
+  }
+
+  proposeChange(change: ConfigurationChange): ReturnType<Raft<Command<Value>>['proposeChange']> {
+    const result = this.raft.proposeChange(change);
+    this.pump();
+    return result;
+  }
+
+  transferLeadership(replica: number): void {
+    this.raft.transferLeadership(replica);
+    this.pump();
+  }
+
+  /**
+   * Before a snapshot is switched on: takes no part in batches until `resume`. Only while a batch is being filled.
+   * @returns term and vote, to be written beside the snapshot
+   */
+  pause(): HardState {
+    assert(this.underWay === undefined, 'a snapshot is switched on between two batches');
+    this.isPaused = true;
+    return this.raft.hardState;
+  }
+
+  /** The snapshot is durable in a slot of its own: from here on that is this replica's. */
+  switchTo(rows: ReplicaRows, machine: StateMachine<Value, Outcome>, metadata: SnapshotMetadata): void {
+    assert(this.isPaused, 'a snapshot is switched on while the log is at rest');
+    this.rows = rows;
+    this.machine = machine;
+    // What the old rows lack is in the snapshot.
+    this.waitingRows.clear();
+    for (const { proposal } of takeAll(this.answers)) proposal.reject(fateUnknown());
+    this.appliedNow = [];
+    this.lastApplied = undefined;
+    this.raft.restore(metadata);
+    this.configuration = metadata.configuration;
+    this.tail.clear();
+    this.applied.advance(metadata.index);
+    this.resume();
+  }
+
+  resume(): void {
+    this.isPaused = false;
+    this.pump();
+  }
+
+  /** While an entry is applied: its place, and who belongs to the group there. */
+  get place(): SnapshotMetadata {
+    const { index, term } = this.applying;
+    return { index, term, configuration: this.configuration };
+  }
+
+  /** Whoever is being sent a snapshot needs the entries after it. Returns how to let go. */
+  holdTail(): () => void {
+    return this.tail.hold();
+  }
+
+  /** Removed data must not stay in the log: what is applied is dropped from it with the next batch. */
+  dropApplied(): void {
+    this.tail.dropTo(this.raft.applied);
+    this.options.loop.wake(this);
+  }
+
+  /** What `dropApplied` was to drop is in a batch, or on disk. Never so for one that has stopped. */
+  get hasDropped(): boolean {
+    return this.failure === undefined && !this.tail.hasUnwanted(this.raft.applied);
+  }
+
+  get isOnlyVoter(): boolean {
+    const { raft } = this;
+    return raft.role === 'leader' && raft.isOnlyVoter;
+  }
+
+  get waitingCount(): number {
+    return this.proposals.waitingCount;
+  }
+
+  get stopped(): RingfoldError | undefined {
+    return this.failure;
+  }
+
+  /** The replica is not used any more; who waits is told. */
+  close(error: RingfoldError): void {
+    this.failure ??= error;
+    this.proposals.rejectAll(error);
+    this.applied.rejectAll(error);
+    for (const { proposal } of takeAll(this.answers)) proposal.reject(error);
+  }
+
+  // ---- in the node's loop
+
+  get hasWork(): boolean {
+    if (this.isAtRest || this.underWay !== undefined) return false;
+    return this.isBatchDue || this.raft.hasReady || this.raft.hasCommitToTell;
+  }
+
+  /** Somebody waits for what the next batch would have. */
+  private get isBatchDue(): boolean {
+    if (this.isAtRest || this.underWay !== undefined) return false;
+    const { raft, tail } = this;
+    return (
+      raft.isReadyDue ||
+      this.answers.length > 0 ||
+      (this.applied.isAwaited && raft.hasReady) ||
+      tail.hasSurplus(raft.applied) ||
+      (this.proposals.waitingCount > 0 && this.canPropose)
+    );
+  }
+
+  collect(batch: RowBatch, sizeBytesMax: number): void {
+    this.proposeWaiting(Math.max(1, sizeBytesMax - batch.sizeBytes));
+    const ready = this.raft.ready();
+    const error = this.apply(ready.committed);
+    // A leader's entries may travel while its own disk is still at work: it counts itself only after.
+    for (const message of this.raft.takeMessages()) this.options.host.send(this, message);
+    const appliedTo = this.writeRows(batch);
+    const isElided = this.isOnlyReplica && appliedTo === this.raft.lastIndex;
+    if (isElided) this.writeNoLog(batch, ready);
+    else this.writeLog(batch, ready);
+    const [answers, applied] = [takeAll(this.answers), takeAll(this.appliedNow)];
+    this.underWay = { ready, appliedTo, answers, applied, isElided };
+    this.stopFor(error);
+  }
+
+  settle(): void {
+    const { underWay } = this;
+    if (underWay === undefined) return;
+    this.underWay = undefined;
+    // Readers first: whoever gets an answer and looks must see it.
+    this.machine.publish();
+    if (this.failure === undefined) this.persisted(underWay);
+    // An only voter still serves reads, and they see the rows of this batch.
+    else this.applied.advance(underWay.appliedTo);
+    for (const { proposal, outcome } of underWay.answers) proposal.resolve(outcome);
+    if (this.failure === undefined) this.pump();
+  }
+
+  fail(error: RingfoldError): void {
+    const answers = this.underWay?.answers ?? [];
+    this.underWay = undefined;
+    this.machine.discard();
+    for (const { proposal } of answers) proposal.reject(error);
+    if (this.failure === undefined) this.askSuccessor();
+    this.close(error);
+  }
+
+  // ---- parts
+
+  private proposeWaiting(sizeBytesMax: number): void {
+    if (this.proposals.waitingCount === 0 || !this.canPropose) return;
+    const taken = this.proposals.take(sizeBytesMax);
+    if (taken.length === 0) return;
+    const position = this.raft.propose(taken.map(({ command }) => command));
+    if (typeof position === 'string') {
+      const refusal = this.whyNotToPropose() ?? electionUnderWay();
+      for (const { reject } of taken) reject(refusal);
+      return;
+    }
+    this.proposals.place(taken, position.index, position.term);
+  }
+
+  /** Returns how far the log is applied when the batch is durable. */
+  private writeRows(batch: RowBatch): number {
+    const { lastApplied } = this;
+    this.waitingRows.moveTo(batch);
+    this.machine.seal();
+    if (lastApplied === undefined) return this.raft.applied;
+    this.rows.putApplied(batch, lastApplied, this.machine.appendIdsUntilMs);
+    this.lastApplied = undefined;
+    return lastApplied.index;
+  }
+
+  /** The rows that the entries become are in this very batch and stand for them (docs/internals/decisions/0008). */
+  private writeNoLog(batch: RowBatch, { hardState }: Ready<Command<Value>>): void {
+    this.rows.deleteEntriesTo(batch, Number.POSITIVE_INFINITY);
+    this.rows.putState(batch, hardState, undefined);
+    this.tail.clear();
+  }
+
+  private writeLog(batch: RowBatch, ready: Ready<Command<Value>>): void {
+    const { rows } = this;
+    if (ready.truncateFrom !== undefined) this.tail.truncate(ready.truncateFrom);
+    for (const entry of ready.entries) this.tail.add(entry.index, sizeOf(entry));
+    rows.putEntries(batch, ready.entries, ready.truncateFrom);
+    const surplus = this.tail.takeSurplus(this.raft.applied);
+    if (surplus !== undefined) {
+      rows.deleteEntriesTo(batch, surplus);
+      this.raft.compact(surplus);
+    }
+    rows.putState(batch, ready.hardState, this.raft.logStart);
+  }
+
+  /** Returns why this replica cannot go on, if so. */
+  private apply(committed: readonly Entry<Command<Value>>[]): RingfoldError | undefined {
+    const { proposals, machine, waitingRows, rows } = this;
+    for (const entry of committed) {
+      const proposal = proposals.committed(entry.index, entry.term);
+      let outcome: Outcome | undefined;
+      this.applying = entry;
+      if (entry.kind === 'command') {
+        try {
+          outcome = machine.apply(entry.payload.take(), entry.index, waitingRows);
+        } catch (thrown) {
+          const error = RingfoldError.from(thrown);
+          proposal?.reject(stoppedBy(error, this.isOnlyReplica));
+          return error;
+        }
+        if (proposal !== undefined) this.answer(proposal, outcome);
+      } else if (entry.kind === 'configuration') {
+        this.configuration = entry.configuration;
+        rows.putConfiguration(waitingRows, entry.configuration);
+      } else if (entry.mark !== undefined) {
+        rows.putMark(waitingRows, entry.index, entry.mark);
+      }
+      if (machine.stoppedBy !== undefined) break;
+      this.lastApplied = entry;
+      if (this.options.host.observer !== undefined) this.appliedNow.push({ entry, outcome });
+    }
+    return machine.stoppedBy;
+  }
+
+  /** An entry that a majority has is safe already; that of an only voter is when the batch is. */
+  private answer(proposal: Proposal<Value, Outcome>, outcome: Outcome): void {
+    if (this.isOnlyVoter) this.answers.push({ proposal, outcome });
+    else proposal.resolve(outcome);
+  }
+
+  private persisted({ isElided, ready, applied }: BatchUnderWay<Value, Outcome>): void {
+    this.raft.persisted();
+    // Of the batch, not of now: a learner may have been added while it was under way.
+    if (isElided) this.raft.compact(this.raft.applied);
+    for (const message of ready.messages) this.options.host.send(this, message);
+    this.applied.advance(this.raft.applied);
+    for (const { entry, outcome } of applied)
+      this.options.host.observer?.applied(this.group, this.raft.replicaId, entry, outcome);
+  }
+
+  private stopFor(error: RingfoldError | undefined): void {
+    if (error !== undefined) this.stop(error);
+  }
+
+  /** This copy cannot go on, or be trusted any more: it takes no part in its group from here on. */
+  stop(error: RingfoldError): void {
+    if (this.failure !== undefined) return;
+    this.askSuccessor();
+    // The other replicas may well apply what this one cannot.
+    if (!this.isOnlyReplica) this.proposals.rejectAll(fateUnknown());
+    this.close(stoppedBy(error, this.isOnlyReplica));
+    this.options.host.onStopped(this, error);
+  }
+
+  private askSuccessor(): void {
+    const request = this.raft.successorRequest();
+    if (request !== undefined) this.options.host.send(this, request);
+  }
+
+  private get isOnlyReplica(): boolean {
+    const { replicas } = this.raft.configuration;
+    return replicas.length === 1 && replicas[0]!.id === this.raft.replicaId && replicas[0]!.role === 'voter';
+  }
+
+  /** It has ended, or a snapshot is being switched on: what comes now is as good as lost on the way. */
+  private get isAtRest(): boolean {
+    return this.failure !== undefined || this.isPaused;
+  }
+
+  private get canPropose(): boolean {
+    return this.raft.proposalRefusal === undefined;
+  }
+
+  private whyNotToPropose(): RingfoldError | undefined {
+    const stopped = this.failure ?? this.options.loop.stoppedBy;
+    if (stopped !== undefined) return stopped;
+    return this.raft.role === 'leader' ? undefined : this.whyNotLeader();
+  }
+
+  private whyNotToRead(): RingfoldError {
+    return this.raft.role === 'leader' ? electionUnderWay() : this.whyNotLeader();
+  }
+
+  /** A replica without a vote may never hear a leader, if its addition was undone. The node may know one all the same. */
+  private whyNotLeader(): RingfoldError {
+    const { leader, isVoter } = this.raft;
+    return leader === 0 && isVoter ? electionUnderWay() : this.options.host.notOwner(this.group);
+  }
+
+  private noteChanges(): void {
+    const { raft, seen } = this;
+    if (seen !== undefined && isStill(seen, raft)) return;
+    const { role } = raft;
+    const hasLost = seen?.role === 'leader' && role !== 'leader';
+    this.seen = seenOf(raft);
+    if (hasLost) this.proposals.rejectAll(fateUnknown());
+    else if (role !== 'leader') this.proposals.rejectWaiting(this.whyNotLeader());
+    this.options.host.onChange(this.group);
+  }
+}
+
+/** Mostly there are none: then nothing is made. */
+function takeAll<Item>(items: Item[]): readonly Item[] {
+  return items.length === 0 ? NONE : items.splice(0);
+}
+
+const NONE: readonly never[] = [];
+
+function sizeOf<Value>(entry: Entry<Command<Value>>): number {
+  return entry.kind === 'command' ? entry.payload.sizeBytes : 0;
+}

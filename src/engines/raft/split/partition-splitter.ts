@@ -1,0 +1,292 @@
+import { encodePeerRequest } from '../../../codec/peer-request.js';
+import type { RangeRow, SplitOff } from '../../../codec/replica-rows.js';
+import type { ClusterCommand } from '../../../core/cluster/commands.js';
+import type { ClusterRecord, PartitionSplit } from '../../../core/cluster/record.js';
+import { RingfoldError } from '../../../core/errors.js';
+import type { SplitEntry } from '../../../core/stream/log-entry.js';
+import { asBuffer } from '../../../lib/bytes.js';
+import type { Partition, PartitionSplits } from '../../../partition/partition.js';
+import type { SlotKeys } from '../../../partition/rows/keys.js';
+import type { BackgroundWrites } from '../../../ports/background-writes.js';
+import type { Clock } from '../../../ports/clock.js';
+import type { Logger } from '../../../ports/logger.js';
+import type { PeerTransport } from '../../../ports/peer-transport.js';
+import type { RowBatch, Storage } from '../../../ports/storage.js';
+import { groupOf, partitionOf } from '../../../service/partition-directory.js';
+import { Bandwidth } from '../replica/bandwidth.js';
+import type { Replica } from '../replica/replica.js';
+import type { Replicas } from '../replica/replicas.js';
+import type { AnyLog } from '../replica/replicated-log.js';
+import type { SlotRegistry } from '../replica/slot-registry.js';
+import { isOutdated, putSplitOff, splitOffAt } from '../replica/split-off.js';
+
+export interface PartitionSplitterOptions {
+  storage: Storage;
+  clock: Clock;
+  logger: Logger;
+  ownNodeId: string;
+  record: () => ClusterRecord | undefined;
+  /** Those that have a replica here. */
+  partitions: () => Iterable<Partition>;
+  replicas: Replicas;
+  slots: SlotRegistry;
+  writes: BackgroundWrites;
+  peers: PeerTransport;
+  /** For copies that are made here. */
+  bytesPerSecond: number;
+  isFetchingSnapshot: (partition: number) => boolean;
+  propose: (command: ClusterCommand) => Promise<void>;
+  /** The partition is split here, though the record may not say so yet. */
+  onSplit: (split: PartitionSplit) => void;
+}
+
+/** The method of a call between nodes: does the asked one have a copy of the part that is to be split off? */
+export const COPY_QUESTION = 'SplitCopy';
+const YES = Uint8Array.of(1);
+const NO = Uint8Array.of(0);
+const ANSWER_MS_MAX = 1000;
+/** Of the entry that splits a partition. */
+const SPLIT_DEADLINE_MS = 5000;
+
+/**
+ * Takes splits that the cluster's record has reserved to their end. Each voter copies the part that is to leave; when all
+ * have it, the leader proposes the entry at which the copies become a partition; and when that has a leader, the record
+ * says so. Whoever leads goes on with what another one has begun.
+ */
+export class PartitionSplitter implements PartitionSplits {
+  private readonly options: PartitionSplitterOptions;
+  private readonly bandwidth: Bandwidth;
+  /** New partitions that a proposal is under way for: of the entry, or of the record's change. */
+  private readonly proposed = new Set<number>();
+  private readonly copying = new Set<Partition>();
+  /** New partitions whose replica is not open yet, with the log that had the split. */
+  private readonly opening = new Map<number, AnyLog>();
+  private isStopped = false;
+
+  constructor(options: PartitionSplitterOptions) {
+    this.options = options;
+    this.bandwidth = new Bandwidth(options.clock, options.bytesPerSecond);
+  }
+
+  stop(): void {
+    this.isStopped = true;
+  }
+
+  /** Called now and then, and when the record has changed. */
+  look(): void {
+    const { record, partitions } = this.options;
+    const here = new Map(Array.from(partitions(), (partition) => [partition.number, partition]));
+    for (const partition of here.values()) this.clearUnused(partition);
+    const { splits = [] } = record() ?? {};
+    for (const split of splits) {
+      const partition = here.get(split.partition);
+      if (partition?.keys.has(split.atHash)) this.goOn(partition, split);
+      if (this.isSettled(here.get(split.child))) this.finish(split);
+    }
+  }
+
+  /** Answers the leader's question whether this node has a copy of the part, and will keep it until the split. */
+  answer(question: Uint8Array): Uint8Array {
+    const child = asBuffer(question).readUInt32BE();
+    for (const partition of this.options.partitions()) {
+      const { copy } = partition.splitting;
+      if (copy?.child !== child || !copy.isComplete) continue;
+      // A copy is durable only when its work has ended. A snapshot replaces the replica together with its copy.
+      const mayBeLost = this.copying.has(partition) || this.options.isFetchingSnapshot(partition.number);
+      return mayBeLost ? NO : YES;
+    }
+    return NO;
+  }
+
+  /**
+   * Whether the group was split off without this node making a replica of it, now or later. That happens when the node
+   * lost its copy of the part, or its replica of the parent, before it reached the split.
+   */
+  hasMissed(group: number): boolean {
+    const { record, partitions, replicas } = this.options;
+    const child = partitionOf(group);
+    const { partitions: ranges = [], foundedPartitionCount = 0 } = record() ?? {};
+    const range = ranges[child];
+    if (range === undefined || child < foundedPartitionCount) return false;
+    // A log that stopped before its split was durable applies the split again when it is reopened.
+    const parentLog = this.opening.get(child);
+    if (parentLog !== undefined && replicas.get(parentLog.group)?.log === parentLog) return false;
+    if (replicas.areSomeToBeOpened) return false;
+    return ![...partitions()].some(({ keys }) => keys.has(range.start));
+  }
+
+  // ---- for partitions, while they apply the entry
+
+  splitOffAt(partition: number, entry: SplitEntry, rangeEnd: number): SplitOff | undefined {
+    return splitOffAt(this.replicaOf(partition).log!, entry, rangeEnd);
+  }
+
+  putReplica(
+    partition: number,
+    splitOff: SplitOff,
+    keys: SlotKeys,
+    { index, ...range }: RangeRow,
+    batch: RowBatch,
+  ): boolean {
+    const { replicaId, log, subject } = this.replicaOf(partition);
+    if (!splitOff.configuration.replicas.some(({ id }) => id === replicaId)) return false;
+    if (isOutdated(this.options.storage, splitOff.child, replicaId)) return false;
+    this.opening.set(splitOff.child, log!);
+    const { appendIdsUntilMs } = subject.machine;
+    const applied = { index, term: splitOff.term, appendIdsUntilMs };
+    putSplitOff(batch, keys, splitOff, { replicaId, range, index, applied, marks: log!.marks.all });
+    return true;
+  }
+
+  open(partition: Partition, child: number): void {
+    const { replicas, onSplit, logger } = this.options;
+    const atHash = partition.range.end;
+    logger.info({ partition: partition.number, child, atHash }, 'the partition was split');
+    const opened = this.opening.has(child) ? replicas.openSplitOff(groupOf(child), true) : Promise.resolve();
+    opened
+      .catch((thrown: unknown) => {
+        const { message } = RingfoldError.from(thrown);
+        logger.warn({ partition: child }, `a new partition could not be opened yet: ${message}`);
+      })
+      .finally(() => {
+        this.opening.delete(child);
+        onSplit({ partition: partition.number, child, atHash });
+        partition.splitting.noteChildOpened();
+        this.look();
+      });
+  }
+
+  // ---- parts
+
+  private replicaOf(partition: number): Replica {
+    return this.options.replicas.get(groupOf(partition))!;
+  }
+
+  private goOn(partition: Partition, split: PartitionSplit): void {
+    const replica = this.replicaOf(partition.number);
+    const raft = replica?.activeLog?.raft;
+    // A closed partition refuses the split, and a copy would double the work of the restore.
+    if (raft === undefined || this.isStopped || partition.restoration.isClosed) return;
+    const { copy } = partition.splitting;
+    if (copy === undefined) {
+      const isVoter = raft.configuration.replicas.some(
+        ({ id, role }) => id === raft.replicaId && role === 'voter',
+      );
+      if (isVoter && !this.copying.has(partition)) this.copy(partition, split);
+    } else if (copy.isComplete && raft.role === 'leader' && raft.hasCommittedInTerm) {
+      this.once(split.child, () => this.splitIfAllAreReady(partition, split), 'splitting a partition');
+    }
+  }
+
+  private copy(partition: Partition, { child, atHash }: PartitionSplit): void {
+    const { slots, logger } = this.options;
+    const { log } = this.replicaOf(partition.number);
+    this.copying.add(partition);
+    const work = async () => {
+      const slot = await slots.allocate();
+      // The others have split it meanwhile. A copy made now would be in the way of the next split.
+      if (!partition.keys.has(atHash)) return slots.abandon(slot);
+      const copy = partition.splitting.begin({ child, atHash, slot });
+      // A stopped replica is opened anew before it is retired, and its successor writes nothing to this copy.
+      const isStopped = () =>
+        this.isStopped ||
+        log?.stopped !== undefined ||
+        partition.isRetired ||
+        partition.splitting.copy !== copy;
+      try {
+        await partition.whenDurable();
+        const take = (count: number) => this.bandwidth.take(count);
+        await copy.run(isStopped, take, (batch) => slots.switchOn(batch, slot));
+      } finally {
+        if (!copy.isComplete && partition.splitting.copy === copy) partition.splitting.copy = undefined;
+        slots.abandon(slot);
+      }
+    };
+    work()
+      .then(() => this.look())
+      .catch((thrown: unknown) => {
+        if (this.isStopped || partition.isRetired) return;
+        // A damaged row that nobody else has read takes this replica out of its group, which replaces it.
+        const { message } = partition.noteDamage(thrown);
+        logger.warn(
+          { partition: partition.number },
+          `copying a part of a partition failed, and begins again: ${message}`,
+        );
+      })
+      .finally(() => this.copying.delete(partition));
+  }
+
+  private async splitIfAllAreReady(partition: Partition, { child, atHash }: PartitionSplit): Promise<void> {
+    const { clock, ownNodeId } = this.options;
+    const { raft } = this.replicaOf(partition.number).log!;
+    const voters = raft.configuration.replicas.filter(({ role }) => role === 'voter');
+    const others = voters.filter(({ nodeId }) => nodeId !== ownNodeId);
+    const answers = await Promise.all(others.map(({ nodeId }) => this.isReady(nodeId, child)));
+    if (answers.includes(false)) return;
+    // A voter that the log no longer reaches is about to get a snapshot, and loses its copy with it.
+    const voterProgress = raft.progress().filter(({ replica }) => replica.role === 'voter');
+    if (voterProgress.some(({ matchIndex }) => matchIndex < raft.logStart.index)) return;
+    await partition.split(
+      { child, atHash, ready: voters.map(({ id }) => id), leader: raft.replicaId },
+      clock.monotonicMs() + SPLIT_DEADLINE_MS,
+    );
+  }
+
+  private async isReady(nodeId: string, child: number): Promise<boolean> {
+    const { peers, clock } = this.options;
+    const request = Buffer.alloc(4);
+    request.writeUInt32BE(child);
+    const question = encodePeerRequest({
+      ...{ kind: 'customer_call', method: COPY_QUESTION },
+      ...{ request, principal: '' },
+    });
+    try {
+      const answer = await peers.call({ nodeId }, question, {
+        deadlineMs: clock.monotonicMs() + ANSWER_MS_MAX,
+      });
+      return answer[0] === YES[0];
+    } catch {
+      // It is away, say: the split waits for it.
+      return false;
+    }
+  }
+
+  /** It leads, and a majority has what it was made of. */
+  private isSettled(partition: Partition | undefined): boolean {
+    const log = partition && this.replicaOf(partition.number)?.log;
+    return log !== undefined && log.stopped === undefined && log.raft.hasCommittedInTerm;
+  }
+
+  private finish({ child }: PartitionSplit): void {
+    const { propose } = this.options;
+    this.once(child, () => propose({ kind: 'finish_split', child }), 'noting a split');
+  }
+
+  private once(child: number, work: () => Promise<void>, what: string): void {
+    if (this.proposed.has(child) || this.isStopped) return;
+    this.proposed.add(child);
+    work()
+      .catch((thrown: unknown) => {
+        const { message } = RingfoldError.from(thrown);
+        this.options.logger.debug({ partition: child }, `${what} was not possible yet: ${message}`);
+      })
+      .finally(() => this.proposed.delete(child));
+  }
+
+  /** Made for a split in which this replica had no part in the end. */
+  private clearUnused({ splitting, keys }: Partition): void {
+    const { unused } = splitting;
+    if (unused === undefined) return;
+    splitting.unused = undefined;
+    if (!unused.isComplete) return;
+    const { slots, writes } = this.options;
+    writes
+      .write((batch) => {
+        batch.delete(keys.splitCopy());
+        slots.discard(batch, unused.keys.slot);
+      })
+      .catch(() => {
+        splitting.unused = unused;
+      });
+  }
+}

@@ -1,0 +1,99 @@
+import { encodeErasure } from '../../codec/rows.js';
+import { isActor } from '../../core/access/actor.js';
+import { expectationFailure } from '../../core/stream/expected-revision.js';
+import type { RemoveEntry } from '../../core/stream/log-entry.js';
+import { headOf, type RemovedStream, type StreamHead, type Tombstone } from '../../core/stream/records.js';
+import type { RowBatch } from '../../ports/storage.js';
+import type { CustomerRows } from '../rows/customer-rows.js';
+import type { CustomerAddress, SlotKeys } from '../rows/keys.js';
+import { ERASED_VALUES } from '../write/apply-append.js';
+import type { Outcome } from '../write/outcome.js';
+
+const DELETION = { value: undefined, expectedVersion: undefined, expiresAtMs: 0 };
+
+export interface RemoveDecision {
+  outcome: Outcome;
+  removed: readonly (StreamHead & Pick<RemovedStream, 'audit'>)[];
+}
+
+/**
+ * Decides a removal: from its batch on the streams are gone for every reader, by the customer row and the
+ * tombstone. Their events are cleared afterwards (eraser.ts) by what the erasure rows ask for, since a
+ * stream may have more events than fit a batch.
+ */
+export function applyRemove(
+  entry: RemoveEntry,
+  address: CustomerAddress,
+  index: number,
+  rows: CustomerRows,
+  keys: SlotKeys,
+  batch: RowBatch,
+): RemoveDecision {
+  const customer = rows.latest(address);
+  const { aggregateType, expectedRevision } = entry;
+  const isConcerned = (stream: StreamHead | RemovedStream) =>
+    aggregateType === undefined || stream.aggregateType === aggregateType;
+  const audited = isActor(entry.actor) ? { audit: { actor: entry.actor, atMs: entry.stampedAtMs } } : {};
+  const removed = (customer?.streams ?? []).filter(isConcerned).map((head) => ({ ...head, ...audited }));
+  const values = aggregateType === undefined ? (customer?.values ?? []) : [];
+
+  if (expectedRevision !== undefined) {
+    const stream = { aggregateType, customerId: address.customerId };
+    const error = expectationFailure(
+      { kind: 'exact', revision: expectedRevision },
+      removed[0]?.lastRevision,
+      stream,
+    );
+    if (error !== undefined) return { outcome: { kind: 'refused', error }, removed: [] };
+  }
+  const tombstone = rows.latestTombstone(address);
+  // States that were restored, and no event since.
+  const lone = (tombstone?.cuts ?? []).filter(
+    (cut) => isConcerned(cut) && headOf(customer, cut.aggregateType) === undefined,
+  );
+  const removedStreams = removed.length + lone.length;
+  const outcome: Outcome = { kind: 'removed', removedStreams, removedValues: values.length, index };
+  const isThere = removedStreams + values.length > 0;
+  // Of a customer that never was, nothing is to be remembered.
+  if (!isThere && (!entry.isOfCustomer || tombstone === undefined)) return { outcome, removed };
+  const digest = rows.digestOf(address);
+  const version = rows.versions.at(index);
+  const ofCustomer = entry.isOfCustomer && {
+    customerRemovedIndex: index,
+    customerRemovedVersion: version === index ? undefined : version,
+  };
+  rows.putTombstone(batch, address, {
+    ...withRemoved(tombstone, [...removed, ...lone], { index, ...audited }),
+    ...ofCustomer,
+  });
+  if (!isThere) return { outcome, removed };
+  for (const { aggregateType } of lone) batch.delete(keys.cut(address, aggregateType));
+  const erased = [...removed, ...lone, ...(values.length > 0 ? [ERASED_VALUES] : [])];
+  for (const { aggregateType, lastRevision } of erased) {
+    const key = keys.erasure(address.hash, digest, aggregateType);
+    batch.put(key, encodeErasure(lastRevision, index));
+  }
+  const deletions = values.map(({ name }) => ({ ...DELETION, name }));
+  rows.putRecord(batch, address, {
+    streams: (customer?.streams ?? []).filter((head) => !isConcerned(head)),
+    values: rows.putValues(batch, address, customer?.values ?? [], deletions, { index, version }),
+    hasTombstone: true,
+  });
+  return { outcome, removed };
+}
+
+function withRemoved(
+  before: Tombstone | undefined,
+  removed: readonly (StreamHead | RemovedStream)[],
+  removal: Pick<RemovedStream, 'index' | 'audit'>,
+): Tombstone {
+  const streams = new Map((before?.streams ?? []).map((stream) => [stream.aggregateType, stream]));
+  for (const { aggregateType, lastRevision, lastRecordedAtMs } of removed) {
+    const stream: RemovedStream = { aggregateType, lastRevision, lastRecordedAtMs, ...removal };
+    streams.set(aggregateType, stream);
+  }
+  const isRemoved = ({ aggregateType }: RemovedStream) =>
+    removed.some((head) => head.aggregateType === aggregateType);
+  const cuts = (before?.cuts ?? []).filter((cut) => !isRemoved(cut));
+  return { ...before, streams: [...streams.values()], ...(before?.cuts && { cuts }) };
+}

@@ -1,0 +1,92 @@
+import type {
+  RecordedEvent,
+  StreamRemoval,
+  SubscribedEvent,
+  SubscribedRemoval,
+} from '../../core/customer-store.js';
+import type { Cursor } from '../../core/stream/cursor.js';
+import { assert } from '../../lib/assert.js';
+import { messageSizeBytes } from '../read/message-size.js';
+import { type PlacedCommit, recordedEvent } from '../read/recorded-event.js';
+
+/** Which events a subscriber wants; an empty set means all. */
+export interface FeedFilter {
+  aggregateTypes: ReadonlySet<string>;
+  eventTypes: ReadonlySet<string>;
+  /** Removals as well, whatever the event types. */
+  removals?: boolean;
+  /** Events as they were appended, instead of in their newest shape. */
+  asStored?: boolean;
+}
+
+export interface FeedStepSource {
+  partition: number;
+  encodeCursor: (cursor: Cursor) => Uint8Array;
+  /** The event as the newest model has it. */
+  newest: (event: RecordedEvent) => RecordedEvent;
+}
+
+/** About the size of a step's message. The event that passes it is the last one. */
+const STEP_BYTES_MAX = 256 * 1024;
+
+/** About what a removal takes in a message. */
+const REMOVAL_BYTES = 100;
+
+/** What one step of a feed brings, as much as a message should have. Removals come before events. */
+export class FeedStep {
+  private readonly source: FeedStepSource;
+  private readonly filter: FeedFilter;
+  private readonly added: SubscribedEvent[] = [];
+  private readonly addedRemovals: SubscribedRemoval[] = [];
+  private sizeBytes = 0;
+
+  constructor(source: FeedStepSource, filter: FeedFilter) {
+    this.source = source;
+    this.filter = filter;
+  }
+
+  get events(): readonly SubscribedEvent[] {
+    return this.added;
+  }
+
+  get removals(): readonly SubscribedRemoval[] {
+    return this.addedRemovals;
+  }
+
+  get isEmpty(): boolean {
+    return this.added.length === 0 && this.addedRemovals.length === 0;
+  }
+
+  get isFull(): boolean {
+    return this.sizeBytes >= STEP_BYTES_MAX;
+  }
+
+  /** Whether the filter lets such events pass. */
+  wants(aggregateType: string, eventType: string): boolean {
+    const { aggregateTypes, eventTypes } = this.filter;
+    return (
+      (aggregateTypes.size === 0 || aggregateTypes.has(aggregateType)) &&
+      (eventTypes.size === 0 || eventTypes.has(eventType))
+    );
+  }
+
+  /** Adds one event of a commit, if the filter wants it. `cursor` is what it leads to. */
+  add(placed: PlacedCommit, at: number, cursor: Cursor): void {
+    if (!this.wants(placed.aggregateType, placed.commit.events[at]!.type)) return;
+    const stored = recordedEvent(placed, at);
+    const event = this.filter.asStored ? stored : this.source.newest(stored);
+    const encoded = this.source.encodeCursor(cursor);
+    this.added.push({ event, partition: this.source.partition, cursor: encoded });
+    this.sizeBytes += messageSizeBytes(event) + encoded.length;
+  }
+
+  /** As `add`. */
+  addRemoval(removal: StreamRemoval, cursor: Cursor): void {
+    assert(this.added.length === 0, 'removals come before the events of a step');
+    const { aggregateTypes } = this.filter;
+    if (aggregateTypes.size > 0 && !aggregateTypes.has(removal.aggregateType)) return;
+    const encoded = this.source.encodeCursor(cursor);
+    this.addedRemovals.push({ removal, partition: this.source.partition, cursor: encoded });
+    this.sizeBytes += REMOVAL_BYTES + removal.customerId.length + encoded.length;
+  }
+}

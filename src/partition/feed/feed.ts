@@ -1,0 +1,398 @@
+import { decodeCommit, indexOfCommit } from '../../codec/rows.js';
+import { customerHash } from '../../core/hash.js';
+import type { Cursor, ScanCursor } from '../../core/stream/cursor.js';
+import { asBuffer } from '../../lib/bytes.js';
+import type { ByteRange, Row, Storage } from '../../ports/storage.js';
+import type { PlacedCommit } from '../read/recorded-event.js';
+import { lastRowKey } from '../read/stream-reader.js';
+import { customerAddress, parseStreamKey, type SlotKeys } from '../rows/keys.js';
+import { type FeedFilter, FeedStep, type FeedStepSource } from './feed-step.js';
+import { PassedBeforeRestore } from './passed-events.js';
+import {
+  hasPassedAll,
+  keyAfter,
+  PAST_ALL_REMOVALS,
+  removalKey,
+  removalsOf,
+  tombstonesAfter,
+} from './removal-scan.js';
+import { isRemoval, type Tail, type TailCommit, type TailRemoval } from './tail.js';
+
+/** What a feed reads from: one partition. */
+export interface FeedSource extends FeedStepSource {
+  storage: Storage;
+  keys: SlotKeys;
+  tail: () => Tail;
+  appliedIndex: () => number;
+  /** @throws UNAVAILABLE when the partition was split since the feed began: the new one has a part of what comes next */
+  checkRange: () => void;
+  /** The first revision of a stream that is not removed; undefined when nothing of it is left. */
+  firstRevisionOf: (customerId: string, aggregateType: string) => number | undefined;
+  /** Whether retention truncates the streams of this aggregate. */
+  isTruncated: (aggregateType: string) => boolean;
+}
+
+/** Commits taken from the tail, or rows from the store, in one step. */
+const STEP_COMMITS_MAX = 256;
+/** Rows that a step passes as long as it finds nothing in them. */
+const STEP_PASSED_MAX = 16_384;
+/** Of these, read at a time. */
+const PASSED_PAGE_ROWS = 1024;
+
+/**
+ * The events of one partition from a cursor on: what is further back than the tail is scanned from
+ * the store in key order, up to an index fixed when the scan begins; then what was committed meanwhile, and so on
+ * until the tail covers the rest, which follows in commit order. Nothing is missed or repeated across that seam:
+ * the scan leaves out what the cursor already covers and what came after its fixed end.
+ *
+ * Of a removal a follower is told in its place. A scan tells first of all removals up to its fixed end, then sends what
+ * is left: so a customer's removal comes after the events that it has removed, and before those appended since.
+ *
+ * Restored rows share one index and are never in the tail. The scan leaves out what the inherited cursors had passed.
+ *
+ * No iterator is held between steps, so a slow subscriber does not keep old data from being cleared. The tail is
+ * held from the beginning of a scan until the feed has caught up, so that the scan usually ends where the tail begins.
+ */
+export class Feed {
+  private readonly source: FeedSource;
+  private readonly filter: FeedFilter;
+  /** Without the inherited cursors. */
+  private position: Cursor;
+  private readonly passedBefore: PassedBeforeRestore | undefined;
+  private readonly startIndex: number;
+  /** The last row the scan has passed whole; known only to a feed that has read it itself. */
+  private lastKey: Uint8Array | undefined;
+  /** The last event that the scan has passed and whose customer the subscriber may know. */
+  private lastShown: ScanCursor['last'];
+  private releaseTail: (() => void) | undefined;
+  /** Of events; none: all are wanted. */
+  private readonly wantedNames: readonly Buffer[];
+  /** The last index that was applied when the feed began. */
+  private readonly beganAtIndex: number;
+
+  constructor(source: FeedSource, filter: FeedFilter, cursor: Cursor) {
+    const { inherited, ...own } = cursor;
+    const withRemovals = filter.removals === true;
+    this.passedBefore =
+      inherited &&
+      new PassedBeforeRestore(
+        source.keys,
+        inherited.map((one) => ({ ...startingAt(one, withRemovals), range: one.range })),
+      );
+    this.startIndex = cursor.fromIndex;
+    this.source = inherited
+      ? { ...source, encodeCursor: (position) => source.encodeCursor(this.withInherited(position)) }
+      : source;
+    this.filter = filter;
+    this.wantedNames = [...filter.eventTypes].map((name) => Buffer.from(name));
+    this.beganAtIndex = source.appliedIndex();
+    this.position = startingAt(own, withRemovals);
+    this.lastShown = this.position.scan?.last;
+  }
+
+  get cursor(): Cursor {
+    return this.withInherited(this.position);
+  }
+
+  /**
+   * For a subscriber, who can decode it. It names no customer of a removed stream or of an aggregate outside the filter,
+   * which is all that an account may read. A resumed scan passes those rows again.
+   */
+  get encodedCursor(): Uint8Array {
+    const { position, lastShown } = this;
+    const { scan } = position;
+    return this.source.encodeCursor(
+      scan === undefined ? position : { ...position, scan: { ...scan, last: lastShown } },
+    );
+  }
+
+  /** @throws UNAVAILABLE when the partition was split since */
+  checkRange(): void {
+    this.source.checkRange();
+  }
+
+  /** The next step would read the store. */
+  get needsScan(): boolean {
+    return this.position.scan !== undefined || this.position.fromIndex < this.source.tail().startIndex;
+  }
+
+  /** There is something committed that this feed has not passed. */
+  get isBehind(): boolean {
+    return this.position.scan !== undefined || this.position.fromIndex < this.source.appliedIndex();
+  }
+
+  /** What comes next, bounded; nothing when there is nothing, or when the filter wants nothing of what was passed. */
+  async step(): Promise<FeedStep> {
+    this.checkRange();
+    const step = this.needsScan ? await this.stepScan() : this.stepTail();
+    // What the tail has is passed on before it is let go, and held no longer: a subscriber may follow it for years.
+    if (!this.isBehind) this.close();
+    return step;
+  }
+
+  /** Lets go of the tail. The feed can go on all the same. */
+  close(): void {
+    this.releaseTail?.();
+    this.releaseTail = undefined;
+  }
+
+  /** The first scan passes all restored rows, and only its end moves `fromIndex`. */
+  private withInherited(position: Cursor): Cursor {
+    const isNeeded = this.passedBefore !== undefined && position.fromIndex === this.startIndex;
+    return isNeeded ? { ...position, inherited: this.passedBefore.cursors } : position;
+  }
+
+  private stepTail(): FeedStep {
+    const step = new FeedStep(this.source, this.filter);
+    const entries = this.source.tail().after(this.position.fromIndex, STEP_COMMITS_MAX);
+    for (let at = 0, end = 1; at < entries.length; at = end++) {
+      const entry = entries[at]!;
+      let isWhole = true;
+      if (isRemoval(entry)) isWhole = this.passRemoval(entry, step);
+      else {
+        while (entries[end]?.index === entry.index && !isRemoval(entries[end]!)) end++;
+        if (end - at > 1) this.passWrite(entries.slice(at, end) as TailCommit[], step);
+        else if (!this.mayHoldWanted(entry.row) || this.isCutOff(entry)) this.position = after(entry.index);
+        else isWhole = this.passTailCommit({ commit: decodeCommit(entry.row), ...entry }, entry.index, step);
+      }
+      if (!isWhole || step.isFull) return step;
+    }
+    // Indexes of which nothing is left are passed too.
+    if (entries.length < STEP_COMMITS_MAX) this.passUpTo(this.source.appliedIndex());
+    return step;
+  }
+
+  /**
+   * The tail keeps events that retention has dropped. The past is sent as a scan would find it, whichever of the two is
+   * read. A live follower still gets every event that the tail has.
+   */
+  private isCutOff({ customerId, aggregateType, firstRevision, index }: TailCommit): boolean {
+    const { isTruncated, firstRevisionOf } = this.source;
+    if (index > this.beganAtIndex || !isTruncated(aggregateType)) return false;
+    return firstRevision < (firstRevisionOf(customerId, aggregateType) ?? 0);
+  }
+
+  /** False when it has to wait for the next step. */
+  private passRemoval({ index, removals }: TailRemoval, step: FeedStep): boolean {
+    if (this.filter.removals && step.events.length > 0) return false;
+    this.position = after(index);
+    if (!this.filter.removals) return true;
+    for (const [at, removal] of removals.entries()) {
+      const isLast = at === removals.length - 1;
+      step.addRemoval(removal, isLast ? this.position : amidRemovals(index, removalKey(removal)));
+    }
+    return true;
+  }
+
+  /** False when the step was full before the commit's end. */
+  private passTailCommit(placed: PlacedCommit, index: number, step: FeedStep): boolean {
+    const alreadySent = this.position.fromIndex + 1 === index ? this.position.sentEvents : 0;
+    const count = placed.commit.events.length;
+    for (let at = alreadySent; at < count; at++) {
+      if (step.isFull) return false;
+      this.position = at === count - 1 ? after(index) : { fromIndex: index - 1, sentEvents: at + 1 };
+      step.add(placed, at, this.position);
+    }
+    return true;
+  }
+
+  /**
+   * A write to several streams has one index for all its commits, so a step takes it whole. Between its events the cursor
+   * is that of a scan for this entry alone; that is why the commits go in key order.
+   */
+  private passWrite(commits: readonly TailCommit[], step: FeedStep): void {
+    const { index, customerId } = commits[0]!;
+    const address = customerAddress('', customerId, customerHash('', customerId));
+    const keyOf = ({ aggregateType }: TailCommit) => this.source.keys.commit(address, aggregateType, 0);
+    const sorted = commits.toSorted((one, other) => Buffer.compare(keyOf(one), keyOf(other)));
+    const lastRemoval = this.filter.removals ? PAST_ALL_REMOVALS : undefined;
+    this.position = after(index);
+    const wanted = sorted.flatMap((entry) => {
+      if (this.isCutOff(entry)) return [];
+      const placed = { commit: decodeCommit(entry.row), ...entry };
+      return placed.commit.events.flatMap(({ type }, at) =>
+        step.wants(entry.aggregateType, type) ? { placed, at } : [],
+      );
+    });
+    for (const [place, { placed, at }] of wanted.entries()) {
+      const last = { customerId, aggregateType: placed.aggregateType, revision: placed.firstRevision + at };
+      const amid = { fromIndex: index - 1, sentEvents: 0, scan: { toIndex: index, last, lastRemoval } };
+      step.add(placed, at, place === wanted.length - 1 ? this.position : amid);
+    }
+  }
+
+  private passUpTo(index: number): void {
+    if (this.position.fromIndex < index) this.position = after(index);
+  }
+
+  private async stepScan(): Promise<FeedStep> {
+    const scan = this.position.scan ?? this.beginScan();
+    if (this.filter.removals && !hasPassedAll(scan)) return await this.scanRemovals(scan);
+    const step = new FeedStep(this.source, this.filter);
+    const reading = this.source.storage.scan(await this.scanRange(scan));
+    try {
+      // Most of the past may be of no interest: a step that has found nothing yet goes on for a while.
+      for (let passed = 0; step.isEmpty && passed < STEP_PASSED_MAX; ) {
+        const rows = await reading.next(passed === 0 ? STEP_COMMITS_MAX : PASSED_PAGE_ROWS);
+        // Where it ends may be the end of a smaller range.
+        this.checkRange();
+        // A page may be short for reasons of the store; only an empty one is the end.
+        if (rows.length === 0) this.endScan(scan);
+        if (rows.length === 0 || !this.passRows(rows, scan.toIndex, step)) break;
+        passed += rows.length;
+      }
+    } finally {
+      await reading.close();
+    }
+    return step;
+  }
+
+  /** A commit that has none of the wanted names anywhere need not be decoded. */
+  private mayHoldWanted(commit: Uint8Array): boolean {
+    const { wantedNames } = this;
+    return wantedNames.length === 0 || wantedNames.some((name) => asBuffer(commit).includes(name));
+  }
+
+  /** False when the step was full before the last one's end. */
+  private passRows(rows: readonly Row[], toIndex: number, step: FeedStep): boolean {
+    const { fromIndex, sentEvents, scan } = this.position;
+    for (const [at, row] of rows.entries()) {
+      if (indexOfCommit(row.value) <= fromIndex || !this.mayHoldWanted(row.value)) {
+        this.lastKey = row.key;
+        // Only the last one is where a scan may begin again.
+        if (at < rows.length - 1) continue;
+        const { customerId, aggregateType, firstRevision } = parseStreamKey(row.key)!;
+        const last = { customerId, aggregateType, revision: firstRevision };
+        this.position = { fromIndex, sentEvents, scan: { ...scan, toIndex, last } };
+        if (this.hasAggregate(aggregateType) && !this.isRemoved(customerId, aggregateType, firstRevision))
+          this.lastShown = last;
+        continue;
+      }
+      const isWhole = this.passRow(row, toIndex, step);
+      // A row that was not passed whole is looked for again by its last event.
+      this.lastKey = isWhole ? row.key : undefined;
+      if (!isWhole || step.isFull) return false;
+    }
+    return true;
+  }
+
+  private async scanRemovals({ toIndex, lastRemoval }: ScanCursor): Promise<FeedStep> {
+    const { fromIndex, sentEvents } = this.position;
+    const step = new FeedStep(this.source, this.filter);
+    const pass = (key: Uint8Array) => {
+      this.position = { fromIndex, sentEvents, scan: { toIndex, lastRemoval: key } };
+    };
+    const rows = await this.readRows(tombstonesAfter(this.source.keys, lastRemoval));
+    for (const row of rows) {
+      for (const scanned of removalsOf(row, lastRemoval)) {
+        const { removal, index, key } = scanned;
+        pass(key);
+        const isWanted = index > fromIndex && index <= toIndex && !this.passedBefore?.hasRemoval(scanned);
+        if (isWanted) step.addRemoval(removal, this.position);
+      }
+      pass(keyAfter(row));
+      if (step.isFull) return step;
+    }
+    if (rows.length === 0) pass(PAST_ALL_REMOVALS);
+    return step;
+  }
+
+  private beginScan(): ScanCursor {
+    this.close();
+    this.releaseTail = this.source.tail().hold();
+    this.lastShown = undefined;
+    this.lastKey = undefined;
+    const { fromIndex, sentEvents } = this.position;
+    const scan = { toIndex: this.source.appliedIndex() };
+    this.position = { fromIndex, sentEvents, scan };
+    return scan;
+  }
+
+  private endScan({ toIndex }: ScanCursor): void {
+    this.lastKey = undefined;
+    this.position = after(toIndex);
+    // It has moved on all the same.
+    if (this.needsScan) this.close();
+  }
+
+  private async readRows(range: ByteRange): Promise<Row[]> {
+    const scan = this.source.storage.scan(range, { limit: STEP_COMMITS_MAX });
+    const rows = await scan.next(STEP_COMMITS_MAX).finally(() => scan.close());
+    // Where it ends may be the end of a smaller range.
+    this.checkRange();
+    return rows;
+  }
+
+  private async scanRange({ last }: ScanCursor): Promise<ByteRange> {
+    const { keys, storage } = this.source;
+    if (this.lastKey !== undefined) return keys.commitsAfter(this.lastKey);
+    if (last === undefined) return keys.all('commit');
+    // The last event may be in the middle of a commit: find the one that holds it.
+    const { customerId, aggregateType, revision } = last;
+    const address = customerAddress('', customerId, customerHash('', customerId));
+    const holder = await lastRowKey(storage, keys.commits(address, aggregateType, 0, revision + 1));
+    const start = holder ?? keys.commit(address, aggregateType, revision + 1);
+    const all = keys.all('commit');
+    // That event may be of the partition that this one was split off from.
+    return { start: Buffer.compare(start, all.start) < 0 ? all.start : start, end: all.end };
+  }
+
+  /** False when the step was full before the commit's end. */
+  private passRow(row: Row, toIndex: number, step: FeedStep): boolean {
+    const { fromIndex, sentEvents, scan } = this.position;
+    const key = parseStreamKey(row.key)!;
+    const { customerId, aggregateType, firstRevision } = key;
+    const commit = decodeCommit(row.value);
+    const isRemoved = this.isRemoved(customerId, aggregateType, firstRevision);
+    const isShown = !isRemoved && this.hasAggregate(aggregateType);
+    const isWanted = !isRemoved && commit.index > fromIndex && commit.index <= toIndex;
+    const last = scan?.last;
+    const isLastStream = last?.customerId === customerId && last.aggregateType === aggregateType;
+    const passedRevision = isLastStream ? last.revision : -1;
+    const sentBeforeRestore = (this.passedBefore?.endOf(key, commit.originIndex) ?? 0) - firstRevision;
+    const alreadySent = Math.max(commit.index === fromIndex + 1 ? sentEvents : 0, sentBeforeRestore);
+    const passUpTo = (revision: number) => {
+      const passed = { customerId, aggregateType, revision };
+      this.position = { fromIndex, sentEvents, scan: { ...scan, toIndex, last: passed } };
+      if (isShown) this.lastShown = passed;
+    };
+    for (let at = 0; at < commit.events.length; at++) {
+      const revision = firstRevision + at;
+      if (revision <= passedRevision) continue;
+      if (step.isFull) return false;
+      if (!isWanted || at < alreadySent || !step.wants(aggregateType, commit.events[at]!.type)) continue;
+      passUpTo(revision);
+      step.add({ commit, ...key }, at, this.position);
+    }
+    passUpTo(Math.max(passedRevision, firstRevision + commit.events.length - 1));
+    return true;
+  }
+
+  private hasAggregate(aggregateType: string): boolean {
+    const { aggregateTypes } = this.filter;
+    return aggregateTypes.size === 0 || aggregateTypes.has(aggregateType);
+  }
+
+  /** Rows of removed streams stay on disk for a while, but are never sent. */
+  private isRemoved(customerId: string, aggregateType: string, revision: number): boolean {
+    return revision < (this.source.firstRevisionOf(customerId, aggregateType) ?? Number.POSITIVE_INFINITY);
+  }
+}
+
+function after(index: number): Cursor {
+  return { fromIndex: index, sentEvents: 0 };
+}
+
+/** Between the removals of one entry: what is left of them is found by a scan for that entry alone. */
+function amidRemovals(index: number, lastRemoval: Uint8Array): Cursor {
+  return { fromIndex: index - 1, sentEvents: 0, scan: { toIndex: index, lastRemoval } };
+}
+
+/** A scan that has begun without telling of removals begins again for somebody who now asks for them. */
+function startingAt(cursor: Cursor, withRemovals: boolean): Cursor {
+  const { fromIndex, sentEvents, scan } = cursor;
+  if (scan === undefined) return cursor;
+  if (!withRemovals) return { ...cursor, scan: { toIndex: scan.toIndex, last: scan.last } };
+  if (scan.last !== undefined && scan.lastRemoval === undefined) return { fromIndex, sentEvents };
+  return cursor;
+}

@@ -1,0 +1,238 @@
+import type { KnownAppend, StoredEvent } from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
+import type { RestoredCommit, RestoreEntry } from '../../core/stream/log-entry.js';
+import {
+  type AppendRecord,
+  type CustomerRecord,
+  headOf,
+  type RemovedStream,
+  type Tombstone,
+} from '../../core/stream/records.js';
+import type { RowBatch } from '../../ports/storage.js';
+import type { CustomerRows } from '../rows/customer-rows.js';
+import type { CustomerAddress } from '../rows/keys.js';
+import {
+  type AppendDecision,
+  advance,
+  lastOf,
+  type NewCommit,
+  removedStream,
+} from '../write/apply-append.js';
+import type { RestoredAs } from '../write/outcome.js';
+
+/** What was refused before is on its way again by then. */
+const RETRY_TOO_EARLY_MS = 20;
+
+/** What a restored commit became, before its row is written. */
+interface CommitDecision {
+  as: RestoredAs;
+  firstRevision: number;
+  commit?: NewCommit;
+  removed?: RemovedStream;
+}
+
+/**
+ * Decides what becomes of a history from elsewhere, or from before. What is there already stays; a commit keeps its
+ * revisions where nothing else has them, and comes after what has. All reading comes before the first `put`.
+ */
+export function applyRestore(
+  entry: RestoreEntry,
+  address: CustomerAddress,
+  index: number,
+  rows: CustomerRows,
+  batch: RowBatch,
+): AppendDecision {
+  const customer = address.customerId === '' ? undefined : rows.latest(address);
+  const before = rows.latestTombstone(address);
+  const removals = newRemovals(entry, customer, before, index);
+  const known = withRemovals(withoutLiving(before, customer), removals);
+  const forgotten = entry.removedAppends
+    .map((append) => ({ append, key: rows.appendKey(address, append.appendId) }))
+    .filter(({ key }) => rows.latestAppend(key) === undefined);
+  if (lacksEarlier(entry, address, rows))
+    return { outcome: { kind: 'refused', error: tooEarly() }, commits: [] };
+  const { as, commit, removed, firstRevision } = decideCommit(entry, address, index, rows, customer, known);
+  const completed = (entry.knownAppends ?? []).flatMap((append) => {
+    const key = rows.appendKey(address, append.appendId);
+    const record = completedRecord(append, rows.latestAppend(key), index);
+    return record === undefined ? [] : [{ key, record }];
+  });
+  // An append looks for its id only if the customer has a row or a tombstone, and an export finds removed ids by the tombstone.
+  const needsTombstone =
+    entry.knownAppends !== undefined &&
+    (forgotten.length > 0 || (completed.length > 0 && customer === undefined));
+  const tombstone =
+    withRemovals(known, removedBefore(commit, customer, known)) ??
+    (needsTombstone ? { streams: [] } : undefined);
+
+  // First, because it may read a row.
+  if (completed.length > 0)
+    rows.versions.raise(batch, index, Math.max(...completed.map(({ record }) => record.valueVersion ?? 0)));
+  if (tombstone !== undefined && tombstone !== before) rows.putTombstone(batch, address, tombstone);
+  for (const { append, key } of forgotten) {
+    const { firstRevision, lastRevision, requestDigest } = append;
+    rows.putAppend(batch, key, { firstRevision, lastRevision, requestDigest, index: 0 });
+  }
+  for (const { key, record } of completed) rows.putAppend(batch, key, record);
+  const commits = commit === undefined ? [] : [commit];
+  if (commit !== undefined) putCommit(commit, address, rows, batch, advance(customer, tombstone, commits));
+  else if (customer !== undefined && tombstone !== undefined && !customer.hasTombstone)
+    rows.putCustomer(batch, address, { ...customer, hasTombstone: true });
+  const outcome = { kind: 'restored', commit: as, firstRevision, removals: removals.length, index } as const;
+  return { outcome, commits, erasures: removed === undefined ? [] : [removed], removals };
+}
+
+/** The row for a known append, or undefined if the stored row says as much, or the append's events are not here. */
+function completedRecord(
+  { requestDigest, valueVersion, hasNoEvents }: KnownAppend,
+  stored: AppendRecord | undefined,
+  index: number,
+): AppendRecord | undefined {
+  const known = {
+    requestDigest,
+    ...(valueVersion > 0 && { valueVersion }),
+    ...(hasNoEvents && { hasNoEvents }),
+  };
+  if (stored === undefined)
+    return hasNoEvents ? { firstRevision: 0, lastRevision: 0, index, ...known } : undefined;
+  // It came with a removal, which has the digest alone.
+  if (stored.index === 0)
+    return stored.valueVersion === undefined && Buffer.compare(stored.requestDigest, requestDigest) === 0
+      ? { ...stored, ...known }
+      : undefined;
+  // The new index puts the row into the next incremental backup.
+  return stored.requestDigest.length === 0 && !hasNoEvents ? { ...stored, ...known, index } : undefined;
+}
+
+/** Whatever became of the one before it on its way, a later commit does not take its place. */
+function lacksEarlier({ commit }: RestoreEntry, address: CustomerAddress, rows: CustomerRows): boolean {
+  if (commit === undefined || commit.afterAppendId.length === 0) return false;
+  return rows.latestAppend(rows.appendKey(address, commit.afterAppendId)) === undefined;
+}
+
+function tooEarly(): RingfoldError {
+  return new RingfoldError(
+    'UNAVAILABLE',
+    'the append before this one is not restored yet, and this one must not take its place; try again',
+    { retryAfterMs: RETRY_TOO_EARLY_MS },
+  );
+}
+
+/**
+ * A removal that names nobody may have been applied when its customer lived here already. Then only what came before their
+ * first event was removed.
+ */
+function withoutLiving(
+  tombstone: Tombstone | undefined,
+  customer: CustomerRecord | undefined,
+): Tombstone | undefined {
+  const firstOf = ({ aggregateType }: RemovedStream) =>
+    headOf(customer, aggregateType)?.firstRevision ?? Number.POSITIVE_INFINITY;
+  if (tombstone === undefined || tombstone.streams.every((stream) => firstOf(stream) > stream.lastRevision))
+    return tombstone;
+  const streams = tombstone.streams
+    .map((stream) => ({ ...stream, lastRevision: Math.min(stream.lastRevision, firstOf(stream) - 1) }))
+    .filter(({ lastRevision }) => lastRevision >= 0);
+  return { ...tombstone, streams };
+}
+
+/** Where a stream begins later than it would here, what came before was removed elsewhere. */
+function removedBefore(
+  commit: NewCommit | undefined,
+  customer: CustomerRecord | undefined,
+  tombstone: Tombstone | undefined,
+): RemovedStream[] {
+  if (commit === undefined || headOf(customer, commit.aggregateType) !== undefined) return [];
+  const { aggregateType, firstRevision } = commit;
+  const last = lastOf(aggregateType, customer, tombstone);
+  const lastRevision = firstRevision - 1;
+  if (lastRevision <= (last?.lastRevision ?? -1)) return [];
+  const { index } = commit.commit;
+  return [{ aggregateType, lastRevision, lastRecordedAtMs: last?.lastRecordedAtMs ?? 0, index }];
+}
+
+/** Those that say more than is known, of streams that do not live here. */
+function newRemovals(
+  { removals }: RestoreEntry,
+  customer: CustomerRecord | undefined,
+  tombstone: Tombstone | undefined,
+  index: number,
+): RemovedStream[] {
+  return removals
+    .filter(({ aggregateType, lastRevision }) => {
+      const known = tombstone?.streams.find((stream) => stream.aggregateType === aggregateType);
+      const head = headOf(customer, aggregateType);
+      return head === undefined && lastRevision > (known?.lastRevision ?? -1);
+    })
+    .map((removal) => ({ ...removal, index }));
+}
+
+function withRemovals(
+  before: Tombstone | undefined,
+  removals: readonly RemovedStream[],
+): Tombstone | undefined {
+  if (removals.length === 0) return before;
+  const replaced = new Set(removals.map(({ aggregateType }) => aggregateType));
+  const kept = (before?.streams ?? []).filter(({ aggregateType }) => !replaced.has(aggregateType));
+  return { ...before, streams: [...kept, ...removals] };
+}
+
+function decideCommit(
+  { commit }: RestoreEntry,
+  address: CustomerAddress,
+  index: number,
+  rows: CustomerRows,
+  customer: CustomerRecord | undefined,
+  tombstone: Tombstone | undefined,
+): CommitDecision {
+  if (commit === undefined) return { as: 'none', firstRevision: 0 };
+  const { aggregateType } = commit;
+  const earlier = rows.latestAppend(rows.appendKey(address, commit.commit.appendId));
+  if (earlier !== undefined) {
+    const removed = removedStream(aggregateType, earlier, customer, tombstone);
+    const { firstRevision } = earlier;
+    const isRemoved = removed !== undefined || earlier.index === 0;
+    return { as: isRemoved ? 'removed' : 'repeated', removed, firstRevision };
+  }
+  const last = lastOf(aggregateType, customer, tombstone);
+  const next = last === undefined ? 0 : last.lastRevision + 1;
+  const isInPlace =
+    commit.firstRevision === next ||
+    (headOf(customer, aggregateType) === undefined && commit.firstRevision > next);
+  const recordedAtMs = Math.max(commit.commit.recordedAtMs, last?.lastRecordedAtMs ?? 0);
+  const firstRevision = isInPlace ? commit.firstRevision : next;
+  return {
+    as: isInPlace ? 'written' : 'moved',
+    firstRevision,
+    commit: {
+      aggregateType,
+      firstRevision,
+      commit: { ...commit.commit, index, recordedAtMs, events: commit.commit.events.map(asStored(commit)) },
+    },
+  };
+}
+
+/** A time that is that of recording is stored as none. The entry has lost it on its way to the other replicas. */
+function asStored({ commit }: RestoredCommit): (event: StoredEvent) => StoredEvent {
+  return (event) => ({
+    ...event,
+    isTimeGiven: event.isTimeGiven === true && event.occurredAtMs !== commit.recordedAtMs,
+  });
+}
+
+function putCommit(
+  { firstRevision, commit }: NewCommit,
+  address: CustomerAddress,
+  rows: CustomerRows,
+  batch: RowBatch,
+  customer: CustomerRecord,
+): void {
+  rows.putCustomer(batch, address, customer);
+  rows.putAppend(batch, rows.appendKey(address, commit.appendId), {
+    firstRevision,
+    lastRevision: firstRevision + commit.events.length - 1,
+    index: commit.index,
+    // What the caller had sent is not known: a late repeat is compared with the commit.
+    requestDigest: new Uint8Array(0),
+  });
+}

@@ -1,0 +1,339 @@
+import { type ExportCursor, encodeExportCursor } from '../../codec/export-cursor.js';
+import { decodeAppendRecord, decodeCommit, decodeStoredValue, decodeTombstone } from '../../codec/rows.js';
+import type {
+  CustomerHistory,
+  CustomerValue,
+  ExportPiece,
+  RecordedEvent,
+  RemovedAppend,
+  StreamRemoval,
+} from '../../core/customer-store.js';
+import { customerHash } from '../../core/hash.js';
+import type { Stage } from '../../core/model/stage.js';
+import { headOf, type StreamHead } from '../../core/stream/records.js';
+import { NO_BYTES } from '../../lib/bytes.js';
+import type { Digest } from '../../ports/digest.js';
+import type { Row, Storage } from '../../ports/storage.js';
+import { messageSizeBytes } from '../read/message-size.js';
+import { recordedEvent } from '../read/recorded-event.js';
+import type { CustomerRows } from '../rows/customer-rows.js';
+import {
+  type CustomerAddress,
+  customerAddress,
+  customerDigest,
+  hashAfterSlot,
+  hashOf,
+  parseCustomerKey,
+  parseDigestKey,
+  parseStreamKey,
+  type SlotKeys,
+} from '../rows/keys.js';
+import { RowCursor } from '../rows/row-cursor.js';
+import type { RowKind } from '../rows/row-kinds.js';
+import { KnownAppends } from '../write/known-appends.js';
+
+export interface HistorySource {
+  partition: number;
+  storage: Storage;
+  keys: SlotKeys;
+  rows: CustomerRows;
+  digest: Digest;
+}
+
+/** About the size of a message. */
+const PIECE_BYTES_MAX = 256 * 1024;
+const REMOVED_APPEND_BYTES = 50;
+/** What names a value and its customer. */
+const VALUE_BYTES = 200;
+/** Append ids that one piece remembers; a customer may have had any number. */
+const REMOVED_APPENDS_MAX = 4096;
+
+export interface ExportOptions {
+  /** Commits after it are left out; values are as the export finds them. */
+  lastIndex: number;
+  /** Undefined: all. */
+  customerId: string | undefined;
+  /** Where an earlier export has come to. */
+  start: ExportCursor | undefined;
+  hasKnownAppends: boolean;
+  /** The model's stages. */
+  intake: readonly Stage[];
+}
+
+/**
+ * What is stored of all customers, or of one, in the order of their hashes: the same for any number of partitions. No
+ * iterator is held while the consumer thinks.
+ */
+export async function* exportHistories(
+  source: HistorySource,
+  { lastIndex, customerId, start, hasKnownAppends, intake }: ExportOptions,
+): AsyncGenerator<ExportPiece> {
+  const { storage, keys } = source;
+  const hash = customerId === undefined ? undefined : customerHash('', customerId);
+  const rangeOf = (kind: RowKind) => (hash === undefined ? keys.all(kind) : keys.ofHash(kind, hash));
+  const position = start ?? {
+    ...{
+      partition: source.partition,
+      commit: NO_BYTES,
+      tombstone: NO_BYTES,
+      value: NO_BYTES,
+      appendId: NO_BYTES,
+    },
+  };
+  const open = (kind: Exclude<keyof ExportCursor, 'partition'>) =>
+    new RowCursor(storage, keys.after(kind, position[kind], rangeOf(kind)));
+  const [tombstones, values, commits] = [open('tombstone'), open('value'), open('commit')];
+  const appendIds = hasKnownAppends ? open('appendId') : undefined;
+  const known = new KnownAppends(source, { lastIndex, intake }, hash ?? hashAfterSlot(position.appendId));
+  const isWanted = (history: CustomerHistory) =>
+    customerId === undefined || isOf(history, customerId, source.digest);
+  const pieces = new Pieces(source.digest, PIECE_BYTES_MAX);
+  const take = () => ({ customers: pieces.take(), cursor: encodeExportCursor(position) });
+  for (;;) {
+    const next = [
+      await tombstones.peek(),
+      await values.peek(),
+      await commits.peek(),
+      await appendIds?.peek(),
+    ];
+    const nextHash = Math.min(
+      ...next.map((row) => (row === undefined ? Number.POSITIVE_INFINITY : hashOf(row.key))),
+    );
+    if (nextHash === Number.POSITIVE_INFINITY) break;
+    const isOfHash = (row: Row) => hashOf(row.key) === nextHash;
+    // A customer's removals come before what was appended since.
+    for (let row = await tombstones.nextIf(isOfHash); row; row = await tombstones.nextIf(isOfHash)) {
+      for await (const removed of removedHistories(source, row)) {
+        if (isWanted(removed)) pieces.add(removed);
+        // An export that breaks off here begins with this customer's removals again, which does no harm.
+        if (pieces.isFull) yield take();
+      }
+      position.tombstone = keys.afterSlot(row.key);
+    }
+    for (let row = await values.nextIf(isOfHash); row; row = await values.nextIf(isOfHash)) {
+      pieces.addValue(livingValue(source, row, customerId));
+      position.value = keys.afterSlot(row.key);
+      if (pieces.isFull) yield take();
+    }
+    for (let row = await commits.nextIf(isOfHash); row; row = await commits.nextIf(isOfHash)) {
+      pieces.addEvents(eventsOf(source, row, lastIndex, customerId));
+      position.commit = keys.afterSlot(row.key);
+      if (pieces.isFull) yield take();
+    }
+    // An import ignores the id of events that it has not stored yet.
+    for (let row = await appendIds?.peek(); row && isOfHash(row); row = await appendIds!.peek()) {
+      const { history, lastKey } = await known.take(appendIds!);
+      if (history !== undefined && isWanted(history)) pieces.add(history);
+      position.appendId = keys.afterSlot(lastKey);
+      if (pieces.isFull) yield take();
+    }
+  }
+  if (!pieces.isEmpty) yield take();
+}
+
+function eventsOf(
+  { rows }: HistorySource,
+  row: Row,
+  lastIndex: number,
+  customerId: string | undefined,
+): readonly RecordedEvent[] {
+  const key = parseStreamKey(row.key)!;
+  if (customerId !== undefined && key.customerId !== customerId) return [];
+  const head = headOf(
+    rows.published(customerAddress(key.space, key.customerId, key.hash)),
+    key.aggregateType,
+  );
+  // Rows of removed streams stay on disk for a while.
+  if (head === undefined || key.firstRevision < head.firstRevision) return [];
+  const commit = decodeCommit(row.value);
+  if (commit.index > lastIndex) return [];
+  return commit.events.map((_, at) => recordedEvent({ commit, ...key }, at));
+}
+
+/**
+ * The value as it is by now: what it was when the export began may be gone. Undefined: it was deleted, or is of nobody who is
+ * asked for.
+ */
+function livingValue(
+  { storage, rows }: HistorySource,
+  { key }: Row,
+  only: string | undefined,
+): (CustomerValue & { customerId: string }) | undefined {
+  const { space, customerId, hash, aggregateType: name } = parseStreamKey(key)!;
+  if (only !== undefined && customerId !== only) return undefined;
+  const record = rows.published(customerAddress(space, customerId, hash));
+  if (!record?.values.some((head) => head.name === name)) return undefined;
+  const row = storage.getSync(key);
+  if (row === undefined) return undefined;
+  const { value, version, expiresAtMs } = decodeStoredValue(row);
+  return { value, version, expiresAtMs, name, customerId };
+}
+
+/** What a tombstone says, and the append ids that it outlives, in pieces. */
+export async function* removedHistories(source: HistorySource, row: Row): AsyncGenerator<CustomerHistory> {
+  const removals = removalsOf(row);
+  const { hash, customerDigest: digest } = parseDigestKey(row.key);
+  const alive = await livingCustomer(source, hash, digest);
+  const named = { customerId: alive?.customerId ?? '', customerHash: hash, customerDigest: digest };
+  const streams = alive && (source.rows.published(alive)?.streams ?? []);
+  let isFirst = true;
+  for await (const removedAppends of removedAppendsOf(
+    source,
+    row,
+    alive && { address: alive, streams: streams! },
+  )) {
+    yield { ...named, removals: isFirst ? removals : [], removedAppends, events: [] };
+    isFirst = false;
+  }
+  if (isFirst) yield { ...named, removals, removedAppends: [], events: [] };
+}
+
+export function removalsOf(row: Row): StreamRemoval[] {
+  const { hash, customerDigest: digest } = parseDigestKey(row.key);
+  const removals = decodeTombstone(row.value).streams.map(
+    ({ index: _, ...stream }): StreamRemoval => ({
+      ...{ customerId: '', customerHash: hash, customerDigest: digest },
+      ...stream,
+    }),
+  );
+  // Not in the order of their removal: a copy may have learnt of them in another one.
+  return removals.sort((a, b) => (a.aggregateType < b.aggregateType ? -1 : 1));
+}
+
+/** A customer that was removed in part, or has come back. */
+export interface LivingCustomer {
+  address: CustomerAddress;
+  streams: readonly StreamHead[];
+}
+
+/**
+ * The append ids of a tombstone's customer whose events are gone, in pieces.
+ * @param lastIndex appends after it are left out
+ */
+export async function* removedAppendsOf(
+  source: HistorySource,
+  tombstone: Row,
+  alive: LivingCustomer | undefined,
+  lastIndex = Number.POSITIVE_INFINITY,
+): AsyncGenerator<RemovedAppend[]> {
+  const { hash, customerDigest: digest } = parseDigestKey(tombstone.key);
+  const appendIds = new RowCursor(source.storage, source.keys.appendIdsOf(hash, digest));
+  let removedAppends: RemovedAppend[] = [];
+  for (let row = await appendIds.next(); row !== undefined; row = await appendIds.next()) {
+    const { firstRevision, lastRevision, requestDigest, index } = decodeAppendRecord(row.value);
+    const appendId = parseDigestKey(row.key).rest;
+    if (index > lastIndex || (alive !== undefined && isAlive(source, alive, appendId, firstRevision)))
+      continue;
+    removedAppends.push({ appendId, firstRevision, lastRevision, requestDigest });
+    if (removedAppends.length < REMOVED_APPENDS_MAX) continue;
+    yield removedAppends;
+    removedAppends = [];
+  }
+  if (removedAppends.length > 0) yield removedAppends;
+}
+
+/** Of a customer that was not removed altogether, or has come back. */
+export async function livingCustomer(
+  { storage, keys, digest: digestOf }: HistorySource,
+  hash: number,
+  digest: Uint8Array,
+): Promise<CustomerAddress | undefined> {
+  const customers = new RowCursor(storage, keys.ofHash('customer', hash));
+  for (let row = await customers.next(); row !== undefined; row = await customers.next()) {
+    const { space, customerId } = parseCustomerKey(row.key)!;
+    if (Buffer.compare(customerDigest(digestOf, space, customerId), digest) === 0)
+      return customerAddress(space, customerId, hash);
+  }
+  return undefined;
+}
+
+/** Whether the append is one of a stream that is there: append ids do not tell their aggregate. */
+function isAlive(
+  { storage, keys }: HistorySource,
+  { address, streams }: LivingCustomer,
+  appendId: Uint8Array,
+  firstRevision: number,
+): boolean {
+  return streams.some((head) => {
+    if (firstRevision < head.firstRevision) return false;
+    const row = storage.getSync(keys.commit(address, head.aggregateType, firstRevision));
+    return row !== undefined && Buffer.compare(decodeCommit(row).appendId, appendId) === 0;
+  });
+}
+
+function isOf({ customerDigest: digest }: CustomerHistory, customerId: string, digestOf: Digest): boolean {
+  return Buffer.compare(digest, customerDigest(digestOf, '', customerId)) === 0;
+}
+
+/** Puts together what goes into one message: the events of a customer in one history. */
+export class Pieces {
+  private readonly digest: Digest;
+  private readonly sizeBytesMax: number;
+  private histories: CustomerHistory[] = [];
+  private events: RecordedEvent[] = [];
+  private sizeBytes = 0;
+
+  constructor(digest: Digest, sizeBytesMax: number) {
+    this.digest = digest;
+    this.sizeBytesMax = sizeBytesMax;
+  }
+
+  get isFull(): boolean {
+    return this.sizeBytes >= this.sizeBytesMax;
+  }
+
+  get isEmpty(): boolean {
+    return this.histories.length === 0;
+  }
+
+  add(history: CustomerHistory): void {
+    this.histories.push(history);
+    this.events = [];
+    const { removals, removedAppends, knownAppends = [] } = history;
+    this.sizeBytes += (removals.length + removedAppends.length + knownAppends.length) * REMOVED_APPEND_BYTES;
+  }
+
+  addValue(value: (CustomerValue & { customerId: string }) | undefined): void {
+    if (value === undefined) return;
+    const { customerId, ...one } = value;
+    this.histories.push({
+      ...this.nameOf(customerId),
+      removals: [],
+      removedAppends: [],
+      events: [],
+      values: [one],
+    });
+    this.events = [];
+    this.sizeBytes += VALUE_BYTES + one.value.length;
+  }
+
+  private nameOf(customerId: string) {
+    return {
+      ...{ customerId, customerHash: customerHash('', customerId) },
+      customerDigest: customerDigest(this.digest, '', customerId),
+    };
+  }
+
+  addEvents(events: readonly RecordedEvent[]): void {
+    const [first] = events;
+    if (first === undefined) return;
+    const { customerId } = first;
+    if (this.events[0]?.customerId !== customerId) {
+      this.events = [];
+      this.histories.push({
+        ...this.nameOf(customerId),
+        removals: [],
+        removedAppends: [],
+        events: this.events,
+      });
+    }
+    this.events.push(...events);
+    for (const event of events) this.sizeBytes += messageSizeBytes(event);
+  }
+
+  take(): readonly CustomerHistory[] {
+    const { histories } = this;
+    [this.histories, this.events, this.sizeBytes] = [[], [], 0];
+    return histories;
+  }
+}

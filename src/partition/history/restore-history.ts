@@ -1,0 +1,229 @@
+import { isDeepStrictEqual } from 'node:util';
+import type {
+  CustomerHistory,
+  KnownAppend,
+  RecordedEvent,
+  RestoreResult,
+  StoredEvent,
+  StreamRemoval,
+} from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
+import { LIMITS } from '../../core/limits.js';
+import type { RestoredCommit, RestoreEntry } from '../../core/stream/log-entry.js';
+import type { Commit } from '../../core/stream/records.js';
+import { NO_BYTES, utf8Text } from '../../lib/bytes.js';
+import type { Digest } from '../../ports/digest.js';
+import { customerDigest } from '../rows/keys.js';
+import type { Outcome } from '../write/outcome.js';
+import { checkStoredEvent } from '../write/prepare-append.js';
+
+/** Each one is looked up when the entry is applied, while all others of the node wait. */
+const REMOVED_APPENDS_PER_ENTRY = 1000;
+
+/** With the index of the last entry. */
+export type RestoredCounts = Omit<RestoreResult, 'sessionToken'> & { index: number };
+
+export interface RestoreOptions {
+  digest: Digest;
+  stampedAtMs: number;
+  principal: string;
+  /** All members know that a tombstone may say who removed a stream. */
+  keepsAudits: boolean;
+  /** All members know that a commit may be marked as imported. */
+  keepsImportMarks: boolean;
+  /** All members know entries with the versions of values, and with known appends. */
+  keepsVersions: boolean;
+  propose: (entry: RestoreEntry) => Promise<Outcome>;
+  /** A commit of the customer that is stored here. */
+  commitAt: (aggregateType: string, firstRevision: number) => Commit | undefined;
+}
+
+/**
+ * Offers a customer's history entry by entry, in its order: each entry that becomes something comes after all before it.
+ * What was stored when it fails is found there by the next attempt.
+ *
+ * @throws INVALID_ARGUMENT, INVALID_EVENT, and what proposing fails with
+ */
+export async function restoreHistory(
+  history: CustomerHistory,
+  options: RestoreOptions,
+): Promise<RestoredCounts> {
+  const { customerId, removedAppends, knownAppends = [] } = history;
+  const removals = options.keepsAudits
+    ? history.removals
+    : history.removals.map(({ audit: _, ...removal }) => removal);
+  const digest = customerId === '' ? history.customerDigest : customerDigest(options.digest, '', customerId);
+  const common = {
+    ...{ kind: 'restore' as const, space: '', customerId, customerHash: history.customerHash },
+    ...{ customerDigest: digest, stampedAtMs: options.stampedAtMs, actor: options.principal },
+  };
+  const entries: RestoreEntry[] = [];
+  const hasRemovals = removals.length + removedAppends.length > 0;
+  for (let at = 0; hasRemovals && (at === 0 || at < removedAppends.length); at += REMOVED_APPENDS_PER_ENTRY) {
+    const appends = removedAppends.slice(at, at + REMOVED_APPENDS_PER_ENTRY);
+    const streams = at === 0 ? lastOfEach(removals) : [];
+    const entry = { ...common, commit: undefined, removals: streams, removedAppends: appends };
+    // Without a removal, only the newer entry makes the ids of a customer who has nothing left count.
+    entries.push(options.keepsVersions && removals.length === 0 ? { ...entry, knownAppends: [] } : entry);
+  }
+  for (const commit of commitsOf(history, options.keepsImportMarks))
+    entries.push({ commit, removals: [], removedAppends: [], ...common });
+  for (let at = 0; at < knownAppends.length; at += REMOVED_APPENDS_PER_ENTRY) {
+    const appends = knownAppends.slice(at, at + REMOVED_APPENDS_PER_ENTRY);
+    entries.push({ ...common, commit: undefined, removals: [], ...appendIdsOf(appends, options) });
+  }
+
+  const result = {
+    ...{ events: 0, repeatedEvents: 0, movedEvents: 0, removedEvents: 0, removals: 0, index: 0 },
+    ...{ values: 0, repeatedValues: 0, removedValues: 0 },
+  };
+  for (let at = 0; at < entries.length; ) {
+    const offered = entries.slice(at, at + LIMITS.restoredAtATimeMax);
+    const outcomes = await proposeInOrder(offered, options.propose);
+    for (const [place, outcome] of outcomes.entries()) {
+      const { commit } = offered[place]!;
+      if (commit !== undefined) checkSame(commit, outcome, options);
+      count(outcome, commit?.commit.events.length ?? 0, result);
+    }
+    at += outcomes.length;
+  }
+  return result;
+}
+
+/** Older members can remember an id without events as that of a removed append. A retry then changes nothing either. */
+function appendIdsOf(
+  knownAppends: readonly KnownAppend[],
+  { keepsVersions }: RestoreOptions,
+): Pick<RestoreEntry, 'removedAppends' | 'knownAppends'> {
+  if (keepsVersions) return { removedAppends: [], knownAppends };
+  const removedAppends = knownAppends
+    .filter(({ hasNoEvents }) => hasNoEvents)
+    .map(({ appendId, requestDigest }) => ({ appendId, requestDigest, firstRevision: 0, lastRevision: 0 }));
+  return { removedAppends };
+}
+
+/** Of as many as the mailbox has room for, at least one. @throws what proposing fails with */
+async function proposeInOrder(
+  entries: readonly RestoreEntry[],
+  propose: RestoreOptions['propose'],
+): Promise<Outcome[]> {
+  const answers = await Promise.allSettled(entries.map(propose));
+  const outcomes: Outcome[] = [];
+  for (const answer of answers) {
+    if (answer.status === 'fulfilled') {
+      outcomes.push(answer.value);
+      continue;
+    }
+    // It was full from there on. To begin the history anew would fill it with the same entries again.
+    const isFull = RingfoldError.from(answer.reason).code === 'RESOURCE_EXHAUSTED';
+    if (isFull && outcomes.length > 0) break;
+    throw answer.reason;
+  }
+  return outcomes;
+}
+
+/** One for each stream: the removal that says most. */
+function lastOfEach(removals: readonly StreamRemoval[]): StreamRemoval[] {
+  const sorted = [...removals].sort((a, b) => a.lastRevision - b.lastRevision);
+  return [...new Map(sorted.map((removal) => [removal.aggregateType, removal])).values()];
+}
+
+function count(outcome: Outcome, events: number, result: RestoredCounts): void {
+  if (outcome.kind === 'refused') throw outcome.error;
+  if (outcome.kind !== 'restored') return;
+  result.index = outcome.index;
+  result.removals += outcome.removals;
+  if (outcome.commit === 'repeated') result.repeatedEvents += events;
+  else if (outcome.commit === 'removed') result.removedEvents += events;
+  else result.events += events;
+  if (outcome.commit === 'moved') result.movedEvents += events;
+}
+
+/** An append that is there already, but was changed since it was exported, must not seem to be stored. */
+function checkSame(
+  { aggregateType, firstRevision, commit }: RestoredCommit,
+  outcome: Outcome,
+  { commitAt }: RestoreOptions,
+): void {
+  if (outcome.kind !== 'restored' || outcome.commit !== 'repeated') return;
+  const stored = commitAt(aggregateType, outcome.firstRevision);
+  // It was removed meanwhile.
+  if (stored === undefined) return;
+  const isSame = stored.events.length === commit.events.length && stored.events.every(isEqualTo(commit));
+  if (isSame) return;
+  throw new RingfoldError(
+    'APPEND_ID_REUSED',
+    `revision ${firstRevision} of ${aggregateType} is stored here with other content under the same append id: it was ` +
+      'changed after it was exported. To append it as a new event, leave out its append id, revision and recorded time',
+    { details: { firstRevision: outcome.firstRevision } },
+  );
+}
+
+function isEqualTo({ events }: Commit): (stored: StoredEvent, at: number) => boolean {
+  return (stored, at) => {
+    const event = events[at]!;
+    return (
+      stored.type === event.type &&
+      stored.version === event.version &&
+      stored.occurredAtMs === event.occurredAtMs &&
+      isSameJson(stored.data, event.data) &&
+      isSameJson(stored.metadata, event.metadata)
+    );
+  };
+}
+
+/** However it was laid out. */
+function isSameJson(one: Uint8Array, other: Uint8Array): boolean {
+  if (Buffer.compare(one, other) === 0) return true;
+  return one.length > 0 && other.length > 0 && isDeepStrictEqual(parsed(one), parsed(other));
+}
+
+function parsed(json: Uint8Array): unknown {
+  return JSON.parse(utf8Text(json));
+}
+
+/** The appends that the events are of: those that follow each other with one append id. */
+function* commitsOf(
+  { events, afterAppendId = NO_BYTES }: CustomerHistory,
+  keepsImportMarks: boolean,
+): Generator<RestoredCommit> {
+  for (let start = 0; start < events.length; ) {
+    const first = events[start]!;
+    let end = start + 1;
+    while (end < events.length && continues(events[end - 1]!, events[end]!)) end++;
+    const own = events.slice(start, end);
+    for (const event of own) checkStoredEvent(event);
+    const { aggregateType, revision: firstRevision, recordedAtMs, appendId } = first;
+    const commit: Commit = { index: 0, recordedAtMs, appendId, actor: first.actor ?? '', events: own };
+    if (first.isImported && keepsImportMarks) commit.isImported = true;
+    yield {
+      aggregateType,
+      firstRevision,
+      commit,
+      afterAppendId: start === 0 ? afterAppendId : events[start - 1]!.appendId,
+    };
+    start = end;
+  }
+}
+
+function continues(before: RecordedEvent, event: RecordedEvent): boolean {
+  return (
+    event.aggregateType === before.aggregateType &&
+    event.revision === before.revision + 1 &&
+    event.recordedAtMs === before.recordedAtMs &&
+    Buffer.compare(event.appendId, before.appendId) === 0
+  );
+}
+
+/**
+ * @param what the cluster cannot do
+ * @throws INVALID_ARGUMENT unless all members know what it becomes in the log
+ */
+export function checkFeatureLevel(level: number, needed: number, what: string): void {
+  if (level >= needed) return;
+  throw new RingfoldError(
+    'INVALID_ARGUMENT',
+    `this cluster cannot ${what} yet: run \`ringfold upgrade\` once all its nodes have the new software`,
+    { details: { featureLevel: level, neededFeatureLevel: needed } },
+  );
+}

@@ -1,0 +1,435 @@
+import { decodeRange } from '../../codec/replica-rows.js';
+import {
+  decodeApplied,
+  decodeCommit,
+  decodeCustomerRecord,
+  decodeFoldedState,
+  decodeStoredValue,
+  decodeTombstone,
+  indexOfCommit,
+} from '../../codec/rows.js';
+import { CUSTOMER_STORE_SERVICE } from '../../codec/service.js';
+import type { SnapshotMoment, SnapshotPiece } from '../../core/cluster-admin.js';
+import type { CustomerHistory, EarlierState, RecordedEvent } from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
+import type { KeyRange } from '../../core/key-range.js';
+import type { HistoryMarks, MarkedPosition } from '../../core/stream/history-marks.js';
+import {
+  type CustomerRecord,
+  headOf,
+  removedValueVersion,
+  writtenAtIndex,
+} from '../../core/stream/records.js';
+import { NO_BYTES } from '../../lib/bytes.js';
+import type { BackgroundWrites } from '../../ports/background-writes.js';
+import type { Cancel, Clock } from '../../ports/clock.js';
+import type { Row, RowScan } from '../../ports/storage.js';
+import { isNewSince } from '../backup/part-rows.js';
+import { recordedEvent } from '../read/recorded-event.js';
+import {
+  type CustomerAddress,
+  customerAddress,
+  customerDigest,
+  hashOf,
+  parseCustomerKey,
+  parseDigestKey,
+  parseStreamKey,
+  type RowKind,
+  type SlotKeys,
+} from '../rows/keys.js';
+import {
+  type HistorySource,
+  Pieces,
+  removalsOf,
+  removedAppendsOf,
+  removedHistories,
+} from './export-history.js';
+
+/** Small, so that other requests wait for no more than this to be encoded. */
+const PIECE_BYTES_MAX = 64 * 1024;
+const ROWS_PER_PAGE = 256;
+/**
+ * While a snapshot is open, the store keeps everything deleted since, including the rows of removed customers.
+ * @limit control Time for which the caller reads nothing from a snapshot. The snapshot ends with `UNAVAILABLE`.
+ */
+const SNAPSHOT_PAUSE_MS_MAX = 60_000;
+
+export interface SnapshotOptions {
+  /** Undefined: all is wanted. */
+  since: MarkedPosition | undefined;
+  removalsOnly: boolean | undefined;
+  writes: BackgroundWrites;
+  clock: Clock;
+  marks: () => HistoryMarks;
+}
+
+/**
+ * All that is stored of a range's customers, as of one moment. What is new since an earlier snapshot is told so that both
+ * together say the same as a whole one: events and removals since then, and every value, but those that have not changed
+ * without their bytes.
+ */
+export async function* snapshotHistories(
+  source: HistorySource,
+  options: SnapshotOptions,
+): AsyncGenerator<SnapshotPiece> {
+  const { clock, since, removalsOnly } = options;
+  const { moment, rows } = await openMoment(source, options);
+  let isAbandoned = false;
+  const abandon = () => {
+    isAbandoned = true;
+    void rows.close();
+  };
+  let cancel: Cancel = () => undefined;
+  try {
+    for await (const piece of removalsOnly
+      ? removalPieces(source, rows, moment)
+      : piecesOf(source, rows, moment, since)) {
+      cancel = clock.schedule(SNAPSHOT_PAUSE_MS_MAX, abandon);
+      yield piece;
+      cancel();
+      if (isAbandoned) {
+        const message = `nothing of the snapshot was taken for ${SNAPSHOT_PAUSE_MS_MAX / 1000} s, so it was given up; begin it anew`;
+        throw new RingfoldError('UNAVAILABLE', message);
+      }
+    }
+  } finally {
+    cancel();
+    await rows.close();
+  }
+}
+
+/** The rows of one moment, each kind in the order of its keys. */
+class MomentRows {
+  readonly customers: ScanCursor;
+  readonly commits: ScanCursor;
+  readonly values: ScanCursor;
+  readonly tombstones: ScanCursor;
+  readonly cuts: ScanCursor;
+
+  constructor({ storage, keys }: HistorySource, { start, end }: KeyRange) {
+    const open = (kind: RowKind) => {
+      return new ScanCursor(storage.scan(keys.ofHashes(kind, { start, end })), keys);
+    };
+    this.customers = open('customer');
+    this.commits = open('commit');
+    this.values = open('value');
+    this.tombstones = open('tombstone');
+    this.cuts = open('cut');
+  }
+
+  async close(): Promise<void> {
+    const { customers, commits, values, tombstones, cuts } = this;
+    await Promise.all([customers, commits, values, tombstones, cuts].map((cursor) => cursor.close()));
+  }
+}
+
+/** Between two batches, so that all scans see the store as of the same applied index. */
+async function openMoment(
+  source: HistorySource,
+  { since, writes, clock, marks }: SnapshotOptions,
+): Promise<{ moment: SnapshotMoment; rows: MomentRows }> {
+  let opened: { moment: SnapshotMoment; rows: MomentRows } | undefined;
+  await writes.write(() => {
+    const applied = source.storage.getSync(source.keys.applied());
+    const { index } = applied === undefined ? { index: 0 } : decodeApplied(applied);
+    if (since !== undefined && (since.index > index || !marks().has(since)))
+      throw notOfThisHistory(source.partition);
+    // What the partition knows of a split may be ahead of the rows.
+    const row = source.storage.getSync(source.keys.rangeRow());
+    const { start, end } = row === undefined ? source.keys.range : decodeRange(row);
+    const moment = { start, end, index, mark: marks().at(index), takenAtMs: clock.nowMs() };
+    opened = { moment, rows: new MomentRows(source, moment) };
+  });
+  return opened!;
+}
+
+export function notOfThisHistory(partition: number): RingfoldError {
+  return new RingfoldError(
+    'INVALID_ARGUMENT',
+    `partition ${partition} does not know the position of the earlier snapshot: its data was restored from a copy since ` +
+      'then, or is that of another cluster. Take a whole snapshot',
+    { details: { partition, unknownPosition: true } },
+  );
+}
+
+async function* piecesOf(
+  source: HistorySource,
+  rows: MomentRows,
+  moment: SnapshotMoment,
+  since: MarkedPosition | undefined,
+): AsyncGenerator<SnapshotPiece> {
+  const sinceIndex = since?.index ?? -1;
+  const pieces = new CountedPieces(source, moment.start);
+  yield { moment, ...pieces.take() };
+  for (;;) {
+    const [customer, tombstone] = [await rows.customers.peek(), await rows.tombstones.peek()];
+    if (customer === undefined && tombstone === undefined) break;
+    const hash = Math.min(
+      ...[customer, tombstone].flatMap((row) => (row === undefined ? [] : [hashOf(row.key)])),
+    );
+    const customers = (await rows.customers.ofHash(hash)).map((row) => placedRecord(source, row));
+    const removed = (await rows.tombstones.ofHash(hash))
+      .filter((row) => isNewSince(decodeTombstone(row.value), sinceIndex) || hasRevivedValues(row, customers))
+      .map((row) => removedCustomer(source, row, customers));
+
+    pieces.lastHash = hash;
+    // A customer's removals come before what was appended since.
+    for (const { history } of removed)
+      if (history.removals.length > 0 || history.removedValueVersion) pieces.add(history);
+    for (const customer of customers) {
+      const isKnown = sinceIndex >= 0 && removed.every(({ alive }) => alive?.address !== customer.address);
+      if (isKnown) continue;
+      const earlierStates = await earlierStatesOf(rows, customer);
+      if (earlierStates.length > 0) pieces.add({ ...nameOf(source, customer), earlierStates });
+    }
+    for (const customer of customers) {
+      if (customer.record.values.length > 0)
+        for await (const page of rows.values.ofCustomer(customer.path)) {
+          for (const row of page) {
+            pieces.addValue(customer, row, sinceIndex);
+            if (pieces.isFull) yield pieces.take();
+          }
+        }
+      for await (const page of rows.commits.ofCustomer(customer.path)) {
+        for (const row of page) {
+          if (indexOfCommit(row.value) <= sinceIndex) continue;
+          pieces.addEvents(eventsOf(customer, row));
+          if (pieces.isFull) yield pieces.take();
+        }
+      }
+    }
+    // Append ids are read as they are by now. One whose events were removed since the moment is among them as well, and must
+    // not come before these.
+    for (const { history, row, alive } of removed) {
+      for await (const removedAppends of removedAppendsOf(source, row, alive, moment.index)) {
+        pieces.add({ ...history, removals: [], removedAppends, removedValueVersion: undefined });
+        if (pieces.isFull) yield pieces.take();
+      }
+    }
+  }
+  if (!pieces.isEmpty) yield pieces.take();
+}
+
+/** As they are by now: of removals nothing is ever taken back. */
+async function* removalPieces(
+  source: HistorySource,
+  { tombstones }: MomentRows,
+  moment: SnapshotMoment,
+): AsyncGenerator<SnapshotPiece> {
+  const pieces = new CountedPieces(source, moment.start);
+  yield { moment, ...pieces.take() };
+  for (let row = await tombstones.next(); row !== undefined; row = await tombstones.next()) {
+    pieces.lastHash = hashOf(row.key);
+    const removedVersion = removedValueVersion(decodeTombstone(row.value)) || undefined;
+    for await (const history of removedHistories(source, row)) {
+      pieces.add({ ...history, removedValueVersion: removedVersion });
+      if (pieces.isFull) yield pieces.take();
+    }
+  }
+  if (!pieces.isEmpty) yield pieces.take();
+}
+
+interface PlacedRecord {
+  address: CustomerAddress;
+  path: Uint8Array;
+  record: CustomerRecord;
+}
+
+function placedRecord({ keys }: HistorySource, { key, value }: Row): PlacedRecord {
+  const { space, customerId } = parseCustomerKey(key)!;
+  const path = keys.afterSlot(key);
+  return {
+    address: customerAddress(space, customerId, hashOf(key)),
+    path,
+    record: decodeCustomerRecord(value),
+  };
+}
+
+interface RemovedCustomer {
+  row: Row;
+  history: CustomerHistory;
+  /** It was not removed altogether, or has come back. */
+  alive: { address: CustomerAddress; streams: CustomerRecord['streams'] } | undefined;
+}
+
+function removedCustomer(
+  { digest: digestOf }: HistorySource,
+  row: Row,
+  customers: readonly PlacedRecord[],
+): RemovedCustomer {
+  const { hash, customerDigest: digest } = parseDigestKey(row.key);
+  const alive = customers.find(
+    ({ address: { space, customerId } }) =>
+      Buffer.compare(customerDigest(digestOf, space, customerId), digest) === 0,
+  );
+  // A reader drops all values up to this version, so it must stay below those that were brought back since.
+  const belowLiving = (alive?.record.values ?? []).map(({ version }) => version - 1);
+  return {
+    row,
+    history: {
+      ...{ customerId: alive?.address.customerId ?? '', customerHash: hash, customerDigest: digest },
+      ...{ removals: removalsOf(row), removedAppends: [], events: [] },
+      removedValueVersion:
+        Math.min(removedValueVersion(decodeTombstone(row.value)), ...belowLiving) || undefined,
+    },
+    alive: alive && { address: alive.address, streams: alive.record.streams },
+  };
+}
+
+function nameOf({ digest }: HistorySource, { address }: PlacedRecord): CustomerHistory {
+  const { space, customerId, hash } = address;
+  return {
+    ...{ customerId, customerHash: hash, customerDigest: customerDigest(digest, space, customerId) },
+    ...{ removals: [], removedAppends: [], events: [] },
+  };
+}
+
+async function earlierStatesOf(rows: MomentRows, { record, path }: PlacedRecord): Promise<EarlierState[]> {
+  const states: EarlierState[] = [];
+  if (record.streams.every(({ firstRevision }) => firstRevision === 0)) return states;
+  for await (const page of rows.cuts.ofCustomer(path)) {
+    for (const row of page) {
+      const { aggregateType } = parseStreamKey(row.key)!;
+      const { revision, recordedAtMs, stateVersion, state } = decodeFoldedState(row.value);
+      // That of a removed stream stays on disk for a while.
+      if (headOf(record, aggregateType)?.firstRevision !== revision + 1) continue;
+      states.push({ aggregateType, revision, recordedAtMs, stateVersion, state });
+    }
+  }
+  return states;
+}
+
+function hasRevivedValues({ value }: Row, customers: readonly PlacedRecord[]): boolean {
+  const removedVersion = removedValueVersion(decodeTombstone(value));
+  return customers.some(({ record }) => record.values.some(({ version }) => version <= removedVersion));
+}
+
+function eventsOf({ record }: PlacedRecord, row: Row): readonly RecordedEvent[] {
+  const key = parseStreamKey(row.key)!;
+  const head = headOf(record, key.aggregateType);
+  // Rows of removed streams stay on disk for a while.
+  if (head === undefined || key.firstRevision < head.firstRevision) return [];
+  const commit = decodeCommit(row.value);
+  return commit.events.map((_, at) => recordedEvent({ commit, ...key }, at));
+}
+
+/** Encodes pieces, and counts what is in them. */
+class CountedPieces {
+  private readonly pieces: Pieces;
+  private firstHash: number;
+  lastHash: number;
+  private counts = { events: 0, values: 0, removals: 0 };
+
+  constructor({ digest }: HistorySource, start: number) {
+    this.pieces = new Pieces(digest, PIECE_BYTES_MAX);
+    this.firstHash = start;
+    this.lastHash = start;
+  }
+
+  get isFull(): boolean {
+    return this.pieces.isFull;
+  }
+
+  get isEmpty(): boolean {
+    return this.pieces.isEmpty;
+  }
+
+  add(history: CustomerHistory): void {
+    this.pieces.add(history);
+    this.counts.removals += history.removals.length;
+  }
+
+  addEvents(events: readonly RecordedEvent[]): void {
+    this.pieces.addEvents(events);
+    this.counts.events += events.length;
+  }
+
+  addValue({ address: { customerId }, record }: PlacedRecord, row: Row, sinceIndex: number): void {
+    const { aggregateType: name } = parseStreamKey(row.key)!;
+    const stored = decodeStoredValue(row.value);
+    // The row of a removed value stays on disk for a while.
+    if (!record.values.some((head) => head.name === name && head.version === stored.version)) return;
+    const { version, expiresAtMs } = stored;
+    // A reader looks for the bytes in an earlier snapshot only if the version is not above its index.
+    const isKnown = Math.max(writtenAtIndex(stored), version) <= sinceIndex;
+    this.pieces.addValue({
+      name,
+      customerId,
+      version,
+      expiresAtMs,
+      value: isKnown ? NO_BYTES : stored.value,
+    });
+    this.counts.values++;
+  }
+
+  take(): Omit<SnapshotPiece, 'moment'> {
+    const { firstHash, lastHash, counts } = this;
+    const customers = this.pieces.take();
+    const histories = CUSTOMER_STORE_SERVICE.export.responseSerialize({ customers, cursor: NO_BYTES });
+    [this.firstHash, this.counts] = [lastHash, { events: 0, values: 0, removals: 0 }];
+    return { histories, firstHash, lastHash, ...counts };
+  }
+}
+
+/** The rows of a scan one by one. It holds the moment at which it was opened until it is closed. */
+class ScanCursor {
+  private readonly scan: RowScan;
+  private readonly keys: SlotKeys;
+  private page: readonly Row[] = [];
+  private at = 0;
+  private isAtEnd = false;
+  private closed: Promise<void> | undefined;
+
+  constructor(scan: RowScan, keys: SlotKeys) {
+    this.scan = scan;
+    this.keys = keys;
+  }
+
+  async peek(): Promise<Row | undefined> {
+    if (this.at === this.page.length && !this.isAtEnd) {
+      this.page = await this.scan.next(ROWS_PER_PAGE);
+      this.at = 0;
+      this.isAtEnd = this.page.length === 0;
+    }
+    return this.page[this.at];
+  }
+
+  async next(): Promise<Row | undefined> {
+    const row = await this.peek();
+    if (row !== undefined) this.at++;
+    return row;
+  }
+
+  /** Those that come next, as long as their customers have this hash. */
+  async ofHash(hash: number): Promise<readonly Row[]> {
+    const rows: Row[] = [];
+    for (
+      let row = await this.peek();
+      row !== undefined && hashOf(row.key) === hash;
+      row = await this.peek()
+    ) {
+      this.at++;
+      rows.push(row);
+    }
+    return rows;
+  }
+
+  /** Those of a customer, in pages; passes over rows of customers before, who are gone. */
+  async *ofCustomer(path: Uint8Array): AsyncGenerator<readonly Row[]> {
+    while ((await this.peek()) !== undefined) {
+      const orderAt = (at: number) =>
+        Buffer.compare(this.keys.afterSlot(this.page[at]!.key).subarray(0, path.length), path);
+      while (this.at < this.page.length && orderAt(this.at) < 0) this.at++;
+      const start = this.at;
+      while (this.at < this.page.length && orderAt(this.at) === 0) this.at++;
+      const isAtNext = this.at < this.page.length;
+      if (this.at > start) yield this.page.slice(start, this.at);
+      if (isAtNext) return;
+    }
+  }
+
+  close(): Promise<void> {
+    this.closed ??= this.scan.close();
+    return this.closed;
+  }
+}

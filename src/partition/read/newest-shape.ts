@@ -1,0 +1,20 @@
+import type { RecordedEvent } from '../../core/customer-store.js';
+import type { Aggregate } from '../../core/model/aggregate.js';
+import type { Model } from '../../core/model/model.js';
+import { utf8Bytes, utf8Text } from '../../lib/bytes.js';
+
+/**
+ * Gives readers events in the newest shape that the model knows. What it does not know stays as it is stored: whoever
+ * reads may know more.
+ */
+export function newestShape(model: Model): (event: RecordedEvent) => RecordedEvent {
+  const known = new Map<string, Aggregate>(model.aggregates.map((aggregate) => [aggregate.type, aggregate]));
+  return (event) => {
+    const { type, version } = event;
+    const aggregate = known.get(event.aggregateType);
+    if (aggregate === undefined || aggregate.isNewest(type, version)) return event;
+    const newest = aggregate.newest(type, version, JSON.parse(utf8Text(event.data)));
+    if (newest.version === version) return event;
+    return { ...event, version: newest.version, data: utf8Bytes(JSON.stringify(newest.data)) };
+  };
+}

@@ -1,0 +1,304 @@
+import {
+  decodeAppendRecord,
+  decodeCustomerRecord,
+  decodeTombstone,
+  encodeAppendRecord,
+  encodeCustomerRecord,
+  encodeErasure,
+  encodeStoredValue,
+  encodeTombstone,
+} from '../../codec/rows.js';
+import { APPEND_ID_BYTES } from '../../core/limits.js';
+import type { RestoredRow, ValueWrite } from '../../core/stream/log-entry.js';
+import type { AppendRecord, CustomerRecord, Tombstone, ValueHead } from '../../core/stream/records.js';
+import { assert } from '../../lib/assert.js';
+import { latin1Text, NO_BYTES } from '../../lib/bytes.js';
+import type { Digest } from '../../ports/digest.js';
+import type { RowBatch, Storage } from '../../ports/storage.js';
+import { ValueVersions } from '../values/value-versions.js';
+import { AppendIdTimes } from '../write/append-id-times.js';
+import type { ByteBoundedCache } from './byte-bounded-cache.js';
+import { type CustomerAddress, customerDigest, type SlotKeys } from './keys.js';
+import { ROW_KINDS } from './row-kinds.js';
+
+/** What is known of a customer. */
+interface KnownCustomer {
+  /** Null: there is no row. */
+  readonly record: CustomerRecord | null;
+  /** Once somebody has made it, which takes longer than its row. As latin1 text: a buffer takes 200 bytes more. */
+  readonly digest: string | undefined;
+}
+
+/** Decoded customer rows, by slot and customer id. */
+export type CustomerRecordCache = ByteBoundedCache<KnownCustomer>;
+
+/** About what a cached record occupies besides its texts. */
+const RECORD_OVERHEAD_BYTES = 320;
+const STREAM_OVERHEAD_BYTES = 100;
+const VALUE_OVERHEAD_BYTES = 80;
+
+/** Rows that were put and are not durable yet. */
+class StagedRows {
+  readonly customers = new Map<string, KnownCustomer>();
+  readonly tombstones = new Map<string, Tombstone>();
+  /** Nearly all append ids are known to be new, so these are indexed only when one is looked for. */
+  private appends: { key: Buffer; record: AppendRecord }[] = [];
+  private readonly indexedAppends = new Map<string, AppendRecord>();
+  /** The rows of a restore. A replica that catches up may apply the first appends before these are durable. */
+  private restored: RestoredRow[] = [];
+  private readonly indexedRestored = new Map<string, Uint8Array>();
+
+  get hasRestored(): boolean {
+    return this.restored.length + this.indexedRestored.size > 0;
+  }
+
+  putRestored(row: RestoredRow): void {
+    this.restored.push(row);
+  }
+
+  restoredRow(key: Buffer): Uint8Array | undefined {
+    if (!this.hasRestored) return undefined;
+    for (const row of this.restored) this.indexedRestored.set(latin1Text(row.key), row.value);
+    this.restored = [];
+    return this.indexedRestored.get(latin1Text(key));
+  }
+
+  putAppend(key: Buffer, record: AppendRecord): void {
+    this.appends.push({ key, record });
+  }
+
+  /** @param keyText as `latin1Text` makes it */
+  append(keyText: string): AppendRecord | undefined {
+    for (const { key, record } of this.appends) this.indexedAppends.set(latin1Text(key), record);
+    this.appends = [];
+    return this.indexedAppends.get(keyText);
+  }
+
+  clear(): void {
+    this.appends = [];
+    if (this.restored.length > 0) this.restored = [];
+    // Clearing a map makes a new table, even if it is empty.
+    for (const rows of [this.customers, this.tombstones, this.indexedAppends, this.indexedRestored])
+      if (rows.size > 0) rows.clear();
+  }
+}
+
+/**
+ * The replicated rows that decisions are made from: customers, tombstones, append ids. Later decisions see at once what
+ * was put, readers only after `publish`. Decisions are made while a batch is on its way to the disk, so there are two
+ * generations of staged rows: those in the batch (`sealed`), and those for the next one.
+ */
+export class CustomerRows {
+  readonly versions: ValueVersions;
+  private readonly storage: Storage;
+  private readonly keys: SlotKeys;
+  private readonly digest: Digest;
+  private readonly cache: CustomerRecordCache;
+  private staged = new StagedRows();
+  private sealed = new StagedRows();
+  private appendIds = new AppendIdTimes(undefined);
+
+  constructor(storage: Storage, keys: SlotKeys, digest: Digest, cache: CustomerRecordCache) {
+    this.storage = storage;
+    this.keys = keys;
+    this.digest = digest;
+    this.cache = cache;
+    this.versions = new ValueVersions(storage, keys);
+  }
+
+  /** The rows on disk are those of now. @param appendIdsUntilMs as it was written with them */
+  startFrom(appendIdsUntilMs: number | undefined): void {
+    this.appendIds = new AppendIdTimes(appendIdsUntilMs);
+  }
+
+  /** As in StateMachine. */
+  get appendIdsUntilMs(): number | undefined {
+    return this.appendIds.untilMs;
+  }
+
+  /** What readers may see: durable rows only. */
+  published(address: CustomerAddress): CustomerRecord | undefined {
+    const cacheKey = this.cacheKeyOf(address.customerId);
+    const cached = this.cache.get(cacheKey);
+    if (cached !== undefined) return recordOf(cached, address);
+    const row = this.storage.getSync(this.keys.customer(address));
+    const record = row === undefined ? null : decodeCustomerRecord(row);
+    this.cache.set(cacheKey, { record, digest: digestText(address) }, recordSizeBytes(address, record));
+    return record ?? undefined;
+  }
+
+  /** What the next decision must see. */
+  latest(address: CustomerAddress): CustomerRecord | undefined {
+    const { customerId } = address;
+    const known = this.staged.customers.get(customerId) ?? this.sealed.customers.get(customerId);
+    if (known !== undefined) return recordOf(known, address);
+    if (!this.staged.hasRestored && !this.sealed.hasRestored) return this.published(address);
+    const row = this.latestRow(this.keys.customer(address));
+    return row === undefined ? undefined : decodeCustomerRecord(row);
+  }
+
+  tombstone(address: CustomerAddress): Tombstone | undefined {
+    const key = this.keys.tombstone(address.hash, this.digestOf(address));
+    const row = this.storage.getSync(key);
+    return row === undefined ? undefined : decodeTombstone(row);
+  }
+
+  latestTombstone(address: CustomerAddress): Tombstone | undefined {
+    const key = this.digestKey(address);
+    const known = this.staged.tombstones.get(key) ?? this.sealed.tombstones.get(key);
+    if (known !== undefined) return known;
+    const row = this.latestRow(this.keys.tombstone(address.hash, this.digestOf(address)));
+    return row === undefined ? undefined : decodeTombstone(row);
+  }
+
+  /** For a row that no staged decision has changed. */
+  private latestRow(key: Buffer): Uint8Array | undefined {
+    return this.staged.restoredRow(key) ?? this.sealed.restoredRow(key) ?? this.storage.getSync(key);
+  }
+
+  /** Of the row that remembers an append id: made once, to look and to write. */
+  appendKey(address: CustomerAddress, appendId: Uint8Array): Buffer {
+    return this.keys.appendId(address.hash, this.digestOf(address), appendId);
+  }
+
+  /**
+   * Of a commit to another stream than the first one of an append: each commit has an id of its own, by which a copy that is
+   * restored, or put together anew, knows it. In the form of RFC 9562, version 8.
+   */
+  furtherAppendId(appendId: Uint8Array, aggregateType: string): Uint8Array {
+    const id = Buffer.from(this.digest(Buffer.concat([appendId, Buffer.from(aggregateType)])));
+    id[6] = (id[6]! & 0x0f) | 0x80;
+    id[8] = (id[8]! & 0x3f) | 0x80;
+    return id;
+  }
+
+  latestAppend(key: Buffer): AppendRecord | undefined {
+    if (this.appendIds.isNew(key, key.length - APPEND_ID_BYTES)) return undefined;
+    const text = latin1Text(key);
+    const staged = this.staged.append(text) ?? this.sealed.append(text);
+    if (staged !== undefined) return staged;
+    const row = this.latestRow(key);
+    return row === undefined ? undefined : decodeAppendRecord(row);
+  }
+
+  putCustomer(batch: RowBatch, address: CustomerAddress, record: CustomerRecord | null): void {
+    const key = this.keys.customer(address);
+    if (record === null) batch.delete(key);
+    else batch.put(key, encodeCustomerRecord(record));
+    this.staged.customers.set(address.customerId, { record, digest: digestText(address) });
+  }
+
+  /** As `putCustomer`; of a customer that has nothing left the tombstone stays, so that late retries bring nothing back. */
+  putRecord(batch: RowBatch, address: CustomerAddress, record: CustomerRecord): void {
+    const isEmpty = record.streams.length + record.values.length === 0;
+    if (isEmpty && !record.hasTombstone) this.putTombstone(batch, address, { streams: [] });
+    this.putCustomer(batch, address, isEmpty ? null : record);
+  }
+
+  /** Returns the customer's values after the writes. @param version of the values that the entry at `index` puts */
+  putValues(
+    batch: RowBatch,
+    address: CustomerAddress,
+    before: readonly ValueHead[],
+    writes: readonly ValueWrite[],
+    { index, version }: { index: number; version: number },
+  ): readonly ValueHead[] {
+    if (writes.length === 0) return before;
+    const values = new Map(before.map((head) => [head.name, head]));
+    for (const { name, value, expiresAtMs } of writes) {
+      const { expiresAtMs: endedAtMs = 0 } = values.get(name) ?? {};
+      if (endedAtMs > 0) batch.delete(this.keys.expiry(address, name, endedAtMs));
+      if (value === undefined) {
+        if (!values.delete(name)) continue;
+        batch.delete(this.keys.value(address, name));
+        batch.put(this.keys.endedValues(), encodeErasure(0, index));
+        continue;
+      }
+      values.set(name, { name, version, expiresAtMs });
+      const stored = { value, version, expiresAtMs, index: index === version ? undefined : index };
+      batch.put(this.keys.value(address, name), encodeStoredValue(stored));
+      if (expiresAtMs > 0) batch.put(this.keys.expiry(address, name, expiresAtMs), NO_BYTES);
+    }
+    return [...values.values()];
+  }
+
+  putTombstone(batch: RowBatch, address: CustomerAddress, tombstone: Tombstone): void {
+    batch.put(this.keys.tombstone(address.hash, this.digestOf(address)), encodeTombstone(tombstone));
+    this.staged.tombstones.set(this.digestKey(address), tombstone);
+  }
+
+  putAppend(batch: RowBatch, key: Buffer, record: AppendRecord): void {
+    batch.put(key, encodeAppendRecord(record));
+    this.appendIds.add(key, key.length - APPEND_ID_BYTES);
+    this.staged.putAppend(key, record);
+  }
+
+  /** Puts the rows of a backup, which were checked before they were proposed. */
+  putRestored(batch: RowBatch, rows: readonly RestoredRow[]): void {
+    for (const row of rows) {
+      const key = this.keys.own(row.key);
+      batch.put(key, row.value);
+      if (key[1] === ROW_KINDS.commit) continue;
+      if (key[1] === ROW_KINDS.appendId) this.appendIds.add(key, key.length - APPEND_ID_BYTES);
+      this.staged.putRestored(key === row.key ? row : { key, value: row.value });
+    }
+  }
+
+  /** What was put so far is in the batch that is written next. */
+  seal(): void {
+    assert(this.sealed.customers.size === 0, 'one batch at a time is on its way to the disk');
+    const empty = this.sealed;
+    this.sealed = this.staged;
+    this.staged = empty;
+  }
+
+  /** The sealed rows are durable: readers see them from now on. */
+  publish(): void {
+    // The cache may say of a restored customer that there is none. It is nearly empty during a restore.
+    if (this.sealed.hasRestored) this.cache.clear();
+    for (const [customerId, known] of this.sealed.customers) {
+      this.cache.set(this.cacheKeyOf(customerId), known, recordSizeBytes({ customerId }, known.record));
+    }
+    this.sealed.clear();
+  }
+
+  /** No row that was put since the last `publish` may have become durable: forget them. */
+  discard(): void {
+    this.staged.clear();
+    this.sealed.clear();
+    this.versions.forget();
+  }
+
+  /** Slots are never used again: what a late reader of a replaced copy leaves is nobody's. */
+  private cacheKeyOf(customerId: string): string {
+    return `${this.keys.slot}\0${customerId}`;
+  }
+
+  /** A removal that was restored knows no more of its customer than this. */
+  private digestKey(address: CustomerAddress): string {
+    return latin1Text(this.digestOf(address));
+  }
+
+  digestOf(address: CustomerAddress): Uint8Array {
+    address.digest ??= customerDigest(this.digest, address.space, address.customerId);
+    return address.digest;
+  }
+}
+
+function recordOf({ record, digest }: KnownCustomer, address: CustomerAddress): CustomerRecord | undefined {
+  if (digest !== undefined) address.digest ??= Buffer.from(digest, 'latin1');
+  return record ?? undefined;
+}
+
+function digestText({ digest }: CustomerAddress): string | undefined {
+  return digest === undefined ? undefined : latin1Text(digest);
+}
+
+function recordSizeBytes(address: { customerId: string }, record: CustomerRecord | null): number {
+  return (
+    RECORD_OVERHEAD_BYTES +
+    address.customerId.length +
+    (record?.streams.length ?? 0) * STREAM_OVERHEAD_BYTES +
+    (record?.values.length ?? 0) * VALUE_OVERHEAD_BYTES
+  );
+}

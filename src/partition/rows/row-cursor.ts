@@ -1,0 +1,51 @@
+import type { ByteRange, Row, Storage } from '../../ports/storage.js';
+
+const ROWS_PER_PAGE = 256;
+
+/** The rows of a range one by one, read in pages. No iterator of the store is held between pages. */
+export class RowCursor {
+  private readonly storage: Storage;
+  private range: ByteRange;
+  private page: readonly Row[] = [];
+  private at = 0;
+  private isAtEnd = false;
+
+  constructor(storage: Storage, range: ByteRange) {
+    this.storage = storage;
+    this.range = range;
+  }
+
+  async next(): Promise<Row | undefined> {
+    const row = await this.peek();
+    if (row !== undefined) this.at++;
+    return row;
+  }
+
+  /** The next row if it passes the test; otherwise it stays the next one. */
+  async nextIf(test: (row: Row) => boolean): Promise<Row | undefined> {
+    if (this.at === this.page.length && !this.isAtEnd) await this.turn();
+    const row = this.page[this.at];
+    if (row === undefined || !test(row)) return undefined;
+    this.at++;
+    return row;
+  }
+
+  /** What `next` will answer. */
+  async peek(): Promise<Row | undefined> {
+    if (this.at === this.page.length && !this.isAtEnd) await this.turn();
+    return this.page[this.at];
+  }
+
+  private async turn(): Promise<void> {
+    const scan = this.storage.scan(this.range, { limit: ROWS_PER_PAGE });
+    try {
+      this.page = await scan.next(ROWS_PER_PAGE);
+    } finally {
+      await scan.close();
+    }
+    this.at = 0;
+    const last = this.page.at(-1);
+    if (last === undefined) this.isAtEnd = true;
+    else this.range = { start: Buffer.concat([last.key, Buffer.of(0)]), end: this.range.end };
+  }
+}

@@ -1,0 +1,94 @@
+import { decodeCustomerRecord, decodeStoredValue } from '../../codec/rows.js';
+import type { CustomerValue, GetValuesRequest, ValueChange } from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
+import { LIMITS } from '../../core/limits.js';
+import type { CustomerRecord, StoredValue } from '../../core/stream/records.js';
+import { NO_BYTES } from '../../lib/bytes.js';
+import type { Storage } from '../../ports/storage.js';
+import type { CustomerRows } from '../rows/customer-rows.js';
+import type { CustomerAddress, SlotKeys } from '../rows/keys.js';
+
+export interface ValuesSource {
+  storage: Storage;
+  keys: SlotKeys;
+  rows: CustomerRows;
+}
+
+/** Whether the customer may have so many values, or has no more than before. */
+export function hasValueRoom(customer: CustomerRecord | undefined, changes: readonly ValueChange[]): boolean {
+  const names = new Set(customer?.values.map(({ name }) => name));
+  for (const { name, value } of changes) {
+    if (value === undefined) names.delete(name);
+    else names.add(name);
+  }
+  return names.size <= Math.max(LIMITS.valuesPerCustomerMax, customer?.values.length ?? 0);
+}
+
+export function tooManyValues(customerId: string): RingfoldError {
+  const message =
+    `customer ${JSON.stringify(customerId)} would have more than ${LIMITS.valuesPerCustomerMax} values; delete some, or ` +
+    'put several things into one value';
+  return new RingfoldError('REQUEST_TOO_LARGE', message);
+}
+
+/**
+ * The customer's values as they were at one moment, by name. Undefined: a batch is on the disk that is not published yet,
+ * and what it has written is in place of what was there; look again when it is.
+ *
+ * @throws STORAGE_DAMAGED when a row is missing, REQUEST_TOO_LARGE when they do not fit an answer
+ */
+export function readValues(
+  source: ValuesSource,
+  address: CustomerAddress,
+  { names, namesOnly }: Pick<GetValuesRequest, 'names' | 'namesOnly'>,
+): CustomerValue[] | undefined {
+  const record = source.rows.published(address);
+  const heads = (record?.values ?? []).filter(({ name }) => names.length === 0 || names.includes(name));
+  const values: CustomerValue[] = [];
+  let sizeBytes = 0;
+  for (const { name, version, expiresAtMs } of heads) {
+    const stored = namesOnly ? undefined : storedValue(source, address, name);
+    if (!namesOnly && stored?.version !== version) {
+      if (hasNewer(source, address, record!)) return undefined;
+      throw valueLost(source, address);
+    }
+    const value = stored?.value ?? NO_BYTES;
+    sizeBytes += value.length;
+    if (values.length > 0 && sizeBytes > LIMITS.valuesAnswerBytesMax) throw tooLarge();
+    values.push({ name, value, version, expiresAtMs });
+  }
+  return values.sort((a, b) => (a.name < b.name ? -1 : 1));
+}
+
+function storedValue(
+  { storage, keys }: ValuesSource,
+  address: CustomerAddress,
+  name: string,
+): StoredValue | undefined {
+  const row = storage.getSync(keys.value(address, name));
+  return row === undefined ? undefined : decodeStoredValue(row);
+}
+
+/** Every change of a value changes the customer's row as well, in the same batch. */
+function hasNewer(
+  { storage, keys }: ValuesSource,
+  address: CustomerAddress,
+  record: CustomerRecord,
+): boolean {
+  const row = storage.getSync(keys.customer(address));
+  const versions = (values: CustomerRecord['values']) =>
+    values.map(({ name, version }) => `${version} ${name}`).join('\n');
+  return row === undefined || versions(decodeCustomerRecord(row).values) !== versions(record.values);
+}
+
+function valueLost({ keys }: ValuesSource, { hash }: CustomerAddress): RingfoldError {
+  const message = `a value row of a customer with hash ${hash} is missing, or is an older one, in slot ${keys.slot}`;
+  return new RingfoldError('STORAGE_DAMAGED', message);
+}
+
+function tooLarge(): RingfoldError {
+  const message =
+    `the customer's values have more than the ${LIMITS.valuesAnswerBytesMax} bytes that fit an answer; ask for some of ` +
+    'them by name, or for the names only';
+  return new RingfoldError('REQUEST_TOO_LARGE', message);
+}

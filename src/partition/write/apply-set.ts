@@ -1,0 +1,247 @@
+import { decodeCursor, encodeCursor } from '../../codec/checkpoint.js';
+import {
+  decodeCustomerKeys,
+  decodePosting,
+  encodeCustomerKeys,
+  encodePosting,
+  encodeTotal,
+} from '../../codec/keeper-rows.js';
+import { customerHash } from '../../core/hash.js';
+import { LIMITS } from '../../core/limits.js';
+import { decodeKey, encodeKey } from '../../core/model/ordered-key.js';
+import type { KeeperRecord, Keepers } from '../../core/stream/keepers.js';
+import type { CustomerKeysChange, KeeperChange, SetEntry } from '../../core/stream/log-entry.js';
+import { headOf, type RemovedStream } from '../../core/stream/records.js';
+import { latin1Text, NO_BYTES } from '../../lib/bytes.js';
+import type { RowBatch } from '../../ports/storage.js';
+import type { CustomerRows } from '../rows/customer-rows.js';
+import type { KeeperRows } from '../rows/keeper-rows.js';
+import { type CustomerAddress, customerAddress, type SlotKeys } from '../rows/keys.js';
+import type { Outcome } from './outcome.js';
+
+interface SetRows {
+  customers: CustomerRows;
+  keepers: KeeperRows;
+  keys: SlotKeys;
+}
+
+/** A removed stream of which the log has something once more. */
+export interface LateStream {
+  readonly address: CustomerAddress;
+  readonly removed: RemovedStream;
+}
+
+/**
+ * Takes over what the leader derived, unless somebody else has changed one of the keepers since. All reading comes
+ * before the first `put`.
+ */
+export function applySet(
+  entry: SetEntry,
+  index: number,
+  rows: SetRows,
+  batch: RowBatch,
+): { outcome: Outcome; gone: Pick<GoneCustomers, 'late' | 'hasLeavers'> } {
+  const known = rows.keepers.latest();
+  const gone = new GoneCustomers(entry, rows.customers, rows.keys);
+  const counterOf = (id: string) => known.keepers.find((keeper) => keeper.id === id)?.counter ?? 0;
+  if (entry.keepers.some(({ id, counter }) => counterOf(id) !== counter))
+    return { outcome: { kind: 'set', isApplied: false, index }, gone };
+  putSet(entry, index, gone, rows, batch);
+  return { outcome: { kind: 'set', isApplied: true, index }, gone };
+}
+
+/** As `applySet`, for a restore. The partition is closed, so nobody else changes its keepers, and counters are not checked. */
+export function applyRestoredSet(entry: SetEntry, index: number, rows: SetRows, batch: RowBatch): void {
+  putSet(entry, index, new GoneCustomers(entry, rows.customers, rows.keys), rows, batch);
+}
+
+function putSet(entry: SetEntry, index: number, gone: GoneCustomers, rows: SetRows, batch: RowBatch): void {
+  const next = advance(rows.keepers.latest(), entry, index);
+  const changes = new KeeperChanges(rows.keepers, rows.keys);
+  for (const change of entry.keepers) {
+    const keeper = next.keepers.find(({ id }) => id === change.id)!;
+    const isGone = (customerId: string) => gone.has(customerId, keeper.aggregateType);
+    // Who has left with a split is forgotten, whether the customer's own rows are still there or not.
+    const hasLeft = (customerId: string) => !rows.keys.has(customerHash('', customerId));
+    for (const customer of change.customers) {
+      const { customerId } = customer;
+      if (hasLeft(customerId)) changes.setKeys(keeper.number, { customerId, keys: [], areAdded: false });
+      else if (!isGone(customerId)) changes.setKeys(keeper.number, customer);
+    }
+    for (const { key, value, expiresAtMs } of change.totals) {
+      const rowKey = rows.keys.ofKeeper('total', keeper.number, key);
+      // The keys of others outlive their customers.
+      const customerId = keeper.isByCustomer ? String(decodeKey(key).key) : undefined;
+      if (value === undefined || (customerId !== undefined && hasLeft(customerId))) changes.put(rowKey, null);
+      else if (customerId === undefined || !isGone(customerId))
+        changes.put(rowKey, encodeTotal({ value, expiresAtMs }));
+    }
+  }
+  rows.keepers.putKeepers(batch, next);
+  changes.writeTo(batch);
+}
+
+/** Everything that is kept under a customer's name. Reads now, and puts when the removal is decided. */
+export function keptOf(
+  address: CustomerAddress,
+  rows: { keepers: KeeperRows; keys: SlotKeys },
+): (aggregateTypes: readonly string[], batch: RowBatch) => void {
+  const { keepers } = rows.keepers.latest();
+  const forget = keepers.map((keeper) => {
+    const changes = new KeeperChanges(rows.keepers, rows.keys);
+    const { customerId } = address;
+    if (keeper.isByCustomer)
+      changes.put(rows.keys.ofKeeper('total', keeper.number, encodeKey(customerId)), null);
+    else changes.setKeys(keeper.number, { customerId, keys: [], areAdded: false });
+    return { aggregateType: keeper.aggregateType, changes };
+  });
+  return (aggregateTypes, batch) => {
+    for (const { aggregateType, changes } of forget)
+      if (aggregateTypes.includes(aggregateType)) changes.writeTo(batch);
+  };
+}
+
+function advance({ keepers, nextNumber }: Keepers, entry: SetEntry, index: number): Keepers {
+  const kept = keepers.filter(({ id }) => !entry.dropped.includes(id));
+  const cursor = passingItself(entry.cursor, index);
+  let number = nextNumber;
+  for (const change of entry.keepers) {
+    const at = kept.findIndex(({ id }) => id === change.id);
+    if (at === -1) kept.push({ ...recordOf(change), number: number++, cursor });
+    else {
+      const { fingerprint } = entry.isRedefining ? change : kept[at]!;
+      kept[at] = { ...kept[at]!, counter: change.counter + 1, cursor, fingerprint };
+    }
+  }
+  return { keepers: kept, nextNumber: number };
+}
+
+function recordOf(change: KeeperChange): Omit<KeeperRecord, 'number' | 'cursor'> {
+  const { id, counter, aggregateType, isByCustomer, fingerprint } = change;
+  return { id, counter: counter + 1, aggregateType, isByCustomer, fingerprint };
+}
+
+/**
+ * The entry itself holds no events. Passing it leaves a partition at rest with cursors that nothing comes after: a start need
+ * not read its events again.
+ */
+function passingItself(bytes: Uint8Array, index: number): Uint8Array {
+  const cursor = decodeCursor(bytes);
+  const isNext = cursor.scan === undefined && cursor.sentEvents === 0 && cursor.fromIndex === index - 1;
+  return isNext ? encodeCursor({ fromIndex: index, sentEvents: 0 }) : bytes;
+}
+
+/** Who was removed since the entry was derived. */
+class GoneCustomers {
+  readonly late: LateStream[] = [];
+  /** The entry names customers who have left with a split. */
+  hasLeavers = false;
+  private readonly isGone = new Map<string, boolean>();
+  private readonly rows: CustomerRows;
+  private readonly keys: SlotKeys;
+  private readonly derivedAtIndex: number;
+
+  constructor({ keepers, derivedAtIndex }: SetEntry, rows: CustomerRows, keys: SlotKeys) {
+    this.rows = rows;
+    this.keys = keys;
+    this.derivedAtIndex = derivedAtIndex;
+    for (const { aggregateType, isByCustomer, customers, totals } of keepers) {
+      for (const { customerId } of customers) this.look(customerId, aggregateType);
+      if (isByCustomer) for (const { key } of totals) this.look(String(decodeKey(key).key), aggregateType);
+    }
+  }
+
+  has(customerId: string, aggregateType: string): boolean {
+    return this.isGone.get(`${aggregateType}\0${customerId}`)!;
+  }
+
+  private look(customerId: string, aggregateType: string): void {
+    const name = `${aggregateType}\0${customerId}`;
+    if (this.isGone.has(name)) return;
+    const address = customerAddress('', customerId, customerHash('', customerId));
+    if (!this.keys.has(address.hash)) {
+      this.hasLeavers = true;
+      return void this.isGone.set(name, true);
+    }
+    const customer = this.rows.latest(address);
+    const isThere = headOf(customer, aggregateType) !== undefined;
+    const streams = isThere && !customer!.hasTombstone ? [] : this.rows.latestTombstone(address)?.streams;
+    const removed = streams?.find((stream) => stream.aggregateType === aggregateType);
+    const wasRemoved = removed !== undefined && removed.index > this.derivedAtIndex;
+    if (wasRemoved) this.late.push({ address, removed });
+    this.isGone.set(name, !isThere || wasRemoved);
+  }
+}
+
+/** Rows to be put, of which later ones are made from earlier ones. */
+class KeeperChanges {
+  private readonly rows: KeeperRows;
+  private readonly keys: SlotKeys;
+  private readonly changed = new Map<string, { key: Buffer; value: Uint8Array | null }>();
+
+  constructor(rows: KeeperRows, keys: SlotKeys) {
+    this.rows = rows;
+    this.keys = keys;
+  }
+
+  writeTo(batch: RowBatch): void {
+    for (const { key, value } of this.changed.values()) this.rows.put(batch, key, value);
+  }
+
+  put(key: Buffer, value: Uint8Array | null): void {
+    this.changed.set(key.toString('latin1'), { key, value });
+  }
+
+  setKeys(keeper: number, { customerId, keys, areAdded }: CustomerKeysChange): void {
+    const who = customerPart(customerId);
+    const rowKey = this.keys.ofKeeper('customerKeys', keeper, who);
+    const row = this.read(rowKey);
+    const before = row === undefined ? [] : decodeCustomerKeys(row);
+    const texts = new Set(before.map(latin1Text));
+    const added = keys.filter((key) => !texts.has(latin1Text(key)));
+    const wanted = new Set(keys.map(latin1Text));
+    const left = areAdded ? before : before.filter((key) => wanted.has(latin1Text(key)));
+    const after = [...left, ...added].slice(-LIMITS.eventKeysPerCustomerMax);
+    const kept = new Set(after);
+    for (const key of before) if (!kept.has(key)) this.removePosting(keeper, key, customerId, who);
+    for (const key of added) if (kept.has(key)) this.addPosting(keeper, key, customerId, who);
+    if (after.length > 0) this.put(rowKey, encodeCustomerKeys(after));
+    else if (row !== undefined) this.put(rowKey, null);
+  }
+
+  private addPosting(keeper: number, key: Uint8Array, customerId: string, who: Uint8Array): void {
+    const rowKey = this.keys.ofKeeper('posting', keeper, key);
+    const row = this.read(rowKey);
+    const posting = row === undefined ? { customerId: '', more: 0 } : decodePosting(row);
+    if (posting.customerId === '') {
+      this.put(rowKey, encodePosting({ customerId, more: posting.more }));
+      return;
+    }
+    this.put(rowKey, encodePosting({ ...posting, more: posting.more + 1 }));
+    this.put(this.keys.ofKeeper('posting', keeper, key, who), NO_BYTES);
+  }
+
+  private removePosting(keeper: number, key: Uint8Array, customerId: string, who: Uint8Array): void {
+    const rowKey = this.keys.ofKeeper('posting', keeper, key);
+    const row = this.read(rowKey);
+    if (row === undefined) return;
+    const posting = decodePosting(row);
+    const isFirst = posting.customerId === customerId;
+    const left = isFirst ? { ...posting, customerId: '' } : { ...posting, more: posting.more - 1 };
+    if (!isFirst) this.put(this.keys.ofKeeper('posting', keeper, key, who), null);
+    this.put(rowKey, left.customerId === '' && left.more === 0 ? null : encodePosting(left));
+  }
+
+  private read(key: Buffer): Uint8Array | undefined {
+    const changed = this.changed.get(key.toString('latin1'));
+    return changed === undefined ? this.rows.latestRow(key) : (changed.value ?? undefined);
+  }
+}
+
+/** What names a customer in the keys of a keeper's rows: its hash first, so that a range of customers lies together. */
+export function customerPart(customerId: string): Uint8Array {
+  const part = Buffer.allocUnsafe(4 + Buffer.byteLength(customerId));
+  part.writeUInt32BE(customerHash('', customerId));
+  part.write(customerId, 4);
+  return part;
+}

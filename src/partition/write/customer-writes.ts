@@ -1,0 +1,314 @@
+import type {
+  AppendRequest,
+  AppendResult,
+  CallContext,
+  RemoveRequest,
+  RemoveResult,
+  StreamEvents,
+  WriteRequest,
+  WriteResult,
+} from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
+import { FEATURE_LEVELS } from '../../core/feature-levels.js';
+import { customerHash } from '../../core/hash.js';
+import type { Model } from '../../core/model/model.js';
+import { expectationFailure, IMPOSSIBLE_REVISION } from '../../core/stream/expected-revision.js';
+import type { AppendEntry, LogEntry, RemoveEntry } from '../../core/stream/log-entry.js';
+import { headOf } from '../../core/stream/records.js';
+import { assert } from '../../lib/assert.js';
+import { NO_BYTES } from '../../lib/bytes.js';
+import { timedUuid } from '../../lib/uuid.js';
+import type { Clock } from '../../ports/clock.js';
+import type { Digest } from '../../ports/digest.js';
+import type { PartitionLog } from '../../ports/partition-log.js';
+import type { Random } from '../../ports/random.js';
+import type { Storage } from '../../ports/storage.js';
+import { checkFeatureLevel } from '../history/restore-history.js';
+import type { CustomerRows } from '../rows/customer-rows.js';
+import type { DamageGuard } from '../rows/damage-guard.js';
+import { customerAddress, type SlotKeys } from '../rows/keys.js';
+import { movedOn } from '../split/splitting.js';
+import { hasValueRoom, tooManyValues } from '../values/values.js';
+import { checkEventLevels } from './customer-event-levels.js';
+import { foreseenWrite } from './deferred-write.js';
+import { IncomingWrite, meetsStages } from './incoming-write.js';
+import type { Outcome } from './outcome.js';
+import { type PrepareOptions, prepareAppend, prepareStaged, prepareWrite } from './prepare-append.js';
+import { answeredStreams, firstAnswer, stagedDigest } from './staged-answer.js';
+import { checkStoredRequest } from './stored-request.js';
+
+interface WriteEnvironment {
+  model: Model;
+  clock: Clock;
+  random: Random;
+  digest: Digest;
+  featureLevel: () => number;
+}
+
+interface WrittenPartition {
+  storage: Storage;
+  keys: SlotKeys;
+  rows: CustomerRows;
+  guard: DamageGuard;
+  log: () => PartitionLog<LogEntry, Outcome>;
+  /** @throws STORAGE_DAMAGED, UNAVAILABLE */
+  checkServing: () => void;
+  /** The session token of an entry about the customer with this hash. */
+  tokenFor: (hash: number, index: number) => string;
+  /** A request was served. */
+  onDone: () => void;
+}
+
+/** The way of a write through a partition: the request becomes an entry of the log, and its outcome the answer. */
+export class CustomerWrites {
+  private readonly environment: WriteEnvironment;
+  private readonly partition: WrittenPartition;
+
+  constructor(environment: WriteEnvironment, partition: WrittenPartition) {
+    this.environment = environment;
+    this.partition = partition;
+  }
+
+  async append(request: AppendRequest, hash: number, context: CallContext): Promise<AppendResult> {
+    this.partition.checkServing();
+    const entry = prepareAppend(request, this.prepareOptions(context));
+    if (request.isImported) this.markAsImported(entry);
+    const { streams, repeated, index, isUnchecked } = await this.proposeAppend(entry, hash, context);
+    if (isUnchecked) this.checkRepeat({ ...request, streams: [request], values: [] }, hash);
+    const { firstRevision, lastRevision, beganStream } = streams[0]!;
+    return {
+      firstRevision,
+      lastRevision,
+      repeated,
+      beganStream,
+      sessionToken: this.partition.tokenFor(hash, index),
+    };
+  }
+
+  async write(request: WriteRequest, hash: number, context: CallContext): Promise<WriteResult> {
+    this.partition.checkServing();
+    const entry = prepareWrite(request, this.prepareOptions(context));
+    const { isUnchecked, ...result } = await this.proposeWrite(request, entry, hash, context);
+    if (isUnchecked) this.checkRepeat(request, hash);
+    return result;
+  }
+
+  async remove(request: RemoveRequest, context: CallContext): Promise<RemoveResult> {
+    this.partition.checkServing();
+    const { customerId, aggregateType, expectedRevision } = request;
+    if (expectedRevision !== undefined && aggregateType === undefined) {
+      const message = 'an expected revision belongs to one stream: name its aggregate type';
+      throw new RingfoldError('INVALID_ARGUMENT', message);
+    }
+    const entry: RemoveEntry = {
+      kind: 'remove',
+      space: '',
+      customerId,
+      stampedAtMs: this.environment.clock.nowMs(),
+      // Older members would leave the actor out of the tombstone.
+      actor: this.environment.featureLevel() >= FEATURE_LEVELS.accounts ? context.principal : '',
+      aggregateType,
+      expectedRevision,
+      isOfCustomer:
+        aggregateType === undefined && this.environment.featureLevel() >= FEATURE_LEVELS.customerValues,
+    };
+    const outcome = await this.partition.log().propose(entry, context);
+    if (outcome.kind === 'refused') throw outcome.error;
+    assert(outcome.kind === 'removed', 'a remove entry becomes a removal');
+    const { removedStreams, removedValues, index } = outcome;
+    this.partition.onDone();
+    const sessionToken = this.partition.tokenFor(customerHash('', customerId), index);
+    return { removedStreams, removedValues, sessionToken };
+  }
+
+  /** Of a write that is stored now and done later: returns what to store. @throws STAGE_FAILED, and as `prepareWrite` */
+  deferred(request: WriteRequest): WriteRequest {
+    const { model, featureLevel } = this.environment;
+    const options = this.prepareOptions({ principal: '' });
+    if (!meetsStages(model, request)) {
+      checkEventLevels(prepareWrite(request, options).streams, model, featureLevel());
+      return request;
+    }
+    const incoming = new IncomingWrite(model, request);
+    checkEventLevels(
+      prepareStaged(foreseenWrite(incoming), NO_BYTES, options).streams,
+      model,
+      featureLevel(),
+    );
+    return incoming.hidden;
+  }
+
+  /** Resolves when the rows here have all that was answered before. @throws NOT_OWNER unless this replica leads */
+  async catchUp(hash: number): Promise<void> {
+    this.checkHere(hash);
+    await this.partition.log().readBarrier();
+  }
+
+  /** The first answer, if the request is a retry. Call it after `catchUp`. @throws APPEND_ID_REUSED */
+  recall(incoming: IncomingWrite, hash: number): WriteResult | undefined {
+    this.checkHere(hash);
+    const { guard, rows, tokenFor } = this.partition;
+    const { request } = incoming;
+    const address = customerAddress('', request.customerId, hash);
+    const first = guard.run(() => firstAnswer(incoming, address, rows, this.environment.digest));
+    if (first === undefined) return undefined;
+    this.checkRepeat(incoming.hidden, hash);
+    return {
+      streams: answeredStreams(request, first.streams),
+      repeated: true,
+      valueVersion: request.values.length === 0 ? 0 : first.valueVersion,
+      sessionToken: tokenFor(hash, first.index),
+    };
+  }
+
+  /** @throws REVISION_CONFLICT */
+  async checkExpected(customerId: string, streams: readonly StreamEvents[], hash: number): Promise<void> {
+    await this.catchUp(hash);
+    this.checkHere(hash);
+    const { guard, rows } = this.partition;
+    const customer = guard.run(() => rows.latest(customerAddress('', customerId, hash)));
+    for (const { aggregateType, expected } of streams) {
+      const actual = headOf(customer, aggregateType)?.lastRevision;
+      const failure = expectationFailure(expected, actual, { aggregateType, customerId });
+      if (failure !== undefined) throw failure;
+    }
+  }
+
+  /** @param passed what the stages have made of `incoming` */
+  async writeStaged(
+    incoming: IncomingWrite,
+    passed: WriteRequest,
+    hash: number,
+    context: CallContext,
+  ): Promise<WriteResult> {
+    this.partition.checkServing();
+    const { digest, featureLevel } = this.environment;
+    const areKept = passed.streams.map(({ events }) => events.length > 0);
+    if (!areKept.includes(true))
+      checkFeatureLevel(featureLevel(), FEATURE_LEVELS.customerValues, 'filter out all events of an append');
+    let entry: AppendEntry;
+    try {
+      entry = prepareStaged(
+        passed,
+        stagedDigest(incoming.hidden, areKept, digest),
+        this.prepareOptions(context),
+      );
+    } catch (thrown) {
+      throw afterStages(RingfoldError.from(thrown), incoming);
+    }
+    if (passed.isImported && entry.streams.length === 1) this.markAsImported(entry);
+    const { isUnchecked: _, ...result } = await this.proposeWrite(passed, entry, hash, context);
+    let keptAt = 0;
+    const kept = areKept.map((isKept) => (isKept ? result.streams[keptAt++] : undefined));
+    return { ...result, streams: answeredStreams(incoming.request, kept) };
+  }
+
+  /** Older members do not know the entry, so until the upgrade imported events are stored without a mark. */
+  private markAsImported(entry: AppendEntry): void {
+    if (this.environment.featureLevel() >= FEATURE_LEVELS.importedEvents) entry.isImported = true;
+  }
+
+  /** @throws APPEND_ID_REUSED */
+  private checkRepeat(request: WriteRequest, hash: number): void {
+    const address = customerAddress('', request.customerId, hash);
+    this.partition.guard.run(() =>
+      checkStoredRequest(request, address, this.partition, this.environment.model),
+    );
+  }
+
+  private checkHere(hash: number): void {
+    this.partition.checkServing();
+    if (!this.partition.keys.has(hash)) throw movedOn();
+  }
+
+  private prepareOptions({ principal }: Pick<CallContext, 'principal'>): PrepareOptions {
+    const { clock, random, digest, model, featureLevel } = this.environment;
+    const nowMs = clock.nowMs();
+    return {
+      aggregate: (type) => model.aggregate(type),
+      digest,
+      nowMs,
+      newAppendId: () => timedUuid(random.uuid(), nowMs),
+      principal,
+      isStamped: featureLevel() >= FEATURE_LEVELS.stampedAppends,
+    };
+  }
+
+  private async proposeWrite(
+    request: WriteRequest,
+    entry: AppendEntry,
+    hash: number,
+    context: CallContext,
+  ): Promise<WriteResult & { isUnchecked: boolean | undefined }> {
+    const { customerId, streams: asked, values } = request;
+    if (values.length > 0 || asked.length !== 1) {
+      const what = 'keep values or append to several aggregates at once';
+      checkFeatureLevel(this.environment.featureLevel(), FEATURE_LEVELS.customerValues, what);
+      const address = customerAddress('', customerId, hash);
+      const latest = () => this.partition.guard.run(() => this.partition.rows.latest(address));
+      // A follower that is behind must not refuse what the leader has room for.
+      if (!hasValueRoom(latest(), values)) await this.partition.log().readBarrier();
+      if (!hasValueRoom(latest(), values)) throw tooManyValues(customerId);
+    }
+    const { streams, repeated, index, valueVersion, isUnchecked } = await this.proposeAppend(
+      entry,
+      hash,
+      context,
+    );
+    const sessionToken = this.partition.tokenFor(hash, index);
+    return {
+      streams,
+      repeated,
+      valueVersion: values.length === 0 ? 0 : valueVersion,
+      sessionToken,
+      isUnchecked,
+    };
+  }
+
+  private async proposeAppend(
+    entry: AppendEntry,
+    hash: number,
+    context: CallContext,
+  ): Promise<Extract<Outcome, { kind: 'appended' }>> {
+    if (!this.partition.keys.has(hash)) throw movedOn();
+    checkEventLevels(entry.streams, this.environment.model, this.environment.featureLevel());
+    const expected = entry.streams[0]?.expected;
+    if (expected?.kind === 'exact' && expected.revision === IMPOSSIBLE_REVISION)
+      await this.refuseUnlessRepeat(entry, hash);
+    const outcome = await this.partition.log().propose(entry, context);
+    if (outcome.kind === 'refused') throw outcome.error;
+    assert(outcome.kind === 'appended', 'an append entry becomes an append');
+    this.partition.onDone();
+    return outcome;
+  }
+
+  /** Keeps the data of a dry run out of the log. Only the log can answer a repeat. @throws REVISION_CONFLICT */
+  private async refuseUnlessRepeat(
+    { customerId, appendId, streams }: AppendEntry,
+    hash: number,
+  ): Promise<void> {
+    await this.catchUp(hash);
+    this.checkHere(hash);
+    const { guard, rows } = this.partition;
+    const address = customerAddress('', customerId, hash);
+    if (guard.run(() => rows.latestAppend(rows.appendKey(address, appendId))) !== undefined) return;
+    const { aggregateType, expected } = streams[0]!;
+    const actual = headOf(
+      guard.run(() => rows.latest(address)),
+      aggregateType,
+    )?.lastRevision;
+    throw expectationFailure(expected, actual, { aggregateType, customerId });
+  }
+}
+
+/** The caller may have sent something else than what the model refuses. */
+function afterStages(error: RingfoldError, { arrivals }: IncomingWrite): RingfoldError {
+  const stages = [...new Set(arrivals.flatMap((arrival) => arrival.stages.map(({ name }) => name)))].join(
+    ', ',
+  );
+  if (stages === '') return error;
+  const { code, message, details } = error;
+  return new RingfoldError(code, `${message} (after the stages ${stages})`, {
+    details: { ...details, stages },
+  });
+}

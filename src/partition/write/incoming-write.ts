@@ -1,0 +1,154 @@
+import type { ProposedEvent, WriteRequest } from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
+import type { Aggregate } from '../../core/model/aggregate.js';
+import { toJson } from '../../core/model/json.js';
+import type { Model } from '../../core/model/model.js';
+import {
+  type IncomingEvent,
+  isJsonObject,
+  type Stage,
+  stagesFor,
+  withoutSecrets,
+} from '../../core/model/stage.js';
+import { CORRECTED_TO_MEMBER, checkEventType } from '../../core/names.js';
+import { asBuffer, utf8Bytes } from '../../lib/bytes.js';
+import { deepFreeze } from '../../lib/deep-freeze.js';
+import { checkBounds, checkTime, parseJson } from './prepare-append.js';
+
+/** An event of a request that has to pass stages. */
+export interface Arrival {
+  readonly stages: readonly Stage[];
+  readonly event: IncomingEvent;
+  /** Of `event`; undefined: the newest. */
+  readonly version: number | undefined;
+  /** Its data and metadata as the request has them. */
+  readonly sent: Pick<IncomingEvent, 'data' | 'metadata'>;
+}
+
+/** Whether any event of the request concerns a stage. */
+export function meetsStages({ intake }: Model, { streams }: WriteRequest): boolean {
+  if (intake.length === 0) return false;
+  return streams.some(({ aggregateType, events }) =>
+    events.some((event) => isStaged(intake, aggregateType, event)),
+  );
+}
+
+function isStaged(
+  intake: readonly Stage[],
+  aggregateType: string,
+  { type, metadata }: ProposedEvent,
+): boolean {
+  return (
+    stagesFor(intake, aggregateType, type).length > 0 || asBuffer(metadata).includes(CORRECTED_TO_MEMBER)
+  );
+}
+
+/** A request whose events are parsed for their stages, and put together again from what these make of them. */
+export class IncomingWrite {
+  readonly request: WriteRequest;
+  readonly arrivals: readonly Arrival[];
+  /** The request without what `sanitize` hides: all that a stored digest may depend on. */
+  readonly hidden: WriteRequest;
+  private readonly byStream: readonly (readonly (Arrival | undefined)[])[];
+
+  /** @throws as `prepareWrite`, without quoting an event */
+  constructor(model: Model, request: WriteRequest) {
+    checkBounds(request);
+    this.request = request;
+    const { intake } = model;
+    this.byStream = request.streams.map(({ aggregateType, events }) =>
+      events.map((event, at) =>
+        isStaged(intake, aggregateType, event)
+          ? arrivalOf(intake, model.aggregate(aggregateType), request.customerId, event, at)
+          : undefined,
+      ),
+    );
+    this.arrivals = this.byStream.flat().filter((arrival) => arrival !== undefined);
+    this.hidden = this.map(({ stages, event }) => withoutSecrets(stages, event));
+  }
+
+  /** The request with other events; undefined drops one. A stream may be left without events. */
+  map(resultOf: (arrival: Arrival) => IncomingEvent | undefined): WriteRequest {
+    const streams = this.request.streams.map(({ aggregateType, expected, events }, streamAt) => ({
+      aggregateType,
+      expected,
+      events: events.flatMap((proposed, at) => {
+        const arrival = this.byStream[streamAt]![at];
+        if (arrival === undefined) return proposed;
+        const result = resultOf(arrival);
+        return result === undefined ? [] : encoded(proposed, arrival, result);
+      }),
+    }));
+    return { ...this.request, streams };
+  }
+}
+
+/** What no stage has changed keeps its bytes, and so its digest. */
+function encoded(proposed: ProposedEvent, { sent, version }: Arrival, result: IncomingEvent): ProposedEvent {
+  const bytesOf = (part: 'data' | 'metadata') =>
+    result[part] === sent[part] ? proposed[part] : utf8Bytes(JSON.stringify(result[part]));
+  return { ...proposed, version, data: bytesOf('data'), metadata: bytesOf('metadata') };
+}
+
+function arrivalOf(
+  intake: readonly Stage[],
+  aggregate: Aggregate,
+  customerId: string,
+  proposed: ProposedEvent,
+  at: number,
+): Arrival {
+  const { type, occurredAtMs } = proposed;
+  checkEventType(type);
+  checkTime(proposed, at);
+  const what = `event ${at} (${type})`;
+  const metadata = proposed.metadata.length === 0 ? {} : parsed(proposed.metadata, `metadata of ${what}`);
+  if (!isJsonObject(metadata))
+    throw new RingfoldError('INVALID_EVENT', `metadata of ${what} must be a JSON object`);
+  const sent = { data: parsed(proposed.data, `data of ${what}`), metadata };
+  const { version, data } = newest(aggregate, proposed, sent.data, what);
+  const event = withoutQuotedSecrets(intake, aggregate.type, {
+    customerId,
+    type,
+    data,
+    metadata,
+    occurredAtMs,
+  });
+  return { stages: stagesFor(intake, aggregate.type, type), event: deepFreeze(event), version, sent };
+}
+
+/** The parser's own messages quote the text. */
+function parsed(bytes: Uint8Array, what: string): unknown {
+  try {
+    return toJson(parseJson(bytes, what));
+  } catch {
+    const message = `${what} is not JSON that can be stored exactly; see "What an event may hold" in docs/reference/client.md`;
+    throw new RingfoldError('INVALID_EVENT', message);
+  }
+}
+
+/** Stages name the fields of the newest version: a secret in an older shape would slip past them. */
+function newest(aggregate: Aggregate, { type, version }: ProposedEvent, data: unknown, what: string) {
+  const current = aggregate.eventVersions.get(type);
+  if (version === undefined || current === undefined) return { version, data };
+  // The model refuses a newer version before it looks at the data.
+  if (version > current) aggregate.check(type, version, undefined);
+  const shape = aggregate.newest(type, version, data);
+  if (shape.version === current) return shape;
+  throw new RingfoldError('INVALID_EVENT', `${what} cannot be brought up from version ${version}`);
+}
+
+/** A correction by `ringfold import` quotes the events of the corrected line in its metadata. */
+function withoutQuotedSecrets(
+  intake: readonly Stage[],
+  aggregateType: string,
+  event: IncomingEvent,
+): IncomingEvent {
+  const quotes = event.metadata[CORRECTED_TO_MEMBER];
+  if (!Array.isArray(quotes)) return event;
+  const hidden = quotes.map((quote: unknown) => {
+    if (!isJsonObject(quote) || typeof quote.type !== 'string') return quote;
+    const stages = stagesFor(intake, aggregateType, quote.type);
+    return { ...quote, data: withoutSecrets(stages, { ...event, data: quote.data, metadata: {} }).data };
+  });
+  return { ...event, metadata: { ...event.metadata, [CORRECTED_TO_MEMBER]: hidden } };
+}

@@ -1,0 +1,178 @@
+import type {
+  AppendRequest,
+  AppendResult,
+  CallContext,
+  RemoveRequest,
+  RemoveResult,
+  WriteRequest,
+  WriteResult,
+} from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
+import { LIMITS } from '../../core/limits.js';
+import type { Model } from '../../core/model/model.js';
+import type { IncomingEvent, Stage } from '../../core/model/stage.js';
+import { RETRY_WHEN_FULL_MS } from '../../engines/raft/replica/proposals.js';
+import { NO_BYTES } from '../../lib/bytes.js';
+import type { CustomerWrites } from '../../partition/write/customer-writes.js';
+import { type Arrival, IncomingWrite, meetsStages } from '../../partition/write/incoming-write.js';
+import type { Clock } from '../../ports/clock.js';
+import type { Logger } from '../../ports/logger.js';
+import { CustomerTurns, type Turn } from './customer-turns.js';
+import { StageRunner } from './stage-runner.js';
+
+export type AtPartition<Result> = (writes: CustomerWrites, hash: number) => Promise<Result>;
+
+export interface IntakeOptions {
+  model: Model;
+  clock: Clock;
+  logger: Logger;
+  /** Calls the partition that has the customer now. It may be split while a request is in a stage. */
+  at: <Result>(customerId: string, call: AtPartition<Result>) => Promise<Result>;
+}
+
+export interface IntakeNumbers {
+  waitingEvents: number;
+  stages: readonly { name: string; counts: Readonly<Record<string, number>> }[];
+}
+
+/** The way of all writes on a node whose model has stages. See docs/reference/intake.md. */
+export class Intake {
+  private readonly options: IntakeOptions;
+  private readonly runners: ReadonlyMap<Stage, StageRunner>;
+  private readonly turns = new CustomerTurns();
+  private waitingEvents = 0;
+  private closedBy: RingfoldError | undefined;
+
+  constructor(options: IntakeOptions) {
+    this.options = options;
+    const { model, clock, logger } = options;
+    this.runners = new Map(model.intake.map((stage) => [stage, new StageRunner(stage, clock, logger)]));
+  }
+
+  get numbers(): IntakeNumbers {
+    const stages = [...this.runners].map(([{ name }, { counts }]) => ({ name, counts }));
+    return { waitingEvents: this.waitingEvents, stages };
+  }
+
+  append(request: AppendRequest, context: CallContext): Promise<AppendResult> {
+    const write = {
+      customerId: request.customerId,
+      appendId: request.appendId,
+      streams: [request],
+      values: [],
+      isImported: request.isImported,
+    };
+    if (!meetsStages(this.options.model, write))
+      return this.unstaged(request, (writes, hash) => writes.append(request, hash, context));
+    return this.admit(request, eventCountOf(write), async (turn) => {
+      const { streams, sessionToken, repeated } = await this.staged(write, turn, context);
+      return { sessionToken, repeated, ...streams[0]! };
+    });
+  }
+
+  write(request: WriteRequest, context: CallContext): Promise<WriteResult> {
+    if (!meetsStages(this.options.model, request))
+      return this.unstaged(request, (writes, hash) => writes.write(request, hash, context));
+    return this.admit(request, eventCountOf(request), (turn) => this.staged(request, turn, context));
+  }
+
+  remove(request: RemoveRequest, context: CallContext): Promise<RemoveResult> {
+    return this.unstaged(request, (writes) => writes.remove(request, context));
+  }
+
+  /** Requests that are in a stage fail with UNAVAILABLE. */
+  close(): void {
+    this.closedBy = new RingfoldError('UNAVAILABLE', 'the node is stopping');
+    for (const runner of this.runners.values()) runner.abort(this.closedBy);
+  }
+
+  /** It takes room only if it may have to wait: a stage that is down does not stop other customers. */
+  private unstaged<Result>(request: Addressed, call: AtPartition<Result>): Promise<Result> {
+    const { customerId } = request;
+    const eventCount = this.turns.isBusy(customerId) ? 1 : 0;
+    return this.admit(request, eventCount, (turn) => turn.propose(() => this.options.at(customerId, call)));
+  }
+
+  private async admit<Result>(
+    { customerId, appendId = NO_BYTES }: Addressed,
+    eventCount: number,
+    work: (turn: Turn) => Promise<Result>,
+  ): Promise<Result> {
+    if (this.waitingEvents + eventCount > LIMITS.intakeEventsMax) {
+      throw new RingfoldError(
+        'RESOURCE_EXHAUSTED',
+        `${this.waitingEvents} events are waiting for stages, ${LIMITS.intakeEventsMax} may; try again in ${RETRY_WHEN_FULL_MS} ms`,
+        { retryAfterMs: RETRY_WHEN_FULL_MS },
+      );
+    }
+    this.waitingEvents += eventCount;
+    try {
+      return await this.turns.take(customerId, appendId, work);
+    } finally {
+      this.waitingEvents -= eventCount;
+    }
+  }
+
+  private async staged(request: WriteRequest, turn: Turn, context: CallContext): Promise<WriteResult> {
+    const at = <Result>(call: AtPartition<Result>) => this.options.at(request.customerId, call);
+    await turn.twinAnswered;
+    // Only the owner gets past this, so no stage runs on a node that forwards the request.
+    await at((writes, hash) => writes.catchUp(hash));
+    const incoming = new IncomingWrite(this.options.model, request);
+    const first = await at(async (writes, hash) => writes.recall(incoming, hash));
+    if (first !== undefined) return first;
+    const passed = await this.passStages(incoming, context);
+    const emptied = passed.streams.filter(
+      ({ events, expected }) => events.length === 0 && expected.kind !== 'any',
+    );
+    if (emptied.length > 0) {
+      // The log will not see these streams. No other request of the customer is under way while they are judged.
+      await turn.alone();
+      await at((writes, hash) => writes.checkExpected(request.customerId, emptied, hash));
+    }
+    return await turn.propose(() =>
+      at((writes, hash) => writes.writeStaged(incoming, passed, hash, context)),
+    );
+  }
+
+  /** Ends only when all calls have, so that the events count against the limit for as long as they are held. */
+  private async passStages(incoming: IncomingWrite, context: CallContext): Promise<WriteRequest> {
+    const results = new Map<Arrival, IncomingEvent | undefined>();
+    let failure: unknown;
+    const checkWanted = () => {
+      failure ??= this.whyNotWanted(context);
+      if (failure !== undefined) throw failure;
+    };
+    const pass = async (arrival: Arrival) => {
+      let event: IncomingEvent | undefined = arrival.event;
+      try {
+        for (const stage of arrival.stages) event &&= await this.runners.get(stage)!.run(event, checkWanted);
+        results.set(arrival, event);
+      } catch (thrown) {
+        failure ??= thrown;
+      }
+    };
+    await Promise.all(incoming.arrivals.map(pass));
+    checkWanted();
+    return incoming.map((arrival) => results.get(arrival));
+  }
+
+  private whyNotWanted(context: CallContext): RingfoldError | undefined {
+    if (context.isCancelled ?? context.signal?.aborted)
+      return new RingfoldError('CANCELLED', 'the caller cancelled while the request was in the stages');
+    if (this.options.clock.monotonicMs() >= context.deadlineMs)
+      return new RingfoldError('DEADLINE_EXCEEDED', 'the deadline passed in the stages; nothing was stored');
+    return this.closedBy;
+  }
+}
+
+interface Addressed {
+  customerId: string;
+  appendId?: Uint8Array;
+}
+
+/** A request with too many events is refused for good later, and must not be told to try again. */
+function eventCountOf({ streams }: WriteRequest): number {
+  const count = streams.reduce((sum, { events }) => sum + events.length, 0);
+  return Math.min(count, LIMITS.eventsPerAppendMax);
+}

@@ -1,0 +1,212 @@
+import type {
+  BackupRestores,
+  ClusterRestoreStep,
+  PartitionAction,
+  RestoreAnswer,
+  RestoreBases,
+  RestoredPartition,
+  RestoreStep,
+} from '../../core/backup-restore.js';
+import type { FinishedRestore } from '../../core/cluster/record.js';
+import type { CallContext } from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
+import { FEATURE_LEVELS } from '../../core/feature-levels.js';
+import { HASH_SPACE_SIZE } from '../../core/hash.js';
+import type { Model } from '../../core/model/model.js';
+import { summaryOf } from '../../core/model/model-summary.js';
+import type { PartitionMap } from '../../core/partition-map.js';
+import type { ClusterLevel } from '../../engines/raft/cluster/cluster-level.js';
+import type { ClusterProposals } from '../../engines/raft/cluster/cluster-proposals.js';
+import { Semaphore } from '../../lib/semaphore.js';
+import { encodedViewsOf } from '../../partition/backup/keepers-plan.js';
+import type { Partition } from '../../partition/partition.js';
+import { notBegun } from '../../partition/restore/apply-restoration.js';
+import { checkCutVersion, RESTORED_NUMBER_MAX } from '../../partition/restore/restored-rows.js';
+import type { Clock } from '../../ports/clock.js';
+import type { Logger } from '../../ports/logger.js';
+import type { RestoreRouting } from './restore-routing.js';
+
+export interface NodeRestoresOptions {
+  model: Model;
+  clock: Clock;
+  logger: Logger;
+  routing: RestoreRouting;
+  level: Pick<ClusterLevel, 'require'>;
+  proposals: Pick<ClusterProposals, 'propose'>;
+  map: () => PartitionMap;
+  /** As this node knows it. */
+  finished: () => FinishedRestore | undefined;
+  /** The partitions that this node leads. */
+  led: () => readonly Partition[];
+}
+
+/** Partitions that are asked at a time. */
+const ASKED_AT_ONCE_MAX = 64;
+/** @limit grpc Length of the id of a restore. `INVALID_ARGUMENT`. */
+const RESTORE_ID_LENGTH_MAX = 64;
+const RETRY_MS = 20;
+const OPEN_DEADLINE_MS = 5000;
+
+type StepOf<Kind> = Extract<ClusterRestoreStep, { kind: Kind }>;
+
+/** Takes the steps of a restore at any node, and has each partition's leader do its share (docs/internals/decisions/0036). */
+export class NodeRestores implements BackupRestores {
+  private readonly options: NodeRestoresOptions;
+
+  constructor(options: NodeRestoresOptions) {
+    this.options = options;
+  }
+
+  isFinished(restoreId: string): boolean {
+    return this.options.finished()?.restoreId === restoreId;
+  }
+
+  async restoreBackup(step: RestoreStep, context: CallContext): Promise<RestoreAnswer> {
+    const { level, routing, map } = this.options;
+    checkStep(step);
+    if (map().isEmpty)
+      throw new RingfoldError('UNAVAILABLE', 'the node does not belong to a cluster yet; it is joining');
+    if (this.isFinished(step.restoreId)) return await this.open(step.restoreId, context);
+    await level.require(FEATURE_LEVELS.rowBackups, 'restore a backup of this format');
+    switch (step.kind) {
+      case 'check':
+        return await this.check(step, context);
+      case 'begin':
+        return answerOf(await this.begin(step, context));
+      case 'rows':
+      case 'keepers':
+        return answerOf([await routing.atLeader(step, context)]);
+      case 'finish':
+        return await this.finish(step, context);
+      default:
+        throw new RingfoldError('INVALID_ARGUMENT', `only nodes take the step '${step.kind}' of a restore`);
+    }
+  }
+
+  /** To be called now and then: the command, or the node that it asked, may have died right after the finish. */
+  openFinished(): void {
+    const { finished, led, clock } = this.options;
+    const restoreId = finished()?.restoreId;
+    if (restoreId === undefined) return;
+    const context = { principal: '', deadlineMs: clock.monotonicMs() + OPEN_DEADLINE_MS };
+    for (const partition of led()) {
+      const { latest } = partition.restoration;
+      if (latest.phase !== 'filling' || latest.restoreId !== restoreId) continue;
+      // The next call tries again.
+      partition
+        .restoreBackup({ kind: 'open', restoreId, hash: partition.range.start }, context)
+        .catch(() => undefined);
+    }
+  }
+
+  private async check(
+    { restoreId, cutVersions }: StepOf<'check'>,
+    context: CallContext,
+  ): Promise<RestoreAnswer> {
+    const { model } = this.options;
+    for (const version of cutVersions) checkCutVersion(version, model);
+    const partitions = await this.reserving(restoreId, context, () =>
+      this.atAll('inspect', restoreId, context),
+    );
+    return { ...answerOf(partitions), model: summaryOf(model), views: encodedViewsOf(model) };
+  }
+
+  /** No partition takes rows before all are closed and known to be empty. */
+  private async begin(step: StepOf<'begin'>, context: CallContext): Promise<RestoredPartition[]> {
+    const { restoreId, indexBase, versionsUntil } = step;
+    await this.reserving(restoreId, context, async () => {
+      await this.atAll('inspect', restoreId, context);
+      return await this.atAll('reserve', restoreId, context);
+    });
+    const partitions = await this.atAll({ indexBase, versionsUntil }, restoreId, context);
+    this.options.logger.info(
+      { restoreId },
+      'a backup is being restored; the cluster is closed until that is done',
+    );
+    return partitions;
+  }
+
+  /** If the cluster refuses the restore, this opens the partitions that it, or an attempt that broke off, has reserved. */
+  private async reserving<Result>(
+    restoreId: string,
+    context: CallContext,
+    work: () => Promise<Result>,
+  ): Promise<Result> {
+    try {
+      return await work();
+    } catch (thrown) {
+      if (RingfoldError.from(thrown).code === 'INVALID_ARGUMENT')
+        await this.atAll('release', restoreId, context);
+      throw thrown;
+    }
+  }
+
+  private async finish(step: StepOf<'finish'>, context: CallContext): Promise<RestoreAnswer> {
+    const { proposals, clock, logger } = this.options;
+    const { restoreId, accounts } = step;
+    // Accounts come in at this port only together with a restore, which only an empty cluster takes.
+    const partitions = await this.atAll('inspect', restoreId, context);
+    if (partitions.some(({ restoredAtIndex }) => restoredAtIndex === 0)) throw notBegun();
+    const atMs = Math.floor(clock.nowMs());
+    const origins = step.origins.map((origin, at) => (at === 0 ? { ...origin, restoredAtMs: atMs } : origin));
+    await proposals.propose({ kind: 'finish_restore', restoreId, atMs, accounts, origins });
+    logger.info({ restoreId, by: context.principal }, 'a backup was restored');
+    return await this.open(restoreId, context);
+  }
+
+  private async open(restoreId: string, context: CallContext): Promise<RestoreAnswer> {
+    const partitions = await this.atAll('open', restoreId, context);
+    if (this.isFinished(restoreId)) return { ...answerOf(partitions), finished: this.options.finished() };
+    throw notYet('this node has not yet learned that the restore is finished');
+  }
+
+  /** Waits for all partitions also if one fails, so that nothing is under way afterwards. A refusal is reported first. */
+  private async atAll(
+    what: PartitionAction | RestoreBases,
+    restoreId: string,
+    context: CallContext,
+  ): Promise<RestoredPartition[]> {
+    const { map, routing } = this.options;
+    const step = typeof what === 'string' ? { kind: what } : { kind: 'begin_partition' as const, ...what };
+    const turns = new Semaphore(ASKED_AT_ONCE_MAX);
+    const { inOrder, ranges } = map();
+    const answers = await Promise.allSettled(
+      inOrder.map((number) =>
+        turns.run(() => routing.atLeader({ ...step, restoreId, hash: ranges[number]!.start }, context)),
+      ),
+    );
+    const errors = answers.flatMap((one) =>
+      one.status === 'rejected' ? RingfoldError.from(one.reason) : [],
+    );
+    if (errors.length > 0) throw errors.find(({ retryable }) => !retryable) ?? errors[0];
+    const partitions = answers.flatMap((one) => (one.status === 'fulfilled' ? one.value : []));
+    if (partitions.every(({ end }, at) => end === (partitions[at + 1]?.start ?? HASH_SPACE_SIZE)))
+      return partitions;
+    throw notYet('a partition was split a moment ago');
+  }
+}
+
+function checkStep(step: RestoreStep): void {
+  const { length } = step.restoreId;
+  if (length === 0 || length > RESTORE_ID_LENGTH_MAX)
+    throw new RingfoldError(
+      'INVALID_ARGUMENT',
+      `the id of a restore has 1 to ${RESTORE_ID_LENGTH_MAX} characters`,
+    );
+  const numbers =
+    step.kind === 'begin'
+      ? [step.indexBase, step.versionsUntil]
+      : step.kind === 'rows'
+        ? [step.sourceIndexBase]
+        : [];
+  if (numbers.some((number) => number > RESTORED_NUMBER_MAX))
+    throw new RingfoldError('INVALID_ARGUMENT', 'the indexes and versions of a backup are at most 2^52');
+}
+
+function answerOf(partitions: readonly RestoredPartition[]): RestoreAnswer {
+  return { partitions, model: [], finished: undefined };
+}
+
+function notYet(why: string): RingfoldError {
+  return new RingfoldError('UNAVAILABLE', `${why}; try again`, { retryAfterMs: RETRY_MS });
+}

@@ -1,0 +1,93 @@
+import { encodePeerRequest } from '../../codec/peer-request.js';
+import {
+  decodeRestoreAnswer,
+  decodeRestoreStep,
+  encodeRestoreAnswer,
+  encodeRestoreStep,
+} from '../../codec/restore-step.js';
+import type { PartitionRestoreStep, RestoredPartition } from '../../core/backup-restore.js';
+import type { CallContext } from '../../core/customer-store.js';
+import { type ErrorCode, RingfoldError } from '../../core/errors.js';
+import { RETRY_WHEN_FULL_MS } from '../../engines/raft/replica/proposals.js';
+import type { PeerTransport } from '../../ports/peer-transport.js';
+import type { PartitionDirectory } from '../partition-directory.js';
+
+export interface RestoreRoutingOptions {
+  directory: PartitionDirectory;
+  peers: PeerTransport;
+  /** The node that leads the partition with this hash, as far as is known, unless it is this one. */
+  ownerOf: (hash: number) => string | undefined;
+  /** Gives the call up when that node no longer leads. */
+  watched: <Result>(
+    nodeId: string,
+    hash: number,
+    context: CallContext,
+    ask: (context: CallContext) => Promise<Result>,
+  ) => Promise<Result>;
+}
+
+/** The method of a call between nodes: one partition's share of a restore. */
+export const RESTORE_QUESTION = 'RestorePartition';
+
+/** @limit backup Restored rows waiting to be stored, per node. `ringfold restore` waits, then sends the rows again. */
+const RESTORED_BYTES_MAX = 8 * 1024 * 1024;
+
+/** The leader may do better. Every step can be repeated. */
+const NOT_SERVED_HERE: ReadonlySet<ErrorCode> = new Set(['NOT_OWNER', 'STORAGE_DAMAGED', 'STORAGE_FULL']);
+
+/** Brings a step of a restore to the leader of its partition, in one hop. */
+export class RestoreRouting {
+  private readonly options: RestoreRoutingOptions;
+  private waitingBytes = 0;
+
+  constructor(options: RestoreRoutingOptions) {
+    this.options = options;
+  }
+
+  async atLeader(step: PartitionRestoreStep, context: CallContext): Promise<RestoredPartition> {
+    const { ownerOf, watched, peers } = this.options;
+    try {
+      return await this.here(step, context);
+    } catch (thrown) {
+      const nodeId = NOT_SERVED_HERE.has(RingfoldError.from(thrown).code) ? ownerOf(step.hash) : undefined;
+      if (nodeId === undefined) throw thrown;
+      // Rights were checked here, and the caller may have no account by the time that the partition opens.
+      const call = { method: RESTORE_QUESTION, request: encodeRestoreStep(step), principal: '' };
+      const request = encodePeerRequest({ kind: 'customer_call', ...call });
+      const answer = await watched(nodeId, step.hash, context, ({ deadlineMs, signal }) =>
+        peers.call({ nodeId }, request, { deadlineMs, signal }),
+      );
+      return decodeRestoreAnswer(answer).partitions[0]!;
+    }
+  }
+
+  /** Answers another node's call. */
+  async serve(request: Uint8Array, context: CallContext): Promise<Uint8Array> {
+    const step = decodeRestoreStep(request);
+    if (!('hash' in step)) throw new RingfoldError('INVALID_ARGUMENT', 'the step names no partition');
+    return encodeRestoreAnswer({
+      partitions: [await this.here(step, context)],
+      model: [],
+      finished: undefined,
+    });
+  }
+
+  private async here(step: PartitionRestoreStep, context: CallContext): Promise<RestoredPartition> {
+    const { directory } = this.options;
+    if (directory.map.isEmpty)
+      throw new RingfoldError('UNAVAILABLE', 'the node does not belong to a cluster yet; it is joining');
+    const partition = directory.partition(directory.map.numberOf(step.hash));
+    const sizeBytes =
+      step.kind === 'rows' ? step.rows.length : step.kind === 'keepers' ? step.content.length : 0;
+    if (sizeBytes > 0 && this.waitingBytes + sizeBytes > RESTORED_BYTES_MAX) {
+      const message = `rows with ${this.waitingBytes} bytes are waiting to be restored; try again`;
+      throw new RingfoldError('RESOURCE_EXHAUSTED', message, { retryAfterMs: RETRY_WHEN_FULL_MS });
+    }
+    this.waitingBytes += sizeBytes;
+    try {
+      return await partition.restoreBackup(step, context);
+    } finally {
+      this.waitingBytes -= sizeBytes;
+    }
+  }
+}

@@ -1,0 +1,80 @@
+import { EXIT, type ExitCode, exitCodeOf } from '../../../cli/exit-codes.js';
+import type { Session } from '../../../cli/session.js';
+import { momentText } from '../../../lib/moment.js';
+import { counted } from '../../../lib/printable.js';
+import { keepsOldVersions } from '../files.js';
+import type { Erased } from './rewrite-backup.js';
+import { noRepository, type ScrubReport, scrubRepository } from './scrub-repository.js';
+
+export interface ScrubRequest {
+  session: Session;
+  location: string;
+  /** The age from which a removal is erased. */
+  ageMs: number;
+  /** Nothing is printed when there was nothing to do. */
+  isRegular?: boolean;
+}
+
+/** Scrubs a repository, and prints what was erased, what is not due yet, and what may still hold removed customers. */
+export async function scrubAndReport({
+  session,
+  location,
+  ageMs,
+  isRegular = false,
+}: ScrubRequest): Promise<ExitCode> {
+  const { out, notes, settings, stopped: signal } = session;
+  const rewritten: ({ directory: string } & Erased)[] = [];
+  const report = await scrubRepository({
+    ...{ location, removedUntilMs: Date.now() - ageMs, signal },
+    onWarning: (message) => notes.line(message),
+    onRewritten: async (directory, erased) => {
+      rewritten.push({ directory, ...erased });
+      if (!settings.json) await out.line(`${directory}: ${erasedText(erased)}`);
+    },
+  });
+  const { backups, deleted, notDue, failures } = report;
+  if (isRegular && rewritten.length + deleted.length + failures.length === 0) return EXIT.ok;
+  if (backups + deleted.length + failures.length === 0) throw noRepository(location);
+  for (const { directory, error } of failures)
+    await notes.line(`${directory} was not scrubbed, and may hold removed customers: ${error.message}`);
+  const keepsVersions = await keepsOldVersions(location);
+  if (keepsVersions !== false) await notes.prose(versionsText(keepsVersions));
+  const nextDueAt = notDue.oldestAtMs === undefined ? null : momentText(notDue.oldestAtMs + ageMs);
+  if (settings.json) {
+    const failed = failures.map(({ directory }) => directory);
+    const rest = { notDue: notDue.customers, nextDueAt, keepsOldVersions: keepsVersions ?? null };
+    await out.line(JSON.stringify({ repository: location, backups, rewritten, deleted, failed, ...rest }));
+  } else for (const line of summaryLines(report, rewritten.length, nextDueAt)) await out.line(line);
+  return failures.length === 0 ? EXIT.ok : exitCodeOf(failures[0]!.error.code);
+}
+
+function erasedText({ customers, events, values }: Erased): string {
+  if (customers === 0) return 'erased what consumers had for removed customers';
+  const whom = counted(customers, 'removed customer');
+  return events + values === 0
+    ? `marked ${whom}, with no events or values of their own in this backup`
+    : `erased ${counted(events, 'event')} and ${counted(values, 'value')} of ${whom}`;
+}
+
+function summaryLines(
+  { backups, deleted, notDue, failures }: ScrubReport,
+  rewritten: number,
+  nextDueAt: string | null,
+): string[] {
+  const failed = failures.length === 0 ? '' : `, ${failures.length} failed`;
+  const outcome = rewritten + failures.length === 0 ? 'nothing to erase' : `${rewritten} rewritten${failed}`;
+  return [
+    ...deleted.map((directory) => `${directory}: deleted a backup that was never finished`),
+    `${counted(backups, 'backup')} checked: ${outcome}`,
+    ...(nextDueAt === null
+      ? []
+      : [`not due yet: ${counted(notDue.customers, 'removed customer')}, the first at ${nextDueAt}`]),
+  ];
+}
+
+function versionsText(isCertain: true | undefined): string {
+  const fact = isCertain
+    ? 'Warning: the bucket keeps old versions of objects, and these still hold the erased data.'
+    : 'The store does not say whether the bucket keeps old versions of objects, which would still hold the erased data.';
+  return `${fact} Let a lifecycle rule expire noncurrent versions.`;
+}

@@ -1,0 +1,110 @@
+/** Scrubs a backup of format 1. Each backup of a chain can be rewritten by itself. */
+import { encodeHistories } from '../../../client/calls/encoded-histories.js';
+import type { CustomerHistory } from '../../../core/customer-store.js';
+import { hexText } from '../../../lib/bytes.js';
+import type { Backup, BackupPart } from '../manifest.js';
+import type { PartContent } from '../part-writer.js';
+import { readPart } from '../read-part.js';
+import {
+  affectedInHistories,
+  takesEvent,
+  takesFromHistory,
+  takesValue,
+} from '../removals/affected-customers.js';
+import {
+  countOf,
+  HashLookup,
+  historyOf,
+  type RemovedCustomer,
+  type RemovedCustomers,
+} from '../removals/removal.js';
+import { appendsOf } from '../removals/removed-appends.js';
+import type { Scratch } from '../removals/scratch.js';
+import { historiesIn } from '../removals/tombstones.js';
+import type { BackupChanges, PartChange } from './rewrite-backup.js';
+
+export async function historyChanges(
+  backup: Backup,
+  due: RemovedCustomers,
+  scratch: Scratch,
+  signal: AbortSignal,
+): Promise<BackupChanges> {
+  const lookup = new HashLookup(due);
+  const parts = new Map<BackupPart, PartChange>();
+  let customers = 0;
+  for (const part of backup.manifest.parts) {
+    if ((await lookup.firstFrom(part.start)) >= part.end) continue;
+    const affected = await scratch.keep(
+      affectedInHistories(historiesIn(backup, part, signal), lookup, isAffected),
+    );
+    if (affected.isEmpty) continue;
+    customers += await countOf(affected);
+    parts.set(part, { contents: () => contentsWithout(backup, part, affected) });
+  }
+  return { customers, parts };
+}
+
+/** An earlier removal names the customer if something was left then. */
+function isAffected(customer: RemovedCustomer, history: CustomerHistory): boolean {
+  return takesFromHistory(customer, history) || (isOnlyRemoval(history) && history.customerId !== '');
+}
+
+function isOnlyRemoval({ events, values = [], earlierStates = [] }: CustomerHistory): boolean {
+  return events.length + values.length + earlierStates.length === 0;
+}
+
+async function* contentsWithout(
+  backup: Backup,
+  part: BackupPart,
+  affected: RemovedCustomers,
+): AsyncGenerator<PartContent> {
+  const lookup = new HashLookup(affected);
+  let lastHash = -1;
+  for await (const histories of readPart(backup, part)) {
+    const left: CustomerHistory[] = [];
+    for (const history of histories) {
+      const removed = await lookup.at(history.customerHash);
+      // Removals come before all else of their hash.
+      if (history.customerHash !== lastHash) left.push(...removed.map(historyOf));
+      lastHash = history.customerHash;
+      const customer = removed.find(({ digest }) => digest === hexText(history.customerDigest));
+      left.push(...(customer === undefined ? [history] : historiesWithout(history, customer)));
+    }
+    if (left.length === 0) continue;
+    const sum = (count: (history: CustomerHistory) => number) =>
+      left.reduce((all, one) => all + count(one), 0);
+    yield {
+      ...{
+        bytes: encodeHistories(left),
+        firstHash: left[0]!.customerHash,
+        lastHash: left.at(-1)!.customerHash,
+      },
+      events: sum(({ events }) => events.length),
+      values: sum(({ values = [] }) => values.length),
+      removals: sum(({ removals }) => removals.length),
+    };
+  }
+}
+
+function historiesWithout(history: CustomerHistory, customer: RemovedCustomer): CustomerHistory[] {
+  if (isOnlyRemoval(history)) return [{ ...history, customerId: '' }];
+  const isTaken = (one: { aggregateType: string; revision: number }) =>
+    takesEvent(customer, one.aggregateType, one.revision);
+  const left: CustomerHistory = {
+    ...history,
+    events: history.events.filter((event) => !isTaken(event)),
+    values: history.values?.filter(({ version }) => !takesValue(customer, version)),
+    earlierStates: history.earlierStates?.filter((state) => !isTaken(state)),
+  };
+  const { customerHash, customerDigest } = history;
+  const removedAppends = appendsOf(history.events.filter(isTaken));
+  const appendIds = {
+    customerId: '',
+    customerHash,
+    customerDigest,
+    removals: [],
+    removedAppends,
+    events: [],
+  };
+  return [...(isOnlyRemoval(left) ? [] : [left]), ...(removedAppends.length === 0 ? [] : [appendIds])];
+}

@@ -1,0 +1,119 @@
+import { startProgress } from '../../cli/output/progress.js';
+import type { ProgramParts } from '../../cli/program-parts.js';
+import type { Session } from '../../cli/session.js';
+import type { AdminClient } from '../../client/admin-types.js';
+import type { CallOptions } from '../../client/types.js';
+import { counted } from '../../lib/printable.js';
+import {
+  addKeepersRecord,
+  differingKeepers,
+  type KeepersDigest,
+} from '../../partition/backup/keepers-digest.js';
+import { type Digests, sumDigests } from '../../partition/backup/row-digest.js';
+import { ByteRate } from './byte-rate.js';
+import { ClusterMoment } from './cluster-moment.js';
+import { loadRows } from './load-rows.js';
+import { type Backup, ROW_FORMAT } from './manifest.js';
+import { pause } from './pause.js';
+import { readKeepers } from './read-part.js';
+import { damaged } from './records.js';
+import { restoreHistories } from './restore-histories.js';
+import { KeepersRestore } from './restore-keepers.js';
+import { RestoreProgress } from './restore-progress.js';
+import { type ScratchNode, withScratchNode } from './scratch-node.js';
+import { checkDigests } from './verify-backup.js';
+
+const SPLIT_POLL_MS = 20;
+
+/**
+ * Restores a chain into a scratch node, and compares what the node has stored with the digests of the backup. The node has
+ * the backup's ranges, so it needs no model to merge totals. It is never opened, so no timer, expiry or consumer changes it.
+ *
+ * @throws STORAGE_DAMAGED
+ */
+export async function verifyRestore(
+  session: Session,
+  parts: ProgramParts,
+  chain: readonly Backup[],
+): Promise<void> {
+  const { callOptions, stopped } = session;
+  const newest = chain.at(-1)!;
+  const { id, format, foundedPartitionCount = 1 } = newest.manifest;
+  const progress = startProgress(session, 'restore', 100);
+  const onProgress = (share: number, events: number) =>
+    progress.update(100 * share, counted(events, 'event'));
+  try {
+    await withScratchNode(parts, foundedPartitionCount, async (node) => {
+      if (format !== ROW_FORMAT) return await restoreFormat1(node, chain, callOptions, onProgress);
+      for (const { start } of newest.manifest.parts) await splitAt(node.admin, start, stopped);
+      const keepers = await KeepersRestore.prepare({ chain });
+      await loadRows({
+        client: node.client,
+        chain,
+        restoreId: id.replaceAll('-', ''),
+        keepers,
+        callOptions,
+        onProgress,
+      });
+      await compare(node.admin, newest, callOptions);
+    });
+  } finally {
+    progress.stop();
+  }
+}
+
+async function restoreFormat1(
+  { client, directory }: ScratchNode,
+  chain: readonly Backup[],
+  callOptions: CallOptions,
+  onProgress: (share: number, events: number) => void,
+): Promise<void> {
+  await restoreHistories({
+    ...{ client, chain, callOptions, onProgress, removals: undefined, untilMs: undefined },
+    progress: new RestoreProgress(directory, 'scratch', { untilMs: null, removalsDigest: null }),
+    rate: new ByteRate(Number.POSITIVE_INFINITY),
+    onResume: async () => undefined,
+    onNoProgressFile: async () => undefined,
+  });
+}
+
+/** Resolves when a partition begins at the hash. */
+async function splitAt(admin: AdminClient, atHash: number, signal: AbortSignal): Promise<void> {
+  for (let isAsked = false; ; isAsked = true) {
+    const { partitions } = await admin.listPartitions({ signal });
+    const { partition, start } = partitions.find((one) => one.start <= atHash && atHash < one.end)!;
+    if (start === atHash) return;
+    if (!isAsked) await admin.splitPartition({ partition, atHash, signal });
+    await pause(SPLIT_POLL_MS, signal, 'stopped while preparing the scratch node');
+  }
+}
+
+async function compare(admin: AdminClient, backup: Backup, callOptions: CallOptions): Promise<void> {
+  const { clusterId } = await admin.listPartitions(callOptions);
+  const moment = await ClusterMoment.open(
+    admin.backups,
+    { clusterId, fromHash: 0, digestsOnly: true },
+    callOptions,
+  );
+  try {
+    const digests: Digests[] = [];
+    for (const part of backup.manifest.parts) {
+      const [backedUp, restored]: [KeepersDigest, KeepersDigest] = [new Map(), new Map()];
+      const stored = moment.description.parts.find(({ start }) => start === part.start)!;
+      const summary = await moment.read(stored, undefined, async (item) => {
+        if (item.kind === 'keepers') addKeepersRecord(restored, item.record);
+      });
+      digests.push(summary.digests);
+      const reading = async () => {
+        for await (const record of readKeepers(backup, part)) addKeepersRecord(backedUp, record);
+      };
+      await moment.keepDuring(reading());
+      const lost = differingKeepers(backedUp, restored);
+      if (lost.length > 0)
+        throw damaged(backup.directory, `does not bring back all rows of ${lost.join(', ')}`);
+    }
+    checkDigests(backup, sumDigests(digests), ' once it is restored');
+  } finally {
+    await moment.close();
+  }
+}

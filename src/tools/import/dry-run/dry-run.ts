@@ -1,0 +1,61 @@
+import type { Session } from '../../../cli/session.js';
+import type { CallOptions, Client } from '../../../client/types.js';
+import { type ErrorCode, RingfoldError } from '../../../core/errors.js';
+import type { ImportStore } from '../import-store.js';
+import { DryRunStore } from './dry-run-store.js';
+import { EMPTY_STORE } from './empty-store.js';
+
+/** How long a dry run waits for a node, unless `--deadline` is given. */
+const NODE_DEADLINE_MS = 3000;
+const NO_NODE_CODES: readonly ErrorCode[] = ['UNAVAILABLE', 'DEADLINE_EXCEEDED', 'UNAUTHENTICATED'];
+
+/** Gives an import a store that writes nothing. */
+export class DryRun {
+  /** Why no node is asked. The file is then judged as if the store were empty. */
+  #withoutNode: RingfoldError | undefined;
+  #store: DryRunStore | undefined;
+
+  /** As `session.withClient`, but works without a client if no node answers. */
+  async withClient<Result>(session: Session, work: (client?: Client) => Promise<Result>): Promise<Result> {
+    let hasBegun = false;
+    try {
+      return await session.withClient(async (client) => {
+        await probe(client, { deadlineMs: NODE_DEADLINE_MS, ...session.callOptions });
+        hasBegun = true;
+        return await work(client);
+      });
+    } catch (thrown) {
+      const error = RingfoldError.from(thrown);
+      if (hasBegun || !NO_NODE_CODES.includes(error.code)) throw thrown;
+      this.#withoutNode = error;
+      return await work();
+    }
+  }
+
+  storeFor(client: Client | undefined, callOptions: CallOptions): ImportStore {
+    this.#store = new DryRunStore(client ?? EMPTY_STORE, callOptions);
+    return this.#store;
+  }
+
+  get warnings(): string[] {
+    const reason =
+      this.#withoutNode?.code === 'UNAUTHENTICATED' ? 'the node needs a valid token' : 'no node answered';
+    const warnings = [
+      this.#withoutNode !== undefined &&
+        `The file was not compared with a store, because ${reason}. The result holds for an empty store with the built-in model.`,
+      this.#store?.hasForgotten === true &&
+        'The file is too large to compare all of its lines with each other. Lines that repeat much earlier ones were counted as new.',
+    ];
+    return warnings.filter((warning) => warning !== false);
+  }
+}
+
+/** @throws why there is no node to ask. An account that may not read can still ask about appends. */
+async function probe(client: Client, options: CallOptions): Promise<void> {
+  try {
+    const [lookup] = await client.getMany(['dry-run'], options);
+    if (lookup?.status === 'failed') throw lookup.error;
+  } catch (thrown) {
+    if (NO_NODE_CODES.includes(RingfoldError.from(thrown).code)) throw thrown;
+  }
+}

@@ -1,0 +1,162 @@
+import { resolve } from 'node:path';
+import { EXIT, type ExitCode } from '../../cli/exit-codes.js';
+import type { Session } from '../../cli/session.js';
+import type { Client } from '../../client/types.js';
+import { RingfoldError } from '../../core/errors.js';
+import { printable } from '../../lib/printable.js';
+import { openInput } from '../input/input-source.js';
+import { AppendSender } from './append-sender.js';
+import { AppendWriter } from './append-writer.js';
+import { BATCH_DEADLINE_MS } from './batch-deadline.js';
+import type { ImportFormat, MappingOptions, OnChange, OnOverlap, OnRemoved } from './choices.js';
+import { FileNotes } from './file-notes.js';
+import { ImportAudience } from './import-audience.js';
+import { failureError, foreseenStopError, stopError } from './import-errors.js';
+import { showImportProgress } from './import-progress.js';
+import { summaryJson, summaryText, writeReports } from './import-summary.js';
+import { ImportTally } from './import-tally.js';
+import { warningsOf } from './import-warnings.js';
+import { EvidenceFinder } from './people/evidence.js';
+import { JoiningTarget } from './people/joining-target.js';
+import { reconciliationJson, reconciliationLines } from './reconciliation/reconciliation.js';
+import { RefusedFile, refusedPathFor } from './refused-file.js';
+import { type ImportParts, runImport } from './run-import.js';
+import { LeftOutOrders } from './sales/left-out-orders.js';
+import { TimeOrder } from './time-order.js';
+
+/** As the command line gives them. */
+export interface ImportCommandOptions extends MappingOptions {
+  format?: ImportFormat;
+  encoding?: string;
+  sheet?: string;
+  source: string;
+  dryRun?: boolean;
+  refused?: string;
+  onChange: OnChange;
+  onRemoved?: OnRemoved;
+  onOverlap?: OnOverlap;
+}
+
+type Target = Pick<ImportParts, 'target' | 'leftOutOrders'>;
+
+/** What `ringfold import` does. */
+export async function importFile(
+  session: Session,
+  options: ImportCommandOptions,
+  file: string,
+): Promise<ExitCode> {
+  const source = await openInput(file, session.terminal.stdin, session.stopped);
+  const notes = new FileNotes();
+  const refused = refusedFile(options, file, notes);
+  const keepGoing = options.keepGoing === true || options.refused !== undefined;
+  const tally = new ImportTally(keepGoing || options.dryRun === true, refused);
+  const times = new TimeOrder(Date.now());
+  const fileOptions = {
+    ...options,
+    input: source.input,
+    fileName: source.name,
+    stopped: session.stopped,
+    keepGoing: keepGoing || options.dryRun === true,
+  };
+  const run = (target: Target) => runImport(fileOptions, { ...target, tally, notes, times });
+  const preview = options.dryRun === true ? await openPreview(tally) : undefined;
+  const stopProgress = showImportProgress(session, source, notes, tally);
+  const audience = new ImportAudience((text) => session.notes.prose(printable(text)));
+  let failure: unknown;
+  try {
+    const work = async (client: Client | undefined) =>
+      run(await targetOf(client, session, options, tally, audience, preview));
+    const outcome = await (preview?.dryRun.withClient(session, work) ?? session.withClient(work));
+    failure = outcome.failure;
+  } finally {
+    stopProgress();
+  }
+  const refusedFailure = await refused?.end().then(() => undefined, RingfoldError.from);
+  const isWhole = failure === undefined && tally.stoppedAt === undefined;
+  const remarks = [...notes.remarks.all, ...tally.remarks.all];
+  const reconciliation = { notes, account: isWhole ? tally.account : undefined, remarks };
+  const warnings = warningsOf({
+    reconciliation,
+    tally,
+    notes,
+    times,
+    refused,
+    refusedFailure,
+    isRemovalExpected: options.onRemoved !== undefined,
+  });
+  warnings.push(...audience.warnings, ...(preview?.dryRun.warnings ?? []));
+  // As a whole: there is nothing to sum up.
+  const isRefused = failure !== undefined && tally.lines === 0 && !session.stopped.aborted;
+  if (session.settings.json) {
+    const summary = { ...summaryJson(source.name, tally, warnings), ...preview?.json() };
+    await session.out.line(
+      JSON.stringify({
+        ...summary,
+        ...(audience.consumers.length > 0 && { consumers: audience.consumers }),
+        reconciliation: reconciliationJson(reconciliation),
+      }),
+    );
+  } else if (!isRefused) {
+    const summary = preview?.lines() ?? [summaryText(tally, 'line', session.colours)];
+    for (const line of [...summary, ...reconciliationLines(reconciliation)]) await session.out.line(line);
+  }
+  await writeReports(session, source.name, tally);
+  if (!session.settings.json) for (const warning of warnings) await session.notes.prose(printable(warning));
+  if (failure !== undefined) throw failureError(failure, source.name, tally, session.stopped);
+  if (tally.stoppedAt !== undefined) throw stopError(tally.stoppedAt, source.name, tally);
+  if (!keepGoing && tally.firstFailure !== undefined)
+    throw foreseenStopError(tally.firstFailure, source.name);
+  const isIncomplete = tally.failed > 0 || (tally.removedEvents > 0 && options.onRemoved === undefined);
+  return isIncomplete ? EXIT.failed : EXIT.ok;
+}
+
+/** Loaded only when it is asked for. */
+async function openPreview(tally: ImportTally) {
+  const [{ DryRun }, { ImportPreview }, { previewJson, previewLines }] = await Promise.all([
+    import('./dry-run/dry-run.js'),
+    import('./import-preview.js'),
+    import('./preview-summary.js'),
+  ]);
+  const events = new ImportPreview();
+  return {
+    dryRun: new DryRun(),
+    events,
+    json: () => previewJson(events),
+    lines: () => previewLines(events, tally),
+  };
+}
+
+/** Where bad lines go: beside the file, unless the user names another place. */
+function refusedFile(options: ImportCommandOptions, file: string, notes: FileNotes): RefusedFile | undefined {
+  if (options.dryRun === true) return undefined;
+  const beside = options.keepGoing === true && file !== '-' ? refusedPathFor(file) : undefined;
+  const path = options.refused ?? beside;
+  if (path !== undefined && resolve(path) === resolve(file)) {
+    const message = `${path}: refused lines cannot go into the file that is imported; name another one with --refused`;
+    throw new RingfoldError('INVALID_ARGUMENT', message);
+  }
+  return path === undefined ? undefined : new RefusedFile(path, notes);
+}
+
+async function targetOf(
+  /** Undefined in a dry run that reaches no node. */
+  client: Client | undefined,
+  session: Session,
+  { onChange, onRemoved, onOverlap }: ImportCommandOptions,
+  tally: ImportTally,
+  audience: ImportAudience,
+  preview: Awaited<ReturnType<typeof openPreview>> | undefined,
+): Promise<Target> {
+  const callOptions = { deadlineMs: BATCH_DEADLINE_MS, ...session.callOptions };
+  const store = preview?.dryRun.storeFor(client, callOptions) ?? client!;
+  const announced = client ? audience.around(store, client, callOptions) : store;
+  const writer = new AppendWriter(announced, callOptions, { onChange, onRemoved, onOverlap }, tally);
+  const sender = new AppendSender(writer, tally, (append) => preview?.events.add(append));
+  const target = new JoiningTarget(
+    sender,
+    tally,
+    client ? new EvidenceFinder(client, callOptions, writer.streams) : undefined,
+    onRemoved,
+  );
+  return { target, leftOutOrders: new LeftOutOrders(store, callOptions, writer.streams, tally.remarks) };
+}

@@ -1,0 +1,79 @@
+import type { Colors } from 'picocolors/types.js';
+import type { Session } from '../../cli/session.js';
+import { counted, printable } from '../../lib/printable.js';
+import type { ImportTally } from './import-tally.js';
+
+/** Beside the progress bar. */
+export function progressNote(tally: ImportTally): string {
+  const events = counted(tally.doneEvents, 'event');
+  const failed = tally.failed > 0 ? `  ${tally.failed} failed` : '';
+  return `${events}  ${rate(tally)}${failed}`;
+}
+
+/** @param unit what was counted as lines */
+export function summaryText(tally: ImportTally, unit: string, colours: Colors): string {
+  const { lines, events, repeatedEvents, correctedEvents, changedEvents, removedEvents, failed, seconds } =
+    tally;
+  const parts = [
+    counted(lines, unit),
+    colours.green(`${counted(events, 'event')} imported`),
+    repeatedEvents > 0 && `${counted(repeatedEvents, 'event')} already stored`,
+    tally.repeatsInFile > 0 && `${counted(tally.repeatsInFile, 'repeat')} in the file`,
+    tally.skippedEvents > 0 && `${counted(tally.skippedEvents, 'event')} skipped`,
+    tally.filteredEvents > 0 && `${counted(tally.filteredEvents, 'event')} filtered out`,
+    correctedEvents > 0 && `${counted(correctedEvents, 'event')} corrected`,
+    changedEvents > 0 && `${counted(changedEvents, 'event')} changed, but kept as stored`,
+    removedEvents > 0 && colours.red(`${counted(removedEvents, 'event')} of removed customers skipped`),
+    failed > 0 && colours.red(counted(failed, `bad ${unit}`)),
+    colours.dim(`${seconds.toFixed(1)} s, ${rate(tally)}`),
+  ];
+  return parts.filter(Boolean).join(', ');
+}
+
+export function summaryJson(fileName: string, tally: ImportTally, warnings: readonly string[] = []): object {
+  const { lines, events, repeatedEvents, failed, seconds, eventsPerSecond, stoppedAt } = tally;
+  const { correctedEvents, changedEvents, removedEvents, filteredEvents } = tally;
+  return {
+    file: fileName,
+    lines,
+    events,
+    repeatedEvents,
+    ...(tally.repeatsInFile > 0 && { repeatsInFile: tally.repeatsInFile }),
+    ...(tally.skippedEvents > 0 && { skippedEvents: tally.skippedEvents }),
+    ...(filteredEvents > 0 && { filteredEvents }),
+    ...(correctedEvents > 0 && { correctedEvents }),
+    ...(changedEvents > 0 && { changedEvents }),
+    ...(removedEvents > 0 && { removedEvents }),
+    failed,
+    seconds: Number(seconds.toFixed(3)),
+    eventsPerSecond: Math.round(eventsPerSecond),
+    ...(warnings.length > 0 && { warnings }),
+    ...(stoppedAt && { stoppedAtLine: stoppedAt.lineNumber }),
+  };
+}
+
+/** The lines that an import skipped: why, and how they begin. */
+export async function writeReports(session: Session, fileName: string, tally: ImportTally): Promise<void> {
+  const { reports, failed } = tally;
+  const { notes, settings } = session;
+  for (const { lineNumber, error, text } of reports) {
+    const { code, message } = error;
+    if (settings.json)
+      await notes.line(
+        JSON.stringify({ badLine: { file: fileName, line: lineNumber, code, message, text } }),
+      );
+    else
+      await notes.prose(
+        `${fileName} line ${lineNumber}: ${printable(message)} (${code})\n  ${printable(text)}`,
+      );
+  }
+  // A line has one report for each of its refused events.
+  const more = failed - new Set(reports.map(({ lineNumber }) => lineNumber)).size;
+  if (reports.length > 0 && more > 0 && !settings.json) {
+    await notes.line(`… and ${counted(more, 'more bad line')}`);
+  }
+}
+
+function rate(tally: ImportTally): string {
+  return `${counted(Math.round(tally.eventsPerSecond), 'event')}/s`;
+}

@@ -1,0 +1,45 @@
+import type { InputStream } from '../../cli/terminal.js';
+import { RingfoldError } from '../../core/errors.js';
+import { LIMITS } from '../../core/limits.js';
+import { InexactJsonError, parseExactJson } from '../../lib/exact-json.js';
+import { shorten } from '../../lib/shorten.js';
+import { readAll } from './stdin.js';
+import { readTextFile } from './text-file.js';
+
+/**
+ * Refuses what Node.js has put in the place of bytes that are not UTF-8: Jörg and Järg, typed in Latin-1, would be one.
+ * @throws INVALID_ARGUMENT
+ */
+export function checkArgumentText(argument: string, name: string): void {
+  if (!argument.includes('\ufffd')) return;
+  const message = `${name} is not UTF-8: ${shorten(argument, 60)}\nSet the terminal to UTF-8, or use a file`;
+  throw new RingfoldError('INVALID_ARGUMENT', message);
+}
+
+/**
+ * JSON from the command line: the text itself, `@file`, or `-` for the standard input.
+ * @param name of the argument, for errors
+ * @throws INVALID_ARGUMENT, REQUEST_TOO_LARGE, INVALID_EVENT for what would be lost, as a digit of a long number
+ */
+export async function readJsonArgument(argument: string, name: string, stdin: InputStream): Promise<unknown> {
+  if (argument === '-') return parseJson(await readAll(stdin, LIMITS.requestBytesMax), `${name} from stdin`);
+  if (argument.startsWith('@')) {
+    const path = argument.slice(1);
+    return parseJson(await readTextFile(path, LIMITS.requestBytesMax), `${name} in ${path}`);
+  }
+  checkArgumentText(argument, name);
+  return parseJson(argument, name);
+}
+
+function parseJson(text: string, what: string): unknown {
+  try {
+    return parseExactJson(text);
+  } catch (error) {
+    if (error instanceof InexactJsonError) {
+      throw new RingfoldError('INVALID_EVENT', `${what}: ${error.message}`, { cause: error });
+    }
+    const seen = shorten(text.trim(), 60);
+    const message = `${what} is not JSON: ${seen === '' ? 'it is empty' : seen}\nIn a shell, quote it: '{"key":"value"}'`;
+    throw new RingfoldError('INVALID_ARGUMENT', message, { cause: error });
+  }
+}

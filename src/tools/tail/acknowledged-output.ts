@@ -1,0 +1,125 @@
+import type { Readable } from 'node:stream';
+import type { Session } from '../../cli/session.js';
+import { RingfoldError } from '../../core/errors.js';
+import { counted } from '../../lib/printable.js';
+import { shorten } from '../../lib/shorten.js';
+import { WakeUp } from '../../lib/wake-up.js';
+import { LineReader } from '../input/line-reader.js';
+import type { Delivery, Told } from './delivery.js';
+
+/** @limit command Unacknowledged lines of `tail --ack`. `tail` waits for acknowledgements. */
+const UNACKNOWLEDGED_MAX = 10_000;
+/** @limit command Size of an acknowledgement for `tail --ack`. The command fails. */
+const LINE_BYTES_MAX = 1024;
+/** A consumer that goes on for so long is told of; one that is being stopped gets no more time than that. */
+const PATIENCE_MS = 5000;
+
+/** Prints lines, and reads from stdin how many of them are done. */
+export class AcknowledgedOutput implements Delivery {
+  handedOver = 0;
+  readonly #session: Session;
+  readonly #lineOf: (item: Told) => string;
+  readonly #onEnd: () => void;
+  readonly #news = new WakeUp();
+  #done = 0;
+  #hasEnded = false;
+  #failure: RingfoldError | undefined;
+
+  /** @param onEnd nothing more will be acknowledged: `settle` says why */
+  constructor(session: Session, lineOf: (item: Told) => string, onEnd: () => void) {
+    this.#session = session;
+    this.#lineOf = lineOf;
+    this.#onEnd = onEnd;
+    session.stopped.addEventListener('abort', () => this.#news.ring());
+    void this.#listen();
+  }
+
+  async hand(item: Told): Promise<void> {
+    await this.#until(() => this.handedOver - this.#done < UNACKNOWLEDGED_MAX);
+    if (this.#hasEnded || this.#session.stopped.aborted)
+      throw new RingfoldError('CANCELLED', 'stopped while waiting for acknowledgements');
+    this.handedOver++;
+    await this.#session.out.line(this.#lineOf(item));
+  }
+
+  async done(): Promise<number> {
+    return this.#done;
+  }
+
+  async settle(): Promise<void> {
+    const { terminal, stopped, notes } = this.#session;
+    await this.#until(() => this.#done === this.handedOver);
+    if (stopped.aborted) await this.#lastWord();
+    // Otherwise the process would wait for the other end to close it.
+    (terminal.stdin as Readable).destroy();
+    if (this.#failure !== undefined) throw this.#failure;
+    const left = this.handedOver - this.#done;
+    if (left > 0) await notes.prose(`not acknowledged: ${counted(left, 'line')}; the next run begins there`);
+  }
+
+  /** Whoever is stopped together with this command, or has just ended, may have been done with more. */
+  async #lastWord(): Promise<void> {
+    const timer = setTimeout(() => this.#end(), PATIENCE_MS);
+    while (this.#done < this.handedOver && !this.#hasEnded) {
+      this.#news.reset();
+      await this.#news.rung();
+    }
+    clearTimeout(timer);
+  }
+
+  /** Resolves as well when there is nothing left to wait for. */
+  async #until(isReached: () => boolean): Promise<void> {
+    const { stopped, notes } = this.#session;
+    const timer = setTimeout(() => {
+      const open = counted(this.handedOver - this.#done, 'line');
+      void notes.prose(`waiting for the acknowledgement of ${open}`);
+    }, PATIENCE_MS);
+    while (!isReached() && !this.#hasEnded && !stopped.aborted) {
+      this.#news.reset();
+      await this.#news.rung();
+    }
+    clearTimeout(timer);
+  }
+
+  async #listen(): Promise<void> {
+    const input = this.#session.terminal.stdin as AsyncIterable<Uint8Array>;
+    try {
+      for await (const lines of new LineReader(input, LINE_BYTES_MAX)) {
+        for (const { text } of lines) this.#note(text);
+        this.#news.ring();
+      }
+    } catch (thrown) {
+      // Closing the input ends the reading with an error as well.
+      if (thrown instanceof RingfoldError) this.#failure = thrown;
+    }
+    this.#end();
+  }
+
+  /** @throws INVALID_ARGUMENT: something else than acknowledgements would be taken for them */
+  #note(text: string): void {
+    const count = Number(text);
+    if (!/^\d{1,15}$/.test(text)) {
+      const shown = JSON.stringify(shorten(text, 60));
+      throw invalid(
+        `${shown} is no acknowledgement; write the number of lines that are done so far, and nothing else`,
+      );
+    }
+    if (count > this.handedOver) {
+      throw invalid(
+        `${counted(count, 'line')} acknowledged, but only ${counted(this.handedOver, 'line')} printed`,
+      );
+    }
+    this.#done = Math.max(this.#done, count);
+  }
+
+  #end(): void {
+    if (this.#hasEnded) return;
+    this.#hasEnded = true;
+    this.#news.ring();
+    this.#onEnd();
+  }
+}
+
+function invalid(message: string): RingfoldError {
+  return new RingfoldError('INVALID_ARGUMENT', message);
+}

@@ -1,0 +1,40 @@
+import { eventJson } from '../../cli/output/event-json.js';
+import type { Session } from '../../cli/session.js';
+import type { ConsumeOptions } from '../../client/consume-types.js';
+import { RingfoldError } from '../../core/errors.js';
+import { printable } from '../../lib/printable.js';
+import { runCommand } from './run-command.js';
+import { eventName } from './told-line.js';
+
+/** Runs a command for each event of a consumer, until it is interrupted. @throws CANCELLED then, or the cluster's refusal */
+export function consumeByCommand(
+  session: Session,
+  name: string,
+  command: string,
+  options: ConsumeOptions,
+): Promise<never> {
+  const { stopped, notes, callOptions } = session;
+  const onError: ConsumeOptions['onError'] = ({ message }, subject) => {
+    const where = 'revision' in subject ? eventName(subject) : subject.customerId;
+    // The cluster keeps the message too, should stderr be gone.
+    notes.prose(printable(`${where}: ${message}`)).catch(() => undefined);
+  };
+  return session.withClient(async (client) => {
+    // A consumer waits for its cluster without end, which would hide a wrong address.
+    await client.consumers.list(callOptions);
+    const consumer = client.consume(
+      name,
+      { ...options, onError, signal: stopped },
+      async (event, { id, attempt, signal }) => {
+        const environment = { EVENT_ID: id, EVENT_ATTEMPT: String(attempt) };
+        const problem = await runCommand(command, [JSON.stringify(eventJson(event))], {
+          environment,
+          signal,
+        });
+        if (problem !== undefined) throw new Error(`the command ${problem}`);
+      },
+    );
+    await consumer.closed;
+    throw new RingfoldError('CANCELLED', 'stopped');
+  });
+}

@@ -1,0 +1,108 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import type { Session } from '../../cli/session.js';
+import { counted, printable } from '../../lib/printable.js';
+import { WakeUp } from '../../lib/wake-up.js';
+import type { Delivery, Told } from './delivery.js';
+import { runCommand } from './run-command.js';
+
+const FIRST_PAUSE_MS = 1000;
+/** @limit command Pause before `tail --exec` retries a command. The pause stops doubling. */
+const PAUSE_MS_MAX = 60_000;
+
+export interface CommandRunsOptions {
+  /** For the shell. */
+  command: string;
+  /** Lines that one run gets. */
+  batchMax: number;
+  /** Of one run, before it is given up. */
+  retriesMax: number;
+  lineOf: (item: Told) => string;
+  /** What the messages call an item. */
+  nameOf: (item: Told) => string;
+  /** A run was given up: nothing more is taken. */
+  onFailure: () => void;
+}
+
+/**
+ * Runs a command for each item, or for several that wait together, and gives it their lines on stdin. What a run was
+ * given is done when it ends with exit code 0; until then it is given the same again.
+ */
+export class CommandRuns implements Delivery {
+  handedOver = 0;
+  /** Some run was given up. */
+  hasFailed = false;
+  readonly #session: Session;
+  readonly #options: CommandRunsOptions;
+  readonly #room = new WakeUp();
+  #waiting: Told[] = [];
+  #done = 0;
+  #work: Promise<void> | undefined;
+
+  constructor(session: Session, options: CommandRunsOptions) {
+    this.#session = session;
+    this.#options = options;
+  }
+
+  async hand(item: Told): Promise<void> {
+    this.#waiting.push(item);
+    this.handedOver++;
+    this.#work ??= this.#runAll();
+    while (this.#waiting.length >= this.#options.batchMax && this.#work !== undefined) {
+      this.#room.reset();
+      await this.#room.rung();
+    }
+  }
+
+  async done(): Promise<number> {
+    return this.#done;
+  }
+
+  /** What runs may end, also when this command is being stopped. */
+  async settle(): Promise<void> {
+    const { terminal, notes } = this.#session;
+    if (terminal.interrupted.aborted && this.#work !== undefined)
+      await notes.prose('waiting for the command to end; interrupt again to end it at once');
+    await this.#work;
+  }
+
+  async #runAll(): Promise<void> {
+    while (this.#waiting.length > 0 && !this.#isOver) {
+      const batch = this.#waiting.splice(0, this.#options.batchMax);
+      this.#room.ring();
+      if (await this.#finish(batch)) this.#done += batch.length;
+    }
+    this.#work = undefined;
+    this.#room.ring();
+  }
+
+  get #isOver(): boolean {
+    return this.hasFailed || this.#session.stopped.aborted;
+  }
+
+  /** False when it was given up, or has to stop. */
+  async #finish(batch: readonly Told[]): Promise<boolean> {
+    const { command, lineOf, retriesMax, onFailure } = this.#options;
+    const { stopped, notes } = this.#session;
+    for (let retries = 0; ; retries++) {
+      const problem = await runCommand(command, batch.map(lineOf));
+      if (problem === undefined) return true;
+      if (stopped.aborted) return false;
+      const what = `the command ${problem} at ${this.#nameOf(batch)}`;
+      if (retries >= retriesMax) {
+        await notes.prose(`${what}; given up, and nothing after it was handed over`);
+        this.hasFailed = true;
+        onFailure();
+        return false;
+      }
+      const pauseMs = Math.min(FIRST_PAUSE_MS * 2 ** retries, PAUSE_MS_MAX);
+      await notes.prose(`${what}; next try in ${pauseMs / 1000} s`);
+      await sleep(pauseMs, undefined, { signal: stopped }).catch(() => undefined);
+      if (stopped.aborted) return false;
+    }
+  }
+
+  #nameOf(batch: readonly Told[]): string {
+    const first = printable(this.#options.nameOf(batch[0]!));
+    return batch.length === 1 ? first : `${counted(batch.length, 'event')} from ${first} on`;
+  }
+}
