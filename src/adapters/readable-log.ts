@@ -17,10 +17,10 @@ const INDENT = ' '.repeat('18:02:29 error '.length);
 export function readableLogLine(json: string, columns: number, colours: Colors): string {
   const { level, time, msg, error, ...fields } = JSON.parse(json) as LogRecord;
   const told = msg.split(/[:.,;()]*(?:\s+\(?|$)/);
-  const untold = Object.entries(fields)
+  const unreported = Object.entries(fields)
     .filter(([, value]) => ![value].flat().every((item) => told.includes(textOf(item))))
     .map(([name, value]) => `${name}=${textOf(value)}`);
-  const text = printable(untold.length === 0 ? msg : `${msg} (${untold.join(' ')})`);
+  const text = printable(unreported.length === 0 ? msg : `${msg} (${unreported.join(' ')})`);
   const stack = errorText(error).split('\n').filter(Boolean).map(printable);
   const lines = [...wrapWords(text, columns - INDENT.length), ...stack];
   const at = colours.dim(new Date(time).toTimeString().slice(0, 8));

@@ -15,6 +15,7 @@ import { CustomerValues } from './calls/customer-values.js';
 import { explain } from './calls/explain.js';
 import { getMany } from './calls/get-many.js';
 import { readHistories, restoreHistories } from './calls/histories.js';
+import { KeyedLock } from './calls/keyed-lock.js';
 import { getRequest, readRequest } from './calls/lookup-request.js';
 import { CALL_OPTIONS, prepareCall } from './calls/prepared-call.js';
 import { StreamReading } from './calls/read-events.js';
@@ -23,7 +24,6 @@ import { appendResult, lookup } from './calls/results.js';
 import { ClientSession } from './calls/session.js';
 import { subscribeRequest } from './calls/subscribe-request.js';
 import { GrpcSubscription } from './calls/subscription.js';
-import { Turns } from './calls/turns.js';
 import { UPDATE_RETRIES_DEFAULT, update } from './calls/update.js';
 import { checkArray, checkedArguments, checkOptionNames, invalid, shown } from './check-arguments.js';
 import { ConsumerControl } from './consume/consumer-control.js';
@@ -101,7 +101,7 @@ export class RingfoldClient implements Client {
   readonly values: CustomerValues;
   readonly consumers: ConsumerControl;
   private readonly queries: QueryClient;
-  private readonly turns: Turns;
+  private readonly turns: KeyedLock;
 
   constructor(nodes: ClusterConnections, deadlineMs: number) {
     this.nodes = nodes;
@@ -109,7 +109,7 @@ export class RingfoldClient implements Client {
     this.values = new CustomerValues(nodes, deadlineMs);
     this.queries = new QueryClient(nodes, deadlineMs, (ids, options) => this.getMany(ids, options));
     this.consumers = new ConsumerControl(nodes, deadlineMs);
-    this.turns = new Turns(nodes);
+    this.turns = new KeyedLock(nodes);
   }
 
   get nearCacheStatistics(): NearCacheStatistics | undefined {

@@ -4,7 +4,6 @@ import type { ExpectedRevision, KnownAppend, RemovedAppend } from '../core/custo
 import { RingfoldError } from '../core/errors.js';
 import type {
   AppendEntry,
-  CutEntry,
   EntryBase,
   LogEntry,
   RemoveEntry,
@@ -12,6 +11,7 @@ import type {
   RestoreEntry,
   SplitEntry,
   StreamAppend,
+  TruncationEntry,
   ValueWrite,
 } from '../core/stream/log-entry.js';
 import { ringfold } from './generated/messages.js';
@@ -50,7 +50,7 @@ function contentToMessage(entry: LogEntry): ringfold.internal.ICustomerCommand {
     case 'set':
       return entry.isRedefining ? { redefine: setToMessage(entry) } : { set: setToMessage(entry) };
     case 'cut':
-      return { cut: cutToMessage(entry) };
+      return { cut: truncationToMessage(entry) };
     case 'split':
       return { split: splitToMessage(entry) };
     case 'restoration':
@@ -98,7 +98,8 @@ export function decodeLogEntry(bytes: Uint8Array): LogEntry {
       ...restoreFromMessage(message.restoreAppends),
     };
   }
-  if (message.cut != null) return { space, customerId, stampedAtMs, actor, ...cutFromMessage(message.cut) };
+  if (message.cut != null)
+    return { space, customerId, stampedAtMs, actor, ...truncationFromMessage(message.cut) };
   if (message.split != null) {
     const { child, atHash, ready, leader } = message.split;
     const split = { child: child ?? 0, atHash: atHash ?? 0, ready: ready ?? [], leader: leader ?? 0 };
@@ -243,7 +244,7 @@ function restoreFromMessage(message: ringfold.internal.IRestoreCommand): Restore
 
 type RestoreContent = Omit<RestoreEntry, keyof EntryBase>;
 
-function cutToMessage({ before, ...cut }: CutEntry) {
+function truncationToMessage({ before, ...cut }: TruncationEntry) {
   const { aggregateType, firstRevision, expectedFirstRevision, countedIndex, nextAppendId } = cut;
   const { state, stateVersion, recordedAtMs } = before;
   return {
@@ -253,7 +254,9 @@ function cutToMessage({ before, ...cut }: CutEntry) {
   };
 }
 
-function cutFromMessage(message: ringfold.internal.ICutCommand): Omit<CutEntry, keyof EntryBase> {
+function truncationFromMessage(
+  message: ringfold.internal.ICutCommand,
+): Omit<TruncationEntry, keyof EntryBase> {
   const firstRevision = message.firstRevision ?? 0;
   return {
     kind: 'cut',

@@ -1,5 +1,5 @@
 /** Frames between nodes ↔ bytes: proto/ringfold/internal/replication.proto. */
-import type { GroupMessage, LeaderNews, PeerFrame } from '../core/raft/frame.js';
+import type { GroupMessage, LeaderUpdate, PeerFrame } from '../core/raft/frame.js';
 import type { Entry, Message } from '../core/raft/types.js';
 import { ringfold } from './generated/messages.js';
 import {
@@ -57,7 +57,7 @@ export function decodePeerFrame<Payload>(
       replica: replica ?? 0,
       isQuarantined: isQuarantined ?? false,
     })),
-    leaders: frame.leaders.map(leaderNewsFromWire),
+    leaders: frame.leaders.map(leaderUpdateFromWire),
   };
 }
 
@@ -274,7 +274,7 @@ function readConfirmationFromWire({ round, groups }: ringfold.internal.IReadConf
   };
 }
 
-function leaderNewsFromWire(news: ringfold.internal.ILeaderNews): LeaderNews {
+function leaderUpdateFromWire(news: ringfold.internal.ILeaderNews): LeaderUpdate {
   return {
     group: news.group ?? 0,
     term: news.term ?? 0,

@@ -121,7 +121,7 @@ const explainRequest = coding(
 );
 const explainResponse = coding(v1.ExplainResponse, explain.explanationToWire, explain.explanationFromWire);
 const exportRequest = coding(v1.ExportRequest, history.exportRequestToWire, history.exportRequestFromWire);
-const exportResponse = coding(v1.ExportResponse, history.exportPieceToWire, history.exportPieceFromWire);
+const exportResponse = coding(v1.ExportResponse, history.exportChunkToWire, history.exportChunkFromWire);
 
 const restoreRequest: Coding<readonly CustomerHistory[], CustomerHistory[]> = {
   encode: (customers) =>

@@ -9,22 +9,22 @@ export function setToMessage(entry: SetChanges): ringfold.internal.ISetCommand {
     cursor: entry.cursor,
     derivedAtIndex: entry.derivedAtIndex,
     dropped: entry.dropped as string[],
-    keepers: entry.keepers.map((keeper) => ({
-      id: keeper.id,
-      counter: keeper.counter,
-      customers: keeper.customers.map(({ customerId, keys, areAdded }) => ({
+    keepers: entry.keepers.map((checkpoint) => ({
+      id: checkpoint.id,
+      counter: checkpoint.counter,
+      customers: checkpoint.customers.map(({ customerId, keys, areAdded }) => ({
         customerId,
         keys: keys as Uint8Array[],
         areAdded: areAdded || undefined,
       })),
-      totals: keeper.totals.map(({ key, value, expiresAtMs }) => ({
+      totals: checkpoint.totals.map(({ key, value, expiresAtMs }) => ({
         key,
         value,
         expiresAtMs: expiresAtMs || undefined,
       })),
-      aggregateType: keeper.aggregateType || undefined,
-      isByCustomer: keeper.isByCustomer || undefined,
-      fingerprint: keeper.fingerprint,
+      aggregateType: checkpoint.aggregateType || undefined,
+      isByCustomer: checkpoint.isByCustomer || undefined,
+      fingerprint: checkpoint.fingerprint,
     })),
   };
 }
@@ -35,22 +35,22 @@ export function setFromMessage(message: ringfold.internal.ISetCommand): SetChang
     cursor: message.cursor ?? NO_BYTES,
     derivedAtIndex: message.derivedAtIndex ?? 0,
     dropped: message.dropped ?? [],
-    keepers: (message.keepers ?? []).map((keeper) => ({
-      id: keeper.id ?? '',
-      counter: keeper.counter ?? 0,
-      customers: (keeper.customers ?? []).map(({ customerId, keys, areAdded }) => ({
+    keepers: (message.keepers ?? []).map((checkpoint) => ({
+      id: checkpoint.id ?? '',
+      counter: checkpoint.counter ?? 0,
+      customers: (checkpoint.customers ?? []).map(({ customerId, keys, areAdded }) => ({
         customerId: customerId ?? '',
         keys: keys ?? [],
         areAdded: areAdded ?? false,
       })),
-      totals: (keeper.totals ?? []).map(({ key, value, expiresAtMs }) => ({
+      totals: (checkpoint.totals ?? []).map(({ key, value, expiresAtMs }) => ({
         key: key ?? NO_BYTES,
         value: value ?? undefined,
         expiresAtMs: expiresAtMs ?? 0,
       })),
-      aggregateType: keeper.aggregateType ?? '',
-      isByCustomer: keeper.isByCustomer ?? false,
-      fingerprint: keeper.fingerprint ?? '',
+      aggregateType: checkpoint.aggregateType ?? '',
+      isByCustomer: checkpoint.isByCustomer ?? false,
+      fingerprint: checkpoint.fingerprint ?? '',
     })),
   };
 }

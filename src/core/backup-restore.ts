@@ -25,7 +25,7 @@ interface StepBase {
 
 export type ClusterRestoreStep = StepBase &
   (
-    | { readonly kind: 'check'; readonly cutVersions: readonly CutVersion[] }
+    | { readonly kind: 'check'; readonly cutVersions: readonly TruncationVersion[] }
     | ({ readonly kind: 'begin' } & RestoreBases)
     | { readonly kind: 'finish'; readonly accounts: readonly Account[]; readonly origins: readonly Origin[] }
   );
@@ -50,7 +50,7 @@ export interface RestoreBases {
 }
 
 /** The backup has truncated streams of this aggregate whose states are of this version. */
-export interface CutVersion {
+export interface TruncationVersion {
   readonly aggregateType: string;
   readonly stateVersion: number;
 }

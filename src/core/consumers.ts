@@ -50,10 +50,10 @@ export interface Delivery {
   readonly losses: number;
   /** What the consumer keeps for the stream, as JSON; empty: nothing. */
   readonly state: Uint8Array;
-  readonly subject: DeliverySubject;
+  readonly subject: DeliveryContent;
 }
 
-export type DeliverySubject =
+export type DeliveryContent =
   | { readonly kind: 'event'; readonly event: RecordedEvent }
   | { readonly kind: 'timer'; readonly timer: TimerCall };
 

@@ -323,7 +323,7 @@ export interface ExportRequest {
 }
 
 /** A part of an export, of bounded size. */
-export interface ExportPiece {
+export interface ExportChunk {
   customers: readonly CustomerHistory[];
   /** Opaque. */
   cursor: Uint8Array;
@@ -417,7 +417,7 @@ export interface CustomerStore {
   /** @throws FOLD_FAILED, MODEL_OUTDATED, REVISION_NOT_REACHED, REQUEST_TOO_LARGE when there are too many events */
   explain(request: ExplainRequest, context: CallContext): Promise<Explanation>;
   /** In an order that depends on the customers alone. */
-  export(request: ExportRequest, context: CallContext): AsyncIterable<ExportPiece>;
+  export(request: ExportRequest, context: CallContext): AsyncIterable<ExportChunk>;
   /** One customer's history, kept as it is. May be repeated. */
   restore(history: CustomerHistory, context: CallContext): Promise<RestoreResult>;
 }

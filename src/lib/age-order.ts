@@ -15,7 +15,7 @@ export class AgeOrder<Item extends { readonly isOver: boolean }> {
   }
 
   /** One of those that were added is over now. */
-  noteOver(): void {
+  markEnded(): void {
     this.overCount++;
   }
 

@@ -11,7 +11,7 @@ import type {
   CustomerHistory,
   ExplainRequest,
   Explanation,
-  ExportPiece,
+  ExportChunk,
   ExportRequest,
   GetRequest,
   GetResult,
@@ -43,7 +43,7 @@ import type { PartitionLog } from '../ports/partition-log.js';
 import type { Random } from '../ports/random.js';
 import type { RowBatch, Storage } from '../ports/storage.js';
 import type { StreamName } from './consumers/consumed-streams.js';
-import { consumersOf, recordsOf } from './consumers/consumer-keepers.js';
+import { consumersOf, recordsOf } from './consumers/consumer-checkpoints.js';
 import { Consumption } from './consumers/consumption.js';
 import type { ConsumptionGroup, ConsumptionOptions } from './consumers/consumption-options.js';
 import { inventoryOf } from './consumers/inventory.js';
@@ -63,22 +63,22 @@ import { Positions } from './read/positions.js';
 import { readStream } from './read/stream-reader.js';
 import { PartitionRestore } from './restore/partition-restore.js';
 import { beingRestored, Restoration } from './restore/restoration.js';
-import { RestoredKeepers } from './restore/restored-keepers.js';
-import { refuseOutdatedCuts } from './retention/cut-states.js';
-import { restoreStatesBefore, withStatesBefore } from './retention/exported-cuts.js';
+import { RestoredCheckpoints } from './restore/restored-checkpoints.js';
+import { restoreStatesBefore, withStatesBefore } from './retention/exported-truncations.js';
 import { Retention } from './retention/retention.js';
+import { refuseOutdatedTruncations } from './retention/truncated-states.js';
+import { CheckpointRows } from './rows/checkpoint-rows.js';
 import { type CustomerRecordCache, CustomerRows } from './rows/customer-rows.js';
 import { DamageGuard } from './rows/damage-guard.js';
-import { KeeperRows } from './rows/keeper-rows.js';
 import { type CustomerAddress, customerAddress, SlotKeys } from './rows/keys.js';
 import { Leftovers } from './split/leftovers.js';
 import { movedOn, Splitting } from './split/splitting.js';
 import { Expiries } from './values/expiries.js';
 import { readValues, type ValuesSource } from './values/values.js';
 import { clearDropped } from './views/clear-dropped.js';
-import type { Derived, DerivedTrouble } from './views/derive-step.js';
+import type { Derived, ViewProblem } from './views/derive-step.js';
 import { DerivedData, type DerivedQuery } from './views/derived-data.js';
-import type { SharedTurns } from './views/shared-turns.js';
+import type { SharedTimeSlice } from './views/shared-time-slice.js';
 import { checkRestoredEventLevels } from './write/customer-event-levels.js';
 import { CustomerWrites } from './write/customer-writes.js';
 import type { Outcome } from './write/outcome.js';
@@ -129,8 +129,8 @@ export interface PartitionEnvironment {
   /** What the cluster has agreed to use: entries and rows of later kinds have to wait. */
   featureLevel: () => number;
   /** For those who count events in the background. */
-  turns: SharedTurns;
-  onDerivedTrouble: (definition: Derived, trouble: DerivedTrouble) => void;
+  turns: SharedTimeSlice;
+  onViewProblem: (definition: Derived, trouble: ViewProblem) => void;
   splits: PartitionSplits;
   /** The last restore that this node knows to be finished. */
   finishedRestoreId: () => string | undefined;
@@ -157,9 +157,9 @@ export class Partition {
   readonly interests = new Interests();
   private readonly environment: PartitionEnvironment;
   private readonly rows: CustomerRows;
-  private readonly keepers: KeeperRows;
+  private readonly keepers: CheckpointRows;
   private readonly outboxHolds: OutboxHolds;
-  private readonly restoredKeepers: RestoredKeepers;
+  private readonly restoredCheckpoints: RestoredCheckpoints;
   /** Its indexes and projections. */
   readonly derived: DerivedData;
   private readonly foldCache: SlotFoldCache;
@@ -231,7 +231,7 @@ export class Partition {
     this.eraser = new Eraser(storage, this.keys, digest, writes, clock, () => this.splitting.copy);
     const wasSplit = () => !isSameRange(this.range, this.foundedRange);
     this.leftovers = new Leftovers({ storage, keys: this.keys }, writes, wasSplit);
-    this.keepers = new KeeperRows(storage, this.keys);
+    this.keepers = new CheckpointRows(storage, this.keys);
     this.outboxHolds = new OutboxHolds({ clock, range: () => this.range, isRetired: () => this.isRetired });
     this.derived = this.derivedData();
     this.splitting = new Splitting({
@@ -246,7 +246,7 @@ export class Partition {
     });
     this.retention = this.retentionOfStreams();
     this.restoration = new Restoration({ ...environment, keys: this.keys });
-    this.restoredKeepers = new RestoredKeepers({
+    this.restoredCheckpoints = new RestoredCheckpoints({
       ...{ model: environment.model, clock, keys: this.keys, rows: this.rows, keepers: this.keepers },
       restoration: this.restoration,
       readBarrier: () => this.attachedLog.readBarrier(),
@@ -268,7 +268,7 @@ export class Partition {
       onLeftover: () => {
         this.leftovers.note();
       },
-      onForgotten: () => this.leftovers.noteForgotten(),
+      onForgotten: () => this.leftovers.markForgotten(),
       onSplit: (child) => {
         this.leftovers.note();
         environment.splits.open(this, child);
@@ -301,7 +301,7 @@ export class Partition {
     this.retired = error;
     this.foldedStates.close();
     this.derived.close();
-    this.machine.wakeFollowers();
+    this.machine.wakeFeeds();
     this.interests.close();
   }
 
@@ -438,7 +438,7 @@ export class Partition {
     customerId,
     after,
     lastHash = this.range.end - 1,
-  }: ExportRequest): AsyncIterable<ExportPiece> {
+  }: ExportRequest): AsyncIterable<ExportChunk> {
     const { range } = this;
     // The rows of those who leave are cleared from then on: who comes next is not known any more.
     const checkWhole = () => {
@@ -448,10 +448,10 @@ export class Partition {
     const lastIndex = await this.readIndex();
     checkWhole();
     const source = { storage: this.environment.storage, keys: this.keys, rows: this.rows };
-    const pieces = withStatesBefore(source, this.histories.export(customerId, after, lastIndex));
-    for await (const piece of this.guard.iterate(pieces)) {
+    const chunks = withStatesBefore(source, this.histories.export(customerId, after, lastIndex));
+    for await (const chunk of this.guard.iterate(chunks)) {
       checkWhole();
-      yield piece;
+      yield chunk;
     }
     // The rows of a copy that was replaced meanwhile are being cleared: their end is not that of the export.
     checkWhole();
@@ -471,12 +471,12 @@ export class Partition {
     };
     await this.readIndex();
     const { writes, clock } = this.environment;
-    const pieces = this.histories.snapshot({ since, removalsOnly, writes, clock, marks: () => this.marks });
-    for await (const piece of this.guard.iterate(pieces)) {
+    const chunks = this.histories.snapshot({ since, removalsOnly, writes, clock, marks: () => this.marks });
+    for await (const chunk of this.guard.iterate(chunks)) {
       checkWhole();
       // The rows may not know of a split yet.
-      if (piece.moment !== undefined && piece.moment.end !== range.end) throw movedOn();
-      yield piece;
+      if (chunk.moment !== undefined && chunk.moment.end !== range.end) throw movedOn();
+      yield chunk;
     }
     checkWhole();
   }
@@ -510,7 +510,7 @@ export class Partition {
   restoreBackup(step: PartitionRestoreStep, context: CallContext): Promise<RestoredPartition> {
     const restore = new PartitionRestore({
       ...this.environment,
-      ...{ keys: this.keys, restoration: this.restoration, restoredKeepers: this.restoredKeepers },
+      ...{ keys: this.keys, restoration: this.restoration, restoredCheckpoints: this.restoredCheckpoints },
       log: () => this.attachedLog,
       checkIntact: () => this.checkIntact(),
     });
@@ -646,10 +646,10 @@ export class Partition {
   }
 
   /** @throws INVALID_MODEL when there are states that the model can neither take nor fold again */
-  async checkCuts(): Promise<void> {
+  async checkTruncations(): Promise<void> {
     const { storage, model } = this.environment;
     try {
-      await refuseOutdatedCuts({ storage, keys: this.keys }, model);
+      await refuseOutdatedTruncations({ storage, keys: this.keys }, model);
     } catch (thrown) {
       const error = this.guard.note(thrown);
       // A damaged partition is not served; the others are.
@@ -715,7 +715,7 @@ export class Partition {
   }
 
   /** For those who read this partition's rows themselves. Returns what to tell the caller. */
-  noteDamage(thrown: unknown): RingfoldError {
+  reportDamage(thrown: unknown): RingfoldError {
     return this.guard.note(thrown);
   }
 
@@ -830,9 +830,9 @@ export class Partition {
       ...{ storage, clock, keys: this.keys },
       row: (key: Uint8Array) => this.guard.run(() => storage.getSync(key)),
       keepers: () => this.guard.run(() => keepers.published()),
-      feed: (filter: FeedFilter, cursor: Cursor, noteCursor: (cursor: Cursor) => void) =>
+      feed: (filter: FeedFilter, cursor: Cursor, onCursor: (cursor: Cursor) => void) =>
         this.feed(filter, cursor, (after) => {
-          noteCursor(after);
+          onCursor(after);
           return NO_BYTES;
         }),
       propose: (entry: SetEntry) => {
@@ -848,7 +848,7 @@ export class Partition {
   }
 
   private derivedData(): DerivedData {
-    const { model, turns, onDerivedTrouble } = this.environment;
+    const { model, turns, onViewProblem } = this.environment;
     return new DerivedData({
       ...{ turns, range: () => this.range, checkServing: () => this.checkServing(), ...this.keeping() },
       definitions: [...model.indexes, ...model.projections],
@@ -869,9 +869,9 @@ export class Partition {
         );
         return found instanceof Promise ? found.then(stateOf) : stateOf(found);
       },
-      onFailure: (definition, error) => onDerivedTrouble(definition, { kind: 'failed', error }),
-      onSlow: (definition, durationMs) => onDerivedTrouble(definition, { kind: 'slow', durationMs }),
-      onChanged: (definition) => onDerivedTrouble(definition, { kind: 'changed' }),
+      onFailure: (definition, error) => onViewProblem(definition, { kind: 'failed', error }),
+      onSlow: (definition, durationMs) => onViewProblem(definition, { kind: 'slow', durationMs }),
+      onChanged: (definition) => onViewProblem(definition, { kind: 'changed' }),
     });
   }
 

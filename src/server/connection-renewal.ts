@@ -17,7 +17,7 @@ interface Http2Maker {
  */
 export function renewConnections(server: Server): void {
   const cancelled = new WeakMap<Http2Session, number>();
-  const noteCancelled = (session: Http2Session) => {
+  const countCancelled = (session: Http2Session) => {
     const count = (cancelled.get(session) ?? 0) + 1;
     cancelled.set(session, count);
     if (count === CANCELLED_MAX && !session.destroyed) session.goaway(NGHTTP2_NO_ERROR, LAST_STREAM_ID);
@@ -29,7 +29,7 @@ export function renewConnections(server: Server): void {
     create(credentials).on('stream', (stream) => {
       const { session } = stream;
       stream.once('close', () => {
-        if (stream.rstCode === NGHTTP2_CANCEL && session !== undefined) noteCancelled(session);
+        if (stream.rstCode === NGHTTP2_CANCEL && session !== undefined) countCancelled(session);
       });
     });
 }

@@ -209,7 +209,7 @@ export async function restoreAll(
     const outcomes: OrError<RestoreResult>[] = [];
     let failure: RingfoldError | undefined;
     for (const run of splitIntoRuns(inOrder(own.map((at) => histories[at]!)))) {
-      outcomes.push(...(await Promise.all(run.map((piece) => failure ?? restoreOne(piece)))));
+      outcomes.push(...(await Promise.all(run.map((chunk) => failure ?? restoreOne(chunk)))));
       failure ??= outcomes.find((outcome) => outcome instanceof RingfoldError);
     }
     for (const [place, outcome] of outcomes.entries())
@@ -225,25 +225,25 @@ export async function restoreAll(
  * Events cannot name a removal to wait for. If they overtook it, it would be stored without its time and actor. Known
  * appends that overtook their events would be ignored.
  */
-function splitIntoRuns(pieces: readonly CustomerHistory[]): CustomerHistory[][] {
+function splitIntoRuns(chunks: readonly CustomerHistory[]): CustomerHistory[][] {
   const runs: CustomerHistory[][] = [[]];
-  for (const piece of pieces) {
-    if (piece.knownAppends !== undefined) runs.push([]);
-    runs.at(-1)!.push(piece);
-    if (piece.removals.length > 0) runs.push([]);
+  for (const chunk of chunks) {
+    if (chunk.knownAppends !== undefined) runs.push([]);
+    runs.at(-1)!.push(chunk);
+    if (chunk.removals.length > 0) runs.push([]);
   }
   return runs;
 }
 
 /** Of customers with one hash: nearly always a single one. */
-function inOrder(pieces: readonly CustomerHistory[]): CustomerHistory[] {
+function inOrder(chunks: readonly CustomerHistory[]): CustomerHistory[] {
   const lastAppendIds = new Map<string, Uint8Array>();
-  return pieces.map((piece) => {
-    const last = piece.events.at(-1);
-    if (last === undefined) return piece;
-    const before = lastAppendIds.get(piece.customerId);
-    lastAppendIds.set(piece.customerId, last.appendId);
-    return before === undefined ? piece : { ...piece, afterAppendId: before };
+  return chunks.map((chunk) => {
+    const last = chunk.events.at(-1);
+    if (last === undefined) return chunk;
+    const before = lastAppendIds.get(chunk.customerId);
+    lastAppendIds.set(chunk.customerId, last.appendId);
+    return before === undefined ? chunk : { ...chunk, afterAppendId: before };
   });
 }
 

@@ -1,6 +1,6 @@
 import { Metadata, status } from '@grpc/grpc-js';
 import { ERROR_TRAILER } from '../codec/service.js';
-import { cutToBytes, encodeError, MESSAGE_BYTES_MAX } from '../codec/wire/error-detail.js';
+import { encodeError, MESSAGE_BYTES_MAX, truncateToBytes } from '../codec/wire/error-detail.js';
 import type { ErrorCode, RingfoldError } from '../core/errors.js';
 
 /**
@@ -58,7 +58,7 @@ export function errorToStatus(error: RingfoldError): FailedStatus {
   metadata.set(ERROR_TRAILER, encodeError(error));
   return {
     code: STATUS_BY_CODE[error.code],
-    details: cutToBytes(error.message, MESSAGE_BYTES_MAX),
+    details: truncateToBytes(error.message, MESSAGE_BYTES_MAX),
     metadata,
   };
 }

@@ -10,7 +10,7 @@ import { RingfoldError } from '../core/errors.js';
 import { LIMITS } from '../core/limits.js';
 import type { Confirmation, ConfirmRequest, StateWatch } from '../core/state-watch.js';
 import { Cancellation } from '../lib/cancellation.js';
-import { TurnSlices } from '../lib/turn-slices.js';
+import { TimeSlices } from '../lib/time-slices.js';
 import { pageBuildBytes } from './answer-size.js';
 import { holdStream, watchCall } from './call-context.js';
 import { type Meter, meterOf } from './call-meter.js';
@@ -55,7 +55,7 @@ class Exchange {
   private readonly stream: Stream;
   private readonly environment: ServiceEnvironment;
   private readonly calls = new Map<number, CallScope>();
-  private readonly slices: TurnSlices;
+  private readonly slices: TimeSlices;
   private readonly meter: Meter;
   private readonly memory: CallMemory;
   /** Of a client that keeps states. */
@@ -77,7 +77,7 @@ class Exchange {
     this.environment = environment;
     this.meter = meterOf(stream);
     this.memory = this.meter.memory;
-    this.slices = new TurnSlices(CALLS_PER_TURN_MIN, environment.clock.defer, () => {
+    this.slices = new TimeSlices(CALLS_PER_TURN_MIN, environment.clock.defer, () => {
       // What was answered at once needs not wait for the end of the turn.
       this.flush();
       this.endWhenDone();
@@ -134,7 +134,7 @@ class Exchange {
       this.addWorking(-callBytes);
       this.start(call, principal, nowMs, callBytes);
     });
-    this.refuseInTurns(frame.excess ?? []);
+    this.refuseInSlices(frame.excess ?? []);
     this.adjustFlow();
   }
 
@@ -149,7 +149,7 @@ class Exchange {
     return calls.slice(0, room);
   }
 
-  private refuseInTurns(ids: readonly number[]): void {
+  private refuseInSlices(ids: readonly number[]): void {
     if (ids.length === 0) return;
     this.addWorking(ids.length * ANSWER_OVERHEAD_BYTES);
     this.slices.add(ids, (id) => {
@@ -344,7 +344,7 @@ class Exchange {
   }
 
   private flush(): void {
-    if (this.watch !== undefined) this.tellEnded(this.watch);
+    if (this.watch !== undefined) this.sendEnded(this.watch);
     const { answers, answersBytes, stream } = this;
     if (this.isOver || answers.length === 0) return;
     this.answers = [];
@@ -359,7 +359,7 @@ class Exchange {
   }
 
   /** Before all answers of the frame: a client that sees one of them keeps nothing older. */
-  private tellEnded(watch: StateWatch): void {
+  private sendEnded(watch: StateWatch): void {
     const watches = watch.takeEnded();
     if (watches.length > 0) this.answers.unshift({ id: 0, kind: 'ended', watches });
   }

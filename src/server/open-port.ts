@@ -94,7 +94,7 @@ export class OpenPort {
   }
 
   /** Cuts the connections on which nothing has moved for so long, in either direction, as far as this was called. */
-  cutSilent(nowMs: number, silentMs: number): void {
+  closeSilent(nowMs: number, silentMs: number): void {
     for (const [socket, last] of this.sockets) {
       const movedBytes = socket.bytesRead + socket.bytesWritten;
       if (movedBytes !== last.movedBytes) this.sockets.set(socket, { movedBytes, sinceMs: nowMs });
@@ -102,7 +102,7 @@ export class OpenPort {
     }
   }
 
-  cutAll(): void {
+  closeAll(): void {
     for (const socket of this.sockets.keys()) socket.destroy();
   }
 

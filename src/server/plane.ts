@@ -30,7 +30,7 @@ import { type ServerTls, serverCredentials } from './server-tls.js';
  * as calls; they would last as long as the client likes.
  */
 const SILENT_MS = 400;
-const LOOK_INTERVAL_MS = 50;
+const POLL_INTERVAL_MS = 50;
 
 /** Where and how a plane is served, whichever it is. */
 export interface ListenOptions {
@@ -124,9 +124,9 @@ async function lastCalls(port: OpenPort, calls: OpenCalls, clock: Clock, graceMs
   let cancel: Cancel = () => undefined;
   const look = () => {
     const nowMs = clock.monotonicMs();
-    if (nowMs >= endsAtMs) return port.cutAll();
-    if (calls.count === 0) port.cutSilent(nowMs, SILENT_MS);
-    cancel = clock.schedule(Math.min(LOOK_INTERVAL_MS, endsAtMs - nowMs), look);
+    if (nowMs >= endsAtMs) return port.closeAll();
+    if (calls.count === 0) port.closeSilent(nowMs, SILENT_MS);
+    cancel = clock.schedule(Math.min(POLL_INTERVAL_MS, endsAtMs - nowMs), look);
   };
   look();
   await port.closed;

@@ -3,7 +3,7 @@ import type { ClusterRecord, PartitionSplit } from '../core/cluster/record.js';
 import { RingfoldError } from '../core/errors.js';
 import { customerHash } from '../core/hash.js';
 import { PartitionMap } from '../core/partition-map.js';
-import { PartitionSubject } from '../engines/raft/replica/partition-subject.js';
+import { PartitionMachine } from '../engines/raft/replica/partition-machine.js';
 import { Partition, type PartitionEnvironment } from '../partition/partition.js';
 import type { Clock } from '../ports/clock.js';
 import type { Logger } from '../ports/logger.js';
@@ -41,11 +41,11 @@ export class LocalPartitions implements PartitionDirectory {
   learn({ partitions, foundedPartitionCount, origins }: ClusterRecord): void {
     this.backupTakenAtMs = origins?.[0]?.takenAtMs;
     this.map = new PartitionMap(partitions, foundedPartitionCount);
-    for (const split of [...this.splits]) this.noteSplit(split);
+    for (const split of [...this.splits]) this.recordSplit(split);
   }
 
   /** The partition was split here. */
-  noteSplit(split: PartitionSplit): void {
+  recordSplit(split: PartitionSplit): void {
     const { child, atHash } = split;
     const { start, end } = this.map.ranges[child] ?? { start: atHash, end: atHash };
     this.splits.delete(split);
@@ -72,7 +72,7 @@ export class LocalPartitions implements PartitionDirectory {
   }
 
   /** What a replica of the group drives in this slot; undefined while the ranges are not known. */
-  subjectOf(group: number, slot: number): PartitionSubject | undefined {
+  machineOf(group: number, slot: number): PartitionMachine | undefined {
     const number = partitionOf(group);
     if (group === CLUSTER_GROUP || this.map.isEmpty) return undefined;
     const foundedRange = this.map.foundedRange(number);
@@ -85,7 +85,7 @@ export class LocalPartitions implements PartitionDirectory {
     });
     this.quarantineIfMarked(partition);
     this.load(partition);
-    return new PartitionSubject(partition, mailboxRequestsMax);
+    return new PartitionMachine(partition, mailboxRequestsMax);
   }
 
   /** This is the partition's replica from now on; undefined: there is none. */
@@ -99,7 +99,7 @@ export class LocalPartitions implements PartitionDirectory {
       partition.splitting.load();
       partition.restoration.load();
     } catch (error) {
-      if (partition.noteDamage(error).code !== 'STORAGE_DAMAGED') throw error;
+      if (partition.reportDamage(error).code !== 'STORAGE_DAMAGED') throw error;
     }
   }
 
@@ -108,7 +108,7 @@ export class LocalPartitions implements PartitionDirectory {
     try {
       row = this.options.environment.storage.getSync(partition.keys.quarantine());
     } catch (error) {
-      if (partition.noteDamage(error).code !== 'STORAGE_DAMAGED') throw error;
+      if (partition.reportDamage(error).code !== 'STORAGE_DAMAGED') throw error;
     }
     if (row === undefined) return;
     const { reason } = decodeQuarantine(row);
@@ -131,6 +131,6 @@ export class LocalPartitions implements PartitionDirectory {
         logger.warn({ reason }, 'the quarantine could not be written down');
       });
     onDamage(partition, error);
-    partition.machine.wakeFollowers();
+    partition.machine.wakeFeeds();
   }
 }

@@ -6,7 +6,7 @@ import type {
   CustomerStore,
   ExplainRequest,
   Explanation,
-  ExportPiece,
+  ExportChunk,
   ExportRequest,
   GetRequest,
   GetResult,
@@ -125,7 +125,7 @@ export class MeteredCustomerStore implements CustomerStore {
     return this.store.explain(request, context);
   }
 
-  export(request: ExportRequest, context: CallContext): AsyncIterable<ExportPiece> {
+  export(request: ExportRequest, context: CallContext): AsyncIterable<ExportChunk> {
     return this.store.export(request, context);
   }
 

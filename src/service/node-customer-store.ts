@@ -7,7 +7,7 @@ import type {
   CustomerStore,
   ExplainRequest,
   Explanation,
-  ExportPiece,
+  ExportChunk,
   ExportRequest,
   GetRequest,
   GetResult,
@@ -33,7 +33,7 @@ import type { MarkedPosition } from '../core/stream/history-marks.js';
 import { RETRY_WHEN_FULL_MS } from '../engines/raft/replica/proposals.js';
 import type { Semaphore } from '../lib/semaphore.js';
 import type { Partition, PlacedRead } from '../partition/partition.js';
-import { withNewestStates } from '../partition/retention/exported-cuts.js';
+import { withNewestStates } from '../partition/retention/exported-truncations.js';
 import { hasMovedOn } from '../partition/split/splitting.js';
 import { eventsSizeBytes, writeSizeBytes } from '../partition/write/prepare-append.js';
 import type { Clock } from '../ports/clock.js';
@@ -154,14 +154,14 @@ export class NodeCustomerStore implements CustomerStore {
     return await partition.explain(request, hash, context);
   }
 
-  async *export(request: ExportRequest, context: CallContext): AsyncIterable<ExportPiece> {
+  async *export(request: ExportRequest, context: CallContext): AsyncIterable<ExportChunk> {
     this.checkOpen();
     const { customerId, partition: number = 0 } = request;
     const partition =
       customerId === undefined ? this.options.directory.partition(number) : this.route(customerId).partition;
-    for await (const piece of partition.export(request)) {
+    for await (const chunk of partition.export(request)) {
       this.checkGoingOn(context);
-      yield piece;
+      yield chunk;
     }
   }
 

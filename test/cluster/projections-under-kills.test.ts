@@ -5,7 +5,7 @@ import { loadModel } from '../../src/adapters/model-file.js';
 import { type AppendItem, type Client, connect, RingfoldError } from '../../src/client/index.js';
 import type { ProjectedEvent, Projection } from '../../src/core/model/derived.js';
 import { Prng } from '../../src/lib/prng.js';
-import { KEEPER_ROW_KINDS } from '../../src/partition/rows/row-kinds.js';
+import { DERIVED_ROW_KINDS } from '../../src/partition/rows/row-kinds.js';
 import { LocalCluster } from '../support/local-cluster.js';
 import { contentsOf } from '../support/replica-contents.js';
 import { times } from '../support/thorough.js';
@@ -74,7 +74,7 @@ it(`${EVENTS} events of ${CUSTOMERS} customers count once each while nodes are k
   const byGroup = new Map<string, string>();
   for (const contents of await Promise.all(cluster.nodes.map(contentsOf))) {
     for (const [group, kinds] of contents) {
-      for (const kind of KEEPER_ROW_KINDS) {
+      for (const kind of DERIVED_ROW_KINDS) {
         const { digest } = kinds.get(kind)!;
         expect(digest, `${kind} of group ${group}`).toBe(byGroup.get(`${group} ${kind}`) ?? digest);
         byGroup.set(`${group} ${kind}`, digest);

@@ -69,7 +69,7 @@ describe('a server', () => {
     connectSome(1);
     await until(() => given.length === 3, 'one more');
     port.close();
-    port.cutAll();
+    port.closeAll();
     await port.closed;
   });
 

@@ -125,10 +125,10 @@ describe.each([
     await client.appendMany(Array.from({ length: 100 }, () => ({ customerId: 'ada', events: note })));
     await silentStreams(address, isTls);
     for (const port of [address, controlAddress, peerAddress, metricsAddress]) await silentSocket(port);
-    const toldAtMs = performance.now();
+    const reportedAtMs = performance.now();
     expect(await node.kill('SIGTERM')).toMatchObject({ exitCode: 0, signal: null });
     // The grace for calls under way would be 5 s.
-    expect(performance.now() - toldAtMs).toBeLessThan(3_000);
+    expect(performance.now() - reportedAtMs).toBeLessThan(3_000);
   });
 });
 

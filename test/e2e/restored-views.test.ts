@@ -1,11 +1,11 @@
 import { dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import type { Client } from '../../src/client/types.js';
-import { encodeKeepersChunk } from '../../src/codec/keepers-chunk.js';
+import { encodeCheckpointsChunk } from '../../src/codec/checkpoints-chunk.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import { defineAggregate, defineIndex, defineProjection, z } from '../../src/core/model/index.js';
 import { encodeKey } from '../../src/core/model/ordered-key.js';
-import type { KeepersChunk } from '../../src/core/stream/keepers-chunk.js';
+import type { CheckpointsChunk } from '../../src/core/stream/checkpoints-chunk.js';
 import { utf8Bytes } from '../../src/lib/bytes.js';
 import { collect } from '../support/collect.js';
 import { TestCluster } from '../support/restoring.js';
@@ -161,7 +161,7 @@ describe('indexes and projections after a restore', () => {
       cursor,
       hasRows: true,
     };
-    const damaged: KeepersChunk[] = [
+    const damaged: CheckpointsChunk[] = [
       { kind: 'list', keepers: [view, view] },
       { kind: 'list', keepers: [{ ...view, cursor: { fromIndex: 9, sentEvents: 0 } }] },
       {
@@ -178,7 +178,7 @@ describe('indexes and projections after a restore', () => {
     ];
     const restored = await target.restoreThrough(directory, async (step, send) => {
       if (step.kind === 'finish')
-        for (const content of [Uint8Array.of(0xff, 0xff), ...damaged.map(encodeKeepersChunk)])
+        for (const content of [Uint8Array.of(0xff, 0xff), ...damaged.map(encodeCheckpointsChunk)])
           await expect(
             send({ kind: 'keepers', restoreId: step.restoreId, hash: 0, content }),
           ).rejects.toMatchObject({

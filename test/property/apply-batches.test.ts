@@ -4,7 +4,7 @@ import { CheckedStorage } from '../../src/adapters/checked-storage.js';
 import { MemoryStore } from '../../src/adapters/memory/memory-store.js';
 import { sha256Digest } from '../../src/adapters/sha256-digest.js';
 import { encodeCursor } from '../../src/codec/checkpoint.js';
-import { decodeCustomerKeys, decodePosting } from '../../src/codec/keeper-rows.js';
+import { decodeCustomerKeys, decodePosting } from '../../src/codec/derived-rows.js';
 import { decodeLogEntry, encodeLogEntry } from '../../src/codec/log-entry.js';
 import { decodeCustomerRecord } from '../../src/codec/rows.js';
 import { customerHash } from '../../src/core/hash.js';
@@ -16,14 +16,14 @@ import { FoldCache } from '../../src/partition/read/fold-cache.js';
 import { Interests } from '../../src/partition/read/interests.js';
 import { Restoration } from '../../src/partition/restore/restoration.js';
 import { ByteBoundedCache } from '../../src/partition/rows/byte-bounded-cache.js';
+import { CheckpointRows } from '../../src/partition/rows/checkpoint-rows.js';
 import { CustomerRows } from '../../src/partition/rows/customer-rows.js';
 import { DamageGuard } from '../../src/partition/rows/damage-guard.js';
-import { KeeperRows } from '../../src/partition/rows/keeper-rows.js';
 import {
   customerDigest,
   kindAndSlotOf,
   parseCustomerKey,
-  parseKeeperKey,
+  parseDerivedKey,
   ROW_KINDS,
   SlotKeys,
 } from '../../src/partition/rows/keys.js';
@@ -262,18 +262,18 @@ function foundIn(rows: readonly Row[]): { byKey: string[]; byCustomer: string[] 
   for (const { key, value } of rows) {
     const { kind } = kindAndSlotOf(key);
     if (kind !== ROW_KINDS.posting && kind !== ROW_KINDS.customerKeys) continue;
-    const { keeper, rest } = parseKeeperKey(key);
+    const { checkpoint, rest } = parseDerivedKey(key);
     if (kind === ROW_KINDS.customerKeys) {
       const customer = Buffer.from(rest).toString('utf8', 4);
       for (const one of decodeCustomerKeys(value))
-        byCustomer.push(`${keeper} ${decodeKey(one).key} ${customer}`);
+        byCustomer.push(`${checkpoint} ${decodeKey(one).key} ${customer}`);
       continue;
     }
     const { key: text, length } = decodeKey(rest);
     if (length < rest.length)
-      byKey.push(`${keeper} ${text} ${Buffer.from(rest).toString('utf8', length + 4)}`);
+      byKey.push(`${checkpoint} ${text} ${Buffer.from(rest).toString('utf8', length + 4)}`);
     else if (decodePosting(value).customerId !== '')
-      byKey.push(`${keeper} ${text} ${decodePosting(value).customerId}`);
+      byKey.push(`${checkpoint} ${text} ${decodePosting(value).customerId}`);
   }
   return { byKey: byKey.sort(), byCustomer: byCustomer.sort() };
 }
@@ -290,7 +290,7 @@ async function replicaOf(
   const { storage } = await CheckedStorage.open(new MemoryStore(), { unmergedSizeBytesMax: 1024 * 1024 });
   const keys = new SlotKeys(1);
   const rows = new CustomerRows(storage, keys, sha256Digest, new ByteBoundedCache(SMALL_CACHE_BYTES));
-  const keepers = new KeeperRows(storage, keys);
+  const keepers = new CheckpointRows(storage, keys);
   const splitting = new Splitting({
     ...{ storage, keys, keepers, writes: { write: async () => undefined } },
     ...{ splitOffAt: () => undefined, putReplica: () => false, onNarrowed: () => undefined },

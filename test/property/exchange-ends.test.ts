@@ -83,7 +83,7 @@ async function run(all: readonly Step[], delays: readonly number[]): Promise<voi
   const stream = new ExchangeStream(client, () => new RingfoldError('UNAVAILABLE', 'broken'));
   let ends = 0;
   let asked = 0;
-  let hasCut = false;
+  let hasTruncation = false;
   const wrong: string[] = [];
   const ask = async (customerId: string, signal: AbortSignal | undefined) => {
     const request = CUSTOMER_STORE_SERVICE.get.requestSerialize(aGet(customerId));
@@ -94,7 +94,7 @@ async function run(all: readonly Step[], delays: readonly number[]): Promise<voi
       if (told !== customerId) wrong.push(`${customerId} was told ${told}`);
     } catch (thrown) {
       const { code } = thrown as RingfoldError;
-      if (!(code === 'CANCELLED' && signal !== undefined) && !(code === 'UNAVAILABLE' && hasCut))
+      if (!(code === 'CANCELLED' && signal !== undefined) && !(code === 'UNAVAILABLE' && hasTruncation))
         wrong.push(`${customerId}: ${String(thrown)}`);
     }
     ends++;
@@ -109,7 +109,7 @@ async function run(all: readonly Step[], delays: readonly number[]): Promise<voi
       })();
     for (let left = wait; left > 0; left--) await turn();
     if (isCut) {
-      hasCut = true;
+      hasTruncation = true;
       pipe?.cut();
     }
   }

@@ -1,5 +1,5 @@
 import type { LogEntry } from '../../src/core/stream/log-entry.js';
-import { consumerOf } from '../../src/partition/consumers/consumer-keepers.js';
+import { consumerOf } from '../../src/partition/consumers/consumer-checkpoints.js';
 import { groupOf } from '../../src/service/partition-directory.js';
 
 /** An event that a handler has succeeded for, or a timer that was called. */

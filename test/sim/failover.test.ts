@@ -14,7 +14,7 @@ import { Trace } from './trace.js';
 const ELECTION_TIMEOUT_MS = 600;
 const PARTITIONS = 24;
 const STOPPED_MS = 3000;
-const LOOK_MS = 5;
+const POLL_MS = 5;
 const SETTLED_WITHIN_MS = 60_000;
 
 /** Three nodes as they are unless told otherwise. */
@@ -71,7 +71,7 @@ it('all groups of a node that stops have another leader after one and a half ele
       const led = new Set(others.flatMap(ledBy));
       return groups.every((group) => led.has(group));
     };
-    while (!hasLeaders() && time.nowMs < stoppedAtMs + STOPPED_MS) await time.run(time.nowMs + LOOK_MS);
+    while (!hasLeaders() && time.nowMs < stoppedAtMs + STOPPED_MS) await time.run(time.nowMs + POLL_MS);
     expect(time.nowMs - stoppedAtMs).toBeLessThan(1.5 * ELECTION_TIMEOUT_MS);
     // Leaders go back to where they are wanted, at moments that differ.
     await time.run(stoppedAtMs + STOPPED_MS + 7000 + 37 * stop);

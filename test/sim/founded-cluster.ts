@@ -12,7 +12,7 @@ import { Trace } from './trace.js';
 
 const SEED = 1;
 const TOGETHER_MS_MAX = 60_000;
-const LOOK_MS = 20;
+const POLL_MS = 20;
 const ROOMY = {
   logEntriesMax: 1000,
   appendBytesMax: 64 * 1024,
@@ -47,9 +47,9 @@ export async function foundCluster(subject: Subject, nodeCount: number): Promise
   for (const machine of machines) machine.start();
   while (unequalGroups(machines).length > 0) {
     assert(time.nowMs < TOGETHER_MS_MAX, 'nodes come together while nothing goes wrong');
-    await time.run(time.nowMs + LOOK_MS);
+    await time.run(time.nowMs + POLL_MS);
   }
   for (const machine of machines) machine.crash('the cluster is founded');
-  await time.run(time.nowMs + LOOK_MS);
+  await time.run(time.nowMs + POLL_MS);
   return machines.map(({ store }) => store.image());
 }

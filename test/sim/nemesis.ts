@@ -14,7 +14,7 @@ import { SnapshotHunt } from './snapshot-hunt.js';
 import { groupOf, type SnapshotCall } from './snapshots-under-way.js';
 
 /** Between looks whether a voter can be spared. */
-const LOOK_MS = 50;
+const POLL_MS = 50;
 
 const DRAINED_FROM_MIN = 4;
 /** Enough for a node to leave, when nothing is in the way. */
@@ -255,7 +255,7 @@ export class Nemesis {
       return;
     }
     this.waiting.add(kind);
-    this.network.time.schedule(LOOK_MS, () => {
+    this.network.time.schedule(POLL_MS, () => {
       this.waiting.delete(kind);
       this.whenSpared(kind, act);
     });

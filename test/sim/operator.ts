@@ -4,7 +4,7 @@ import type { Prng } from '../../src/lib/prng.js';
 import type { SimMachine } from './sim-machine.js';
 import type { SimNetwork } from './sim-network.js';
 
-const LOOK_MS = 200;
+const POLL_MS = 200;
 const PATIENCE_MS = 3000;
 const PARTITIONS_MAX = 5;
 const ANYBODY = { principal: 'operator', deadlineMs: Number.POSITIVE_INFINITY };
@@ -105,7 +105,7 @@ export class Operator {
     onDone: () => void = () => undefined,
   ): void {
     const { time } = this.network;
-    time.schedule(LOOK_MS, () => {
+    time.schedule(POLL_MS, () => {
       const again = once(() => this.untilDone(act, onDone));
       const done = once(onDone);
       const admins = this.machines.flatMap(({ node }) => node?.admin ?? []);

@@ -58,7 +58,7 @@ export class RaftReplicaNode implements SimNode {
     ports.peers.setPeers(new Map(ports.nodeIds.map((nodeId) => [nodeId, SimNetwork.addressOf(nodeId)])));
     await ports.peers.start({
       onFrame: (fromNodeId, frame) => this.guarded(() => this.receive(fromNodeId, frame)),
-      onDisconnected: (nodeId) => this.guarded(() => this.noteGone(nodeId)),
+      onDisconnected: (nodeId) => this.guarded(() => this.markGone(nodeId)),
       onCall: async () => {
         if (this.replica === undefined) throw new RingfoldError('UNAVAILABLE', 'there is no replica here');
         return this.replica.snapshot();
@@ -118,7 +118,7 @@ export class RaftReplicaNode implements SimNode {
     return true;
   }
 
-  private noteGone(nodeId: string): void {
+  private markGone(nodeId: string): void {
     const raft = this.replica?.raft;
     const gone = raft?.configuration.replicas.find((replica) => replica.nodeId === nodeId);
     if (gone !== undefined) raft?.reportGone(gone.id);

@@ -68,7 +68,7 @@ const WHOLE_MS = 10_000;
  */
 const ERASED_MS = 3000;
 /** Between looks whether all is well, which cost as much as a hundred events. */
-const LOOK_MS = 40;
+const POLL_MS = 40;
 const STORY_MOMENTS = 40;
 
 /**
@@ -381,7 +381,7 @@ class Simulation {
 
   private async until(untilMs: number, isOver: () => boolean): Promise<void> {
     const { time } = this;
-    while (time.nowMs < untilMs && !isOver()) await time.run(Math.min(untilMs, time.nowMs + LOOK_MS));
+    while (time.nowMs < untilMs && !isOver()) await time.run(Math.min(untilMs, time.nowMs + POLL_MS));
   }
 
   private isWell(): boolean {

@@ -87,7 +87,7 @@ export class ConsumedNode {
   /** The process falls silent, and the next call is of a new one. */
   loseProcess(): void {
     this.jump(5000);
-    this.consumers.look();
+    this.consumers.poll();
   }
 
   async append(customerId: string, more: Partial<AppendRequest> = {}): Promise<void> {
@@ -104,7 +104,7 @@ export class ConsumedNode {
     };
     const answer = this.consumers.takeEvents(request, anyCall);
     // The node is not started, so nothing else makes it look.
-    this.consumers.look();
+    this.consumers.poll();
     const deliveries = await answer;
     if (deliveries.length > 0) this.receivedIds.set(sessionId, deliveries.at(-1)!.id);
     return deliveries;

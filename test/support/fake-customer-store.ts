@@ -7,7 +7,7 @@ import type {
   CustomerStore,
   CustomerValue,
   Explanation,
-  ExportPiece,
+  ExportChunk,
   GetRequest,
   GetResult,
   GetValuesRequest,
@@ -198,7 +198,7 @@ export class FakeCustomerStore implements CustomerStore {
     return Promise.reject(notHere());
   }
 
-  export(): AsyncIterable<ExportPiece> {
+  export(): AsyncIterable<ExportChunk> {
     throw notHere();
   }
 

@@ -14,14 +14,14 @@ export class MemoryGossip {
   /** How all others see the node from now on. */
   setHealth(nodeId: string, health: GossipHealth): void {
     this.healths.set(nodeId, health);
-    this.tellAll();
+    this.reportAll();
   }
 
   come(member: MemoryMembership): void {
     this.present.set(member.nodeId, member);
     this.gone.delete(member.nodeId);
     this.healths.set(member.nodeId, 'alive');
-    this.tellAll();
+    this.reportAll();
   }
 
   /** It said that it goes, or its process has ended without a word. */
@@ -32,7 +32,7 @@ export class MemoryGossip {
       const { profile, address } = member;
       this.gone.set(member.nodeId, { ...profile, gossipAddress: address, health });
     }
-    this.tellAll();
+    this.reportAll();
   }
 
   /** Without a word. */
@@ -54,7 +54,7 @@ export class MemoryGossip {
     return [...present, ...this.gone.values()].filter((one) => one.nodeId !== nodeId);
   }
 
-  tellAll(): void {
+  reportAll(): void {
     for (const member of this.present.values()) member.tellListeners();
   }
 }
@@ -78,7 +78,7 @@ class MemoryMembership implements Membership {
 
   announce(self: GossipProfile): void {
     this.profile = self;
-    this.gossip.tellAll();
+    this.gossip.reportAll();
   }
 
   members(): readonly GossipMember[] {

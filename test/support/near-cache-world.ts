@@ -213,7 +213,7 @@ export class NearCacheWorld {
     const connections = {
       routeTo: () => ({ connection: this.route().connection, isPassedOn: false }),
       afterFailure: () => undefined,
-      ...{ noteFailure() {}, noteUse() {}, throwIfEnded() {} },
+      ...{ recordFailure() {}, markUsed() {}, throwIfEnded() {} },
       pause: (delayMs: number) => new Promise<void>((resolve) => this.clock.schedule(delayMs, resolve)),
     };
     this.client = new NearCachedClient(

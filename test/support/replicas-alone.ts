@@ -2,13 +2,13 @@ import { CheckedStorage } from '../../src/adapters/checked-storage.js';
 import { encodeConfiguration } from '../../src/codec/replica-rows.js';
 import { encodeApplied } from '../../src/codec/rows.js';
 import { RingfoldError } from '../../src/core/errors.js';
-import type { ReplicaTrouble } from '../../src/core/raft/frame.js';
+import type { ReplicaFailure } from '../../src/core/raft/frame.js';
 import type { Configuration, Message, MessageBody, SnapshotMetadata } from '../../src/core/raft/types.js';
 import { BackgroundWriter } from '../../src/engines/raft/commit/background-writer.js';
 import { GroupCommit } from '../../src/engines/raft/commit/group-commit.js';
 import type { Command, CommandCodec } from '../../src/engines/raft/replica/command.js';
 import { RaftTiming } from '../../src/engines/raft/replica/raft-timing.js';
-import type { Replica, ReplicaSubject } from '../../src/engines/raft/replica/replica.js';
+import type { Replica, ReplicatedMachine } from '../../src/engines/raft/replica/replica.js';
 import { Replicas } from '../../src/engines/raft/replica/replicas.js';
 import { SlotRegistry } from '../../src/engines/raft/replica/slot-registry.js';
 import { utf8Bytes, utf8Text } from '../../src/lib/bytes.js';
@@ -33,7 +33,7 @@ const CODEC: CommandCodec<string> = {
 };
 
 /** Takes commands, and keeps nothing of them but what it was told. */
-export class Words implements ReplicaSubject<string, string> {
+export class Words implements ReplicatedMachine<string, string> {
   readonly codec = CODEC;
   readonly waitingMax = 10;
   quarantine: RingfoldError | undefined;
@@ -53,7 +53,7 @@ export class Words implements ReplicaSubject<string, string> {
 
   attach(): void {}
 
-  noteDamage(error: RingfoldError): RingfoldError {
+  reportDamage(error: RingfoldError): RingfoldError {
     this.quarantine = error;
     return error;
   }
@@ -75,7 +75,7 @@ export class ReplicasAlone {
   readonly writes: BackgroundWriter;
   readonly replicas: Replicas;
   readonly sent: { nodeId: string; message: Message<Command<unknown>> }[] = [];
-  readonly troubles: { nodeId: string; trouble: ReplicaTrouble }[] = [];
+  readonly troubles: { nodeId: string; trouble: ReplicaFailure }[] = [];
   readonly clock = new ManualClock();
   /** Rows cannot be read one by one. */
   isUnreadable = false;
@@ -128,10 +128,10 @@ export class ReplicasAlone {
       logger: this.logger,
       timing: new RaftTiming({ tickMs: 50, heartbeatMs: 100, electionTimeoutMs: 500, seed: 1 }),
       logTailBytesPerGroup: 1e6,
-      subjectOf: (_, slot) => (this.isRecordKnown ? new Words(slot) : undefined),
+      machineOf: (_, slot) => (this.isRecordKnown ? new Words(slot) : undefined),
       send: (nodeId, { message }) => this.sent.push({ nodeId, message }),
-      sendTrouble: (nodeId, trouble) => this.troubles.push({ nodeId, trouble }),
-      tellLeader: (nodeId) => this.toldOfLeader.push(nodeId),
+      sendFailure: (nodeId, trouble) => this.troubles.push({ nodeId, trouble }),
+      sendLeaderUpdate: (nodeId) => this.toldOfLeader.push(nodeId),
       confirmLeadership: async () => undefined,
       onChange: (group) => {
         if (group === GROUP) this.announcedSlot = this.replica?.slot;

@@ -2,7 +2,7 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import type { ClusterCommand } from '../../src/core/cluster/commands.js';
 import type { MemberStatus } from '../../src/core/cluster/record.js';
 import { RingfoldError } from '../../src/core/errors.js';
-import type { LeaderNews } from '../../src/core/raft/frame.js';
+import type { LeaderUpdate } from '../../src/core/raft/frame.js';
 import { ClusterWatch } from '../../src/engines/raft/cluster/cluster-watch.js';
 import { FEATURE_LEVEL, member, recordOf } from '../support/cluster-records.js';
 import { ManualClock } from '../support/manual-clock.js';
@@ -17,12 +17,12 @@ let isLeading: boolean;
 let statusOfB: MemberStatus;
 let levelOfB: number;
 let heardMs: number | undefined;
-let groups: (LeaderNews | undefined)[];
+let groups: (LeaderUpdate | undefined)[];
 let proposed: ClusterCommand[];
 let refusal: RingfoldError | undefined;
 let watch: ClusterWatch;
 
-function newsOf(group: number, nodeId: string, role: 'voter' | 'learner' = 'voter'): LeaderNews {
+function updateOf(group: number, nodeId: string, role: 'voter' | 'learner' = 'voter'): LeaderUpdate {
   const configuration = { replicas: [{ id: 1, nodeId, role }], nextReplicaId: 2 };
   return { group, term: 1, configurationIndex: 1, leaderNodeId: nodeId, configuration };
 }
@@ -31,7 +31,7 @@ beforeEach(() => {
   clock = new ManualClock();
   [isLeading, statusOfB, heardMs, refusal] = [true, 'active', undefined, undefined];
   levelOfB = FEATURE_LEVEL;
-  [groups, proposed] = [[newsOf(0, 'a'), newsOf(1, 'a')], []];
+  [groups, proposed] = [[updateOf(0, 'a'), updateOf(1, 'a')], []];
   watch = new ClusterWatch({
     clock,
     logger: new RecordingLogger(),
@@ -52,14 +52,14 @@ beforeEach(() => {
 async function lookFor(durationMs: number): Promise<void> {
   for (let passedMs = 0; passedMs < durationMs; passedMs += 1000) {
     await clock.advance(1000);
-    watch.look();
+    watch.poll();
   }
   await clock.advance(0);
 }
 
 describe('the leader of the cluster group', () => {
   it('takes a member for dead that was silent for the whole time, and never itself', async () => {
-    watch.look();
+    watch.poll();
     await lookFor(REPLACE_AFTER_MS - 1000);
     expect(proposed).toEqual([]);
     await lookFor(1000);
@@ -67,7 +67,7 @@ describe('the leader of the cluster group', () => {
   });
 
   it('counts from when the member was heard last', async () => {
-    watch.look();
+    watch.poll();
     await lookFor(30_000);
     heardMs = clock.monotonicMs();
     await lookFor(REPLACE_AFTER_MS - 1000);
@@ -77,7 +77,7 @@ describe('the leader of the cluster group', () => {
   });
 
   it('gives everybody the whole time when it has just begun to lead, and proposes nothing when it does not', async () => {
-    watch.look();
+    watch.poll();
     await lookFor(REPLACE_AFTER_MS - 1000);
     isLeading = false;
     await lookFor(10_000);
@@ -92,10 +92,10 @@ describe('the leader of the cluster group', () => {
     statusOfB = 'dead';
     heardMs = clock.monotonicMs();
     await clock.advance(EMPTY_FOR_MS);
-    watch.look();
+    watch.poll();
     expect(proposed).toEqual([]);
     heardMs = clock.monotonicMs();
-    watch.look();
+    watch.poll();
     expect(proposed).toEqual([{ kind: 'mark_alive', nodeId: 'b' }]);
   });
 
@@ -103,7 +103,7 @@ describe('the leader of the cluster group', () => {
     statusOfB = 'dead';
     levelOfB = FEATURE_LEVEL - 1;
     heardMs = clock.monotonicMs();
-    watch.look();
+    watch.poll();
     expect(proposed).toEqual([]);
   });
 
@@ -111,24 +111,24 @@ describe('the leader of the cluster group', () => {
     statusOfB = 'dead';
     heardMs = clock.monotonicMs();
     refusal = new RingfoldError('UNAVAILABLE', 'no majority');
-    watch.look();
-    watch.look();
+    watch.poll();
+    watch.poll();
     expect(proposed).toHaveLength(1);
     await clock.advance(0);
-    watch.look();
+    watch.poll();
     expect(proposed).toHaveLength(2);
   });
 
-  it.each<[string, (LeaderNews | undefined)[], boolean]>([
-    ['holds nothing', [newsOf(0, 'a'), newsOf(1, 'a')], true],
-    ['still learns what the cluster agrees on', [newsOf(0, 'b', 'learner'), newsOf(1, 'a')], true],
-    ['votes on what the cluster agrees on', [newsOf(0, 'b'), newsOf(1, 'a')], false],
-    ['has a learner of a partition', [newsOf(0, 'a'), newsOf(1, 'b', 'learner')], false],
-    ['may hold what nothing is known of', [newsOf(0, 'a'), undefined], false],
+  it.each<[string, (LeaderUpdate | undefined)[], boolean]>([
+    ['holds nothing', [updateOf(0, 'a'), updateOf(1, 'a')], true],
+    ['still learns what the cluster agrees on', [updateOf(0, 'b', 'learner'), updateOf(1, 'a')], true],
+    ['votes on what the cluster agrees on', [updateOf(0, 'b'), updateOf(1, 'a')], false],
+    ['has a learner of a partition', [updateOf(0, 'a'), updateOf(1, 'b', 'learner')], false],
+    ['may hold what nothing is known of', [updateOf(0, 'a'), undefined], false],
   ])('with a member that is to leave and %s: removes it %#', async (_, known, isRemoved) => {
     statusOfB = 'draining';
     groups = known;
-    watch.look();
+    watch.poll();
     await lookFor(EMPTY_FOR_MS - 1000);
     expect(proposed).toEqual([]);
     await lookFor(1000);
@@ -138,9 +138,9 @@ describe('the leader of the cluster group', () => {
   it('removes nobody who held something in between, or while it did not lead', async () => {
     statusOfB = 'draining';
     const nothing = groups;
-    watch.look();
+    watch.poll();
     await lookFor(EMPTY_FOR_MS - 1000);
-    groups = [newsOf(0, 'a'), newsOf(1, 'b')];
+    groups = [updateOf(0, 'a'), updateOf(1, 'b')];
     await lookFor(1000);
     groups = nothing;
     await lookFor(EMPTY_FOR_MS);
@@ -156,7 +156,7 @@ describe('the leader of the cluster group', () => {
 
   it('lets those rest who are removed', async () => {
     statusOfB = 'removed';
-    watch.look();
+    watch.poll();
     await lookFor(2 * REPLACE_AFTER_MS);
     expect(proposed).toEqual([]);
   });

@@ -60,7 +60,7 @@ describe('a filter that gains a type', () => {
     expect(taken.map((one) => `${nameOf(one)} ${utf8Text(one.state)}`)).toEqual(['ana 1 7']);
     await mail.finish(taken, done({ state: utf8Bytes('8') }));
     await mail.restart({ model: MODEL });
-    mail.consumers.look();
+    mail.consumers.poll();
     await expect
       .poll(mail.view, SOON)
       .toMatchObject({ eventTypes: ['order-placed', 'tagged'], waitingCount: 1, parkedCount: 1 });
@@ -131,7 +131,7 @@ describe('a filter that gains a type', () => {
     );
     await expect.poll(recorded, SOON).toEqual([['order-placed'], ['tagged']]);
     for (const consumption of begun) consumption.close();
-    mail.consumers.look();
+    mail.consumers.poll();
     await mail.append('ana');
     await expect(mail.ask({ ...TAGS, waitMs: 2000 })).rejects.toThrow('run `ringfold upgrade`');
     expect(recorded()).toEqual([['order-placed'], ['tagged']]);

@@ -5,10 +5,10 @@ import { LIMITS } from '../../src/core/limits.js';
 import { activity, createModel, customerModel, enrich } from '../../src/core/model/index.js';
 import { NO_BYTES, utf8Bytes } from '../../src/lib/bytes.js';
 import { Dispatcher } from '../../src/partition/consumers/dispatcher.js';
-import { NotedStreams } from '../../src/partition/consumers/noted-streams.js';
 import { SavedPosition } from '../../src/partition/consumers/saved-position.js';
+import { TrackedStreams } from '../../src/partition/consumers/tracked-streams.js';
 import { Window } from '../../src/partition/consumers/window.js';
-import { KeeperRows } from '../../src/partition/rows/keeper-rows.js';
+import { CheckpointRows } from '../../src/partition/rows/checkpoint-rows.js';
 import type { ConsumersOptions } from '../../src/service/consumers/consumers.js';
 import {
   ConsumedNode,
@@ -199,7 +199,7 @@ describe('a new leader', () => {
     refuseWrites(mail, 'UNAVAILABLE');
     await mail.handle('ana', WRITE);
     await mail.restart();
-    mail.consumers.look();
+    mail.consumers.poll();
     await expect.poll(() => valuesOf(mail.node.store, 'friend'), SOON).toHaveProperty('points');
   });
 
@@ -210,12 +210,12 @@ describe('a new leader', () => {
     const { options } = mail.consumers as unknown as { options: ConsumersOptions };
     const leadsNothing = vi.spyOn(options, 'partitions').mockReturnValue([]);
     await mail.ask({ isLeaving: true });
-    mail.consumers.look();
+    mail.consumers.poll();
     const wrong = { sessionId: 'wrong', consumer: { ...MAIL, eventTypes: ['tagged'] } };
     await mail.ask(wrong);
     await expect(mail.ask()).rejects.toMatchObject({ code: 'UNAVAILABLE' });
     leadsNothing.mockRestore();
-    mail.consumers.look();
+    mail.consumers.poll();
     await expect(mail.ask(wrong)).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' });
     expect(await mail.handle('ana', STATE)).toBeUndefined();
   });
@@ -224,11 +224,11 @@ describe('a new leader', () => {
     'outlives %s in the row that lists its consumers',
     async (code) => {
       const mail = await ConsumedNode.open();
-      vi.spyOn(KeeperRows.prototype, 'published').mockImplementationOnce(() => {
+      vi.spyOn(CheckpointRows.prototype, 'published').mockImplementationOnce(() => {
         throw new RingfoldError(code, 'unreadable');
       });
       // A timer calls it, so whatever it throws ends the process.
-      expect(() => mail.consumers.look()).not.toThrow();
+      expect(() => mail.consumers.poll()).not.toThrow();
     },
   );
 
@@ -238,7 +238,7 @@ describe('a new leader', () => {
     const logger = new RecordingLogger();
     await mail.restart({ model: createModel([activity]), logger });
     for (let call = 0; call < 3; call++) {
-      mail.consumers.look();
+      mail.consumers.poll();
       expect(await mail.ask()).toEqual([]);
     }
     expect(logger.lines.filter((line) => line.includes('not handed out'))).toHaveLength(1);
@@ -448,7 +448,7 @@ describe('bounds', () => {
       await Promise.all(numbered(prefix, 500).map((id) => mail.append(id)));
       await mail.finish(await mail.take(500), PARK);
     }
-    if (parkedCount < 100_000) vi.spyOn(NotedStreams.prototype, 'hasRoomFor').mockReturnValue(false);
+    if (parkedCount < 100_000) vi.spyOn(TrackedStreams.prototype, 'hasRoomFor').mockReturnValue(false);
     await mail.append('ana');
     const taken = await mail.take(1);
     expect(await mail.finish(taken, timers(['remind']))).toMatchObject({ code: 'RESOURCE_EXHAUSTED' });
@@ -482,11 +482,11 @@ describe('an operator', () => {
     await mail.ask({ isLeaving: true });
     const forgotten = mail.change('forget');
     await Promise.resolve();
-    mail.consumers.look();
+    mail.consumers.poll();
     await forgotten;
     const rounds = vi.spyOn(Window.prototype, 'position');
     for (const customerId of ['bob', 'cem']) await mail.append(customerId);
-    mail.consumers.look();
+    mail.consumers.poll();
     expect(await mail.view()).toBeUndefined();
     expect(rounds).not.toHaveBeenCalled();
   });

@@ -11,7 +11,7 @@ let outdated = new Set<number>();
 const partitionOf = (number: number) =>
   ({
     number,
-    noteDamage: (thrown: unknown) => RingfoldError.from(thrown),
+    reportDamage: (thrown: unknown) => RingfoldError.from(thrown),
     derived: {
       count: async () => {
         if (outdated.has(number)) throw new RingfoldError('MODEL_OUTDATED', 'for a test');

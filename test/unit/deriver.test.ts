@@ -6,7 +6,7 @@ import type { Feed } from '../../src/partition/feed/feed.js';
 import { SlotKeys } from '../../src/partition/rows/keys.js';
 import { idOf } from '../../src/partition/views/derive-step.js';
 import { Deriver } from '../../src/partition/views/deriver.js';
-import { SharedTurns } from '../../src/partition/views/shared-turns.js';
+import { SharedTimeSlice } from '../../src/partition/views/shared-time-slice.js';
 import { ManualClock } from '../support/manual-clock.js';
 
 it('goes on when what it knows is forgotten while it looks for customers who have left', async () => {
@@ -26,7 +26,7 @@ it('goes on when what it knows is forgotten while it looks for customers who hav
   let lookups = 0;
   const deriver: Deriver = new Deriver({
     ...{ aggregate: () => customer, keys: new SlotKeys(1), clock, row: () => undefined },
-    ...{ definitions: [byTag], range: () => ({ start: 0, end: 2 ** 32 }), turns: new SharedTurns(clock) },
+    ...{ definitions: [byTag], range: () => ({ start: 0, end: 2 ** 32 }), turns: new SharedTimeSlice(clock) },
     ...{ onFailure: () => undefined, onSlow: () => undefined, onChanged: () => undefined },
     stateOf: () => expect.unreachable('there is no event'),
     keepers: () => ({ keepers: [record], nextNumber: 2 }),

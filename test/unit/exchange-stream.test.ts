@@ -63,11 +63,11 @@ beforeEach(() => {
     },
   } as unknown as Client;
   endedWatches = [];
-  const keeper = {
+  const cache = {
     ended: (watches: readonly number[]) => void endedWatches.push(...watches),
     lost: () => {},
   };
-  stream = new ExchangeStream(client, () => new RingfoldError('UNAVAILABLE', 'broken'), keeper);
+  stream = new ExchangeStream(client, () => new RingfoldError('UNAVAILABLE', 'broken'), cache);
 });
 
 const get = async (signal?: AbortSignal) => {

@@ -44,9 +44,9 @@ beforeEach(() => {
   });
 });
 
-async function look(times = 1): Promise<void> {
+async function poll(times = 1): Promise<void> {
   for (let time = 0; time < times; time++) {
-    search.look();
+    search.poll();
     await clock.advance(LOOK_EVERY_MS);
   }
 }
@@ -54,13 +54,13 @@ async function look(times = 1): Promise<void> {
 it('asks all that gossip does not hear, some at a time, and gossips with those that answer', async () => {
   answers = { 'node-03': {}, 'node-19': {} };
   heard = OTHERS.slice(0, 2);
-  await look();
+  await poll();
   expect(asked.length).toBeLessThan(10);
-  await look(2);
+  await poll(2);
   expect([...new Set(asked)].toSorted()).toEqual(OTHERS.slice(2));
   expect([...new Set(sought)].toSorted()).toEqual(['node-03:4', 'node-19:4']);
   [heard, asked] = [OTHERS, []];
-  await look();
+  await poll();
   expect(asked).toEqual([]);
 });
 
@@ -68,7 +68,7 @@ it('asks where it was itself, and not where it is now, when members have got the
   members = [member('node-00'), member('node-01')];
   own = { recorded: 'own:3', current: 'node-00:3' };
   answers = { own: {} };
-  await look();
+  await poll();
   expect(asked.toSorted()).toEqual(['node-01', 'own']);
   expect(sought).toEqual(['own:4']);
 });
@@ -76,29 +76,29 @@ it('asks where it was itself, and not where it is now, when members have got the
 it('gossips neither with another cluster nor with a version that does not say where', async () => {
   answers = Object.fromEntries(OTHERS.map((nodeId) => [nodeId, { clusterId: 'another' }]));
   answers[OTHERS[0]!] = { gossipAddress: '' };
-  await look(4);
+  await poll(4);
   expect(new Set(asked).size).toBe(OTHERS.length);
   expect(sought).toEqual([]);
 });
 
 it('tells the operator once what to do when it finds nobody', async () => {
-  await look(3);
+  await poll(3);
   expect(logger.lines).toEqual([]);
-  await look(20);
+  await poll(20);
   expect(logger.lines).toEqual([expect.stringMatching(/^warn: no other member .*node-00:3, .*--join/)]);
   heard = OTHERS.slice(0, 1);
-  await look(20);
+  await poll(20);
   heard = [];
-  await look(20);
+  await poll(20);
   expect(logger.lines).toHaveLength(2);
 });
 
 it('tells it also when the node was stopped before it was told who the others are, and not when it has none', async () => {
   members = [];
-  await look(10);
+  await poll(10);
   expect(logger.lines).toEqual([]);
   members = undefined;
-  await look(10);
+  await poll(10);
   expect(logger.lines).toEqual([
     expect.stringMatching(/^warn: no other member of the cluster was found\. .*--join/),
   ]);

@@ -134,8 +134,8 @@ describe('a state that is kept', () => {
     keep('nothing yet', { status: 'not_found', sessionToken: '' });
     const late = begin('late')!;
     cache.forget('changed');
-    for (const id of ['older', 'as new', 'late', 'nothing yet']) cache.noteSeen('customer', id, at(5));
-    cache.noteSeen('customer', 'gone', { status: 'removed', revision: 5n, sessionToken: '' });
+    for (const id of ['older', 'as new', 'late', 'nothing yet']) cache.recordSeen('customer', id, at(5));
+    cache.recordSeen('customer', 'gone', { status: 'removed', revision: 5n, sessionToken: '' });
     cache.keep(late, 1, at(4), 10);
     const there = ['changed', 'older', 'as new', 'gone', 'nothing yet', 'late'].filter((id) => find(id));
     expect(there).toEqual(['as new']);
@@ -213,7 +213,7 @@ describe('an order by age', () => {
       const ends = expected[(number * 31) % expected.length]!;
       if (number % 3 === 0) {
         ends.isOver = true;
-        order.noteOver();
+        order.markEnded();
         expected = expected.filter((one) => one !== ends);
       } else if (number % 5 === 0) {
         expect(order.takeOldest()).toBe(expected.shift());

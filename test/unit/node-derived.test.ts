@@ -4,7 +4,7 @@ import { storedValue } from '../../src/adapters/checked-storage/row-checksum.js'
 import { MemoryStore } from '../../src/adapters/memory/memory-store.js';
 import { systemClock } from '../../src/adapters/system-clock.js';
 import { encodeCursor } from '../../src/codec/checkpoint.js';
-import { decodeTotal } from '../../src/codec/keeper-rows.js';
+import { decodeTotal } from '../../src/codec/derived-rows.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import { LIMITS } from '../../src/core/limits.js';
 import { builtInModel } from '../../src/core/model/built-in-model.js';
@@ -18,7 +18,7 @@ import {
 } from '../../src/core/model/index.js';
 import { selectKeys } from '../../src/core/model/ordered-key.js';
 import type { RingfoldNode } from '../../src/engines/raft/node.js';
-import type { PartitionSubject } from '../../src/engines/raft/replica/partition-subject.js';
+import type { PartitionMachine } from '../../src/engines/raft/replica/partition-machine.js';
 import { utf8Text } from '../../src/lib/bytes.js';
 import { Feed } from '../../src/partition/feed/feed.js';
 import { SlotFoldCache } from '../../src/partition/read/fold-cache.js';
@@ -123,7 +123,7 @@ describe('an index', () => {
 
   it('has a backlog when enough events wait to fill a step, until they are counted', async () => {
     node = await openTestNode({ store, model, settings: { partitions: 1 } });
-    const { derived } = (node.groups.replicas.get(groupOf(0))!.subject as PartitionSubject).partition;
+    const { derived } = (node.groups.replicas.get(groupOf(0))!.subject as PartitionMachine).partition;
     await find('by-email');
     await register('ada', 'ada@example.com');
     expect(derived.hasBacklog).toBe(false);

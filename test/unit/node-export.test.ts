@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import type { ExportPiece, ExportRequest } from '../../src/core/customer-store.js';
+import type { ExportChunk, ExportRequest } from '../../src/core/customer-store.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import { customerHash } from '../../src/core/hash.js';
 import type { RingfoldNode } from '../../src/engines/raft/node.js';
@@ -20,8 +20,8 @@ async function appendMuch(): Promise<void> {
     await node.store.append(anAppend('ada', [{ ...anOrder(`${at}`), metadata }]), anyCall);
 }
 
-async function piecesOf(request: Partial<ExportRequest>, from = node): Promise<ExportPiece[]> {
-  const pieces: ExportPiece[] = [];
+async function chunksOf(request: Partial<ExportRequest>, from = node): Promise<ExportChunk[]> {
+  const pieces: ExportChunk[] = [];
   for await (const piece of from.store.export({ after: NO_BYTES, ...request }, anyCall)) pieces.push(piece);
   return pieces;
 }
@@ -56,9 +56,9 @@ describe('an export', () => {
 
   it('goes on after any piece', async () => {
     await appendMuch();
-    const all = await piecesOf({});
+    const all = await chunksOf({});
     expect(all.length).toBeGreaterThan(1);
-    const rest = await piecesOf({ after: all[0]!.cursor });
+    const rest = await chunksOf({ after: all[0]!.cursor });
     expect(rest.map(({ cursor }) => cursor)).toEqual(all.slice(1).map(({ cursor }) => cursor));
   });
 
@@ -71,17 +71,17 @@ describe('an export', () => {
       const put = () => node.store.write(aWrite(id, [{ name: 'seen', value: 1 }]), anyCall);
       await Promise.all(Array.from({ length: putsEach }, put));
     }
-    const idsIn = (pieces: ExportPiece[]) =>
+    const idsIn = (pieces: ExportChunk[]) =>
       pieces.flatMap(({ customers }) =>
         customers.flatMap(({ customerId, knownAppends = [] }) =>
           knownAppends.map(({ valueVersion }) => `${customerId} ${valueVersion}`),
         ),
       );
-    const [first, ...rest] = await piecesOf({});
+    const [first, ...rest] = await chunksOf({});
     expect(new Set(idsIn([first!, ...rest])).size).toBe(putsEach * customerIds.length);
     expect(idsIn(rest).length).toBeGreaterThan(0);
-    expect(idsIn(await piecesOf({ after: first!.cursor }))).toEqual(idsIn(rest));
-    expect(idsIn(await piecesOf({ customerId: 'bob' }))).toHaveLength(putsEach);
+    expect(idsIn(await chunksOf({ after: first!.cursor }))).toEqual(idsIn(rest));
+    expect(idsIn(await chunksOf({ customerId: 'bob' }))).toHaveLength(putsEach);
   });
 
   it('goes on after a cursor of a store that is divided otherwise', async () => {
@@ -91,8 +91,8 @@ describe('an export', () => {
     const other = await openTestNode({ settings: { partitions: 1 } });
     try {
       await other.store.append(anAppend(ids[9]!, [anOrder('1')]), anyCall);
-      const [piece] = await piecesOf({}, other);
-      const rest = await piecesOf({ after: piece!.cursor });
+      const [piece] = await chunksOf({}, other);
+      const rest = await chunksOf({ after: piece!.cursor });
       expect(rest.flatMap(({ customers }) => customers.map(({ customerId }) => customerId))).toEqual(
         ids.slice(10),
       );
@@ -106,13 +106,13 @@ describe('an export', () => {
     ['that is none', Buffer.from('zzzz')],
     ['whose keys are cut off', Buffer.of(0x12, 2, 0xff, 0xff)],
   ])('refuses a cursor %s', async (_, after) => {
-    await expect(piecesOf({ after })).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' });
+    await expect(chunksOf({ after })).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' });
   });
 
   it('of a node that belongs to no cluster yet is refused, not empty', async () => {
     const joining = await openTestNode({ settings: { join: ['127.0.0.1:1'] } });
     try {
-      await expect(piecesOf({}, joining)).rejects.toMatchObject({ code: 'UNAVAILABLE' });
+      await expect(chunksOf({}, joining)).rejects.toMatchObject({ code: 'UNAVAILABLE' });
     } finally {
       await joining.close();
     }

@@ -10,7 +10,7 @@ import { customerModel } from '../../src/core/model/index.js';
 import type { Partition } from '../../src/partition/partition.js';
 import { FoldCache } from '../../src/partition/read/fold-cache.js';
 import { ByteBoundedCache } from '../../src/partition/rows/byte-bounded-cache.js';
-import { SharedTurns } from '../../src/partition/views/shared-turns.js';
+import { SharedTimeSlice } from '../../src/partition/views/shared-time-slice.js';
 import type { RowBatch, Storage } from '../../src/ports/storage.js';
 import { LocalPartitions } from '../../src/service/local-partitions.js';
 import { groupOf } from '../../src/service/partition-directory.js';
@@ -44,8 +44,8 @@ beforeEach(async () => {
       sessionToken: () => '',
       encodeCursor,
       featureLevel: () => 2,
-      turns: new SharedTurns(new ManualClock()),
-      onDerivedTrouble: () => undefined,
+      turns: new SharedTimeSlice(new ManualClock()),
+      onViewProblem: () => undefined,
       finishedRestoreId: () => undefined,
       onRestoration: () => undefined,
       splits: { splitOffAt: () => undefined, putReplica: () => false, open: () => undefined },
@@ -67,7 +67,7 @@ async function writeAtOnce(fill: (batch: RowBatch) => void): Promise<void> {
 
 /** The partition's replica from now on. */
 function place(slot: number): Partition {
-  const { partition } = local.subjectOf(groupOf(0), slot)!;
+  const { partition } = local.machineOf(groupOf(0), slot)!;
   local.set(0, partition);
   return partition;
 }
@@ -78,7 +78,7 @@ const turn = () => new Promise<void>((resolve) => setImmediate(resolve));
 describe('damage', () => {
   it('of the copy in use is told, and remembered for the next time', async () => {
     const copy = place(5);
-    copy.noteDamage(damage);
+    copy.reportDamage(damage);
     await turn();
     expect([damaged, isMarked(copy)]).toEqual([[0], true]);
     expect(logger.lines).toEqual(['error: partition no longer served: a row is damaged']);
@@ -88,7 +88,7 @@ describe('damage', () => {
   it('of a copy that was replaced harms neither the new one nor anybody who opens it again', async () => {
     const old = place(5);
     const copy = place(6);
-    old.noteDamage(damage);
+    old.reportDamage(damage);
     await turn();
     expect([damaged, isMarked(old), isMarked(copy)]).toEqual([[], false, false]);
     expect([copy.quarantine, place(6).quarantine]).toEqual([undefined, undefined]);
@@ -99,7 +99,7 @@ describe('damage', () => {
   it('of a copy that has left the node is nobody’s concern', async () => {
     const old = place(5);
     local.set(0, undefined);
-    old.noteDamage(damage);
+    old.reportDamage(damage);
     await turn();
     expect([damaged, isMarked(old)]).toEqual([[], false]);
   });

@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { decodePeerFrame } from '../../src/codec/peer-frame.js';
-import type { LeaderNews, PeerFrame } from '../../src/core/raft/frame.js';
+import type { LeaderUpdate, PeerFrame } from '../../src/core/raft/frame.js';
 import { TopologySpread } from '../../src/engines/raft/cluster/topology-spread.js';
 import { OutgoingFrames } from '../../src/engines/raft/commit/outgoing-frames.js';
 import { PartitionTable } from '../../src/engines/raft/replica/partition-table.js';
@@ -10,7 +10,7 @@ import { nobody } from '../support/nobody.js';
 
 const configuration = { replicas: [{ id: 1, nodeId: 'a', role: 'voter' as const }], nextReplicaId: 2 };
 
-function newsOf(more: Partial<LeaderNews> = {}): LeaderNews {
+function updateOf(more: Partial<LeaderUpdate> = {}): LeaderUpdate {
   return { group: 1, term: 1, configurationIndex: 1, leaderNodeId: 'a', configuration, ...more };
 }
 
@@ -19,20 +19,20 @@ describe('the table of leaders', () => {
     const table = new PartitionTable();
     const told: number[] = [];
     const stop = table.follow((group) => told.push(group));
-    expect(table.update(newsOf({ leaderNodeId: '' }))).toBe(true);
+    expect(table.update(updateOf({ leaderNodeId: '' }))).toBe(true);
     expect(table.leaderNodeId(1)).toBeUndefined();
-    expect(table.update(newsOf())).toBe(true);
-    expect(table.update(newsOf())).toBe(false);
-    expect(table.update(newsOf({ leaderNodeId: '' }))).toBe(false);
-    expect(table.update(newsOf({ configurationIndex: 7 }))).toBe(true);
-    expect(table.update(newsOf({ configurationIndex: 6 }))).toBe(false);
+    expect(table.update(updateOf())).toBe(true);
+    expect(table.update(updateOf())).toBe(false);
+    expect(table.update(updateOf({ leaderNodeId: '' }))).toBe(false);
+    expect(table.update(updateOf({ configurationIndex: 7 }))).toBe(true);
+    expect(table.update(updateOf({ configurationIndex: 6 }))).toBe(false);
     // A later term counts whatever it knows of configurations.
-    expect(table.update(newsOf({ term: 2, configurationIndex: 3, leaderNodeId: 'b' }))).toBe(true);
-    expect(table.update(newsOf({ term: 1, configurationIndex: 9 }))).toBe(false);
+    expect(table.update(updateOf({ term: 2, configurationIndex: 3, leaderNodeId: 'b' }))).toBe(true);
+    expect(table.update(updateOf({ term: 1, configurationIndex: 9 }))).toBe(false);
     expect(table.leaderNodeId(1)).toBe('b');
     expect(table.version).toBe(4);
     stop();
-    expect(table.update(newsOf({ group: 2 }))).toBe(true);
+    expect(table.update(updateOf({ group: 2 }))).toBe(true);
     expect(told).toEqual([1, 1, 1, 1]);
     expect(table.get(3)).toBeUndefined();
   });
@@ -41,25 +41,25 @@ describe('the table of leaders', () => {
 describe('spreading who leads', () => {
   let clock: ManualClock;
   let sent: [string, number[]][];
-  let own: LeaderNews[];
+  let own: LeaderUpdate[];
   let peers: string[];
   let spread: TopologySpread;
   beforeEach(() => {
     clock = new ManualClock();
-    [sent, own, peers] = [[], [newsOf({ group: 4 }), newsOf({ group: 5 })], ['b', 'c', 'd']];
+    [sent, own, peers] = [[], [updateOf({ group: 4 }), updateOf({ group: 5 })], ['b', 'c', 'd']];
     spread = new TopologySpread({
       clock,
       intervalMs: 1000,
-      ownNews: () => own,
+      ownUpdates: () => own,
       peers: () => peers,
       send: (nodeId, news) => void sent.push([nodeId, news.map(({ group }) => group)]),
     });
   });
 
   it('tells all what is new in a turn at once, the latest of each group', async () => {
-    spread.tell(newsOf({ group: 1 }));
-    spread.tell(newsOf({ group: 2 }));
-    spread.tell(newsOf({ group: 1, term: 2 }));
+    spread.send(updateOf({ group: 1 }));
+    spread.send(updateOf({ group: 2 }));
+    spread.send(updateOf({ group: 1, term: 2 }));
     expect(sent).toEqual([]);
     await clock.advance(0);
     expect(sent).toEqual(peers.map((nodeId) => [nodeId, [1, 2]]));
@@ -80,7 +80,7 @@ describe('spreading who leads', () => {
     ]);
     own = [];
     await clock.advance(1000);
-    [own, peers] = [[newsOf()], []];
+    [own, peers] = [[updateOf()], []];
     await clock.advance(1000);
     expect(sent).toHaveLength(3);
     spread.stop();
@@ -142,7 +142,7 @@ describe('the outbox', () => {
     outbox.message('b', append(3, 10));
     outbox.readProbe('b', { round: 1, groups: [{ group: 3, term: 1 }] });
     outbox.trouble('b', { group: 9, replica: 4, isQuarantined: true });
-    outbox.leaders('b', [newsOf()]);
+    outbox.leaders('b', [updateOf()]);
     expect(frames).toEqual([]);
     await clock.advance(0);
     expect(frames.map(({ nodeId }) => nodeId)).toEqual(['b', 'c']);
@@ -151,7 +151,7 @@ describe('the outbox', () => {
     expect(frame).toMatchObject({
       readProbe: { round: 1, groups: [{ group: 3, term: 1 }] },
       troubles: [{ group: 9, replica: 4, isQuarantined: true }],
-      leaders: [newsOf()],
+      leaders: [updateOf()],
     });
     await clock.advance(0);
     expect(frames).toHaveLength(2);

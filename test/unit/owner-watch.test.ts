@@ -58,7 +58,7 @@ class Request {
 describe('a request that waits for an owner', () => {
   it('waits for as long as it takes while that leads', async () => {
     const request = new Request();
-    watch.look();
+    watch.poll();
     await clock.advance(3_600_000);
     expect(request).toMatchObject({ outcome: 'waits', aborted: false });
     request.answer('done');
@@ -69,7 +69,7 @@ describe('a request that waits for an owner', () => {
   it('is unavailable when another one leads, after the time that an answer may be on its way', async () => {
     const [request, lucky] = [new Request(), new Request()];
     leader = 'c';
-    watch.look();
+    watch.poll();
     await clock.advance(49);
     expect(request.outcome).toBe('waits');
     lucky.answer('done');
@@ -82,14 +82,14 @@ describe('a request that waits for an owner', () => {
     const request = new Request();
     for (const then of ['b', undefined]) {
       leader = 'c';
-      watch.look();
+      watch.poll();
       leader = then;
-      watch.look();
+      watch.poll();
       await clock.advance(10_000);
       expect(request.outcome).toBe('waits');
     }
     leader = 'c';
-    watch.look();
+    watch.poll();
     await clock.advance(50);
     expect(request.outcome).toBe('UNAVAILABLE');
   });
@@ -97,7 +97,7 @@ describe('a request that waits for an owner', () => {
   it('is unavailable when gossip has lost the owner, and nothing else is heard of it', async () => {
     const before = new Request();
     failed.add('b');
-    watch.look();
+    watch.poll();
     const after = new Request();
     await clock.advance(50);
     expect([before.outcome, after.outcome]).toEqual(['UNAVAILABLE', 'UNAVAILABLE']);
@@ -144,12 +144,12 @@ describe('a stream that comes from an owner', () => {
     leader = 'c';
     for (let item = 0; item < 3; item++) {
       const next = items.next();
-      watch.look();
+      watch.poll();
       await clock.advance(40);
       send(item);
       expect(await next).toEqual({ done: false, value: item });
       // The consumer takes its time.
-      watch.look();
+      watch.poll();
       await clock.advance(10_000);
     }
     const last = expect(items.next()).rejects.toMatchObject({ code: 'UNAVAILABLE' });

@@ -51,7 +51,7 @@ async function splitsOf(customers: Record<number, number>, more: Partial<Partiti
     split: async (number) => split.push(number),
     ...more,
   });
-  await growth.look();
+  await growth.poll();
   expect(partition.sizeBytes).toBe(Object.values(customers).reduce((sum, size) => sum + size, 0));
   return split;
 }

@@ -1,7 +1,7 @@
 import { expect, it } from 'vitest';
 import { CheckedStorage } from '../../src/adapters/checked-storage.js';
 import { MemoryStore } from '../../src/adapters/memory/memory-store.js';
-import { encodePosting } from '../../src/codec/keeper-rows.js';
+import { encodePosting } from '../../src/codec/derived-rows.js';
 import type { KeyPlace } from '../../src/core/key-pages.js';
 import { encodeKey, selectKeys } from '../../src/core/model/ordered-key.js';
 import { NO_BYTES } from '../../src/lib/bytes.js';
@@ -22,8 +22,12 @@ it.each([false, true])(
     const key = encodeKey('vip');
     const batch = storage.batch();
     const ids = Array.from({ length: CUSTOMERS }, (_, number) => `c${number}`);
-    batch.put(keys.ofKeeper('posting', 1, key), encodePosting({ customerId: ids[0]!, more: CUSTOMERS - 1 }));
-    for (const id of ids.slice(1)) batch.put(keys.ofKeeper('posting', 1, key, customerPart(id)), NO_BYTES);
+    batch.put(
+      keys.ofCheckpoint('posting', 1, key),
+      encodePosting({ customerId: ids[0]!, more: CUSTOMERS - 1 }),
+    );
+    for (const id of ids.slice(1))
+      batch.put(keys.ofCheckpoint('posting', 1, key, customerPart(id)), NO_BYTES);
     await storage.commit(batch);
 
     let rowsRead = 0;
@@ -43,7 +47,7 @@ it.each([false, true])(
     let after: KeyPlace | undefined;
     for (let hasMore = true; hasMore; ) {
       const query = { range: selectKeys({ equals: 'vip' }), after, limit: PAGE, isDescending };
-      const page = await readPostings({ storage: counting, keys, keeper: 1, nowMs: 0 }, query);
+      const page = await readPostings({ storage: counting, keys, checkpoint: 1, nowMs: 0 }, query);
       found.push(...page.rows.map(({ who }) => Buffer.from(who).toString('utf8', 4)));
       after = page.rows.at(-1);
       hasMore = page.hasMore;

@@ -92,12 +92,12 @@ describe('a write-ahead file', () => {
       const position = random.below(log.length);
       const end = Math.min(log.length, position + random.pick([1, 20, 4096]));
       for (let at = position; at < end; at++) log[at]! ^= 0xff;
-      const isHurt = (at: number) => starts[at]! < end && (starts[at + 1] ?? log.length) > position;
+      const isDamaged = (at: number) => starts[at]! < end && (starts[at + 1] ?? log.length) > position;
       const left: Buffer[] = [];
       expect(readLog(rescueLog(log), (_, pieces) => left.push(Buffer.concat(pieces)))).toEqual({
         kind: 'clean',
       });
-      const untouched = records.filter((_, at) => !isHurt(at));
+      const untouched = records.filter((_, at) => !isDamaged(at));
       // Damage in the padding between blocks hurts no record.
       const expected = left.length > untouched.length ? records : untouched;
       expect(left.length, `at ${position}`).toBe(expected.length);
@@ -141,14 +141,14 @@ describe('a store', () => {
       expect(rows.every(([, value]) => value.startsWith('{"value":'))).toBe(true);
       if (isRepaired || findings.some(({ keys }) => keys === undefined)) continue;
       const found = new Map(rows);
-      const isHurt = (key: string) =>
+      const isDamaged = (key: string) =>
         findings.some(
           ({ keys }) =>
             Buffer.compare(Buffer.from(key), keys!.first) >= 0 &&
             Buffer.compare(Buffer.from(key), keys!.last) <= 0,
         );
       for (const [key, value] of written) {
-        if (!isHurt(key)) expect(found.get(key)).toBe(value);
+        if (!isDamaged(key)) expect(found.get(key)).toBe(value);
       }
     }
   });

@@ -32,30 +32,30 @@ beforeEach(() => {
   });
 });
 
-async function look(): Promise<void> {
-  check.look();
+async function poll(): Promise<void> {
+  check.poll();
   await new Promise<void>((resolve) => setImmediate(resolve));
 }
 
 describe('a node that may have been removed', () => {
   it('asks the others in turn, and hears of it from whoever knows', async () => {
-    for (let i = 0; i < 4; i++) await look();
+    for (let i = 0; i < 4; i++) await poll();
     expect([...asked].sort()).toEqual(['a', 'a', 'b', 'b']);
     expect(removals).toBe(0);
     answers = { b: Promise.resolve({ askerIsRemoved: true }) };
-    for (let i = 0; i < 2; i++) await look();
+    for (let i = 0; i < 2; i++) await poll();
     expect(removals).toBe(1);
   });
 
   it('believes its own cluster alone, and asks nobody while it belongs to none', async () => {
     others = ['a'];
     answers = { a: Promise.resolve({ askerIsRemoved: true, clusterId: 'another' }) };
-    await look();
+    await poll();
     expect([asked, removals]).toEqual([['a'], 0]);
     clusterId = '';
-    await look();
+    await poll();
     [clusterId, others] = ['c', []];
-    await look();
+    await poll();
     expect([asked, removals]).toEqual([['a'], 0]);
   });
 
@@ -67,12 +67,12 @@ describe('a node that may have been removed', () => {
         fail = reject;
       }),
     };
-    for (let i = 0; i < 3; i++) await look();
+    for (let i = 0; i < 3; i++) await poll();
     expect(asked).toEqual(['a']);
     fail(new RingfoldError('UNAVAILABLE', 'for a test'));
-    await look();
+    await poll();
     others = ['b'];
-    await look();
+    await poll();
     expect(asked).toEqual(['a', 'b']);
   });
 });

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import { CODE_BY_STATUS, errorFromStatus } from '../../src/client/transport/error-mapping.js';
 import { ringfold } from '../../src/codec/generated/messages.js';
 import { ERROR_TRAILER } from '../../src/codec/service.js';
-import { cutToBytes } from '../../src/codec/wire/error-detail.js';
+import { truncateToBytes } from '../../src/codec/wire/error-detail.js';
 import { ERROR_CODES, type ErrorCode, RingfoldError } from '../../src/core/errors.js';
 import { errorToStatus, STATUS_BY_CODE } from '../../src/server/error-mapping.js';
 import { failureOf } from '../../src/server/failure.js';
@@ -61,11 +61,11 @@ describe('what a caller is told', () => {
   });
 
   it('is cut between characters', () => {
-    expect(cutToBytes('яяяя', 8)).toBe('яяяя');
-    expect(cutToBytes('яяяя', 7)).toBe('яя…');
-    expect(cutToBytes('яяяя', 6)).toBe('я…');
-    expect(cutToBytes('👋👋', 7)).toBe('👋…');
-    expect(cutToBytes('a\ud800b', 100)).toBe('a\ufffdb');
+    expect(truncateToBytes('яяяя', 8)).toBe('яяяя');
+    expect(truncateToBytes('яяяя', 7)).toBe('яя…');
+    expect(truncateToBytes('яяяя', 6)).toBe('я…');
+    expect(truncateToBytes('👋👋', 7)).toBe('👋…');
+    expect(truncateToBytes('a\ud800b', 100)).toBe('a\ufffdb');
   });
 });
 

@@ -27,7 +27,7 @@ beforeEach(() => {
   source = new SubscriptionSource({
     ...{ nodeId: 'b', partitions: [3], checkpoint: at(0) },
     open: (signal) => ({ [Symbol.asyncIterator]: () => steps(signal) }),
-    onNews: () => rings++,
+    onUpdate: () => rings++,
   });
 });
 

@@ -60,7 +60,7 @@ class Replica {
     if (this.left !== undefined) throw this.left;
   }
 
-  noteDamage(error: unknown): RingfoldError {
+  reportDamage(error: unknown): RingfoldError {
     return RingfoldError.from(error);
   }
 

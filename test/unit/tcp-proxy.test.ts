@@ -7,7 +7,7 @@ import { TcpProxy } from '../support/tcp-proxy.js';
 import { waitUntil } from '../support/wait-until.js';
 
 const PIECES = 2_000;
-const PIECE_BYTES = 4;
+const CHUNK_BYTES = 4;
 const DELAY_MS_MAX = 20;
 
 it.each([
@@ -24,9 +24,9 @@ it.each([
   proxy.slow(() => delayMs(random));
   const socket: Socket = connect({ host: '127.0.0.1', port: Number(proxy.address.split(':')[1]) });
   socket.setNoDelay(true);
-  const sent = Buffer.alloc(PIECES * PIECE_BYTES);
+  const sent = Buffer.alloc(PIECES * CHUNK_BYTES);
   for (let at = 0; at < PIECES; at++) {
-    const piece = sent.subarray(at * PIECE_BYTES, (at + 1) * PIECE_BYTES);
+    const piece = sent.subarray(at * CHUNK_BYTES, (at + 1) * CHUNK_BYTES);
     piece.writeUInt32BE(at);
     socket.write(piece);
     await turn();

@@ -37,7 +37,7 @@ function isKnown(part: LinkPart): part is KnownPart {
 
 class Assembly {
   private head: KnownPart | undefined;
-  private pieces: Uint8Array[] = [];
+  private chunks: Uint8Array[] = [];
   sizeBytes = 0;
 
   add(part: KnownPart): PeerMessage | undefined {
@@ -47,15 +47,15 @@ class Assembly {
       throw new LinkViolation('began a message in the middle of another');
     }
     if (part.isContinued && part.body.length === 0) throw new LinkViolation('sent an empty piece');
-    this.pieces.push(part.body);
+    this.chunks.push(part.body);
     this.sizeBytes += part.body.length;
     return part.isContinued ? undefined : this.finish(this.head);
   }
 
   private finish(head: KnownPart): PeerMessage {
-    const body = Buffer.concat(this.pieces, this.sizeBytes);
+    const body = Buffer.concat(this.chunks, this.sizeBytes);
     this.head = undefined;
-    this.pieces = [];
+    this.chunks = [];
     this.sizeBytes = 0;
     return { kind: head.kind, id: head.id, body, amount: head.amount };
   }

@@ -1,5 +1,5 @@
 import { decodeLinkMessage } from '../../codec/peer-link.js';
-import { toldRefusal } from './handshake/opener-handshake.js';
+import { receivedRefusal } from './handshake/opener-handshake.js';
 import { Inbox, LinkViolation } from './inbox.js';
 import type { PeerMessage } from './message.js';
 import type { Seals } from './seal.js';
@@ -22,7 +22,7 @@ export class LinkReader {
     // First the seal: what was not sent by the other side is not looked at.
     if (this.seals !== undefined && !this.seals.check(bytes)) throw notSealed(bytes);
     const message = decodeLinkMessage(bytes);
-    if (message.kind === 'refusal') throw toldRefusal(message.refusal);
+    if (message.kind === 'refusal') throw receivedRefusal(message.refusal);
     if (message.kind !== 'packet') throw new LinkViolation(`sent a ${message.kind} after the handshake`);
     for (const part of message.parts) {
       const whole = this.inbox.add(part);
@@ -37,6 +37,6 @@ export class LinkReader {
  */
 function notSealed(bytes: Uint8Array): Error {
   const message = decodeLinkMessage(bytes);
-  if (message.kind === 'refusal') return toldRefusal(message.refusal);
+  if (message.kind === 'refusal') return receivedRefusal(message.refusal);
   return new LinkViolation('sent a message whose seal is wrong: it was changed, repeated or made by another');
 }

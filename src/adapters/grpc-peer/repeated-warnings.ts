@@ -2,7 +2,7 @@ import type { Clock } from '../../ports/clock.js';
 import type { Logger } from '../../ports/logger.js';
 
 const SILENCE_MS = 30_000;
-const SUBJECTS_MAX = 256;
+const TOPICS_MAX = 256;
 
 /** Says the same at most once in a while: whoever knocks in a loop must not fill the log. */
 export class RepeatedWarnings {
@@ -22,7 +22,7 @@ export class RepeatedWarnings {
       this.logger.debug(fields, message);
       return;
     }
-    if (this.saidAtMs.size >= SUBJECTS_MAX) this.saidAtMs.clear();
+    if (this.saidAtMs.size >= TOPICS_MAX) this.saidAtMs.clear();
     this.saidAtMs.set(subject, nowMs);
     this.logger.warn(fields, message);
   }

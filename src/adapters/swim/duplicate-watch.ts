@@ -21,7 +21,7 @@ export class DuplicateWatch {
     this.options = options;
   }
 
-  look(table: HostTable, nowMs: number): void {
+  poll(table: HostTable, nowMs: number): void {
     const { logger, ownHost, options, startedAtMs } = this.options;
     const graceMs = timeToMissMs(options, table.size);
     if (nowMs - startedAtMs < graceMs) return;

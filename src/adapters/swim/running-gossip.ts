@@ -114,7 +114,7 @@ export class RunningGossip {
     this.cancelRound();
     this.swim.announce({ ...this.profile, isGone: true });
     for (let time = 0; time < FAREWELLS; time++) {
-      this.swim.tell(this.table.liveHosts());
+      this.swim.send(this.table.liveHosts());
       await new Promise<void>((resolve) => clock.schedule(options.farewellMs / FAREWELLS, resolve));
     }
     this.isStopped = true;
@@ -125,7 +125,7 @@ export class RunningGossip {
     const { clock, options } = this.wiring;
     const nowMs = clock.monotonicMs();
     for (const host of this.table.outdatedHosts(nowMs)) this.forget(host);
-    this.duplicates.look(this.table, nowMs);
+    this.duplicates.poll(this.table, nowMs);
     this.seeker.round(nowMs);
     const isAlone = this.table.liveHosts().length === 0;
     const intervalMs = isAlone ? options.lonelySeekIntervalMs : options.seekIntervalMs;

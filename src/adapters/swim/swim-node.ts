@@ -68,7 +68,7 @@ export class SwimNode {
   }
 
   /** Says directly to these hosts what `announce` leaves to gossip. */
-  tell(hosts: readonly string[]): void {
+  send(hosts: readonly string[]): void {
     const { membership, net } = this.swim;
     const message = { type: MESSAGE_TYPE.update, data: membership.local.data() };
     for (const host of hosts) net.sendMessages([message], host);

@@ -23,7 +23,7 @@ interface ClusterOptions {
   listen: string;
 }
 
-const LOOK_INTERVAL_MS = 1_000;
+const POLL_INTERVAL_MS = 1_000;
 /** For each node: those that are there answer at once. */
 const DEADLINE_MS = 1_500;
 /** In the directory of a node that has been one before. */
@@ -83,7 +83,7 @@ async function runCluster(
     environment: environmentOfNodes(session.terminal.environment),
     hasStore: ({ dataDirectory }: NodePlan) => existsSync(join(dataDirectory, STORE_MARK)),
     reasonOf: ({ logFile }) => lastErrorIn(logFile, logsBegin.get(logFile)!),
-    onChange: (node) => display.tellNode(node),
+    onChange: (node) => display.showNode(node),
   });
   // Before all are started, so that Ctrl-C reaches those that were.
   const starting = cluster.start();
@@ -91,7 +91,7 @@ async function runCluster(
     await Promise.race([starting, untilStopped(session)]);
     return await watch(session, parts, cluster, display, nodeCount);
   } finally {
-    display.noteStopping();
+    display.showStopping();
     await Promise.all([cluster.stop(), starting.catch(() => undefined)]);
     // Those that were launched while others stopped.
     await cluster.stop();
@@ -112,7 +112,7 @@ async function watch(
     const status = await look(session, parts, cluster);
     if (session.stopped.aborted) break;
     await display.show(reportOf(cluster.nodes, nodeCount, status));
-    await sleep(LOOK_INTERVAL_MS, undefined, { signal: session.stopped }).catch(() => undefined);
+    await sleep(POLL_INTERVAL_MS, undefined, { signal: session.stopped }).catch(() => undefined);
   }
   return EXIT.ok;
 }

@@ -125,8 +125,8 @@ async function listConsumers(session: Session): Promise<ExitCode> {
     }
   } else if (consumers.length > 0) {
     await session.out.line(renderTable(COLUMNS, consumers.map(cellsOf), session));
-    const troubled = consumers.flatMap(troubledCells);
-    if (troubled.length > 0) await session.out.line(`\n${renderTable(TROUBLED_COLUMNS, troubled, session)}`);
+    const troubled = consumers.flatMap(failedCells);
+    if (troubled.length > 0) await session.out.line(`\n${renderTable(FAILED_COLUMNS, troubled, session)}`);
   } else await session.notes.prose('there are no consumers');
   return consumers.length === 0 ? EXIT.notFound : EXIT.ok;
 }
@@ -146,7 +146,7 @@ function cellsOf(consumer: ConsumerStatus): string[] {
   return [name, String(processes), String(appendsBehind), oldest, String(waiting), String(parked)];
 }
 
-const TROUBLED_COLUMNS: readonly Column[] = [
+const FAILED_COLUMNS: readonly Column[] = [
   { head: 'consumer' },
   { head: 'customer' },
   { head: 'event' },
@@ -155,7 +155,7 @@ const TROUBLED_COLUMNS: readonly Column[] = [
   { head: 'failed with' },
 ];
 
-function troubledCells({ name, events }: ConsumerStatus): string[][] {
+function failedCells({ name, events }: ConsumerStatus): string[][] {
   return events.map(({ customerId, aggregate, revision, timer, attempts, retryAt, isParked, message }) => [
     ...[name, printable(customerId)],
     timer === undefined ? `${aggregate}@${revision}` : `timer ${printable(timer)}`,

@@ -97,7 +97,7 @@ async function serve(
     );
     if (settings.json) return;
     await warnOfDamage(session, node);
-    await tellOfUpgrade(session, node);
+    await reportPendingUpgrade(session, node);
   };
   try {
     await tell().catch((error: unknown) => {
@@ -132,7 +132,7 @@ async function warnOfDamage({ notes, colours }: Session, node: RunningNode): Pro
 }
 
 /** A cluster's operators learn it from `ringfold status`. */
-async function tellOfUpgrade({ notes, terminal }: Session, node: RunningNode): Promise<void> {
+async function reportPendingUpgrade({ notes, terminal }: Session, node: RunningNode): Promise<void> {
   if (!node.isUpgradeWaiting) return;
   const control = node.controlAddress === DEFAULT_CONTROL ? '' : ` --control ${node.controlAddress}`;
   await notes.prose(

@@ -10,12 +10,12 @@ import { RingfoldError } from '../../core/errors.js';
 import { printable } from '../../lib/printable.js';
 import { collect, parseCount, parseDeadline, parseRetries } from '../../tools/input/arguments.js';
 import { AcknowledgedOutput } from '../../tools/tail/acknowledged-output.js';
-import { CheckpointKeeper } from '../../tools/tail/checkpoint-keeper.js';
+import { CheckpointSaver } from '../../tools/tail/checkpoint-saver.js';
 import { consumeByCommand } from '../../tools/tail/command-consumer.js';
 import { CommandRuns } from '../../tools/tail/command-runs.js';
 import type { Delivery } from '../../tools/tail/delivery.js';
+import { jsonLineOf, nameOf, textLineOf } from '../../tools/tail/item-line.js';
 import { PrintedOutput } from '../../tools/tail/printed-output.js';
-import { jsonLineOf, nameOf, textLineOf } from '../../tools/tail/told-line.js';
 import { EXIT, type ExitCode } from '../exit-codes.js';
 import { CheckpointFile } from '../output/checkpoint-file.js';
 import type { ProgramParts } from '../program-parts.js';
@@ -150,9 +150,9 @@ async function deliver(
     failed.abort();
     end();
   };
-  const keeper = file && new CheckpointKeeper(file, subscription, delivery, fail);
+  const saver = file && new CheckpointSaver(file, subscription, delivery, fail);
   try {
-    await follow(session, options, subscription, delivery, keeper);
+    await follow(session, options, subscription, delivery, saver);
   } catch (thrown) {
     // What was handed over may be done; nothing is begun any more.
     fail();
@@ -161,9 +161,9 @@ async function deliver(
     end();
     try {
       // Nobody asks what has become of lines that are only printed.
-      if (keeper !== undefined || options.exec !== undefined) await delivery.settle();
+      if (saver !== undefined || options.exec !== undefined) await delivery.settle();
     } finally {
-      await keeper?.close();
+      await saver?.close();
     }
   }
   return delivery instanceof CommandRuns && delivery.hasFailed ? EXIT.failed : EXIT.ok;
@@ -174,7 +174,7 @@ async function follow(
   options: TailCommandOptions,
   subscription: Subscription<SubscriptionItem | RemovalItem>,
   delivery: Delivery,
-  keeper: CheckpointKeeper | undefined,
+  saver: CheckpointSaver | undefined,
 ): Promise<void> {
   let count = 0;
   for await (const item of subscription) {
@@ -184,9 +184,9 @@ async function follow(
       if (options.untilCaughtUp) return;
       continue;
     }
-    keeper?.taking();
+    saver?.taking();
     await delivery.hand(item);
-    keeper?.handedOver(item);
+    saver?.handedOver(item);
     if (++count === options.limit) return;
   }
 }

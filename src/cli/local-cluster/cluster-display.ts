@@ -25,12 +25,12 @@ export class ClusterDisplay {
   }
 
   /** Of a node that serves now, or that has ended. */
-  tellNode(node: LocalNode): void {
+  showNode(node: LocalNode): void {
     if (this.session.settings.json) this.write(JSON.stringify(nodeChangeJson(node)));
     else if (!this.isScreen) this.write(this.nodeLine(node));
   }
 
-  noteStopping(): void {
+  showStopping(): void {
     this.isStopping = true;
     if (this.isScreen) this.write('Stopping all nodes …');
   }

@@ -61,11 +61,11 @@ export class LocalCluster {
   /** Asks all nodes to finish; resolves when every process has ended. */
   async stop(): Promise<void> {
     this.isStopping = true;
-    for (const number of this.processes.keys()) this.tellToStop(number);
+    for (const number of this.processes.keys()) this.requestStop(number);
     await Promise.all([...this.processes.values()].map(({ ended }) => ended));
   }
 
-  private tellToStop(number: number): void {
+  private requestStop(number: number): void {
     if (this.told.has(number)) return;
     this.told.add(number);
     this.processes.get(number)?.stop();
@@ -77,7 +77,7 @@ export class LocalCluster {
     const launched = await launch({ words, environment, logFile: plan.logFile });
     this.processes.set(plan.number, launched);
     // It may have been told to stop while it was being launched.
-    if (this.isStopping) this.tellToStop(plan.number);
+    if (this.isStopping) this.requestStop(plan.number);
     const set = (change: Partial<LocalNode>) => {
       const node = { ...this.states.get(plan.number)!, ...change };
       this.states.set(plan.number, node);

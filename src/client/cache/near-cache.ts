@@ -2,7 +2,7 @@ import { encodeConfirmRequest } from '../../codec/exchange.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { Confirmation } from '../../core/state-watch.js';
 import { AgeOrder } from '../../lib/age-order.js';
-import type { Connection, StateKeeper } from '../transport/connection.js';
+import type { Connection, StateCache } from '../transport/connection.js';
 import type { Lookup, NearCacheStatistics } from '../types.js';
 import type { NearCacheBounds } from './near-cache-bounds.js';
 
@@ -81,7 +81,7 @@ interface KeptStream {
  * or later the confirmation of its epoch, was asked for: what has changed before is told on the stream before the answer.
  * Only this process's monotonic clock counts.
  */
-export class NearCache implements StateKeeper {
+export class NearCache implements StateCache {
   private readonly options: Required<NearCacheSettings>;
   private readonly confirmIntervalMs: number;
   private readonly byAggregate = new Map<string, Map<string, KeptState>>();
@@ -162,7 +162,7 @@ export class NearCache implements StateKeeper {
    */
   keep(kept: KeptState, epoch: number, found: Lookup<unknown>, stateSizeBytes: number): void {
     if (kept.isOver) {
-      this.noteSeen(kept.aggregate, kept.customerId, found);
+      this.recordSeen(kept.aggregate, kept.customerId, found);
       return;
     }
     const sizeBytes = STATE_OVERHEAD_BYTES + 2 * kept.customerId.length + PARSED_SIZE_FACTOR * stateSizeBytes;
@@ -189,7 +189,7 @@ export class NearCache implements StateKeeper {
     kept.stream.states.delete(kept);
     kept.epoch?.states.delete(kept);
     this.sizeBytes -= kept.sizeBytes;
-    this.byAge.noteOver();
+    this.byAge.markEnded();
   }
 
   /** Whoever has changed it sees the change, whatever was asked for before. */
@@ -201,7 +201,7 @@ export class NearCache implements StateKeeper {
   }
 
   /** It was read past the cache: nobody who has seen that is shown something older afterwards. */
-  noteSeen(aggregate: string, customerId: string, seen: Lookup<unknown>): void {
+  recordSeen(aggregate: string, customerId: string, seen: Lookup<unknown>): void {
     const kept = this.byAggregate.get(aggregate)?.get(customerId);
     if (kept === undefined) return;
     if (kept.found !== undefined) {

@@ -45,8 +45,8 @@ export class NearCachedClient extends RingfoldClient {
   constructor(nodes: ClusterConnections, deadlineMs: number, cache: NearCache) {
     super(nodes, deadlineMs);
     this.cache = cache;
-    cache.onUse = () => nodes.noteUse();
-    cache.onFailure = (connection, error) => nodes.noteFailure(connection, error);
+    cache.onUse = () => nodes.markUsed();
+    cache.onFailure = (connection, error) => nodes.recordFailure(connection, error);
   }
 
   override get nearCacheStatistics(): NearCacheStatistics {
@@ -71,7 +71,7 @@ export class NearCachedClient extends RingfoldClient {
     const outcomes = await super.getMany<State>(customerIds, options);
     for (const [at, outcome] of outcomes.entries()) {
       if (outcome.status !== 'failed')
-        this.cache.noteSeen(options?.aggregate || DEFAULT_AGGREGATE, customerIds[at]!, outcome);
+        this.cache.recordSeen(options?.aggregate || DEFAULT_AGGREGATE, customerIds[at]!, outcome);
     }
     return outcomes;
   }
@@ -134,7 +134,7 @@ export class NearCachedClient extends RingfoldClient {
   /** The call says itself how fresh, or which state. */
   private async getPastCache<State>(customerId: string, options?: GetOptions): Promise<Lookup<State>> {
     const found = await super.get<State>(customerId, options);
-    this.cache.noteSeen(options?.aggregate || DEFAULT_AGGREGATE, customerId, found);
+    this.cache.recordSeen(options?.aggregate || DEFAULT_AGGREGATE, customerId, found);
     return found;
   }
 
@@ -170,7 +170,7 @@ export class NearCachedClient extends RingfoldClient {
       const next = nodes.afterFailure(route, error);
       if (next === undefined) throw error;
       return await ask(next).catch((failure: RingfoldError) => {
-        nodes.noteFailure(next.connection, failure);
+        nodes.recordFailure(next.connection, failure);
         throw failure;
       });
     }
@@ -187,7 +187,7 @@ export class NearCachedClient extends RingfoldClient {
     if (kept === undefined) {
       // Somebody asks for it already: one is enough to be kept.
       const found = frozenLookup(await connection.exchange({ kind: 'get', ...call }, bounds));
-      cache.noteSeen(aggregate, call.customerId, found);
+      cache.recordSeen(aggregate, call.customerId, found);
       return found;
     }
     try {

@@ -33,7 +33,7 @@ function askRoutes<Fact>(
       }
       throw new RingfoldError('UNAVAILABLE', `${connection.address} belongs to no cluster yet`);
     } catch (thrown) {
-      nodes.noteFailure(connection, RingfoldError.from(thrown));
+      nodes.recordFailure(connection, RingfoldError.from(thrown));
       throw thrown;
     }
   });

@@ -154,7 +154,7 @@ export class QueryClient {
     } catch (thrown) {
       const error = RingfoldError.from(thrown);
       if (error.code !== 'INVALID_ARGUMENT') {
-        nodes.noteFailure(connection, error);
+        nodes.recordFailure(connection, error);
         throw error;
       }
       // The question may be wrong, or the node older than this way of asking it.

@@ -1,6 +1,6 @@
 import { CUSTOMER_STORE_SERVICE } from '../../codec/service.js';
 import { checkRequestSize } from '../../codec/wire/checks.js';
-import type { CustomerHistory, ExportPiece } from '../../core/customer-store.js';
+import type { CustomerHistory, ExportChunk } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
 import { NO_BYTES } from '../../lib/bytes.js';
@@ -27,8 +27,8 @@ export async function* readHistories(
     const connection = nodes.any();
     try {
       const request = method.requestSerialize({ customerId, after });
-      const pieces: ResponseStream<ExportPiece> = connection.serverStream(method, request, bounds);
-      for await (const { customers, cursor } of unlessSilent(pieces, connection.address, () => patienceMs)) {
+      const chunks: ResponseStream<ExportChunk> = connection.serverStream(method, request, bounds);
+      for await (const { customers, cursor } of unlessSilent(chunks, connection.address, () => patienceMs)) {
         breaks.progressed();
         yield* customers;
         after = cursor;
@@ -36,7 +36,7 @@ export async function* readHistories(
       return;
     } catch (thrown) {
       const error = RingfoldError.from(thrown);
-      nodes.noteFailure(connection, error);
+      nodes.recordFailure(connection, error);
       await breaks.wait(error, patienceMs);
     }
   }

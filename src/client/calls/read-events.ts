@@ -66,7 +66,7 @@ export async function* readEvents(
     } catch (thrown) {
       const error = RingfoldError.from(thrown);
       // One that was left for another owner may be well.
-      if (nodes.routeTo(customerId).connection === connection) nodes.noteFailure(connection, error);
+      if (nodes.routeTo(customerId).connection === connection) nodes.recordFailure(connection, error);
       if (error instanceof SilentNode) throw error;
       await breaks.wait(error, patienceMs);
     }

@@ -115,7 +115,7 @@ export class GrpcSubscription implements Subscription<Item> {
   private async askAgain(error: RingfoldError): Promise<void> {
     const patienceMs = error instanceof SilentNode ? 0 : this.silenceMsMax;
     try {
-      this.nodes.noteFailure(this.connection, error);
+      this.nodes.recordFailure(this.connection, error);
       await this.breaks.wait(error, patienceMs);
       this.connection = this.nodes.any(true);
       this.responses = this.ask();

@@ -4,7 +4,7 @@ import { type CallBounds, remainingMs } from '../transport/call-bounds.js';
 import type { Pauses } from '../transport/calls-under-way.js';
 import { retryDelayMs } from '../transport/retry.js';
 import type { AppendResult, CallOptions, Client, Decide, Expected, Lookup } from '../types.js';
-import type { Turns } from './turns.js';
+import type { KeyedLock } from './keyed-lock.js';
 
 export const UPDATE_RETRIES_DEFAULT = 10;
 
@@ -23,7 +23,7 @@ export interface UpdateCall<State> {
 export async function update<State>(
   client: Pick<Client, 'get' | 'append'>,
   pauses: Pauses,
-  turns: Turns,
+  turns: KeyedLock,
   call: UpdateCall<State>,
 ): Promise<AppendResult | undefined> {
   const { customerId, aggregate = DEFAULT_AGGREGATE_TYPE, retries, bounds } = call;

@@ -29,12 +29,12 @@ import type { Attempt, ConsumeOptions, Consumer, EventHandler, TimerCall } from 
 import type { ClusterConnections } from '../transport/cluster-connections.js';
 import { isTransient } from '../transport/retry.js';
 import type { RecordedEvent } from '../types.js';
-import { CustomerTurns } from './customer-turns.js';
 import { outcomeOf } from './effects.js';
 import { EventSource, type Outcome } from './event-source.js';
+import { HandlerPool } from './handler-pool.js';
 
 /** How often it is looked whether there are other nodes. */
-const LOOK_MS = 250;
+const POLL_MS = 250;
 /** Delays between attempts grow no further. */
 const DOUBLINGS_MAX = 30;
 const TIME_MS_MAX = 2 ** 31 - 1;
@@ -66,7 +66,7 @@ export class EventConsumer implements Consumer {
   private readonly madeAtMs = performance.now();
   private readonly beganAtMs = Date.now();
   private readonly sources = new Map<string, EventSource>();
-  private readonly turns: CustomerTurns;
+  private readonly turns: HandlerPool;
   /** Resolves when it is closing and no handler is at work. */
   private readonly idle: Promise<void>;
   private readonly warned = new Set<string>();
@@ -86,7 +86,7 @@ export class EventConsumer implements Consumer {
     this.consumer = consumer;
     this.start = start;
     this.numbers = numbers;
-    this.turns = new CustomerTurns(numbers.concurrency);
+    this.turns = new HandlerPool(numbers.concurrency);
     this.idle = new Promise((resolve) => {
       this.closing.signal.addEventListener('abort', () => resolve(this.turns.stop()));
     });
@@ -125,7 +125,7 @@ export class EventConsumer implements Consumer {
           void taker.then(() => takers.delete(taker));
         }
         this.warnOfSilence();
-        await this.nodes.pause(LOOK_MS, { deadlineAtMs: Number.POSITIVE_INFINITY, signal });
+        await this.nodes.pause(POLL_MS, { deadlineAtMs: Number.POSITIVE_INFINITY, signal });
       } catch (thrown) {
         // Unless it was told to end, its client was.
         if (!signal.aborted) this.fail(thrown);
@@ -187,7 +187,7 @@ export class EventConsumer implements Consumer {
           delivery,
           error.retryable ? this.failed(error, delivery) : this.unstorable(error, delivery),
         ),
-      onUntold: (delivery, cause) => {
+      onUnreported: (delivery, cause) => {
         const message = `the handler's result reached no node, so it may be called again: ${cause.message}`;
         void this.report(new RingfoldError(cause.code, message, { cause }), delivery);
       },

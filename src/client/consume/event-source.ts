@@ -14,7 +14,7 @@ const CALL_MS_MAX = 5_000;
  * @limit consumer Time for a closing consumer to save its results. `onError` is called, and the events are delivered
  * again.
  */
-const TELL_MS_MAX = 10_000;
+const REPORT_MS_MAX = 10_000;
 const LEAVE_MS_MAX = 1_000;
 const FAILURES_COUNTED_MAX = 10;
 
@@ -31,7 +31,7 @@ export interface EventSourceOptions {
   /** The node takes nothing of what the delivery has led to. */
   onRefusal: (delivery: Delivery, error: RingfoldError) => void;
   /** The node was not told what became of the delivery, and will hand it out again. */
-  onUntold: (delivery: Delivery, error: RingfoldError) => void;
+  onUnreported: (delivery: Delivery, error: RingfoldError) => void;
 }
 
 interface Finished {
@@ -48,7 +48,7 @@ export class EventSource {
   /** The last delivery that has come. */
   private receivedId = 0;
   private finished: Finished[] = [];
-  private telling: Promise<void> | undefined;
+  private reporting: Promise<void> | undefined;
 
   constructor(options: EventSourceOptions) {
     this.options = options;
@@ -68,7 +68,7 @@ export class EventSource {
         );
         failures = 0;
         this.receivedId = deliveries.at(-1)?.id ?? this.receivedId;
-        // Handlers that have nothing to wait for end in this turn. The next call tells of them before `tellAll` can.
+        // Handlers that have nothing to wait for end in this turn. The next call tells of them before `reportAll` can.
         const turn = new Promise((resolve) => setImmediate(resolve));
         onDeliveries(deliveries);
         await turn;
@@ -87,13 +87,13 @@ export class EventSource {
 
   finish(delivery: Delivery, outcome: Outcome): void {
     this.finished.push({ delivery, outcome });
-    this.telling ??= this.tellAll();
+    this.reporting ??= this.reportAll();
   }
 
   /** Others get at once what this process has not finished. */
   async leave(): Promise<void> {
-    this.givesUpAtMs = performance.now() + TELL_MS_MAX;
-    await this.telling;
+    this.givesUpAtMs = performance.now() + REPORT_MS_MAX;
+    await this.reporting;
     // Otherwise the node finds out by itself, a few seconds later.
     await this.take({ waitMs: 0, isLeaving: true, doneIds: [] }, LEAVE_MS_MAX, undefined).catch(
       () => undefined,
@@ -127,32 +127,32 @@ export class EventSource {
   }
 
   /** What has ended while a call is under way is told together with the next one. */
-  private async tellAll(): Promise<void> {
+  private async reportAll(): Promise<void> {
     // Handlers that have nothing to wait for end together.
     await new Promise((resolve) => setImmediate(resolve));
     while (this.finished.length > 0)
-      await this.tellPatiently(this.finished.splice(0, LIMITS.consumerCapacityMax));
-    this.telling = undefined;
+      await this.reportWithRetries(this.finished.splice(0, LIMITS.consumerCapacityMax));
+    this.reporting = undefined;
   }
 
   /** Never rejects. */
-  private async tellPatiently(told: readonly Finished[]): Promise<void> {
+  private async reportWithRetries(told: readonly Finished[]): Promise<void> {
     for (let failures = 1; ; failures = Math.min(failures + 1, FAILURES_COUNTED_MAX)) {
       try {
-        return await this.tell(told);
+        return await this.report(told);
       } catch (thrown) {
         const error = RingfoldError.from(thrown);
         const isShutOut = ['CLOSED', 'UNAUTHENTICATED', 'PERMISSION_DENIED'].includes(error.code);
         if (isShutOut || performance.now() > this.givesUpAtMs) {
-          for (const { delivery } of told) this.options.onUntold(delivery, error);
+          for (const { delivery } of told) this.options.onUnreported(delivery, error);
           return;
         }
         const isRefused = error.code === 'REQUEST_TOO_LARGE' || error.code === 'INVALID_ARGUMENT';
         if (isRefused && told.length > 1) {
           // One outcome can spoil a whole call, and must not hold up the others.
           const half = told.length >> 1;
-          await this.tellPatiently(told.slice(0, half));
-          return await this.tellPatiently(told.slice(half));
+          await this.reportWithRetries(told.slice(0, half));
+          return await this.reportWithRetries(told.slice(half));
         }
         const { delivery, outcome } = told[0]!;
         if (isRefused && outcome.kind === 'done') return this.options.onRefusal(delivery, error);
@@ -161,7 +161,7 @@ export class EventSource {
     }
   }
 
-  private async tell(told: readonly Finished[]): Promise<void> {
+  private async report(told: readonly Finished[]): Promise<void> {
     const { nodes, nodeId, request, onRefusal } = this.options;
     const { finishEvents } = CUSTOMER_STORE_SERVICE;
     const { consumer } = request();

@@ -4,7 +4,7 @@ import type { RoutePartition } from '../../core/routes.js';
 import { formatHostPort, parseHostPort } from '../../lib/host-port.js';
 import type { CallBounds } from './call-bounds.js';
 import { CallsUnderWay, type Pauses } from './calls-under-way.js';
-import { Connection, type StateKeeper } from './connection.js';
+import { Connection, type StateCache } from './connection.js';
 import { ConnectionPool } from './connection-pool.js';
 import { HungNodes, PATIENCE_MS_MAX, PROBE_AFTER_MS } from './hung-nodes.js';
 import { RouteTable } from './route-table.js';
@@ -53,13 +53,13 @@ export class ClusterConnections implements Pauses {
   /** @param keeper keeps states that come from these nodes */
   constructor(
     { seeds, credentials, headers, discover }: Pick<Target, 'seeds' | 'headers' | 'credentials' | 'discover'>,
-    keeper?: StateKeeper,
+    cache?: StateCache,
   ) {
     const given = new Set(seeds.map(formatHostPort));
     const fromNodes = headers();
     this.pool = new ConnectionPool((address) => {
       const metadata = given.has(address) ? headers() : fromNodes;
-      return new Connection(parseHostPort(address)!, credentials, keeper, () => metadata);
+      return new Connection(parseHostPort(address)!, credentials, cache, () => metadata);
     });
     this.discovers = discover;
     for (const seed of given) this.addresses.add(seed);
@@ -72,10 +72,10 @@ export class ClusterConnections implements Pauses {
         if (update.clusterId !== '') fromNodes.set(CLUSTER_HEADER, update.clusterId);
         this.table.apply(update);
         if (!discover) return;
-        this.noteAddresses();
+        this.syncAddresses();
         if (update.partitions.length > 0) this.abandonLater();
       },
-      onFailure: (connection, error) => this.noteFailure(connection, error),
+      onFailure: (connection, error) => this.recordFailure(connection, error),
       onSilence: (connection, error) => this.leaveSilent(connection, error),
     });
   }
@@ -133,13 +133,13 @@ export class ClusterConnections implements Pauses {
   }
 
   /** Without asking anything it is in use: what was kept stays watched. */
-  noteUse(): void {
+  markUsed(): void {
     this.beginOrGoOn();
   }
 
   /** Who should be asked at once instead; undefined: nobody, wait before you ask again. */
   afterFailure({ connection, isPassedOn }: Route, error: RingfoldError): Route | undefined {
-    this.noteFailure(connection, error);
+    this.recordFailure(connection, error);
     const { ownerAddress } = error.details;
     if (isPassedOn || error.code !== 'NOT_OWNER') return undefined;
     if (typeof ownerAddress !== 'string' || parseHostPort(ownerAddress) === undefined) return undefined;
@@ -152,7 +152,7 @@ export class ClusterConnections implements Pauses {
   }
 
   /** What the transport could not do is not asked of this node again for a moment, unless it can be reached anew. */
-  noteFailure(connection: Connection, { code, details }: RingfoldError): void {
+  recordFailure(connection: Connection, { code, details }: RingfoldError): void {
     const isUnreachable = code === 'UNAVAILABLE' && details.grpcStatus !== undefined;
     if (!isUnreachable || !this.pool.has(connection)) return;
     if (connection.isConnected) this.pool.avoid(connection.address);
@@ -169,14 +169,14 @@ export class ClusterConnections implements Pauses {
       await connection.greet(bounds, customerId);
     } catch (thrown) {
       const error = RingfoldError.from(thrown);
-      this.noteFailure(connection, error);
+      this.recordFailure(connection, error);
       throw error;
     }
   }
 
   /** What waits for it is asked of others, if there are any; one that is alone may still come back in time. */
   private leaveSilent(connection: Connection, error: RingfoldError): void {
-    this.noteFailure(connection, error);
+    this.recordFailure(connection, error);
     if (this.othersInTurn().length > 0 && this.pool.has(connection)) this.pool.remove(connection, 'hangs');
   }
 
@@ -214,11 +214,11 @@ export class ClusterConnections implements Pauses {
     this.ticker = setInterval(() => {
       this.restWhenIdle();
       // What came while this process itself was busy is taken first.
-      setImmediate(() => this.lookAtConnections());
+      setImmediate(() => this.pollConnections());
     }, TICK_MS).unref();
   }
 
-  private lookAtConnections(): void {
+  private pollConnections(): void {
     if (this.ticker === undefined) return;
     this.leaveHungNodes();
     this.pool.replaceForgotten();
@@ -311,7 +311,7 @@ export class ClusterConnections implements Pauses {
   }
 
   /** Connections to nodes that have left are let go of. */
-  private noteAddresses(): void {
+  private syncAddresses(): void {
     const members = this.table.nodeAddresses;
     for (const address of members) {
       if (this.addresses.size < ADDRESSES_MAX && parseHostPort(address) !== undefined)

@@ -36,7 +36,7 @@ const PROBE_DEADLINE_MS = 5_000;
 const asEncoded = (request: Buffer) => request;
 
 /** Keeps states that nodes have answered, as long as they are watched there. */
-export interface StateKeeper {
+export interface StateCache {
   /** Watches that are over; their numbers are those of this client. */
   ended(watches: readonly number[]): void;
   /** What came over this connection is watched no more. */
@@ -60,7 +60,7 @@ export class Connection implements Pauses {
   /** For calls by themselves: the same, until many of them were cancelled. */
   private callClient: Client;
   private cancelledCount = 0;
-  private readonly keeper: StateKeeper | undefined;
+  private readonly cache: StateCache | undefined;
   private readonly underWay = new CallsUnderWay();
   private exchanges: ExchangeStream | undefined;
   /** Calls by themselves. */
@@ -77,12 +77,12 @@ export class Connection implements Pauses {
   constructor(
     node: HostPort,
     credentials: ChannelCredentials,
-    keeper?: StateKeeper,
+    cache?: StateCache,
     headers = () => new Metadata(),
   ) {
     this.credentials = credentials;
     this.headers = headers;
-    this.keeper = keeper;
+    this.cache = cache;
     this.address = formatHostPort(node);
     this.client = this.newClient();
     this.callClient = this.client;
@@ -142,7 +142,7 @@ export class Connection implements Pauses {
           else reject(this.failureOf(error, bounds));
         },
       );
-      const release = this.noteCall(call, bounds, customerId);
+      const release = this.trackCall(call, bounds, customerId);
     });
   }
 
@@ -179,7 +179,7 @@ export class Connection implements Pauses {
       this.headers(),
       grpcDeadline(bounds),
     );
-    const release = this.noteCall(call, bounds, customerId);
+    const release = this.trackCall(call, bounds, customerId);
     return new ResponseStream(call, (failure) => this.failureOf(failure, bounds), release);
   }
 
@@ -279,7 +279,7 @@ export class Connection implements Pauses {
   }
 
   /** Returns what to call when the call is over, with its status. */
-  private noteCall(
+  private trackCall(
     call: ClientUnaryCall | ClientReadableStream<unknown>,
     bounds: CallBounds,
     customerId: string | undefined,
@@ -305,15 +305,15 @@ export class Connection implements Pauses {
   }
 
   private newExchanges(): ExchangeStream {
-    const { keeper } = this;
-    const streamKeeper = keeper && {
-      ended: (watches: readonly number[]) => keeper.ended(watches),
-      lost: () => keeper.lost(this),
+    const { cache } = this;
+    const streamCache = cache && {
+      ended: (watches: readonly number[]) => cache.ended(watches),
+      lost: () => cache.lost(this),
     };
     return new ExchangeStream(
       this.client,
       (failure) => this.streamFailureOf(failure),
-      streamKeeper,
+      streamCache,
       this.headers,
     );
   }

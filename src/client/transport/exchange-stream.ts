@@ -10,7 +10,7 @@ import {
 import { RingfoldError } from '../../core/errors.js';
 import { NO_BYTES } from '../../lib/bytes.js';
 import { SlotTable } from '../../lib/slot-table.js';
-import { TurnSlices } from '../../lib/turn-slices.js';
+import { TimeSlices } from '../../lib/time-slices.js';
 import { type CallBounds, endOf, remainingMs } from './call-bounds.js';
 import { onAbort } from './on-abort.js';
 
@@ -49,7 +49,7 @@ export interface ExchangeRequest<Kind extends ExchangeKind> {
 }
 
 /** Told what becomes of states that came over a stream and are kept. */
-export interface StreamKeeper {
+export interface StreamCache {
   /** At once, even before those who wait for earlier answers go on. */
   ended(watches: readonly number[]): void;
   /** The stream is gone: nothing that came over it is watched any more. */
@@ -105,13 +105,13 @@ export class ExchangeStream {
   private readonly client: Client;
   private readonly headers: () => Metadata;
   private readonly errorOf: (failure: StatusObject) => RingfoldError;
-  private readonly keeper: StreamKeeper | undefined;
+  private readonly cache: StreamCache | undefined;
   private stream: Stream | undefined;
   private queue: Call[] = [];
   /** By their ids less 1. A call that was given up stays until it is answered, so that no other one takes its answer. */
   private sent = new SlotTable<Call>();
   private cancelled: number[] = [];
-  private readonly answers = new TurnSlices(ANSWERS_PER_TURN_MIN, setImmediate, () => {
+  private readonly answers = new TimeSlices(ANSWERS_PER_TURN_MIN, setImmediate, () => {
     // There may be room for more.
     if (this.queue.length > 0) this.scheduleFlush();
   });
@@ -129,13 +129,13 @@ export class ExchangeStream {
   constructor(
     client: Client,
     errorOf: (failure: StatusObject) => RingfoldError,
-    keeper?: StreamKeeper,
+    cache?: StreamCache,
     headers = () => new Metadata(),
   ) {
     this.headers = headers;
     this.client = client;
     this.errorOf = errorOf;
-    this.keeper = keeper;
+    this.cache = cache;
   }
 
   /**
@@ -295,7 +295,7 @@ export class ExchangeStream {
     // Of a stream that was let go of: its ids are others' by now.
     if (this.stream !== stream) return;
     this.heardAtMs = performance.now();
-    for (const answer of answers) if (answer.kind === 'ended') this.keeper?.ended(answer.watches);
+    for (const answer of answers) if (answer.kind === 'ended') this.cache?.ended(answer.watches);
     this.answers.add(answers, (answer) => this.tell(answer));
   }
 
@@ -325,7 +325,7 @@ export class ExchangeStream {
     this.cancelled = [];
     this.answers.clear();
     this.untakenFrames = 0;
-    this.keeper?.lost();
+    this.cache?.lost();
     return stream;
   }
 

@@ -28,7 +28,7 @@ export function exchangeWithOwner<Kind extends ExchangeKind>(
       return next.connection
         .exchange({ kind, customerId, request, passOn: next.isPassedOn }, bounds)
         .catch((failure: RingfoldError) => {
-          nodes.noteFailure(next.connection, failure);
+          nodes.recordFailure(next.connection, failure);
           throw failure;
         });
     });
@@ -51,7 +51,7 @@ export async function callAt<Response>(
     return await connection.unary(method, request, bounds, customerId);
   } catch (thrown) {
     const error = RingfoldError.from(thrown);
-    nodes.noteFailure(connection, error);
+    nodes.recordFailure(connection, error);
     throw error;
   }
 }

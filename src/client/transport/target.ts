@@ -149,7 +149,7 @@ function addressesOf({ address, addresses }: ConnectOptions): readonly string[] 
 function nodeAt(address: string, usualPort: number): HostPort {
   const node = typeof address === 'string' && !address.includes('@') ? parseHostPort(address) : undefined;
   if (node === undefined || node.port === 0) {
-    throw invalid(`an address is host:port, not ${shown(address)}${misfit(address, usualPort)}`);
+    throw invalid(`an address is host:port, not ${shown(address)}${mismatch(address, usualPort)}`);
   }
   if (node.host.includes('%'))
     throw invalid(`gRPC cannot connect to ${shown(address)}: use an address of that machine without '%'`);
@@ -157,7 +157,7 @@ function nodeAt(address: string, usualPort: number): HostPort {
 }
 
 /** What people write who think of other connection strings. */
-function misfit(address: unknown, usualPort: number): string {
+function mismatch(address: unknown, usualPort: number): string {
   const example = `, like 127.0.0.1:${usualPort}`;
   if (typeof address !== 'string') return example;
   const meant = [`${address}:${usualPort}`, `[${address}]:${usualPort}`].find((text) => parseHostPort(text));

@@ -189,12 +189,12 @@ export function listConsumersRequestFromWire(message: Message<'ListConsumersRequ
   return {
     nodeId: nodeId || undefined,
     consumer: consumer || undefined,
-    limit: Math.min(limit || TROUBLED_EVENTS_DEFAULT, LIMITS.pageItemsMax),
+    limit: Math.min(limit || FAILED_EVENTS_DEFAULT, LIMITS.pageItemsMax),
     ...(withInventory && { withInventory }),
   };
 }
 
-const TROUBLED_EVENTS_DEFAULT = 100;
+const FAILED_EVENTS_DEFAULT = 100;
 
 export function listConsumersRequestToWire(request: ListConsumersRequest): ringfold.v1.IListConsumersRequest {
   return request;

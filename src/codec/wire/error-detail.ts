@@ -12,7 +12,7 @@ const DETAILS_BYTES_MAX = 1_600;
 export function errorToWire(error: RingfoldError): ringfold.v1.IErrorDetail {
   return {
     code: error.code,
-    message: cutToBytes(error.message, MESSAGE_BYTES_MAX),
+    message: truncateToBytes(error.message, MESSAGE_BYTES_MAX),
     retryable: error.retryable,
     retryAfterMs: Math.ceil(error.retryAfterMs) || undefined,
     details: detailsToWire(error.details),
@@ -26,7 +26,7 @@ function detailsToWire(details: ErrorDetails): Record<string, string> {
   for (const [name, value] of Object.entries(details)) {
     leftBytes -= Buffer.byteLength(name);
     if (leftBytes < ELLIPSIS_BYTES) break;
-    const text = cutToBytes(String(value), leftBytes);
+    const text = truncateToBytes(String(value), leftBytes);
     texts[name] = text;
     leftBytes -= Buffer.byteLength(text);
   }
@@ -63,7 +63,7 @@ const ELLIPSIS = '…';
 const ELLIPSIS_BYTES = Buffer.byteLength(ELLIPSIS);
 
 /** Also well-formed: gRPC cannot send half a surrogate pair as a status message. */
-export function cutToBytes(text: string, bytesMax: number): string {
+export function truncateToBytes(text: string, bytesMax: number): string {
   const wellFormed = text.toWellFormed();
   const bytes = Buffer.from(wellFormed);
   if (bytes.length <= bytesMax) return wellFormed;

@@ -4,7 +4,7 @@ import type {
   CustomerHistory,
   CustomerValue,
   EarlierState,
-  ExportPiece,
+  ExportChunk,
   ExportRequest,
   KnownAppend,
   RemovedAppend,
@@ -33,11 +33,11 @@ export function exportRequestToWire(request: ExportRequest): ringfold.v1.IExport
   return request;
 }
 
-export function exportPieceToWire({ customers, cursor }: ExportPiece): ringfold.v1.IExportResponse {
+export function exportChunkToWire({ customers, cursor }: ExportChunk): ringfold.v1.IExportResponse {
   return { customers: customers.map(historyToWire), cursor };
 }
 
-export function exportPieceFromWire({ customers, cursor }: ringfold.v1.ExportResponse): ExportPiece {
+export function exportChunkFromWire({ customers, cursor }: ringfold.v1.ExportResponse): ExportChunk {
   return {
     customers: customers.map((history) => historyFromWire(history as ringfold.v1.CustomerHistory)),
     cursor,

@@ -19,8 +19,8 @@ export function snapshotRequestToWire(request: SnapshotRequest): ringfold.v1.ISn
 
 export function snapshotPieceFromWire(message: ringfold.v1.SnapshotResponse): SnapshotPiece {
   const { histories, firstHash, lastHash, events, values, removals, moment } = message;
-  const piece = { histories, firstHash, lastHash, events, values, removals };
-  return moment == null ? piece : { ...piece, moment: momentFromWire(moment) };
+  const chunk = { histories, firstHash, lastHash, events, values, removals };
+  return moment == null ? chunk : { ...chunk, moment: momentFromWire(moment) };
 }
 
 function momentFromWire(message: ringfold.v1.SnapshotResponse.IMoment): SnapshotMoment {
@@ -28,6 +28,6 @@ function momentFromWire(message: ringfold.v1.SnapshotResponse.IMoment): Snapshot
   return { start, end, index, mark, takenAtMs };
 }
 
-export function snapshotPieceToWire(piece: SnapshotPiece): ringfold.v1.ISnapshotResponse {
-  return piece;
+export function snapshotPieceToWire(chunk: SnapshotPiece): ringfold.v1.ISnapshotResponse {
+  return chunk;
 }

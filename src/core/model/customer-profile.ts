@@ -43,9 +43,9 @@ function profileAfter(
   for (const part of PARTS) {
     const told = event.data[part];
     const knownAtMs = changedAtMs[part] ?? (known[part] === undefined ? null : knownRegisteredAtMs);
-    const isNews = told !== undefined && !isOutdated(event, knownAtMs);
-    const value = isNews ? told : known[part];
-    const atMs = isNews ? event.occurredAtMs : knownAtMs;
+    const isNew = told !== undefined && !isOutdated(event, knownAtMs);
+    const value = isNew ? told : known[part];
+    const atMs = isNew ? event.occurredAtMs : knownAtMs;
     const isThere = value !== undefined && value !== null;
     if (isThere) profile[part] = value;
     // Most parts never change after the registration, whose time the state has anyway.

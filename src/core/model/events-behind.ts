@@ -1,6 +1,6 @@
 import { countedEvents, MEASURES_MAX, outermostMeasures } from './counted-events.js';
+import { MemberChanges } from './field-changes.js';
 import { isSameJson } from './json-value.js';
-import { MemberChanges } from './member-changes.js';
 import type { PartialFold, Steps } from './partial-fold.js';
 
 export interface EventsBehind {

@@ -5,8 +5,8 @@ export interface PeerFrame<Payload> {
   readonly messages: readonly GroupMessage<Payload>[];
   readonly readProbe?: ReadProbe;
   readonly readConfirmation?: ReadConfirmation;
-  readonly troubles: readonly ReplicaTrouble[];
-  readonly leaders: readonly LeaderNews[];
+  readonly troubles: readonly ReplicaFailure[];
+  readonly leaders: readonly LeaderUpdate[];
 }
 
 /** A message between two replicas of a group. */
@@ -30,7 +30,7 @@ export interface ReadConfirmation {
 }
 
 /** A message came for a replica that is not to be had. */
-export interface ReplicaTrouble {
+export interface ReplicaFailure {
   readonly group: number;
   readonly replica: ReplicaId;
   /** It must be removed and come back under another id. Otherwise it was removed already. */
@@ -38,7 +38,7 @@ export interface ReplicaTrouble {
 }
 
 /** Who leads a group. A higher (term, configurationIndex) is newer. */
-export interface LeaderNews {
+export interface LeaderUpdate {
   readonly group: number;
   readonly term: number;
   readonly configurationIndex: number;

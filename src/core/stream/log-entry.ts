@@ -10,7 +10,7 @@ export type LogEntry =
   | RemoveEntry
   | RestoreEntry
   | SetEntry
-  | CutEntry
+  | TruncationEntry
   | SplitEntry
   | RestorationEntry;
 
@@ -81,7 +81,7 @@ export interface RemoveEntry extends EntryBase {
 }
 
 /** The oldest events of a stream go, and the state that they led to stays in their place. From feature level 4 on. */
-export interface CutEntry extends EntryBase {
+export interface TruncationEntry extends EntryBase {
   kind: 'cut';
   aggregateType: string;
   /** Of the events that stay: where an append begins. */
@@ -134,7 +134,7 @@ export interface RestoredRemoval {
 /** What the leader derived for indexes and projections that stand at the same place: of no customer (`customerId` is empty). */
 export interface SetEntry extends EntryBase {
   kind: 'set';
-  keepers: readonly KeeperChange[];
+  keepers: readonly CheckpointChange[];
   /** Where they stand after it, encoded. */
   cursor: Uint8Array;
   /** What was applied when it was derived. */
@@ -181,7 +181,7 @@ export interface RestoredRow {
   value: Uint8Array;
 }
 
-export interface KeeperChange {
+export interface CheckpointChange {
   /** `index/email/1` */
   id: string;
   /** Its number before the change, 0 for a new one: the entry is refused when it has another. */

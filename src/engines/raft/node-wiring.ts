@@ -15,7 +15,7 @@ import type { Partition, PartitionEnvironment } from '../../partition/partition.
 import { FoldCache } from '../../partition/read/fold-cache.js';
 import { ByteBoundedCache } from '../../partition/rows/byte-bounded-cache.js';
 import { SlotKeys } from '../../partition/rows/keys.js';
-import { SharedTurns } from '../../partition/views/shared-turns.js';
+import { SharedTimeSlice } from '../../partition/views/shared-time-slice.js';
 import type { Membership } from '../../ports/membership.js';
 import type { Metrics } from '../../ports/metrics.js';
 import type { PeerTransport } from '../../ports/peer-transport.js';
@@ -44,8 +44,8 @@ import {
 } from '../../service/subscribe/routed-subscription.js';
 import { NodeStateWatches } from '../../service/watches/state-watches.js';
 import { ClusterLevel } from './cluster/cluster-level.js';
+import { ClusterMembership } from './cluster/cluster-membership.js';
 import { ClusterProposals } from './cluster/cluster-proposals.js';
-import { ClusterSeat } from './cluster/cluster-seat.js';
 import { ClusterState } from './cluster/cluster-state.js';
 import { ClusterWatch } from './cluster/cluster-watch.js';
 import { foundCluster } from './cluster/identity.js';
@@ -64,10 +64,10 @@ import { PeerService } from './peer-service.js';
 import { EraseSchedule } from './replica/erase-schedule.js';
 import { GroupRuntime } from './replica/group-runtime.js';
 import { OpeningReplicas } from './replica/opening-replicas.js';
-import { PartitionSubject } from './replica/partition-subject.js';
+import { PartitionMachine } from './replica/partition-machine.js';
 import type { Replica } from './replica/replica.js';
 import { SlotRegistry } from './replica/slot-registry.js';
-import { lookIntervalMs, PartitionGrowth } from './split/partition-growth.js';
+import { PartitionGrowth, pollIntervalMs } from './split/partition-growth.js';
 import { PartitionSplitter } from './split/partition-splitter.js';
 
 /** Session tokens name a partition's log; a partition that starts anew gets another generation. */
@@ -109,7 +109,7 @@ export class NodeWiring {
   readonly spread: TopologySpread;
   readonly reconciler: Reconciler;
   readonly splitter: PartitionSplitter;
-  readonly seat: ClusterSeat;
+  readonly seat: ClusterMembership;
   readonly level: ClusterLevel;
   readonly tickers: readonly Ticker[];
   /** Aborted once the node closes. */
@@ -134,7 +134,7 @@ export class NodeWiring {
   /** As gossip says. */
   private failedNodes: ReadonlySet<string> = new Set();
   private clusterState: ClusterState | undefined;
-  private isRestorationNoted = false;
+  private isRestorationPending = false;
   private commitMeter: CommitMeter | undefined;
 
   constructor(parts: NodeParts, settings: NodeSettings, identity: Founding) {
@@ -202,10 +202,10 @@ export class NodeWiring {
       logger,
       seed,
       logTailBytesPerGroup: settings.logTailBytesPerPartition,
-      subjectOf: (group, slot) => this.subjectOf(group, slot),
-      onReplica: (group, replica) => this.noteReplica(group, replica),
-      onChange: () => this.reconciler.noteChange(),
-      onNews: (news) => this.spread.tell(news),
+      machineOf: (group, slot) => this.machineOf(group, slot),
+      onReplica: (group, replica) => this.applyReplica(group, replica),
+      onChange: () => this.reconciler.markChanged(),
+      onUpdate: (news) => this.spread.send(news),
       newMark: () => (this.featureLevel >= FEATURE_LEVELS.historyMarks ? markOf(random.uuid()) : undefined),
       hasMissedSplit: (group) => this.splitter.hasMissed(group),
       observer: parts.observer,
@@ -280,8 +280,8 @@ export class NodeWiring {
       lastHeardMs: (nodeId) => this.groups.lastHeardMs(nodeId),
     });
     this.groups.table.follow(() => {
-      this.ownerWatch.look();
-      this.consumers.look();
+      this.ownerWatch.poll();
+      this.consumers.poll();
     });
     this.store = new RoutedCustomerStore({
       local: this.localStore,
@@ -335,7 +335,7 @@ export class NodeWiring {
       level: this.level,
       map: () => this.local.map,
     });
-    this.seat = new ClusterSeat({
+    this.seat = new ClusterMembership({
       parts,
       settings,
       identity,
@@ -368,7 +368,7 @@ export class NodeWiring {
       restores: restoreRouting,
       checkPassedOn: (principal) => this.gate.checkPassedOn(principal),
       onFrame: (nodeId, frame) => this.groups.receive(nodeId, frame),
-      onDisconnected: (nodeId) => this.groups.replicas.noteGone(nodeId),
+      onDisconnected: (nodeId) => this.groups.replicas.markGone(nodeId),
       splitCopyAnswer: (question) => this.splitter.answer(question),
       partitionSnapshot: (request, context) => this.admin.serveSnapshot(request, context),
       snapshotOf: (group) => this.groups.snapshots.send(group),
@@ -377,9 +377,9 @@ export class NodeWiring {
     this.spread = new TopologySpread({
       clock,
       intervalMs: ANTI_ENTROPY_INTERVAL_MS,
-      ownNews: () => this.groups.ownNews(),
+      ownUpdates: () => this.groups.ownUpdates(),
       peers: () => this.seat.otherMembers(),
-      send: (nodeId, news) => this.groups.tell(nodeId, news),
+      send: (nodeId, news) => this.groups.send(nodeId, news),
     });
     this.watch = new ClusterWatch({
       clock,
@@ -389,7 +389,7 @@ export class NodeWiring {
       isLeading: () => this.leads(CLUSTER_GROUP),
       record: () => this.record,
       lastHeardMs: (nodeId) => this.lastHeardMs(nodeId),
-      groups: () => this.routes.allNews(),
+      groups: () => this.routes.allUpdates(),
       propose: (command) => this.proposals.propose(command),
     });
     this.reconciler = new Reconciler({
@@ -453,7 +453,7 @@ export class NodeWiring {
       isFetchingSnapshot: (partition) => this.groups.snapshots.isFetching(groupOf(partition)),
       propose: (command) => this.proposals.propose(command),
       onSplit: (split) => {
-        this.local.noteSplit(split);
+        this.local.recordSplit(split);
         this.groups.table.touch();
       },
     });
@@ -467,8 +467,8 @@ export class NodeWiring {
       split: (partition) => commands.split(partition, undefined),
     });
     this.tickers = [
-      new Ticker(clock, SPLIT_INTERVAL_MS, () => this.splitter.look()),
-      new Ticker(clock, lookIntervalMs(identity.nodeId), () => void growth.look()),
+      new Ticker(clock, SPLIT_INTERVAL_MS, () => this.splitter.poll()),
+      new Ticker(clock, pollIntervalMs(identity.nodeId), () => void growth.poll()),
       new Ticker(clock, this.groups.timing.tickMs, () => {
         this.groups.tick();
         this.reconciler.tick();
@@ -480,7 +480,7 @@ export class NodeWiring {
         this.restores.openFinished();
         this.gate.tick();
       }),
-      new Ticker(clock, CONSUMERS_INTERVAL_MS, () => this.consumers.look()),
+      new Ticker(clock, CONSUMERS_INTERVAL_MS, () => this.consumers.poll()),
       new Ticker(clock, ASK_MEMBERS_INTERVAL_MS, () => this.seat.askMembers()),
     ];
     this.deriveSchedule = new DeriveSchedule({
@@ -641,15 +641,15 @@ export class NodeWiring {
         }),
       encodeCursor,
       featureLevel: () => this.featureLevel,
-      turns: new SharedTurns(clock),
+      turns: new SharedTimeSlice(clock),
       splits: {
         splitOffAt: (...split) => this.splitter.splitOffAt(...split),
         putReplica: (...split) => this.splitter.putReplica(...split),
         open: (partition, child) => this.splitter.open(partition, child),
       },
       finishedRestoreId: () => this.gate.restore?.restoreId,
-      onRestoration: () => this.noteRestoration(),
-      onDerivedTrouble: (definition, error) => this.deriveSchedule.noteTrouble(definition, error),
+      onRestoration: () => this.handleRestoration(),
+      onViewProblem: (definition, error) => this.deriveSchedule.recordFailure(definition, error),
     };
   }
 
@@ -658,28 +658,28 @@ export class NodeWiring {
     return isSameRange(range, map.foundedRange(map.foundedNumberOf(range.start)));
   }
 
-  private subjectOf(group: number, slot: number): PartitionSubject | ClusterState | undefined {
-    if (group !== CLUSTER_GROUP) return this.local.subjectOf(group, slot);
-    return new ClusterState(this.storage, new SlotKeys(slot), (record) => this.noteRecord(record));
+  private machineOf(group: number, slot: number): PartitionMachine | ClusterState | undefined {
+    if (group !== CLUSTER_GROUP) return this.local.machineOf(group, slot);
+    return new ClusterState(this.storage, new SlotKeys(slot), (record) => this.applyRecord(record));
   }
 
-  private noteReplica(group: number, replica: Replica | undefined): void {
+  private applyReplica(group: number, replica: Replica | undefined): void {
     const subject = replica?.subject;
     if (group === CLUSTER_GROUP) {
       this.clusterState = subject instanceof ClusterState ? subject : undefined;
-      if (this.record !== undefined) this.noteRecord(this.record);
+      if (this.record !== undefined) this.applyRecord(this.record);
     } else {
-      this.local.set(partitionOf(group), subject instanceof PartitionSubject ? subject.partition : undefined);
+      this.local.set(partitionOf(group), subject instanceof PartitionMachine ? subject.partition : undefined);
     }
   }
 
   /** A restore closes and opens all partitions at about the same time, so consumers are looked after once for many. */
-  private noteRestoration(): void {
-    if (this.isRestorationNoted) return;
-    this.isRestorationNoted = true;
+  private handleRestoration(): void {
+    if (this.isRestorationPending) return;
+    this.isRestorationPending = true;
     this.parts.clock.defer(() => {
-      this.isRestorationNoted = false;
-      this.consumers.look();
+      this.isRestorationPending = false;
+      this.consumers.poll();
     });
   }
 
@@ -699,26 +699,26 @@ export class NodeWiring {
 
   // ---- the cluster
 
-  private noteRecord(record: ClusterRecord): void {
+  private applyRecord(record: ClusterRecord): void {
     const isFirst = this.local.map.isEmpty;
     this.level.learn(record);
     this.local.learn(record);
-    this.noteMembership();
+    this.applyMembership();
     this.gate.learn(record);
     if (this.gate.recordIndex !== undefined) this.hasJoined();
     if (isFirst) this.opening.goOn();
-    for (const nodeId of this.seat.otherMembers()) this.spread.tellAllTo(nodeId);
+    for (const nodeId of this.seat.otherMembers()) this.spread.sendAllTo(nodeId);
     for (const listener of this.recordListeners) listener();
-    this.seat.noteRecord(record);
+    this.seat.applyRecord(record);
   }
 
-  noteMembership(): void {
+  applyMembership(): void {
     const members = this.membership.members();
     this.peers.setPeers(this.seat.peerAddresses());
     const failed = members.filter(({ health }) => health === 'failed');
     this.failedNodes = new Set(failed.map(({ nodeId }) => nodeId));
-    this.reconciler.noteChange();
-    this.ownerWatch.look();
+    this.reconciler.markChanged();
+    this.ownerWatch.poll();
   }
 
   /** Not while a batch is under way: these rows are written past the loop, once in a node's life. */
@@ -736,7 +736,7 @@ export class NodeWiring {
   checkCluster(): void {
     this.seat.keepRecordTrue();
     this.seat.keepOlderSoftwareOut();
-    this.watch.look();
+    this.watch.poll();
   }
 
   private lastHeardMs(nodeId: string): number | undefined {

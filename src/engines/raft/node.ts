@@ -23,7 +23,7 @@ import type { GroupRuntime } from './replica/group-runtime.js';
 
 export type { NodeParts, NodeSettings } from './node-parts.js';
 
-const HAND_OVER_LOOK_MS = 10;
+const HAND_OVER_POLL_MS = 10;
 
 /** One node, from its opening to its end. */
 export class RingfoldNode {
@@ -54,7 +54,7 @@ export class RingfoldNode {
     const wiring = new NodeWiring(parts, settings, await identityAtStart(parts, settings));
     try {
       await wiring.opening.begin();
-      for (const partition of wiring.local.all()) await partition.checkCuts();
+      for (const partition of wiring.local.all()) await partition.checkTruncations();
     } catch (thrown) {
       const error = RingfoldError.from(thrown);
       wiring.stopping.abort();
@@ -200,9 +200,9 @@ export class RingfoldNode {
     seat.start(addresses);
     await membership.start();
     wiring.advertisedGossip = this.parts.advertised(membership.address);
-    membership.follow(() => wiring.noteMembership());
+    membership.follow(() => wiring.applyMembership());
     // Who is known already is no news to be told; without a record nothing else says where others are.
-    wiring.noteMembership();
+    wiring.applyMembership();
     membership.seek(this.settings.join);
     // Others find this node by what the record says of it.
     wiring.checkCluster();
@@ -220,7 +220,7 @@ export class RingfoldNode {
     const { clock } = this.parts;
     const endsAtMs = clock.monotonicMs() + withinMs;
     while (this.wiring.reconciler.handOver() > 0 && clock.monotonicMs() < endsAtMs) {
-      await new Promise<void>((resolve) => void clock.schedule(HAND_OVER_LOOK_MS, resolve));
+      await new Promise<void>((resolve) => void clock.schedule(HAND_OVER_POLL_MS, resolve));
     }
   }
 

@@ -10,7 +10,7 @@ import type { Storage } from '../../ports/storage.js';
 import { notOfThisHistory } from '../history/snapshot-history.js';
 import type { Partition } from '../partition.js';
 import { highestVersion } from '../values/value-versions.js';
-import { KeepersMoment } from './keepers-moment.js';
+import { CheckpointsMoment } from './checkpoints-moment.js';
 import { MomentRows } from './moment-rows.js';
 import { PartRows } from './part-rows.js';
 
@@ -30,7 +30,7 @@ export class PartitionMoment {
   private readonly marks: HistoryMarks;
   private readonly counters: Pick<PartSummary, 'restoredAtIndex' | 'indexBase' | 'versionsUntil'>;
   private readonly rows: MomentRows;
-  private readonly keepers: KeepersMoment;
+  private readonly keepers: CheckpointsMoment;
   private isClosed = false;
 
   constructor(partition: Partition, { storage, clock }: MomentEnvironment) {
@@ -48,7 +48,7 @@ export class PartitionMoment {
     this.marks = new HistoryMarks(partition.marks.all.filter(({ firstIndex }) => firstIndex <= index));
     const isQuietAfter = (from: number) =>
       partition.appliedIndex >= index && partition.machine.tail.countAfter(from) === 0;
-    this.keepers = new KeepersMoment({ storage, keys, range: { start, end }, restoration, isQuietAfter });
+    this.keepers = new CheckpointsMoment({ storage, keys, range: { start, end }, restoration, isQuietAfter });
     this.rows = new MomentRows(storage, keys, { start, end });
     const { hasConsumers } = this.keepers;
     this.position = { start, end, index, mark: this.marks.at(index), takenAtMs: clock.nowMs(), hasConsumers };
@@ -72,7 +72,7 @@ export class PartitionMoment {
       yield part.takeChunk();
       for await (const record of this.keepers.records()) yield { kind: 'keepers', record };
     } catch (thrown) {
-      throw this.isClosed ? thrown : this.partition.noteDamage(thrown);
+      throw this.isClosed ? thrown : this.partition.reportDamage(thrown);
     }
     // A closed scan may look like one that has come to its end.
     if (this.isClosed) throw new RingfoldError('UNAVAILABLE', 'the backup was ended while a part was read');

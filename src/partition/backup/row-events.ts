@@ -2,7 +2,7 @@ import { decodeCommit } from '../../codec/rows.js';
 import type { RecordedEvent } from '../../core/customer-store.js';
 import type { FoldedState } from '../../core/stream/records.js';
 import { recordedEvent } from '../read/recorded-event.js';
-import { withState } from '../retention/exported-cuts.js';
+import { withState } from '../retention/exported-truncations.js';
 import { type BackupRow, streamOf } from './backup-rows.js';
 
 /** The events of a commit row, as an export has them. @param cuts the customer's cut rows, by aggregate type */

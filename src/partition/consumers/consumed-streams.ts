@@ -1,5 +1,5 @@
 import { decodeConsumedStream, encodeConsumedStream } from '../../codec/consumed-stream.js';
-import { decodeTotal } from '../../codec/keeper-rows.js';
+import { decodeTotal } from '../../codec/derived-rows.js';
 import { encodeKey } from '../../core/model/ordered-key.js';
 import { type ConsumedStream, UNKNOWN_STREAM } from '../../core/stream/consumed-stream.js';
 import type { TotalChange } from '../../core/stream/log-entry.js';
@@ -31,7 +31,7 @@ export interface ConsumedStreamsOptions {
   /** What is durable. */
   row: (key: Uint8Array) => Uint8Array | undefined;
   /** Number of the keeper that has the rows of an aggregate; undefined: it has just begun. */
-  keeperOf: (aggregateType: string) => number | undefined;
+  checkpointOf: (aggregateType: string) => number | undefined;
   appliedIndex: () => number;
   /** The first revision of a stream; undefined: there is none. */
   firstRevisionOf: (customerId: string, aggregateType: string) => number | undefined;
@@ -139,10 +139,12 @@ export class ConsumedStreams {
 
   /** What is durable. */
   private rowOf({ customerId, aggregateType }: StreamName): Buffer | undefined {
-    const { keys, row, keeperOf } = this.options;
-    const keeper = keeperOf(aggregateType);
+    const { keys, row, checkpointOf } = this.options;
+    const checkpoint = checkpointOf(aggregateType);
     const bytes =
-      keeper === undefined ? undefined : row(keys.ofKeeper('total', keeper, encodeKey(customerId)));
+      checkpoint === undefined
+        ? undefined
+        : row(keys.ofCheckpoint('total', checkpoint, encodeKey(customerId)));
     return bytes && asBuffer(decodeTotal(bytes).value);
   }
 }

@@ -1,8 +1,8 @@
 import type { FilteredEvent } from '../../core/consumer-filter.js';
 import type { ConsumerSettings } from '../../core/consumers.js';
 import type { RecordedEvent, WriteRequest } from '../../core/customer-store.js';
+import type { Checkpoints } from '../../core/stream/checkpoints.js';
 import type { Cursor } from '../../core/stream/cursor.js';
-import type { Keepers } from '../../core/stream/keepers.js';
 import type { SetEntry } from '../../core/stream/log-entry.js';
 import type { StreamHead } from '../../core/stream/records.js';
 import type { Clock } from '../../ports/clock.js';
@@ -33,14 +33,14 @@ export interface ConsumptionOptions extends ConsumptionGroup {
   clock: Clock;
   holds: Pick<OutboxHolds, 'released' | 'onHold'>;
   /** What is durable. */
-  keepers: () => Keepers;
+  keepers: () => Checkpoints;
   row: (key: Uint8Array) => Uint8Array | undefined;
   firstRevisionOf: (customerId: string, aggregateType: string) => number | undefined;
   headOf: (stream: StreamName) => StreamHead | undefined;
   /** Of the stream's latest removal; 0: there was none. */
   removedAtIndex: (stream: StreamName) => number;
-  /** `noteCursor` is told where each event leads to. */
-  feed: (filter: FeedFilter, cursor: Cursor, noteCursor: (cursor: Cursor) => void) => Feed;
+  /** `onCursor` is told where each event leads to. */
+  feed: (filter: FeedFilter, cursor: Cursor, onCursor: (cursor: Cursor) => void) => Feed;
   /** Calls the listener when something was applied; returns how to stop that. */
   follow: (listener: () => void) => () => void;
   propose: (entry: SetEntry) => Promise<Outcome>;

@@ -5,17 +5,17 @@ import { RingfoldError } from '../../core/errors.js';
 import type { Cursor } from '../../core/stream/cursor.js';
 import { messageSizeBytes } from '../read/message-size.js';
 import { ConsumedStreams, type StreamName } from './consumed-streams.js';
-import { checkAlike } from './consumer-keepers.js';
+import { checkAlike } from './consumer-checkpoints.js';
 import type { ConsumptionOptions } from './consumption-options.js';
 import { isDemanded } from './demand.js';
 import { Dispatcher, type Task } from './dispatcher.js';
 import { EventReader } from './event-reader.js';
+import { FailedEvents } from './failed-events.js';
 import { storedStreams } from './inventory.js';
 import { Ledger } from './ledger.js';
 import { Outbox } from './outbox.js';
 import { Pacer } from './pacer.js';
 import { SavedPosition } from './saved-position.js';
-import { Troubles } from './troubles.js';
 import { type Place, Window } from './window.js';
 
 /** A log entry holds about so much of what a consumer keeps. */
@@ -36,7 +36,7 @@ export class Consumption {
   /** Resolves when it has ended and none of its entries is under way. */
   readonly stopped: Promise<void>;
   readonly dispatcher: Dispatcher;
-  readonly troubles: Troubles;
+  readonly troubles: FailedEvents;
   private end: (reason: RingfoldError) => void = () => undefined;
   private endedBy: RingfoldError | undefined;
   private readonly options: ConsumptionOptions;
@@ -63,12 +63,12 @@ export class Consumption {
     this.saved = new SavedPosition(options);
     this.streams = new ConsumedStreams({
       ...options,
-      keeperOf: (aggregateType) =>
+      checkpointOf: (aggregateType) =>
         this.saved.records.find((one) => one.aggregateType === aggregateType)?.number,
     });
     const { wake } = this.pacer;
     this.ledger = new Ledger(this.streams, options.appliedIndex, wake);
-    this.troubles = new Troubles(this.ledger, options.clock);
+    this.troubles = new FailedEvents(this.ledger, options.clock);
     const { ledger, troubles, checkServing, pass, fail } = this;
     const parts = { ...options, ledger, troubles, checkServing };
     this.outbox = new Outbox(parts);
@@ -284,7 +284,7 @@ export class Consumption {
   private resume(name: StreamName): void {
     const { ledger } = this;
     const stream = ledger.get(name);
-    ledger.noted.note(name, stream);
+    ledger.tracked.note(name, stream);
     if (stream.writes.length > 0)
       this.outbox
         .flush(name)
@@ -295,7 +295,7 @@ export class Consumption {
 
   private readonly pass = (place: Place): void => {
     place.isDone = true;
-    this.saved.noteFinished();
+    this.saved.markFinished();
     this.pacer.wake();
   };
 

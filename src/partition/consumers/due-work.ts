@@ -4,7 +4,7 @@ import type { StreamName } from './consumed-streams.js';
 import type { ConsumptionOptions } from './consumption-options.js';
 import type { Ledger } from './ledger.js';
 import type { Outbox } from './outbox.js';
-import { NEXT_FROM_STREAM, type Piece } from './stream-progress.js';
+import { NEXT_FROM_STREAM, type WorkItem } from './stream-progress.js';
 
 export interface DueWorkOptions extends Pick<ConsumptionOptions, 'clock' | 'nextEvent'> {
   ledger: Ledger;
@@ -27,7 +27,7 @@ export async function findDue(
   name: StreamName,
   hasQueuedEvent: () => boolean,
   options: DueWorkOptions,
-): Promise<Piece[]> {
+): Promise<WorkItem[]> {
   const { ledger } = options;
   if (ledger.get(name).parked.some(({ isDue }) => isDue)) return await findParked(name, options);
   const found = await findWaiting(name, options);
@@ -36,22 +36,22 @@ export async function findDue(
 }
 
 /** The timer that has to come before the piece: its time was over when the piece's event was recorded. */
-export function timerBefore(piece: Piece, stream: ConsumedStream, nowMs: number): Piece | undefined {
-  if (stream.timers.length === 0 || piece.kind === 'timer') return undefined;
+export function timerBefore(item: WorkItem, stream: ConsumedStream, nowMs: number): WorkItem | undefined {
+  if (stream.timers.length === 0 || item.kind === 'timer') return undefined;
   // A parked event is out of its turn, and may be older than any timer.
   if (stream.parked.some(({ isDue }) => isDue)) return undefined;
-  const { recordedAtMs, aggregateType } = piece.event;
+  const { recordedAtMs, aggregateType } = item.event;
   // After a clock was ahead, timers that set each other could keep the event waiting until its time.
   if (recordedAtMs > nowMs) return undefined;
   const [timer] = timersUntil(stream, recordedAtMs - 1);
-  return timer && timerPiece(aggregateType, timer);
+  return timer && timerItem(aggregateType, timer);
 }
 
 async function findTimers(
   name: StreamName,
   hasQueuedEvent: () => boolean,
   options: DueWorkOptions,
-): Promise<Piece[]> {
+): Promise<WorkItem[]> {
   const { ledger, clock, whenRecordedUntil, firstUnread, nextEvent, isWanted } = options;
   const [first] = timersUntil(ledger.get(name), clock.nowMs());
   if (first === undefined) return [];
@@ -63,9 +63,9 @@ async function findTimers(
   const stream = ledger.get(name);
   const due = timersUntil(stream, Math.min(recordedUntilMs, clock.nowMs()));
   if (event === undefined || due.length === 0)
-    return due.map((timer) => timerPiece(name.aggregateType, timer));
+    return due.map((timer) => timerItem(name.aggregateType, timer));
   const earlier = due.filter(({ dueAtMs }) => dueAtMs < event.recordedAtMs);
-  if (earlier.length > 0) return earlier.map((timer) => timerPiece(name.aggregateType, timer));
+  if (earlier.length > 0) return earlier.map((timer) => timerItem(name.aggregateType, timer));
   // Other customers may hold up the feed for long, so the stream's events are read ahead of it.
   void ledger.change(name, { ...stream, nextRevision: event.revision, waiting: NEXT_FROM_STREAM });
   return [{ kind: 'again', event, isParked: false, attempts: 0 }];
@@ -76,11 +76,11 @@ function timersUntil({ timers }: ConsumedStream, timeMs: number): ConsumerTimer[
   return timers.filter(({ dueAtMs }) => dueAtMs <= timeMs).sort((one, other) => one.dueAtMs - other.dueAtMs);
 }
 
-function timerPiece(aggregateType: string, timer: ConsumerTimer): Piece {
+function timerItem(aggregateType: string, timer: ConsumerTimer): WorkItem {
   return { kind: 'timer', aggregateType, timer, attempts: timer.attempts };
 }
 
-async function findWaiting(name: StreamName, options: DueWorkOptions): Promise<Piece[]> {
+async function findWaiting(name: StreamName, options: DueWorkOptions): Promise<WorkItem[]> {
   const { ledger, clock, nextEvent, isWanted } = options;
   const { waiting, nextRevision } = ledger.get(name);
   if (waiting === undefined || waiting.retryAtMs > clock.nowMs()) return [];
@@ -92,7 +92,10 @@ async function findWaiting(name: StreamName, options: DueWorkOptions): Promise<P
   return [];
 }
 
-async function findParked(name: StreamName, { ledger, outbox, nextEvent }: DueWorkOptions): Promise<Piece[]> {
+async function findParked(
+  name: StreamName,
+  { ledger, outbox, nextEvent }: DueWorkOptions,
+): Promise<WorkItem[]> {
   const before = ledger.get(name);
   const due = before.parked.find(({ isDue }) => isDue);
   if (due === undefined) return [];

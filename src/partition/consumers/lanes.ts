@@ -1,9 +1,9 @@
 import { LIMITS } from '../../core/limits.js';
 import { Queue } from '../../lib/queue.js';
-import type { Piece } from './stream-progress.js';
+import type { WorkItem } from './stream-progress.js';
 
 /** @limit consumer Due timers and retries held in memory, per partition. The rest wait in the store. */
-const DUE_PIECES_MAX = 1000;
+const DUE_ITEMS_MAX = 1000;
 
 /** Something of the stream has waited for this moment. */
 export interface DueStream {
@@ -14,13 +14,13 @@ export interface DueStream {
 /** What there is to do for a customer, in its order. */
 export interface Lane {
   readonly customerId: string;
-  readonly pieces: (Piece | DueStream)[];
+  readonly items: (WorkItem | DueStream)[];
   /** Processes in a row that were lost while they had the first piece. */
   losses: number;
 }
 
 /** What decides which processes may get a piece. A timer has no event type. */
-export interface PieceSort {
+export interface WorkItemKind {
   readonly aggregateType: string;
   readonly type?: string;
   readonly isImported?: boolean;
@@ -39,29 +39,28 @@ export class Lanes {
   private readonly orphans = new Queue<Lane>();
   private readonly suspects = new Queue<Lane>();
   /** Lanes whose first piece only some processes ask for, by its sort. */
-  private readonly reserved = new Map<string, { sort: PieceSort; lanes: Queue<Lane> }>();
+  private readonly reserved = new Map<string, { sort: WorkItemKind; lanes: Queue<Lane> }>();
   /** Pieces that are not from the feed, so that the window does not bound them. */
   private dueCount = 0;
 
   get hasRoomForDue(): boolean {
-    return this.dueCount < DUE_PIECES_MAX;
+    return this.dueCount < DUE_ITEMS_MAX;
   }
 
-  add(customerId: string, piece: Piece | DueStream): void {
+  add(customerId: string, item: WorkItem | DueStream): void {
     const known = this.lanes.get(customerId);
-    if (piece.kind === 'due') {
-      if (known?.pieces.some((one) => one.kind === 'due' && one.aggregateType === piece.aggregateType))
-        return;
+    if (item.kind === 'due') {
+      if (known?.items.some((one) => one.kind === 'due' && one.aggregateType === item.aggregateType)) return;
     }
-    if (piece.kind !== 'event') this.dueCount++;
-    if (known !== undefined) return void known.pieces.push(piece);
-    const lane = { customerId, pieces: [piece], losses: 0 };
+    if (item.kind !== 'event') this.dueCount++;
+    if (known !== undefined) return void known.items.push(item);
+    const lane = { customerId, items: [item], losses: 0 };
     this.lanes.set(customerId, lane);
     this.ready.push(lane);
   }
 
   /** @param isAskedFor by the process that is to get the lane's first piece */
-  take(mayBeSuspect: boolean, isAskedFor: (sort: PieceSort) => boolean): Lane | undefined {
+  take(mayBeSuspect: boolean, isAskedFor: (sort: WorkItemKind) => boolean): Lane | undefined {
     const lost = (mayBeSuspect ? this.suspects.shift() : undefined) ?? this.orphans.shift();
     if (lost !== undefined) return lost;
     for (const { sort, lanes } of this.reserved.values())
@@ -71,7 +70,7 @@ export class Lanes {
   }
 
   /** Releases a lane for the processes that ask for its first piece. */
-  reserve(lane: Lane, { aggregateType, type, isImported }: PieceSort): void {
+  reserve(lane: Lane, { aggregateType, type, isImported }: WorkItemKind): void {
     const key = JSON.stringify([aggregateType, type, isImported]);
     const queue = this.reserved.get(key) ?? {
       sort: { aggregateType, type, isImported },
@@ -87,21 +86,21 @@ export class Lanes {
     this.reserved.clear();
   }
 
-  putFirst(lane: Lane, timer: Piece): void {
-    lane.pieces.unshift(timer);
+  putFirst(lane: Lane, timer: WorkItem): void {
+    lane.items.unshift(timer);
     this.dueCount++;
   }
 
   /** Drops the first piece. @param found what was due, to be done in its place */
-  advance(lane: Lane, found: readonly Piece[] = []): void {
-    if (lane.pieces.shift()!.kind !== 'event') this.dueCount--;
-    if (found.length > 0) lane.pieces.unshift(...found);
+  advance(lane: Lane, found: readonly WorkItem[] = []): void {
+    if (lane.items.shift()!.kind !== 'event') this.dueCount--;
+    if (found.length > 0) lane.items.unshift(...found);
     this.dueCount += found.length;
     lane.losses = 0;
   }
 
   release(lane: Lane): void {
-    if (lane.pieces.length === 0) this.lanes.delete(lane.customerId);
+    if (lane.items.length === 0) this.lanes.delete(lane.customerId);
     else if (lane.losses === 0) this.ready.push(lane);
     else (isSuspect(lane.losses) ? this.suspects : this.orphans).push(lane);
   }

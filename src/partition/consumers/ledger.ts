@@ -2,7 +2,7 @@ import { type ConsumedStream, isForgettable } from '../../core/stream/consumed-s
 import type { Cursor } from '../../core/stream/cursor.js';
 import { Queue } from '../../lib/queue.js';
 import type { ChangeFate, ConsumedStreams, StreamName } from './consumed-streams.js';
-import { NotedStreams } from './noted-streams.js';
+import { TrackedStreams } from './tracked-streams.js';
 import type { Place } from './window.js';
 
 /** Rows beyond this number stay until their stream changes again or another replica leads. */
@@ -16,7 +16,7 @@ interface SpentRow {
 
 /** Changes what a consumer keeps of streams, notes what falls due, and deletes rows that the position makes needless. */
 export class Ledger {
-  readonly noted = new NotedStreams();
+  readonly tracked = new TrackedStreams();
   private readonly streams: ConsumedStreams;
   private readonly appliedIndex: () => number;
   private readonly onChange: () => void;
@@ -40,8 +40,8 @@ export class Ledger {
     cause = this.causeOf(stream),
   ): Promise<ChangeFate> {
     const isDecided = this.streams.set(name, stream, cause);
-    if (stream === undefined) this.noted.forget(name);
-    else this.noted.note(name, stream);
+    if (stream === undefined) this.tracked.forget(name);
+    else this.tracked.note(name, stream);
     this.onChange();
     return isDecided;
   }

@@ -3,9 +3,9 @@ import { type ErrorCode, RingfoldError } from '../../core/errors.js';
 import { asBuffer } from '../../lib/bytes.js';
 import { idOf, type StreamName } from './consumed-streams.js';
 import type { ConsumptionOptions } from './consumption-options.js';
+import type { FailedEvents, HeldFailure } from './failed-events.js';
 import type { Ledger } from './ledger.js';
 import { originOfWrites, withoutFirstWrite, withParkedWrite } from './stream-progress.js';
-import type { HeldFailure, Troubles } from './troubles.js';
 
 const RETRY_MS_MIN = 50;
 const RETRY_MS_MAX = 5_000;
@@ -18,7 +18,7 @@ const REFUSALS: ReadonlySet<ErrorCode> = new Set([
 
 export interface OutboxOptions extends Pick<ConsumptionOptions, 'write' | 'clock' | 'holds'> {
   ledger: Ledger;
-  troubles: Troubles;
+  troubles: FailedEvents;
   /** @throws why the partition is not served any more */
   checkServing: () => void;
 }
@@ -69,7 +69,7 @@ export class Outbox {
       if (error === undefined) return void ledger.change(name, withoutFirstWrite(stream));
       const message: string = `what it led to was refused: ${error.message}`;
       const parked =
-        REFUSALS.has(error.code) && ledger.noted.hasRoomFor(name) && withParkedWrite(stream, message);
+        REFUSALS.has(error.code) && ledger.tracked.hasRoomFor(name) && withParkedWrite(stream, message);
       if (parked) return void ledger.change(name, parked);
       const delayMs = Math.min(RETRY_MS_MIN * 2 ** (attempts - 1), RETRY_MS_MAX);
       // A stage may throw for one event every time, and then only an operator can end the waiting.

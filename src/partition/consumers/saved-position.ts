@@ -2,18 +2,18 @@ import { decodeCursor, encodeCursor } from '../../codec/checkpoint.js';
 import { areAlike, type ConsumerFilter } from '../../core/consumer-filter.js';
 import type { ConsumerStart, ProcessStart } from '../../core/consumers.js';
 import { RingfoldError } from '../../core/errors.js';
+import type { CheckpointRecord } from '../../core/stream/checkpoints.js';
 import type { Cursor } from '../../core/stream/cursor.js';
-import type { KeeperRecord } from '../../core/stream/keepers.js';
 import type { TotalChange } from '../../core/stream/log-entry.js';
 import { assert } from '../../lib/assert.js';
 import {
   type Beginning,
   checkAlike,
+  checkpointIdOf,
   fingerprintOf,
-  keeperIdOf,
   recordsOf,
   settingsOf,
-} from './consumer-keepers.js';
+} from './consumer-checkpoints.js';
 import type { ConsumptionOptions } from './consumption-options.js';
 
 /** Positions are written down so often; after a crash the events since then come once more. */
@@ -31,7 +31,7 @@ const TRANSIT_MS_MAX = 5_000;
 /** A consumer's records in the partition's log: where it began, and how far it has come. */
 export class SavedPosition {
   /** One for each aggregate; none before `load`. */
-  records: readonly KeeperRecord[] = [];
+  records: readonly CheckpointRecord[] = [];
   /** As the records have it. */
   filter: ConsumerFilter;
   private readonly options: ConsumptionOptions;
@@ -67,7 +67,7 @@ export class SavedPosition {
   }
 
   /** An event is dealt with, so the position is worth saving soon. */
-  noteFinished(): void {
+  markFinished(): void {
     this.hasFinished = true;
   }
 
@@ -105,7 +105,7 @@ export class SavedPosition {
       ...{ derivedAtIndex, dropped: [], cursor: encodeCursor(cursor) },
       ...(!areAlike(filter, this.filter) && { isRedefining: true }),
       keepers: [...aggregateTypes].map((aggregateType) => {
-        const id = keeperIdOf(settings.name, aggregateType);
+        const id = checkpointIdOf(settings.name, aggregateType);
         const counter = this.records.find((record) => record.id === id)?.counter ?? 0;
         const changes = { customers: [], totals: totals.get(aggregateType) ?? [] };
         return { id, counter, aggregateType, isByCustomer: true, fingerprint, ...changes };

@@ -1,7 +1,7 @@
 import {
+  type DeliveryContent,
   type DeliveryDone,
   type DeliveryFailed,
-  type DeliverySubject,
   UNTIL_RETRIED_MS,
 } from '../../core/consumers.js';
 import type { RecordedEvent } from '../../core/customer-store.js';
@@ -31,7 +31,7 @@ const PARKED_WRITE_OVERHEAD_BYTES = 512;
 export const NEXT_FROM_STREAM: WaitingEvent = { attempts: 0, message: '', retryAtMs: 0 };
 
 /** What a consumer is called for. */
-export type Piece =
+export type WorkItem =
   | { readonly kind: 'event'; readonly event: RecordedEvent; readonly place: Place; attempts: number }
   /** Read from its stream, because it or an earlier event has failed, or because a timer waits for it. */
   | { readonly kind: 'again'; readonly event: RecordedEvent; readonly isParked: boolean; attempts: number }
@@ -43,24 +43,24 @@ export type Piece =
     };
 
 /** The same at every attempt, and of nothing else: callers choose append ids, and may use one for many streams. */
-export function keyOf(consumer: string, piece: Piece, digest: (bytes: Uint8Array) => Uint8Array): string {
-  if (piece.kind === 'timer') return piece.timer.key;
-  const { appendId, revision, aggregateType, customerId } = piece.event;
+export function keyOf(consumer: string, item: WorkItem, digest: (bytes: Uint8Array) => Uint8Array): string {
+  if (item.kind === 'timer') return item.timer.key;
+  const { appendId, revision, aggregateType, customerId } = item.event;
   const event = `${hexText(appendId)}/${revision}/${aggregateType}\0${customerId}`;
   return `${consumer}/${hexText(digest(utf8Bytes(event)))}`;
 }
 
-export function subjectOf(customerId: string, piece: Piece): DeliverySubject {
-  if (piece.kind !== 'timer') return { kind: 'event', event: piece.event };
-  const { name, data, dueAtMs } = piece.timer;
-  return { kind: 'timer', timer: { customerId, aggregateType: piece.aggregateType, name, data, dueAtMs } };
+export function subjectOf(customerId: string, item: WorkItem): DeliveryContent {
+  if (item.kind !== 'timer') return { kind: 'event', event: item.event };
+  const { name, data, dueAtMs } = item.timer;
+  return { kind: 'timer', timer: { customerId, aggregateType: item.aggregateType, name, data, dueAtMs } };
 }
 
 /** Names the attempt that is under way. */
-export function originOf(piece: Piece, { nextRevision }: ConsumedStream): Origin {
-  const attempts = piece.attempts + 1;
-  if (piece.kind !== 'timer') return { revision: piece.event.revision, timer: undefined, attempts };
-  return { revision: nextRevision - 1, timer: { ...piece.timer, data: NO_BYTES }, attempts };
+export function originOf(item: WorkItem, { nextRevision }: ConsumedStream): Origin {
+  const attempts = item.attempts + 1;
+  if (item.kind !== 'timer') return { revision: item.event.revision, timer: undefined, attempts };
+  return { revision: nextRevision - 1, timer: { ...item.timer, data: NO_BYTES }, attempts };
 }
 
 export function originOfWrites({ writesOf, nextRevision }: ConsumedStream): Origin {
@@ -79,21 +79,24 @@ export function isPlain(outcome: DeliveryDone | DeliveryFailed): boolean {
 }
 
 /** It was dealt with meanwhile, or before a crash; or it waits for an event before it, and is read from the stream later. */
-export function isSettled(piece: Piece, { nextRevision, waiting, timers, parked }: ConsumedStream): boolean {
-  if (piece.kind === 'event') return piece.event.revision < nextRevision || waiting !== undefined;
-  if (piece.kind === 'timer')
-    return !timers.some(({ key, attempts }) => key === piece.timer.key && attempts === piece.timer.attempts);
-  const { revision } = piece.event;
-  if (piece.isParked) return !parked.some((one) => one.revision === revision && one.isDue && !one.timer);
+export function isSettled(
+  item: WorkItem,
+  { nextRevision, waiting, timers, parked }: ConsumedStream,
+): boolean {
+  if (item.kind === 'event') return item.event.revision < nextRevision || waiting !== undefined;
+  if (item.kind === 'timer')
+    return !timers.some(({ key, attempts }) => key === item.timer.key && attempts === item.timer.attempts);
+  const { revision } = item.event;
+  if (item.isParked) return !parked.some((one) => one.revision === revision && one.isDue && !one.timer);
   return revision < nextRevision;
 }
 
 /** The stream once the event is dealt with. */
-function passed(before: ConsumedStream, piece: Piece): ConsumedStream {
-  if (piece.kind === 'timer') return before;
-  const { revision } = piece.event;
-  if (piece.kind === 'event') return { ...before, nextRevision: revision + 1 };
-  if (piece.isParked)
+function passed(before: ConsumedStream, item: WorkItem): ConsumedStream {
+  if (item.kind === 'timer') return before;
+  const { revision } = item.event;
+  if (item.kind === 'event') return { ...before, nextRevision: revision + 1 };
+  if (item.isParked)
     return { ...before, parked: before.parked.filter((one) => one.revision !== revision || one.timer) };
   return { ...before, nextRevision: revision + 1, waiting: NEXT_FROM_STREAM };
 }
@@ -101,20 +104,20 @@ function passed(before: ConsumedStream, piece: Piece): ConsumedStream {
 /** The stream once an attempt has succeeded. @throws REQUEST_TOO_LARGE when it would keep too much */
 export function succeeded(
   before: ConsumedStream,
-  piece: Piece,
+  item: WorkItem,
   { state, writes, timers, cancelled }: Omit<DeliveryDone, 'kind' | 'later'> & Pick<ConsumedStream, 'timers'>,
 ): ConsumedStream {
   const replaced = new Set([...cancelled, ...timers.map(({ name }) => name)]);
   const isLeft = ({ name, key }: ConsumerTimer) =>
-    !replaced.has(name) && !(piece.kind === 'timer' && key === piece.timer.key);
-  const progress = passed(before, piece);
+    !replaced.has(name) && !(item.kind === 'timer' && key === item.timer.key);
+  const progress = passed(before, item);
   const after = {
     ...progress,
     parked: progress.parked.filter((one) => !(isFailedTimer(one) && replaced.has(one.timer!.name))),
     state: state ?? before.state,
     timers: [...before.timers.filter(isLeft), ...timers],
     writes,
-    writesOf: writes.length === 0 ? undefined : originOf(piece, before),
+    writesOf: writes.length === 0 ? undefined : originOf(item, before),
   };
   if (timers.length === 0) return after;
   // A stream that is over a limit already may still replace its timers.
@@ -196,37 +199,37 @@ export function skipped(before: ConsumedStream): ConsumedStream {
 /** The stream once no process asks for the event any more. If it has failed before, it is parked and stays in sight. */
 export function dropped(
   before: ConsumedStream,
-  piece: Extract<Piece, { kind: 'again' }>,
+  item: Extract<WorkItem, { kind: 'again' }>,
   nowMs: number,
 ): ConsumedStream {
-  if (piece.attempts === 0) return passed(before, piece);
-  const message = `the consumer's filter no longer accepts this ${piece.event.type} event: skip it, or restore the filter and retry it`;
+  if (item.attempts === 0) return passed(before, item);
+  const message = `the consumer's filter no longer accepts this ${item.event.type} event: skip it, or restore the filter and retry it`;
   const outcome = { kind: 'failed', message, retryAfterMs: UNTIL_RETRIED_MS, isParked: true } as const;
-  return failed(before, { ...piece, attempts: piece.attempts - 1 }, outcome, nowMs);
+  return failed(before, { ...item, attempts: item.attempts - 1 }, outcome, nowMs);
 }
 
 /** The stream once an attempt has failed. */
 export function failed(
   before: ConsumedStream,
-  piece: Piece,
+  item: WorkItem,
   outcome: DeliveryFailed,
   nowMs: number,
 ): ConsumedStream {
-  const attempts = piece.attempts + 1;
+  const attempts = item.attempts + 1;
   const message = storedMessage(outcome.message);
   const isParked = outcome.isParked && before.parked.length < PARKED_PER_STREAM_MAX;
   const retryAtMs = nowMs + outcome.retryAfterMs;
-  if (piece.kind === 'timer') {
-    const timer = { ...piece.timer, attempts, message, dueAtMs: retryAtMs };
+  if (item.kind === 'timer') {
+    const timer = { ...item.timer, attempts, message, dueAtMs: retryAtMs };
     const others = before.timers.filter(({ key }) => key !== timer.key);
     if (!isParked) return { ...before, timers: [...others, timer] };
     const parked = { revision: before.nextRevision - 1, timer, attempts, message, isDue: false, writes: [] };
     return { ...before, timers: others, parked: [...before.parked, parked] };
   }
-  const { revision } = piece.event;
+  const { revision } = item.event;
   const parked = { revision, timer: undefined, attempts, message, isDue: false, writes: [] };
-  if (isParked || (piece.kind === 'again' && piece.isParked)) {
-    const after = passed(before, piece);
+  if (isParked || (item.kind === 'again' && item.isParked)) {
+    const after = passed(before, item);
     return { ...after, parked: [...after.parked, parked] };
   }
   return { ...before, nextRevision: revision, waiting: { attempts, message, retryAtMs } };

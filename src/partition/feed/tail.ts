@@ -41,7 +41,7 @@ export class Tail {
   private readonly entries = new Queue<TailEntry>();
   private sizeBytes = 0;
   private holders = 0;
-  private keeperIndexes: readonly number[] = [];
+  private checkpointIndexes: readonly number[] = [];
   startIndex: number;
   /** By the wall clock. */
   private readonly sinceMs: number;
@@ -79,7 +79,7 @@ export class Tail {
    * behind the tail has to read all events of the partition to find the few that it lacks.
    */
   keepAfter(indexes: readonly number[]): void {
-    this.keeperIndexes = indexes;
+    this.checkpointIndexes = indexes;
     this.shrink();
   }
 
@@ -155,7 +155,7 @@ export class Tail {
   private get isFirstNeeded(): boolean {
     if (this.holders > 0) return true;
     const { index } = this.entries.first!;
-    return this.keeperIndexes.some((passed) => passed >= this.startIndex && passed < index);
+    return this.checkpointIndexes.some((passed) => passed >= this.startIndex && passed < index);
   }
 
   private dropFirst(): void {

@@ -3,7 +3,7 @@ import { decodeAppendRecord, decodeCommit, decodeStoredValue, decodeTombstone } 
 import type {
   CustomerHistory,
   CustomerValue,
-  ExportPiece,
+  ExportChunk,
   RecordedEvent,
   RemovedAppend,
   StreamRemoval,
@@ -41,7 +41,7 @@ export interface HistorySource {
 }
 
 /** About the size of a message. */
-const PIECE_BYTES_MAX = 256 * 1024;
+const CHUNK_BYTES_MAX = 256 * 1024;
 const REMOVED_APPEND_BYTES = 50;
 /** What names a value and its customer. */
 const VALUE_BYTES = 200;
@@ -67,7 +67,7 @@ export interface ExportOptions {
 export async function* exportHistories(
   source: HistorySource,
   { lastIndex, customerId, start, hasKnownAppends, intake }: ExportOptions,
-): AsyncGenerator<ExportPiece> {
+): AsyncGenerator<ExportChunk> {
   const { storage, keys } = source;
   const hash = customerId === undefined ? undefined : customerHash('', customerId);
   const rangeOf = (kind: RowKind) => (hash === undefined ? keys.all(kind) : keys.ofHash(kind, hash));
@@ -87,8 +87,8 @@ export async function* exportHistories(
   const known = new KnownAppends(source, { lastIndex, intake }, hash ?? hashAfterSlot(position.appendId));
   const isWanted = (history: CustomerHistory) =>
     customerId === undefined || isOf(history, customerId, source.digest);
-  const pieces = new Pieces(source.digest, PIECE_BYTES_MAX);
-  const take = () => ({ customers: pieces.take(), cursor: encodeExportCursor(position) });
+  const chunks = new ChunkBuilder(source.digest, CHUNK_BYTES_MAX);
+  const take = () => ({ customers: chunks.take(), cursor: encodeExportCursor(position) });
   for (;;) {
     const next = [
       await tombstones.peek(),
@@ -104,31 +104,31 @@ export async function* exportHistories(
     // A customer's removals come before what was appended since.
     for (let row = await tombstones.nextIf(isOfHash); row; row = await tombstones.nextIf(isOfHash)) {
       for await (const removed of removedHistories(source, row)) {
-        if (isWanted(removed)) pieces.add(removed);
+        if (isWanted(removed)) chunks.add(removed);
         // An export that breaks off here begins with this customer's removals again, which does no harm.
-        if (pieces.isFull) yield take();
+        if (chunks.isFull) yield take();
       }
       position.tombstone = keys.afterSlot(row.key);
     }
     for (let row = await values.nextIf(isOfHash); row; row = await values.nextIf(isOfHash)) {
-      pieces.addValue(livingValue(source, row, customerId));
+      chunks.addValue(livingValue(source, row, customerId));
       position.value = keys.afterSlot(row.key);
-      if (pieces.isFull) yield take();
+      if (chunks.isFull) yield take();
     }
     for (let row = await commits.nextIf(isOfHash); row; row = await commits.nextIf(isOfHash)) {
-      pieces.addEvents(eventsOf(source, row, lastIndex, customerId));
+      chunks.addEvents(eventsOf(source, row, lastIndex, customerId));
       position.commit = keys.afterSlot(row.key);
-      if (pieces.isFull) yield take();
+      if (chunks.isFull) yield take();
     }
     // An import ignores the id of events that it has not stored yet.
     for (let row = await appendIds?.peek(); row && isOfHash(row); row = await appendIds!.peek()) {
       const { history, lastKey } = await known.take(appendIds!);
-      if (history !== undefined && isWanted(history)) pieces.add(history);
+      if (history !== undefined && isWanted(history)) chunks.add(history);
       position.appendId = keys.afterSlot(lastKey);
-      if (pieces.isFull) yield take();
+      if (chunks.isFull) yield take();
     }
   }
-  if (!pieces.isEmpty) yield take();
+  if (!chunks.isEmpty) yield take();
 }
 
 function eventsOf(
@@ -266,7 +266,7 @@ function isOf({ customerDigest: digest }: CustomerHistory, customerId: string, d
 }
 
 /** Puts together what goes into one message: the events of a customer in one history. */
-export class Pieces {
+export class ChunkBuilder {
   private readonly digest: Digest;
   private readonly sizeBytesMax: number;
   private histories: CustomerHistory[] = [];

@@ -1,7 +1,7 @@
 import { decodeExportCursor, type ExportCursor } from '../../codec/export-cursor.js';
 import { decodeCommit } from '../../codec/rows.js';
 import type { SnapshotPiece } from '../../core/cluster-admin.js';
-import type { CustomerHistory, ExportPiece } from '../../core/customer-store.js';
+import type { CustomerHistory, ExportChunk } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { Model } from '../../core/model/model.js';
@@ -41,7 +41,7 @@ export class Histories {
   }
 
   /** Of one customer, or of all. @param lastIndex commits after it are left out */
-  export(customerId: string | undefined, after: Uint8Array, lastIndex: number): AsyncIterable<ExportPiece> {
+  export(customerId: string | undefined, after: Uint8Array, lastIndex: number): AsyncIterable<ExportChunk> {
     const cursor = after.length === 0 ? undefined : decodeExportCursor(after);
     // That of another partition says only that all of this one is wanted.
     const start = cursor?.partition === this.source.partition ? cursor : undefined;

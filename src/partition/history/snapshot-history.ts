@@ -38,15 +38,15 @@ import {
   type SlotKeys,
 } from '../rows/keys.js';
 import {
+  ChunkBuilder,
   type HistorySource,
-  Pieces,
   removalsOf,
   removedAppendsOf,
   removedHistories,
 } from './export-history.js';
 
 /** Small, so that other requests wait for no more than this to be encoded. */
-const PIECE_BYTES_MAX = 64 * 1024;
+const CHUNK_BYTES_MAX = 64 * 1024;
 const ROWS_PER_PAGE = 256;
 /**
  * While a snapshot is open, the store keeps everything deleted since, including the rows of removed customers.
@@ -81,11 +81,11 @@ export async function* snapshotHistories(
   };
   let cancel: Cancel = () => undefined;
   try {
-    for await (const piece of removalsOnly
-      ? removalPieces(source, rows, moment)
-      : piecesOf(source, rows, moment, since)) {
+    for await (const chunk of removalsOnly
+      ? removalChunks(source, rows, moment)
+      : chunksOf(source, rows, moment, since)) {
       cancel = clock.schedule(SNAPSHOT_PAUSE_MS_MAX, abandon);
-      yield piece;
+      yield chunk;
       cancel();
       if (isAbandoned) {
         const message = `nothing of the snapshot was taken for ${SNAPSHOT_PAUSE_MS_MAX / 1000} s, so it was given up; begin it anew`;
@@ -152,15 +152,15 @@ export function notOfThisHistory(partition: number): RingfoldError {
   );
 }
 
-async function* piecesOf(
+async function* chunksOf(
   source: HistorySource,
   rows: MomentRows,
   moment: SnapshotMoment,
   since: MarkedPosition | undefined,
 ): AsyncGenerator<SnapshotPiece> {
   const sinceIndex = since?.index ?? -1;
-  const pieces = new CountedPieces(source, moment.start);
-  yield { moment, ...pieces.take() };
+  const chunks = new CountedChunks(source, moment.start);
+  yield { moment, ...chunks.take() };
   for (;;) {
     const [customer, tombstone] = [await rows.customers.peek(), await rows.tombstones.peek()];
     if (customer === undefined && tombstone === undefined) break;
@@ -172,29 +172,29 @@ async function* piecesOf(
       .filter((row) => isNewSince(decodeTombstone(row.value), sinceIndex) || hasRevivedValues(row, customers))
       .map((row) => removedCustomer(source, row, customers));
 
-    pieces.lastHash = hash;
+    chunks.lastHash = hash;
     // A customer's removals come before what was appended since.
     for (const { history } of removed)
-      if (history.removals.length > 0 || history.removedValueVersion) pieces.add(history);
+      if (history.removals.length > 0 || history.removedValueVersion) chunks.add(history);
     for (const customer of customers) {
       const isKnown = sinceIndex >= 0 && removed.every(({ alive }) => alive?.address !== customer.address);
       if (isKnown) continue;
       const earlierStates = await earlierStatesOf(rows, customer);
-      if (earlierStates.length > 0) pieces.add({ ...nameOf(source, customer), earlierStates });
+      if (earlierStates.length > 0) chunks.add({ ...nameOf(source, customer), earlierStates });
     }
     for (const customer of customers) {
       if (customer.record.values.length > 0)
         for await (const page of rows.values.ofCustomer(customer.path)) {
           for (const row of page) {
-            pieces.addValue(customer, row, sinceIndex);
-            if (pieces.isFull) yield pieces.take();
+            chunks.addValue(customer, row, sinceIndex);
+            if (chunks.isFull) yield chunks.take();
           }
         }
       for await (const page of rows.commits.ofCustomer(customer.path)) {
         for (const row of page) {
           if (indexOfCommit(row.value) <= sinceIndex) continue;
-          pieces.addEvents(eventsOf(customer, row));
-          if (pieces.isFull) yield pieces.take();
+          chunks.addEvents(eventsOf(customer, row));
+          if (chunks.isFull) yield chunks.take();
         }
       }
     }
@@ -202,31 +202,31 @@ async function* piecesOf(
     // not come before these.
     for (const { history, row, alive } of removed) {
       for await (const removedAppends of removedAppendsOf(source, row, alive, moment.index)) {
-        pieces.add({ ...history, removals: [], removedAppends, removedValueVersion: undefined });
-        if (pieces.isFull) yield pieces.take();
+        chunks.add({ ...history, removals: [], removedAppends, removedValueVersion: undefined });
+        if (chunks.isFull) yield chunks.take();
       }
     }
   }
-  if (!pieces.isEmpty) yield pieces.take();
+  if (!chunks.isEmpty) yield chunks.take();
 }
 
 /** As they are by now: of removals nothing is ever taken back. */
-async function* removalPieces(
+async function* removalChunks(
   source: HistorySource,
   { tombstones }: MomentRows,
   moment: SnapshotMoment,
 ): AsyncGenerator<SnapshotPiece> {
-  const pieces = new CountedPieces(source, moment.start);
-  yield { moment, ...pieces.take() };
+  const chunks = new CountedChunks(source, moment.start);
+  yield { moment, ...chunks.take() };
   for (let row = await tombstones.next(); row !== undefined; row = await tombstones.next()) {
-    pieces.lastHash = hashOf(row.key);
+    chunks.lastHash = hashOf(row.key);
     const removedVersion = removedValueVersion(decodeTombstone(row.value)) || undefined;
     for await (const history of removedHistories(source, row)) {
-      pieces.add({ ...history, removedValueVersion: removedVersion });
-      if (pieces.isFull) yield pieces.take();
+      chunks.add({ ...history, removedValueVersion: removedVersion });
+      if (chunks.isFull) yield chunks.take();
     }
   }
-  if (!pieces.isEmpty) yield pieces.take();
+  if (!chunks.isEmpty) yield chunks.take();
 }
 
 interface PlacedRecord {
@@ -314,33 +314,33 @@ function eventsOf({ record }: PlacedRecord, row: Row): readonly RecordedEvent[] 
 }
 
 /** Encodes pieces, and counts what is in them. */
-class CountedPieces {
-  private readonly pieces: Pieces;
+class CountedChunks {
+  private readonly chunks: ChunkBuilder;
   private firstHash: number;
   lastHash: number;
   private counts = { events: 0, values: 0, removals: 0 };
 
   constructor({ digest }: HistorySource, start: number) {
-    this.pieces = new Pieces(digest, PIECE_BYTES_MAX);
+    this.chunks = new ChunkBuilder(digest, CHUNK_BYTES_MAX);
     this.firstHash = start;
     this.lastHash = start;
   }
 
   get isFull(): boolean {
-    return this.pieces.isFull;
+    return this.chunks.isFull;
   }
 
   get isEmpty(): boolean {
-    return this.pieces.isEmpty;
+    return this.chunks.isEmpty;
   }
 
   add(history: CustomerHistory): void {
-    this.pieces.add(history);
+    this.chunks.add(history);
     this.counts.removals += history.removals.length;
   }
 
   addEvents(events: readonly RecordedEvent[]): void {
-    this.pieces.addEvents(events);
+    this.chunks.addEvents(events);
     this.counts.events += events.length;
   }
 
@@ -352,7 +352,7 @@ class CountedPieces {
     const { version, expiresAtMs } = stored;
     // A reader looks for the bytes in an earlier snapshot only if the version is not above its index.
     const isKnown = Math.max(writtenAtIndex(stored), version) <= sinceIndex;
-    this.pieces.addValue({
+    this.chunks.addValue({
       name,
       customerId,
       version,
@@ -364,7 +364,7 @@ class CountedPieces {
 
   take(): Omit<SnapshotPiece, 'moment'> {
     const { firstHash, lastHash, counts } = this;
-    const customers = this.pieces.take();
+    const customers = this.chunks.take();
     const histories = CUSTOMER_STORE_SERVICE.export.responseSerialize({ customers, cursor: NO_BYTES });
     [this.firstHash, this.counts] = [lastHash, { events: 0, values: 0, removals: 0 }];
     return { histories, firstHash, lastHash, ...counts };

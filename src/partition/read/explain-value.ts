@@ -48,7 +48,7 @@ export async function explainValue(
 ): Promise<Explanation> {
   const revision = await lastRevision(store, request, hash);
   return await explanations.run(async () => {
-    const turns = new Turns(clock, context);
+    const turns = new TimeSlice(clock, context);
     const { events, folded } = await history(store, request, hash, revision, turns);
     const initial = await stateBefore(store, request, hash, events);
     const fold = new PartialFold(
@@ -56,7 +56,7 @@ export async function explainValue(
       folded,
       request.path,
     );
-    const { value, places } = await inTurns(eventsBehind(fold), turns);
+    const { value, places } = await inTimeSlices(eventsBehind(fold), turns);
     const behind = places.map((place) => newestShape(events[place]!, aggregate));
     checkSize(behind);
     return {
@@ -105,7 +105,7 @@ async function history(
   { customerId, aggregateType }: ExplainRequest,
   hash: number,
   toRevision: number,
-  turns: Turns,
+  turns: TimeSlice,
 ): Promise<{ events: RecordedEvent[]; folded: FoldedEvent[] }> {
   const request: ReadRequest = {
     ...{ customerId, aggregateType, toRevision },
@@ -150,7 +150,7 @@ function foldedEvent(event: RecordedEvent): FoldedEvent {
 
 const NO_METADATA = Object.freeze({});
 
-async function inTurns<Result>(steps: Steps<Result>, turns: Turns): Promise<Result> {
+async function inTimeSlices<Result>(steps: Steps<Result>, turns: TimeSlice): Promise<Result> {
   for (;;) {
     const step = steps.next();
     if (step.done) return step.value;
@@ -159,7 +159,7 @@ async function inTurns<Result>(steps: Steps<Result>, turns: Turns): Promise<Resu
 }
 
 /** Long work on the node's one thread, a turn of the event loop after the other. */
-class Turns {
+class TimeSlice {
   private readonly clock: Clock;
   private readonly context: CallContext;
   private endsAtMs: number;

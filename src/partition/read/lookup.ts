@@ -5,7 +5,7 @@ import type { Aggregate } from '../../core/model/aggregate.js';
 import { type FoldedState, headOf, type StreamHead } from '../../core/stream/records.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Storage } from '../../ports/storage.js';
-import { inNewestVersion, notRetained, stateBefore } from '../retention/cut-states.js';
+import { inNewestVersion, notRetained, stateBefore } from '../retention/truncated-states.js';
 import type { CustomerRows } from '../rows/customer-rows.js';
 import type { CustomerAddress, SlotKeys } from '../rows/keys.js';
 import { CachedState, type SlotFoldCache } from './fold-cache.js';

@@ -3,7 +3,7 @@ import type { ReadBatch, ReadRequest, RecordedEvent } from '../../core/customer-
 import { RingfoldError } from '../../core/errors.js';
 import type { StreamHead } from '../../core/stream/records.js';
 import type { ByteRange, Row, Storage } from '../../ports/storage.js';
-import { notRetained, stateBefore } from '../retention/cut-states.js';
+import { notRetained, stateBefore } from '../retention/truncated-states.js';
 import { type CustomerAddress, parseStreamKey, type SlotKeys } from '../rows/keys.js';
 import { messageSizeBytes } from './message-size.js';
 import { recordedEvent } from './recorded-event.js';

@@ -3,8 +3,8 @@ import { RingfoldError } from '../../core/errors.js';
 import type { RestorationEntry, RestoredRow } from '../../core/stream/log-entry.js';
 import { removedValueVersion } from '../../core/stream/records.js';
 import type { RowBatch } from '../../ports/storage.js';
+import type { CheckpointRows } from '../rows/checkpoint-rows.js';
 import type { CustomerRows } from '../rows/customer-rows.js';
-import type { KeeperRows } from '../rows/keeper-rows.js';
 import type { SlotKeys } from '../rows/keys.js';
 import { ROW_KINDS } from '../rows/row-kinds.js';
 import { applyRestoredSet } from '../write/apply-set.js';
@@ -14,7 +14,7 @@ import type { Restoration } from './restoration.js';
 export interface RestorationTarget {
   keys: SlotKeys;
   rows: CustomerRows;
-  keepers: KeeperRows;
+  keepers: CheckpointRows;
   restoration: Restoration;
 }
 
@@ -44,7 +44,7 @@ export function applyRestoration(
       // Workers and searches may have begun keepers in the empty cluster. Those of the backup replace them.
       const known = keepers.latest();
       rows.versions.raise(batch, index, step.versionsUntil);
-      keepers.putKeepers(batch, { ...known, keepers: [] });
+      keepers.putCheckpoints(batch, { ...known, keepers: [] });
       restoration.put(batch, {
         restoreId,
         phase: 'filling',

@@ -1,8 +1,8 @@
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
 import type { Projection } from '../../core/model/derived.js';
-import type { Total } from '../../core/stream/keepers.js';
-import type { KeyedTotal } from '../../core/stream/keepers-chunk.js';
+import type { Total } from '../../core/stream/checkpoints.js';
+import type { KeyedTotal } from '../../core/stream/checkpoints-chunk.js';
 import { utf8Bytes } from '../../lib/bytes.js';
 import { boundedRuns } from '../views/derive-expiring-totals.js';
 import {

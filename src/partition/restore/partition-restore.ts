@@ -13,7 +13,7 @@ import { movedOn } from '../split/splitting.js';
 import type { Outcome } from '../write/outcome.js';
 import { notBegun, otherRestore } from './apply-restoration.js';
 import type { Restoration } from './restoration.js';
-import type { RestoredKeepers } from './restored-keepers.js';
+import type { RestoredCheckpoints } from './restored-checkpoints.js';
 import { restoredRows } from './restored-rows.js';
 
 export interface PartitionRestoreOptions {
@@ -22,7 +22,7 @@ export interface PartitionRestoreOptions {
   model: Model;
   clock: Clock;
   restoration: Restoration;
-  restoredKeepers: RestoredKeepers;
+  restoredCheckpoints: RestoredCheckpoints;
   log: () => PartitionLog<LogEntry, Outcome>;
   /** @throws UNAVAILABLE, STORAGE_DAMAGED when this copy is not to be read */
   checkIntact: () => void;
@@ -74,7 +74,7 @@ export class PartitionRestore {
       }
       case 'keepers':
         this.checkFilling(restoreId);
-        return await this.options.restoredKeepers.take(step.content, (changes) => {
+        return await this.options.restoredCheckpoints.take(step.content, (changes) => {
           const set = { kind: 'set', derivedAtIndex: restoredAtIndex, ...changes } as const;
           return this.propose(restoreId, { kind: 'keepers', set }, { deadlineMs: Number.POSITIVE_INFINITY });
         });

@@ -5,7 +5,7 @@ import {
   decodeStoredValue,
   decodeTombstone,
 } from '../../codec/rows.js';
-import type { CutVersion } from '../../core/backup-restore.js';
+import type { TruncationVersion } from '../../core/backup-restore.js';
 import { RingfoldError } from '../../core/errors.js';
 import { customerHash } from '../../core/hash.js';
 import { APPEND_ID_BYTES } from '../../core/limits.js';
@@ -70,7 +70,10 @@ export function restoredRows(packed: Uint8Array, options: RestoredRowsOptions): 
  * The events behind the state of a truncated stream are gone, so a node refuses to start with one that it cannot convert.
  * @throws INVALID_MODEL
  */
-export function checkCutVersion({ aggregateType, stateVersion }: CutVersion, model: Model): void {
+export function checkTruncationVersion(
+  { aggregateType, stateVersion }: TruncationVersion,
+  model: Model,
+): void {
   const aggregate = model.aggregates.find(({ type }) => type === aggregateType);
   if (aggregate === undefined || aggregate.upgradeState !== undefined) return;
   if (stateVersion >= aggregate.stateVersion) return;
@@ -136,7 +139,7 @@ class RowBuilder implements Record<BackupRowKind, (key: Buffer, value: Uint8Arra
     checkAggregateType(aggregateType);
     checkEnd({ lastRevision: revision, lastRecordedAtMs: recordedAtMs });
     JSON.parse(utf8Text(state));
-    checkCutVersion({ aggregateType, stateVersion }, model);
+    checkTruncationVersion({ aggregateType, stateVersion }, model);
     this.rows.push({ key: keys.cutVersion(aggregateType, stateVersion), value: NO_BYTES });
   }
 

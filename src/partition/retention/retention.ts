@@ -1,6 +1,6 @@
 import { decodeCursor, encodeCursor } from '../../codec/checkpoint.js';
 import { decodeConsumedStream } from '../../codec/consumed-stream.js';
-import { decodeTotal } from '../../codec/keeper-rows.js';
+import { decodeTotal } from '../../codec/derived-rows.js';
 import { decodeCommit, decodeCustomerRecord } from '../../codec/rows.js';
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
@@ -8,14 +8,14 @@ import type { Retain } from '../../core/model/aggregate.js';
 import { BUILT_IN_STATE_VERSIONS_FROM } from '../../core/model/built-in-versions.js';
 import type { Model } from '../../core/model/model.js';
 import { encodeKey } from '../../core/model/ordered-key.js';
+import type { Checkpoints } from '../../core/stream/checkpoints.js';
 import type { ParkedEvent } from '../../core/stream/consumed-stream.js';
-import type { Keepers } from '../../core/stream/keepers.js';
-import type { CutEntry, SetEntry } from '../../core/stream/log-entry.js';
+import type { SetEntry, TruncationEntry } from '../../core/stream/log-entry.js';
 import { headOf, type StreamHead } from '../../core/stream/records.js';
 import { NO_BYTES } from '../../lib/bytes.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Storage } from '../../ports/storage.js';
-import { consumerOf } from '../consumers/consumer-keepers.js';
+import { consumerOf } from '../consumers/consumer-checkpoints.js';
 import type { Found } from '../read/lookup.js';
 import { lastRowKey } from '../read/stream-reader.js';
 import type { CustomerRows } from '../rows/customer-rows.js';
@@ -37,11 +37,11 @@ export interface RetentionOptions {
   rows: CustomerRows;
   model: Model;
   clock: Pick<Clock, 'nowMs' | 'monotonicMs'>;
-  keepers: () => Keepers;
+  keepers: () => Checkpoints;
   /** Of definitions of this aggregate that this replica is building anew, which need all events that there are. */
   isBuilding: (aggregateType: string) => boolean;
   stateAt: (address: CustomerAddress, aggregateType: string, revision: number) => Found | Promise<Found>;
-  propose: (entry: CutEntry | SetEntry) => Promise<Outcome>;
+  propose: (entry: TruncationEntry | SetEntry) => Promise<Outcome>;
 }
 
 /**
@@ -54,14 +54,14 @@ const SLACK = 0.25;
  */
 const SLACK_EVENTS_MIN = 16;
 /** @limit node Streams queued for truncation, per partition. Further streams are found by a later scan. */
-const CUTS_WAITING_MAX = 1000;
+const TRUNCATIONS_WAITING_MAX = 1000;
 /**
  * Streams are truncated in rounds, because erasing their events may rewrite all files of the partition.
  * @limit model Time between truncation rounds for `retain`. A stream that grows too long waits for the next round.
  */
-const CUT_INTERVAL_MS = 3_600_000;
+const TRUNCATION_INTERVAL_MS = 3_600_000;
 /** Then the node looks after other things. */
-const LOOKS_PER_RUN = 32;
+const CHECKS_PER_RUN = 32;
 /** Customers looked at in one run, of all that there are, so that those who get no events are found as well. */
 const SWEPT_PER_RUN = 16;
 const SWEEP_INTERVAL_MS_MAX = 86_400_000;
@@ -124,7 +124,7 @@ export class Retention {
   }
 
   note(address: CustomerAddress, aggregateType: string): void {
-    if (this.waiting.size >= CUTS_WAITING_MAX) return;
+    if (this.waiting.size >= TRUNCATIONS_WAITING_MAX) return;
     this.waiting.set(`${aggregateType}\0${address.customerId}`, { address, aggregateType });
   }
 
@@ -144,7 +144,7 @@ export class Retention {
         this.round = [...this.waiting.values()];
         this.waiting.clear();
       }
-      for (const { address, aggregateType } of this.round.splice(0, LOOKS_PER_RUN)) {
+      for (const { address, aggregateType } of this.round.splice(0, CHECKS_PER_RUN)) {
         try {
           if (!(await this.cut(address, aggregateType, nowMs))) this.note(address, aggregateType);
         } catch (thrown) {
@@ -165,7 +165,7 @@ export class Retention {
       const { storage, keys } = this.options;
       this.sweep = new RowCursor(storage, keys.all('customer'));
     }
-    for (let count = 0; count < SWEPT_PER_RUN && this.waiting.size < CUTS_WAITING_MAX; count++) {
+    for (let count = 0; count < SWEPT_PER_RUN && this.waiting.size < TRUNCATIONS_WAITING_MAX; count++) {
       const row = await this.sweep.next();
       if (row === undefined) {
         this.sweep = undefined;
@@ -199,7 +199,7 @@ export class Retention {
     const head = keys.has(address.hash) ? headOf(rows.published(address), aggregateType) : undefined;
     if (head === undefined || !this.hasTooMuch(address, head, nowMs)) return true;
     // Only now: a round that finds nothing to cut must not hold up the next one.
-    this.nextRoundAtMs = clock.monotonicMs() + CUT_INTERVAL_MS;
+    this.nextRoundAtMs = clock.monotonicMs() + TRUNCATION_INTERVAL_MS;
     const first = await this.firstToStay(address, head, nowMs);
     if (first === undefined || first.firstRevision <= head.firstRevision) return true;
     const { firstRevision } = first;
@@ -232,9 +232,9 @@ export class Retention {
   /** A consumer has failed for an event that is to go, and will attempt it again. */
   private isAwaited({ customerId }: CustomerAddress, aggregateType: string, firstRevision: number): boolean {
     const { storage, keys } = this.options;
-    return this.options.keepers().keepers.some((keeper) => {
-      if (keeper.aggregateType !== aggregateType || consumerOf(keeper) === undefined) return false;
-      const row = storage.getSync(keys.ofKeeper('total', keeper.number, encodeKey(customerId)));
+    return this.options.keepers().keepers.some((checkpoint) => {
+      if (checkpoint.aggregateType !== aggregateType || consumerOf(checkpoint) === undefined) return false;
+      const row = storage.getSync(keys.ofCheckpoint('total', checkpoint.number, encodeKey(customerId)));
       if (row === undefined) return false;
       const { waiting, nextRevision, parked } = decodeConsumedStream(decodeTotal(row).value);
       const isLeft = ({ revision, timer }: ParkedEvent) => timer === undefined && revision < firstRevision;
@@ -290,15 +290,16 @@ export class Retention {
     // Built-in ones begin when somebody asks for them.
     const isToBegin = definitions.some(
       (one) =>
-        one.version < BUILT_IN_STATE_VERSIONS_FROM && !keepers.some((keeper) => keeper.id === idOf(one)),
+        one.version < BUILT_IN_STATE_VERSIONS_FROM &&
+        !keepers.some((checkpoint) => checkpoint.id === idOf(one)),
     );
     if (isToBegin || isBuilding(aggregateType)) return false;
-    const behind = keepers.filter((keeper) => decodeCursor(keeper.cursor).fromIndex < index);
+    const behind = keepers.filter((checkpoint) => decodeCursor(checkpoint.cursor).fromIndex < index);
     if (behind.length === 0) return true;
     const known = new Set(definitions.map(idOf));
     const isAbandoned =
       nowMs - recordedAtMs > ABANDONED_AFTER_MS &&
-      behind.every((keeper) => !known.has(keeper.id) && consumerOf(keeper) === undefined);
+      behind.every((checkpoint) => !known.has(checkpoint.id) && consumerOf(checkpoint) === undefined);
     if (!isAbandoned) return false;
     // If the model gets them back, they begin anew with what is left.
     const outcome = await propose({

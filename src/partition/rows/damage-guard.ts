@@ -56,7 +56,7 @@ export class DamageGuard {
       const result = read();
       if (!(result instanceof Promise)) return result;
       return result.catch((error: unknown) => {
-        throw this.noteUnlessSplit(error, range);
+        throw this.reportUnlessSplit(error, range);
       }) as Result;
     } catch (error) {
       throw this.note(error);
@@ -68,12 +68,12 @@ export class DamageGuard {
     try {
       yield* items;
     } catch (error) {
-      throw this.noteUnlessSplit(error, range);
+      throw this.reportUnlessSplit(error, range);
     }
   }
 
   /** The rows of customers who have left with a split are cleared, also under those who still read them. */
-  private noteUnlessSplit(thrown: unknown, range: KeyRange): RingfoldError {
+  private reportUnlessSplit(thrown: unknown, range: KeyRange): RingfoldError {
     const isDamage = RingfoldError.from(thrown).code === 'STORAGE_DAMAGED';
     return isDamage && this.range() !== range ? movedOn() : this.note(thrown);
   }

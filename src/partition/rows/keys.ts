@@ -45,16 +45,16 @@ import { APPEND_ID_BYTES } from '../../core/limits.js';
 import { asBuffer } from '../../lib/bytes.js';
 import type { Digest } from '../../ports/digest.js';
 import type { ByteRange } from '../../ports/storage.js';
-import { cellOf, type KeeperRowKind, ROW_KINDS, type RowKind } from './row-kinds.js';
+import { cellOf, type DerivedRowKind, ROW_KINDS, type RowKind } from './row-kinds.js';
 
-export { type KeeperRowKind, ROW_KINDS, type RowKind };
+export { type DerivedRowKind, ROW_KINDS, type RowKind };
 
 export const FORMAT_VERSION = 1;
 
 const PREFIX_BYTES = 6;
 const HASH_BYTES = 4;
 const GROUP_BYTES = 4;
-const KEEPER_BYTES = 4;
+const CHECKPOINT_NUMBER_BYTES = 4;
 const DIGEST_BYTES = 16;
 const REVISION_BYTES = 8;
 const TIME_BYTES = 8;
@@ -162,13 +162,13 @@ export class SlotKeys {
   }
 
   /** Of an index or projection, whose number comes before what `rest` is made of. */
-  ofKeeper(kind: KeeperRowKind, keeper: number, ...rest: readonly Uint8Array[]): Buffer {
+  ofCheckpoint(kind: DerivedRowKind, checkpoint: number, ...rest: readonly Uint8Array[]): Buffer {
     const key = this.key(
       kind,
-      rest.reduce((sum, part) => sum + part.length, KEEPER_BYTES),
+      rest.reduce((sum, part) => sum + part.length, CHECKPOINT_NUMBER_BYTES),
     );
-    key.writeUInt32BE(keeper, PREFIX_BYTES);
-    let at = PREFIX_BYTES + KEEPER_BYTES;
+    key.writeUInt32BE(checkpoint, PREFIX_BYTES);
+    let at = PREFIX_BYTES + CHECKPOINT_NUMBER_BYTES;
     for (const part of rest) {
       key.set(part, at);
       at += part.length;
@@ -438,7 +438,10 @@ export function parseStreamKey(bytes: Uint8Array): StreamKeyParts | undefined {
 }
 
 /** What the key of a cut version row says. */
-export function parseCutVersionKey(bytes: Uint8Array): { aggregateType: string; stateVersion: number } {
+export function parseTruncationVersionKey(bytes: Uint8Array): {
+  aggregateType: string;
+  stateVersion: number;
+} {
   const key = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   const typeEnd = key.length - VERSION_BYTES;
   return {
@@ -484,9 +487,12 @@ export function parseCustomerKey(bytes: Uint8Array): { space: string; customerId
 }
 
 /** The keeper in the key of a row of one, and what comes after it. */
-export function parseKeeperKey(bytes: Uint8Array): { keeper: number; rest: Uint8Array } {
+export function parseDerivedKey(bytes: Uint8Array): { checkpoint: number; rest: Uint8Array } {
   const key = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
-  return { keeper: key.readUInt32BE(PREFIX_BYTES), rest: key.subarray(PREFIX_BYTES + KEEPER_BYTES) };
+  return {
+    checkpoint: key.readUInt32BE(PREFIX_BYTES),
+    rest: key.subarray(PREFIX_BYTES + CHECKPOINT_NUMBER_BYTES),
+  };
 }
 
 /** The hash in any key of a customer's rows. */

@@ -172,8 +172,8 @@ export const SLOT_KINDS = ALL_KINDS.filter((kind) => cellOf(kind, 'owner') !== '
 export const HASHED_KINDS = kindsWhere('key', 'hash');
 
 /** The keys begin with the number of an index, projection or consumer. */
-export const KEEPER_ROW_KINDS = kindsWhere('key', 'keeper');
-export type KeeperRowKind = (typeof KEEPER_ROW_KINDS)[number];
+export const DERIVED_ROW_KINDS = kindsWhere('key', 'keeper');
+export type DerivedRowKind = (typeof DERIVED_ROW_KINDS)[number];
 
 /** The customers' rows that a backup holds, in the order in which it has the rows of one hash. */
 export const BACKUP_ROW_KINDS = kindsWhere('backup', 'held');

@@ -1,13 +1,13 @@
 import { customerHash, HASH_SPACE_SIZE } from '../../core/hash.js';
 import { decodeKey } from '../../core/model/ordered-key.js';
-import type { KeeperRecord } from '../../core/stream/keepers.js';
+import type { CheckpointRecord } from '../../core/stream/checkpoints.js';
 import { asBuffer } from '../../lib/bytes.js';
 import type { BackgroundWrites } from '../../ports/background-writes.js';
 import type { ByteRange, Storage } from '../../ports/storage.js';
 import { FileClearing } from '../erasure/file-clearing.js';
-import { hashOfExpiry, parseKeeperKey, type SlotKeys } from '../rows/keys.js';
+import { hashOfExpiry, parseDerivedKey, type SlotKeys } from '../rows/keys.js';
 import { RowCursor } from '../rows/row-cursor.js';
-import { HASHED_KINDS, KEEPER_ROW_KINDS } from '../rows/row-kinds.js';
+import { DERIVED_ROW_KINDS, HASHED_KINDS } from '../rows/row-kinds.js';
 
 export interface LeftoversSource {
   storage: Storage;
@@ -49,7 +49,7 @@ export class Leftovers {
    * Customers who have left were deleted from an index or projection. Their keys are still in the log and in files, which
    * a removal in their new partition would not clear. This happens many times in a row, so it waits for a regular round.
    */
-  noteForgotten(): void {
+  markForgotten(): void {
     this.hasForgotten = true;
   }
 
@@ -89,7 +89,7 @@ export class Leftovers {
     const expiries = keys.all('expiry');
     await this.deleteRows(expiries, (key) => !keys.has(hashOfExpiry(key)), isStopped);
     if (isStopped()) return undefined;
-    const derived = KEEPER_ROW_KINDS.map((kind) => keys.all(kind));
+    const derived = DERIVED_ROW_KINDS.map((kind) => keys.all(kind));
     return new FileClearing(storage, [keys.all('entry'), ...ranges, expiries, ...derived]);
   }
 
@@ -122,32 +122,32 @@ export class Leftovers {
  */
 export async function leftCustomers(
   { storage, keys }: LeftoversSource,
-  { number, isByCustomer }: KeeperRecord,
+  { number, isByCustomer }: CheckpointRecord,
 ): Promise<{ customerIds: string[]; totals: Uint8Array[] }> {
   const customerIds: string[] = [];
   const totals: Uint8Array[] = [];
   for (const { start, end } of outside(keys)) {
     const [first, last] = [hashBytes(start), hashBytes(end)];
     const range = {
-      start: keys.ofKeeper('customerKeys', number, first),
+      start: keys.ofCheckpoint('customerKeys', number, first),
       end:
         end === HASH_SPACE_SIZE
-          ? keys.ofKeeper('customerKeys', number + 1)
-          : keys.ofKeeper('customerKeys', number, last),
+          ? keys.ofCheckpoint('customerKeys', number + 1)
+          : keys.ofCheckpoint('customerKeys', number, last),
     };
     const rows = new RowCursor(storage, range);
     for (let row = await rows.next(); row !== undefined; row = await rows.next()) {
       if (customerIds.length === FORGOTTEN_MAX) return { customerIds, totals };
-      customerIds.push(asBuffer(parseKeeperKey(row.key).rest).toString('utf8', HASH_BYTES));
+      customerIds.push(asBuffer(parseDerivedKey(row.key).rest).toString('utf8', HASH_BYTES));
     }
   }
   if (!isByCustomer || outside(keys).length === 0) return { customerIds, totals };
   const rows = new RowCursor(storage, {
-    start: keys.ofKeeper('total', number),
-    end: keys.ofKeeper('total', number + 1),
+    start: keys.ofCheckpoint('total', number),
+    end: keys.ofCheckpoint('total', number + 1),
   });
   for (let row = await rows.next(); row !== undefined; row = await rows.next()) {
-    const key = parseKeeperKey(row.key).rest;
+    const key = parseDerivedKey(row.key).rest;
     if (totals.length === FORGOTTEN_MAX) break;
     if (!keys.has(customerHash('', String(decodeKey(key).key)))) totals.push(key);
   }

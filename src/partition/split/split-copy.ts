@@ -3,15 +3,15 @@ import type { KeyRange } from '../../core/key-range.js';
 import { asBuffer } from '../../lib/bytes.js';
 import type { BackgroundWrites } from '../../ports/background-writes.js';
 import type { Row, RowBatch, Storage } from '../../ports/storage.js';
-import type { KeeperRows } from '../rows/keeper-rows.js';
-import { hashOf, hashOfExpiry, parseKeeperKey, SlotKeys } from '../rows/keys.js';
+import type { CheckpointRows } from '../rows/checkpoint-rows.js';
+import { hashOf, hashOfExpiry, parseDerivedKey, SlotKeys } from '../rows/keys.js';
 import { cellOf, kindsWhere, ROW_KINDS } from '../rows/row-kinds.js';
 
 export interface SplitCopyOptions {
   storage: Storage;
   writes: BackgroundWrites;
   keys: SlotKeys;
-  keepers: KeeperRows;
+  keepers: CheckpointRows;
 }
 
 /** Rows copied in one batch. */
@@ -129,9 +129,9 @@ export class SplitCopy {
     const keyStart = cellOf(kind, 'key');
     if (keyStart === 'hash') return this.has(hashOf(key));
     if (keyStart === 'time') return this.has(hashOfExpiry(key));
-    const { keeper } = parseKeeperKey(asBuffer(key));
+    const { checkpoint } = parseDerivedKey(asBuffer(key));
     const { keepers } = this.options.keepers.latest();
-    return keepers.some(({ number, isByCustomer }) => number === keeper && isByCustomer);
+    return keepers.some(({ number, isByCustomer }) => number === checkpoint && isByCustomer);
   }
 
   private has(hash: number): boolean {

@@ -35,7 +35,7 @@ export class Splitting {
   private splitIndex = 0;
   /** Those who have left can be found where they are now. */
   opened: Promise<void> = Promise.resolve();
-  private noteOpened: () => void = () => undefined;
+  private resolveOpened: () => void = () => undefined;
 
   constructor(options: SplittingOptions) {
     this.options = options;
@@ -100,17 +100,17 @@ export class Splitting {
     this.splitIndex = index;
     batch.put(keys.rangeRow(), encodeRange({ start, end: atHash, index, splitOff }));
     this.opened = new Promise((resolve) => {
-      this.noteOpened = resolve;
+      this.resolveOpened = resolve;
     });
     this.narrow({ start, end: atHash });
     return { kind: 'split', isApplied: true, index };
   }
 
   /** The new partition is there for everybody who asks here, or another node has it. */
-  noteChildOpened(): void {
+  markChildOpened(): void {
     // Whoever began to keep something since the split is to look again as well.
     this.options.onNarrowed();
-    this.noteOpened();
+    this.resolveOpened();
   }
 
   private narrow(range: KeyRange): void {

@@ -18,7 +18,7 @@ export class Expiries {
   private readonly propose: (entry: AppendEntry) => Promise<Outcome>;
   /** No value ends before. 0: nobody has looked yet. */
   private nextAtMs = 0;
-  private isLooking = false;
+  private isPolling = false;
 
   constructor(source: ValuesSource, propose: (entry: AppendEntry) => Promise<Outcome>) {
     this.source = source;
@@ -32,12 +32,12 @@ export class Expiries {
 
   /** Costs next to nothing as long as no value's time is over. @throws what proposing fails with: it is tried again */
   async run(nowMs: number): Promise<void> {
-    if (nowMs < this.nextAtMs || this.isLooking) return;
-    this.isLooking = true;
+    if (nowMs < this.nextAtMs || this.isPolling) return;
+    this.isPolling = true;
     try {
       while (await this.deleteSome(nowMs));
     } finally {
-      this.isLooking = false;
+      this.isPolling = false;
     }
   }
 

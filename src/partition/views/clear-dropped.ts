@@ -1,14 +1,14 @@
-import type { Keepers } from '../../core/stream/keepers.js';
+import type { Checkpoints } from '../../core/stream/checkpoints.js';
 import type { BackgroundWrites } from '../../ports/background-writes.js';
 import type { Storage } from '../../ports/storage.js';
-import { parseKeeperKey, type SlotKeys } from '../rows/keys.js';
-import { KEEPER_ROW_KINDS, type KeeperRowKind } from '../rows/row-kinds.js';
+import { parseDerivedKey, type SlotKeys } from '../rows/keys.js';
+import { DERIVED_ROW_KINDS, type DerivedRowKind } from '../rows/row-kinds.js';
 
 export interface ClearDroppedOptions {
   storage: Storage;
   keys: SlotKeys;
   writes: BackgroundWrites;
-  keepers: () => Keepers;
+  keepers: () => Checkpoints;
 }
 
 /** Rows deleted in one batch. */
@@ -19,7 +19,7 @@ const ROWS_PER_BATCH = 1000;
  * again, so nothing is written there meanwhile. Returns whether that is done; otherwise it was stopped.
  */
 export async function clearDropped(options: ClearDroppedOptions, isStopped: () => boolean): Promise<boolean> {
-  for (const kind of KEEPER_ROW_KINDS) {
+  for (const kind of DERIVED_ROW_KINDS) {
     const deletedRows = await clearKind(options, kind, isStopped);
     if (isStopped()) return false;
     if (deletedRows > 0) await options.storage.compact(options.keys.all(kind));
@@ -30,7 +30,7 @@ export async function clearDropped(options: ClearDroppedOptions, isStopped: () =
 /** Keeper by keeper: those that are kept are passed over by one look each. */
 async function clearKind(
   { storage, keys, writes, keepers }: ClearDroppedOptions,
-  kind: KeeperRowKind,
+  kind: DerivedRowKind,
   isStopped: () => boolean,
 ): Promise<number> {
   let deletedRows = 0;
@@ -40,14 +40,14 @@ async function clearKind(
     const rows = await scan.next(ROWS_PER_BATCH).finally(() => scan.close());
     const [first] = rows;
     if (first === undefined) return deletedRows;
-    const { keeper } = parseKeeperKey(first.key);
+    const { checkpoint } = parseDerivedKey(first.key);
     const { keepers: known, nextNumber } = keepers();
     // Rows of a new one may be durable a moment before readers know it.
-    if (keeper >= nextNumber || known.some(({ number }) => number === keeper)) {
-      start = keys.ofKeeper(kind, keeper + 1);
+    if (checkpoint >= nextNumber || known.some(({ number }) => number === checkpoint)) {
+      start = keys.ofCheckpoint(kind, checkpoint + 1);
       continue;
     }
-    const dropped = rows.filter(({ key }) => parseKeeperKey(key).keeper === keeper);
+    const dropped = rows.filter(({ key }) => parseDerivedKey(key).checkpoint === checkpoint);
     await writes.write((batch) => {
       for (const { key } of dropped) batch.delete(key);
     });

@@ -1,4 +1,4 @@
-import { decodeCustomerKeys } from '../../codec/keeper-rows.js';
+import { decodeCustomerKeys } from '../../codec/derived-rows.js';
 import type { RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
@@ -6,21 +6,21 @@ import type { Aggregate } from '../../core/model/aggregate.js';
 import type { Index, ProjectedEvent, Projection } from '../../core/model/derived.js';
 import { encodeKey } from '../../core/model/ordered-key.js';
 import { projectedEvent } from '../../core/model/projected-event.js';
-import type { KeeperRecord } from '../../core/stream/keepers.js';
-import type { KeeperDefinition } from '../../core/stream/keepers-chunk.js';
-import type { CustomerKeysChange, KeeperChange } from '../../core/stream/log-entry.js';
+import type { CheckpointRecord } from '../../core/stream/checkpoints.js';
+import type { CheckpointDefinition } from '../../core/stream/checkpoints-chunk.js';
+import type { CheckpointChange, CustomerKeysChange } from '../../core/stream/log-entry.js';
 import { asBuffer, utf8Text } from '../../lib/bytes.js';
 import type { Clock } from '../../ports/clock.js';
 import type { SlotKeys } from '../rows/keys.js';
 import { customerPart } from '../write/apply-set.js';
 import { ExpiringTotals } from './derive-expiring-totals.js';
 import { Totals } from './derive-totals.js';
-import type { SharedTurns } from './shared-turns.js';
+import type { SharedTimeSlice } from './shared-time-slice.js';
 
 export type Derived = Index | Projection;
 
 /** What may be wrong with a definition: its functions fail or are slow, or they were changed without a new version. */
-export type DerivedTrouble =
+export type ViewProblem =
   | { kind: 'failed'; error: RingfoldError }
   | { kind: 'slow'; durationMs: number }
   | { kind: 'changed' };
@@ -45,7 +45,7 @@ export interface DeriveOptions {
   /** An author's function took more than `DERIVE_MS_MAX` of CPU time for one event, while the node could do nothing else. */
   onSlow: (definition: Derived, durationMs: number) => void;
   clock: Pick<Clock, 'monotonicMs'>;
-  turns: Pick<SharedTurns, 'usedMs'>;
+  turns: Pick<SharedTimeSlice, 'usedMs'>;
 }
 
 /**
@@ -61,18 +61,19 @@ export class DeriveStep {
   private readonly options: DeriveOptions;
   private readonly indexes: IndexChanges[] = [];
   private readonly counters: DefinedCounter[] = [];
-  private readonly kept: ReadonlyMap<Derived, KeeperRecord | undefined>;
+  private readonly kept: ReadonlyMap<Derived, CheckpointRecord | undefined>;
 
   /** @param kept with what is known of them; undefined: they are new */
-  constructor(options: DeriveOptions, kept: ReadonlyMap<Derived, KeeperRecord | undefined>) {
+  constructor(options: DeriveOptions, kept: ReadonlyMap<Derived, CheckpointRecord | undefined>) {
     this.options = options;
     this.kept = kept;
     const { keys, row } = options;
     for (const [definition, record] of kept) {
-      const read = (key: (keeper: number) => Buffer) =>
+      const read = (key: (checkpoint: number) => Buffer) =>
         record === undefined ? undefined : row(key(record.number));
       if (definition.kind === 'projection') {
-        const totalRowOf = (key: Uint8Array) => read((keeper) => keys.ofKeeper('total', keeper, key));
+        const totalRowOf = (key: Uint8Array) =>
+          read((checkpoint) => keys.ofCheckpoint('total', checkpoint, key));
         const counter =
           definition.expiresAfterMs === undefined
             ? new Totals(definition, totalRowOf)
@@ -81,7 +82,8 @@ export class DeriveStep {
       } else if (definition.keysOfEvent !== undefined) {
         this.counters.push({ definition, counter: new EventKeys(definition) });
       } else {
-        const keysRowOf = (who: Uint8Array) => read((keeper) => keys.ofKeeper('customerKeys', keeper, who));
+        const keysRowOf = (who: Uint8Array) =>
+          read((checkpoint) => keys.ofCheckpoint('customerKeys', checkpoint, who));
         this.indexes.push(new IndexChanges(definition, keysRowOf));
       }
     }
@@ -147,8 +149,8 @@ export class DeriveStep {
     }
   }
 
-  result(): KeeperChange[] {
-    const changes = new Map<Derived, Partial<KeeperChange>>([
+  result(): CheckpointChange[] {
+    const changes = new Map<Derived, Partial<CheckpointChange>>([
       ...this.indexes.map(({ definition, changes }) => [definition, { customers: changes }] as const),
       ...this.counters.map(({ definition, counter }) => [definition, counter.changes()] as const),
     ]);
@@ -227,7 +229,7 @@ export class DeriveStep {
 interface EventCounter {
   readonly sizeBytes: number;
   count(event: ProjectedEvent): void;
-  changes(): Partial<KeeperChange>;
+  changes(): Partial<CheckpointChange>;
 }
 
 interface DefinedCounter {
@@ -254,7 +256,7 @@ class EventKeys implements EventCounter {
     this.sizeBytes += keys.reduce((sum, key) => sum + key.length, event.customerId.length);
   }
 
-  changes(): Partial<KeeperChange> {
+  changes(): Partial<CheckpointChange> {
     return { customers: [...this.added].map(([customerId, keys]) => ({ customerId, keys, areAdded: true })) };
   }
 }
@@ -314,7 +316,7 @@ function takes(definition: Derived, aggregateType: string, eventType: string): b
   return definition.aggregateType === aggregateType && (eventTypes.size === 0 || eventTypes.has(eventType));
 }
 
-export function definitionOf(view: Derived): KeeperDefinition {
+export function definitionOf(view: Derived): CheckpointDefinition {
   const { aggregateType, fingerprint } = view;
   return {
     id: idOf(view),

@@ -1,4 +1,4 @@
-import { decodeTotal } from '../../codec/keeper-rows.js';
+import { decodeTotal } from '../../codec/derived-rows.js';
 import type { ProjectedEvent, Projection } from '../../core/model/derived.js';
 import { encodeKey } from '../../core/model/ordered-key.js';
 import type { TotalChange } from '../../core/stream/log-entry.js';

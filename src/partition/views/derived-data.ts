@@ -48,8 +48,8 @@ export class DerivedData {
     const { storage, keys, clock } = options;
     this.deriver = new Deriver({
       ...options,
-      expiredTotals: (keeper) => expiredTotals({ storage, keys, keeper, nowMs: clock.nowMs() }),
-      leftCustomers: (keeper) => leftCustomers({ storage, keys }, keeper),
+      expiredTotals: (checkpoint) => expiredTotals({ storage, keys, checkpoint, nowMs: clock.nowMs() }),
+      leftCustomers: (checkpoint) => leftCustomers({ storage, keys }, checkpoint),
     });
   }
 
@@ -82,8 +82,8 @@ export class DerivedData {
    */
   async compactTotals(projection: Projection, lifetimes: readonly KeyLifetime[]): Promise<void> {
     const { storage, keys, clock } = this.options;
-    await this.deriver.amend(projection, (keeper) =>
-      compactedTotals({ storage, keys, keeper, nowMs: clock.nowMs() }, projection, lifetimes),
+    await this.deriver.amend(projection, (checkpoint) =>
+      compactedTotals({ storage, keys, checkpoint, nowMs: clock.nowMs() }, projection, lifetimes),
     );
   }
 
@@ -121,7 +121,7 @@ export class DerivedData {
     if (definition?.kind !== 'index' || equals === undefined || after !== undefined) return undefined;
     const record = this.deriver.counted(definition, index);
     const { storage, keys, clock } = this.options;
-    return record && findOne({ storage, keys, keeper: record.number, nowMs: clock.nowMs() }, equals);
+    return record && findOne({ storage, keys, checkpoint: record.number, nowMs: clock.nowMs() }, equals);
   }
 
   private async readPage(
@@ -142,7 +142,7 @@ export class DerivedData {
         index,
         () => clock.monotonicMs() >= untilMs,
       );
-      const source = { storage, keys, keeper: number, isByCustomer, nowMs: clock.nowMs() };
+      const source = { storage, keys, checkpoint: number, isByCustomer, nowMs: clock.nowMs() };
       const isOne = definition.kind === 'index' && equals !== undefined && query.after === undefined;
       page =
         (isOne ? findOne(source, equals) : undefined) ??

@@ -4,9 +4,9 @@ import { RingfoldError } from '../../core/errors.js';
 import { customerHash } from '../../core/hash.js';
 import type { KeyRange } from '../../core/key-range.js';
 import { BUILT_IN_STATE_VERSIONS_FROM, isInUse } from '../../core/model/built-in-versions.js';
+import type { CheckpointRecord, Checkpoints } from '../../core/stream/checkpoints.js';
 import { type Cursor, reachedIndex } from '../../core/stream/cursor.js';
-import type { KeeperRecord, Keepers } from '../../core/stream/keepers.js';
-import type { KeeperChange, SetEntry, TotalChange } from '../../core/stream/log-entry.js';
+import type { CheckpointChange, SetEntry, TotalChange } from '../../core/stream/log-entry.js';
 import { assert } from '../../lib/assert.js';
 import { latin1Text } from '../../lib/bytes.js';
 import type { Clock } from '../../ports/clock.js';
@@ -14,26 +14,26 @@ import type { Feed } from '../feed/feed.js';
 import type { FeedFilter } from '../feed/feed-step.js';
 import type { Outcome } from '../write/outcome.js';
 import { type Derived, type DeriveOptions, DeriveStep, idOf } from './derive-step.js';
-import type { SharedTurns } from './shared-turns.js';
+import type { SharedTimeSlice } from './shared-time-slice.js';
 
 export interface DeriverOptions extends DeriveOptions {
   definitions: readonly Derived[];
   clock: Clock;
   range: () => KeyRange;
   /** What is durable. */
-  keepers: () => Keepers;
-  /** `noteCursor` is told where each event leads to. */
-  feed: (filter: FeedFilter, cursor: Cursor, noteCursor: (cursor: Cursor) => void) => Feed;
-  turns: SharedTurns;
+  keepers: () => Checkpoints;
+  /** `onCursor` is told where each event leads to. */
+  feed: (filter: FeedFilter, cursor: Cursor, onCursor: (cursor: Cursor) => void) => Feed;
+  turns: SharedTimeSlice;
   propose: (entry: SetEntry) => Promise<Outcome>;
   /** Up to where everything committed before is readable here, at once or later. @throws NOT_OWNER */
   readIndexNow: () => number | Promise<number>;
   appliedIndex: () => number;
   whenApplied: (index: number) => Promise<void>;
   /** Keys of a projection whose time is over, some of them. */
-  expiredTotals: (keeper: number) => Promise<readonly Uint8Array[]>;
+  expiredTotals: (checkpoint: number) => Promise<readonly Uint8Array[]>;
   /** Some of those that it still has, though the partition was split and they are in another one. */
-  leftCustomers: (keeper: KeeperRecord) => Promise<{ customerIds: string[]; totals: Uint8Array[] }>;
+  leftCustomers: (checkpoint: CheckpointRecord) => Promise<{ customerIds: string[]; totals: Uint8Array[] }>;
   /** Its functions or options are not those that it was begun with, although its version is. */
   onChanged: (definition: Derived) => void;
 }
@@ -41,7 +41,7 @@ export interface DeriverOptions extends DeriveOptions {
 /** Definitions that stand at the same place in the partition's events, and go on together. */
 interface Track {
   /** With what is written down of them; undefined: nothing yet. */
-  readonly kept: Map<Derived, KeeperRecord | undefined>;
+  readonly kept: Map<Derived, CheckpointRecord | undefined>;
   feed: Feed;
   /** Where each event of the last step leads to. */
   readonly cursors: Cursor[];
@@ -101,7 +101,7 @@ export class Deriver {
    * Counts until the definition has passed everything up to `index`, which is applied here.
    * @throws UNAVAILABLE when that takes too long, which `isOver` tells
    */
-  async reach(definition: Derived, index: number, isOver: () => boolean): Promise<KeeperRecord> {
+  async reach(definition: Derived, index: number, isOver: () => boolean): Promise<CheckpointRecord> {
     const id = idOf(definition);
     if (!this.asked.has(id)) {
       this.asked.add(id);
@@ -127,7 +127,7 @@ export class Deriver {
    * Changes totals of a projection between two steps, so that no event is counted meanwhile.
    * @throws NOT_OWNER, UNAVAILABLE, STORAGE_DAMAGED
    */
-  async amend(definition: Derived, changesOf: (keeper: number) => Promise<TotalChange[]>): Promise<void> {
+  async amend(definition: Derived, changesOf: (checkpoint: number) => Promise<TotalChange[]>): Promise<void> {
     while (this.underWay !== undefined) await this.underWay.catch(() => undefined);
     this.underWay = this.amendOnce(definition, changesOf).finally(() => {
       this.underWay = undefined;
@@ -137,7 +137,7 @@ export class Deriver {
 
   private async amendOnce(
     definition: Derived,
-    changesOf: (keeper: number) => Promise<TotalChange[]>,
+    changesOf: (checkpoint: number) => Promise<TotalChange[]>,
   ): Promise<boolean> {
     const track = this.trackOf(definition);
     const record = track?.kept.get(definition);
@@ -156,7 +156,7 @@ export class Deriver {
   }
 
   /** What is known of a definition that has counted everything up to `index`. */
-  counted(definition: Derived, index: number): KeeperRecord | undefined {
+  counted(definition: Derived, index: number): CheckpointRecord | undefined {
     const track = this.trackOf(definition);
     const record = track?.kept.get(definition);
     return record !== undefined && track!.countedIndex >= index && this.isKept(record) ? record : undefined;
@@ -198,7 +198,7 @@ export class Deriver {
     return this.options.keepers().keepers.some(({ id }) => isEarlierVersion(id, definition));
   }
 
-  private isKept({ number }: KeeperRecord): boolean {
+  private isKept({ number }: CheckpointRecord): boolean {
     return this.options.keepers().keepers.some((record) => record.number === number);
   }
 
@@ -235,7 +235,7 @@ export class Deriver {
     for (const track of tracks) {
       if (track.hasForgottenLeft) continue;
       const derivedAtIndex = appliedIndex();
-      const keepers: KeeperChange[] = [];
+      const keepers: CheckpointChange[] = [];
       let count = 0;
       for (const change of new DeriveStep(this.options, track.kept).result()) {
         const record = known().keepers.find(({ id }) => id === change.id);
@@ -270,7 +270,7 @@ export class Deriver {
       let swept = 0;
       // Keys may be customers who are removed while they are read.
       const derivedAtIndex = appliedIndex();
-      const keepers: KeeperChange[] = [];
+      const keepers: CheckpointChange[] = [];
       for (const change of new DeriveStep(this.options, track.kept).result()) {
         const record = this.options.keepers().keepers.find(({ id }) => id === change.id);
         const keys = record === undefined ? [] : await expiredTotals(record.number);
@@ -379,7 +379,7 @@ export class Deriver {
   }
 
   /** What the events change; those that do not fit into one entry come again. */
-  private async derive(track: Track, events: readonly SubscribedEvent[]): Promise<KeeperChange[]> {
+  private async derive(track: Track, events: readonly SubscribedEvent[]): Promise<CheckpointChange[]> {
     const { turns } = this.options;
     const step = new DeriveStep(this.options, track.kept);
     for (const [at, { event }] of events.entries()) {
@@ -389,7 +389,7 @@ export class Deriver {
         const waited = step.add(event);
         if (waited !== undefined) await waited;
       } catch (thrown) {
-        this.noteOutdated(track, event.aggregateType, RingfoldError.from(thrown));
+        this.markOutdated(track, event.aggregateType, RingfoldError.from(thrown));
         throw thrown;
       }
       const cursor = track.cursors[at]!;
@@ -402,7 +402,7 @@ export class Deriver {
     return step.result();
   }
 
-  private noteOutdated({ kept }: Track, aggregateType: string, error: RingfoldError): void {
+  private markOutdated({ kept }: Track, aggregateType: string, error: RingfoldError): void {
     if (error.code !== 'MODEL_OUTDATED') return;
     this.outdatedAggregates.set(aggregateType, error);
     for (const definition of kept.keys())
@@ -418,7 +418,7 @@ export class Deriver {
       .filter((id) => !known.has(id) && [...track.kept.keys()].some((one) => isEarlierVersion(id, one)));
   }
 
-  private async save(track: Track, keepers: KeeperChange[], derivedAtIndex: number): Promise<void> {
+  private async save(track: Track, keepers: CheckpointChange[], derivedAtIndex: number): Promise<void> {
     const { clock, propose, whenApplied } = this.options;
     const { cursor } = track.feed;
     const dropped = cursor.scan === undefined ? this.outdated(track) : [];

@@ -1,4 +1,4 @@
-import { decodePosting, decodeTotal } from '../../codec/keeper-rows.js';
+import { decodePosting, decodeTotal } from '../../codec/derived-rows.js';
 import { RingfoldError } from '../../core/errors.js';
 import { customerHash } from '../../core/hash.js';
 import {
@@ -17,9 +17,9 @@ import type { ByteRange, Row, Storage } from '../../ports/storage.js';
 import {
   type CustomerAddress,
   customerAddress,
-  type KeeperRowKind,
+  type DerivedRowKind,
   parseCustomerKey,
-  parseKeeperKey,
+  parseDerivedKey,
   type SlotKeys,
 } from '../rows/keys.js';
 import { customerPart } from '../write/apply-set.js';
@@ -29,7 +29,7 @@ export interface KeyRows {
   storage: Storage;
   keys: SlotKeys;
   /** Of the index or projection. */
-  keeper: number;
+  checkpoint: number;
   nowMs: number;
 }
 
@@ -38,7 +38,7 @@ const PAGE_ROWS = 64;
 
 /** Who is found by one key: for most keys without a scan. Undefined: there are several. */
 export function findOne(source: KeyRows, key: Uint8Array): KeyPage | undefined {
-  const row = source.storage.getSync(source.keys.ofKeeper('posting', source.keeper, key));
+  const row = source.storage.getSync(source.keys.ofCheckpoint('posting', source.checkpoint, key));
   if (row === undefined) return { rows: [], hasMore: false };
   const { customerId, more } = decodePosting(row);
   if (more > 0) return undefined;
@@ -84,7 +84,7 @@ async function* totals(source: KeyRows, query: KeyQuery): AsyncIterable<KeyRow> 
   for await (const { key, value } of rowsOf(source, 'total', query)) {
     const total = decodeTotal(value);
     if (total.expiresAtMs > 0 && total.expiresAtMs <= source.nowMs) continue;
-    yield { key: parseKeeperKey(key).rest, who: NO_BYTES, value: total.value };
+    yield { key: parseDerivedKey(key).rest, who: NO_BYTES, value: total.value };
   }
 }
 
@@ -93,7 +93,7 @@ async function* totals(source: KeyRows, query: KeyQuery): AsyncIterable<KeyRow> 
  * is put between them.
  */
 async function* postings(source: KeyRows, query: KeyQuery): AsyncIterable<KeyRow> {
-  const { storage, keys, keeper } = source;
+  const { storage, keys, checkpoint } = source;
   const order = (one: KeyRow, other: KeyRow) => comparePlaces(one, other) * (query.isDescending ? -1 : 1);
   const ownOf = (key: Uint8Array, row: Uint8Array | undefined): KeyRow | undefined => {
     const customerId = row === undefined ? '' : decodePosting(row).customerId;
@@ -104,16 +104,16 @@ async function* postings(source: KeyRows, query: KeyQuery): AsyncIterable<KeyRow
   if (query.after !== undefined && !query.isDescending) {
     // Its row is not read again, but its customer may come after those of the page before.
     current = query.after.key;
-    own = ownOf(current, storage.getSync(keys.ofKeeper('posting', keeper, current)));
+    own = ownOf(current, storage.getSync(keys.ofCheckpoint('posting', checkpoint, current)));
   }
   for await (const row of rowsOf(source, 'posting', query)) {
-    const { rest } = parseKeeperKey(row.key);
+    const { rest } = parseDerivedKey(row.key);
     const key = rest.subarray(0, decodeKey(rest).length);
     const isOwnRow = key.length === rest.length;
     if (!asBuffer(key).equals(current)) {
       if (own !== undefined) yield own;
       current = key;
-      own = ownOf(key, isOwnRow ? row.value : storage.getSync(keys.ofKeeper('posting', keeper, key)));
+      own = ownOf(key, isOwnRow ? row.value : storage.getSync(keys.ofCheckpoint('posting', checkpoint, key)));
     }
     if (isOwnRow) continue;
     const other: KeyRow = { key, who: rest.subarray(key.length), value: NO_BYTES };
@@ -126,7 +126,7 @@ async function* postings(source: KeyRows, query: KeyQuery): AsyncIterable<KeyRow
   if (own !== undefined) yield own;
 }
 
-async function* rowsOf(source: KeyRows, kind: KeeperRowKind, query: KeyQuery): AsyncIterable<Row> {
+async function* rowsOf(source: KeyRows, kind: DerivedRowKind, query: KeyQuery): AsyncIterable<Row> {
   const scan = source.storage.scan(rangeOf(source, kind, query), { reverse: query.isDescending });
   try {
     for (;;) {
@@ -141,14 +141,16 @@ async function* rowsOf(source: KeyRows, kind: KeeperRowKind, query: KeyQuery): A
 
 /** What is left of the range after the page before: a key may have very many customers. */
 function rangeOf(
-  { keys, keeper }: KeyRows,
-  kind: KeeperRowKind,
+  { keys, checkpoint }: KeyRows,
+  kind: DerivedRowKind,
   { range, after, isDescending }: KeyQuery,
 ): ByteRange {
-  const place = after && keys.ofKeeper(kind, keeper, after.key, after.who);
-  const start = keys.ofKeeper(kind, keeper, range.start);
+  const place = after && keys.ofCheckpoint(kind, checkpoint, after.key, after.who);
+  const start = keys.ofCheckpoint(kind, checkpoint, range.start);
   const end =
-    range.end === undefined ? keys.ofKeeper(kind, keeper + 1) : keys.ofKeeper(kind, keeper, range.end);
+    range.end === undefined
+      ? keys.ofCheckpoint(kind, checkpoint + 1)
+      : keys.ofCheckpoint(kind, checkpoint, range.end);
   return isDescending ? { start, end: place ?? end } : { start: place ?? start, end };
 }
 
@@ -156,15 +158,18 @@ function rangeOf(
 const EXPIRED_MAX = 1000;
 
 /** The first keys of a projection whose time is over. */
-export async function expiredTotals({ storage, keys, keeper, nowMs }: KeyRows): Promise<Uint8Array[]> {
+export async function expiredTotals({ storage, keys, checkpoint, nowMs }: KeyRows): Promise<Uint8Array[]> {
   const expired: Uint8Array[] = [];
-  const range = { start: keys.ofKeeper('total', keeper), end: keys.ofKeeper('total', keeper + 1) };
+  const range = {
+    start: keys.ofCheckpoint('total', checkpoint),
+    end: keys.ofCheckpoint('total', checkpoint + 1),
+  };
   const scan = storage.scan(range);
   try {
     for (let rows = await scan.next(PAGE_ROWS); rows.length > 0; rows = await scan.next(PAGE_ROWS)) {
       for (const { key, value } of rows) {
         const { expiresAtMs } = decodeTotal(value);
-        if (expiresAtMs > 0 && expiresAtMs <= nowMs) expired.push(parseKeeperKey(key).rest);
+        if (expiresAtMs > 0 && expiresAtMs <= nowMs) expired.push(parseDerivedKey(key).rest);
         if (expired.length === EXPIRED_MAX) return expired;
       }
     }

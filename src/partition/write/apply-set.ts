@@ -5,23 +5,23 @@ import {
   encodeCustomerKeys,
   encodePosting,
   encodeTotal,
-} from '../../codec/keeper-rows.js';
+} from '../../codec/derived-rows.js';
 import { customerHash } from '../../core/hash.js';
 import { LIMITS } from '../../core/limits.js';
 import { decodeKey, encodeKey } from '../../core/model/ordered-key.js';
-import type { KeeperRecord, Keepers } from '../../core/stream/keepers.js';
-import type { CustomerKeysChange, KeeperChange, SetEntry } from '../../core/stream/log-entry.js';
+import type { CheckpointRecord, Checkpoints } from '../../core/stream/checkpoints.js';
+import type { CheckpointChange, CustomerKeysChange, SetEntry } from '../../core/stream/log-entry.js';
 import { headOf, type RemovedStream } from '../../core/stream/records.js';
 import { latin1Text, NO_BYTES } from '../../lib/bytes.js';
 import type { RowBatch } from '../../ports/storage.js';
+import type { CheckpointRows } from '../rows/checkpoint-rows.js';
 import type { CustomerRows } from '../rows/customer-rows.js';
-import type { KeeperRows } from '../rows/keeper-rows.js';
 import { type CustomerAddress, customerAddress, type SlotKeys } from '../rows/keys.js';
 import type { Outcome } from './outcome.js';
 
 interface SetRows {
   customers: CustomerRows;
-  keepers: KeeperRows;
+  keepers: CheckpointRows;
   keys: SlotKeys;
 }
 
@@ -43,7 +43,7 @@ export function applySet(
 ): { outcome: Outcome; gone: Pick<GoneCustomers, 'late' | 'hasLeavers'> } {
   const known = rows.keepers.latest();
   const gone = new GoneCustomers(entry, rows.customers, rows.keys);
-  const counterOf = (id: string) => known.keepers.find((keeper) => keeper.id === id)?.counter ?? 0;
+  const counterOf = (id: string) => known.keepers.find((checkpoint) => checkpoint.id === id)?.counter ?? 0;
   if (entry.keepers.some(({ id, counter }) => counterOf(id) !== counter))
     return { outcome: { kind: 'set', isApplied: false, index }, gone };
   putSet(entry, index, gone, rows, batch);
@@ -57,43 +57,43 @@ export function applyRestoredSet(entry: SetEntry, index: number, rows: SetRows, 
 
 function putSet(entry: SetEntry, index: number, gone: GoneCustomers, rows: SetRows, batch: RowBatch): void {
   const next = advance(rows.keepers.latest(), entry, index);
-  const changes = new KeeperChanges(rows.keepers, rows.keys);
+  const changes = new CheckpointChanges(rows.keepers, rows.keys);
   for (const change of entry.keepers) {
-    const keeper = next.keepers.find(({ id }) => id === change.id)!;
-    const isGone = (customerId: string) => gone.has(customerId, keeper.aggregateType);
+    const checkpoint = next.keepers.find(({ id }) => id === change.id)!;
+    const isGone = (customerId: string) => gone.has(customerId, checkpoint.aggregateType);
     // Who has left with a split is forgotten, whether the customer's own rows are still there or not.
     const hasLeft = (customerId: string) => !rows.keys.has(customerHash('', customerId));
     for (const customer of change.customers) {
       const { customerId } = customer;
-      if (hasLeft(customerId)) changes.setKeys(keeper.number, { customerId, keys: [], areAdded: false });
-      else if (!isGone(customerId)) changes.setKeys(keeper.number, customer);
+      if (hasLeft(customerId)) changes.setKeys(checkpoint.number, { customerId, keys: [], areAdded: false });
+      else if (!isGone(customerId)) changes.setKeys(checkpoint.number, customer);
     }
     for (const { key, value, expiresAtMs } of change.totals) {
-      const rowKey = rows.keys.ofKeeper('total', keeper.number, key);
+      const rowKey = rows.keys.ofCheckpoint('total', checkpoint.number, key);
       // The keys of others outlive their customers.
-      const customerId = keeper.isByCustomer ? String(decodeKey(key).key) : undefined;
+      const customerId = checkpoint.isByCustomer ? String(decodeKey(key).key) : undefined;
       if (value === undefined || (customerId !== undefined && hasLeft(customerId))) changes.put(rowKey, null);
       else if (customerId === undefined || !isGone(customerId))
         changes.put(rowKey, encodeTotal({ value, expiresAtMs }));
     }
   }
-  rows.keepers.putKeepers(batch, next);
+  rows.keepers.putCheckpoints(batch, next);
   changes.writeTo(batch);
 }
 
 /** Everything that is kept under a customer's name. Reads now, and puts when the removal is decided. */
 export function keptOf(
   address: CustomerAddress,
-  rows: { keepers: KeeperRows; keys: SlotKeys },
+  rows: { keepers: CheckpointRows; keys: SlotKeys },
 ): (aggregateTypes: readonly string[], batch: RowBatch) => void {
   const { keepers } = rows.keepers.latest();
-  const forget = keepers.map((keeper) => {
-    const changes = new KeeperChanges(rows.keepers, rows.keys);
+  const forget = keepers.map((checkpoint) => {
+    const changes = new CheckpointChanges(rows.keepers, rows.keys);
     const { customerId } = address;
-    if (keeper.isByCustomer)
-      changes.put(rows.keys.ofKeeper('total', keeper.number, encodeKey(customerId)), null);
-    else changes.setKeys(keeper.number, { customerId, keys: [], areAdded: false });
-    return { aggregateType: keeper.aggregateType, changes };
+    if (checkpoint.isByCustomer)
+      changes.put(rows.keys.ofCheckpoint('total', checkpoint.number, encodeKey(customerId)), null);
+    else changes.setKeys(checkpoint.number, { customerId, keys: [], areAdded: false });
+    return { aggregateType: checkpoint.aggregateType, changes };
   });
   return (aggregateTypes, batch) => {
     for (const { aggregateType, changes } of forget)
@@ -101,7 +101,7 @@ export function keptOf(
   };
 }
 
-function advance({ keepers, nextNumber }: Keepers, entry: SetEntry, index: number): Keepers {
+function advance({ keepers, nextNumber }: Checkpoints, entry: SetEntry, index: number): Checkpoints {
   const kept = keepers.filter(({ id }) => !entry.dropped.includes(id));
   const cursor = passingItself(entry.cursor, index);
   let number = nextNumber;
@@ -116,7 +116,7 @@ function advance({ keepers, nextNumber }: Keepers, entry: SetEntry, index: numbe
   return { keepers: kept, nextNumber: number };
 }
 
-function recordOf(change: KeeperChange): Omit<KeeperRecord, 'number' | 'cursor'> {
+function recordOf(change: CheckpointChange): Omit<CheckpointRecord, 'number' | 'cursor'> {
   const { id, counter, aggregateType, isByCustomer, fingerprint } = change;
   return { id, counter: counter + 1, aggregateType, isByCustomer, fingerprint };
 }
@@ -174,12 +174,12 @@ class GoneCustomers {
 }
 
 /** Rows to be put, of which later ones are made from earlier ones. */
-class KeeperChanges {
-  private readonly rows: KeeperRows;
+class CheckpointChanges {
+  private readonly rows: CheckpointRows;
   private readonly keys: SlotKeys;
   private readonly changed = new Map<string, { key: Buffer; value: Uint8Array | null }>();
 
-  constructor(rows: KeeperRows, keys: SlotKeys) {
+  constructor(rows: CheckpointRows, keys: SlotKeys) {
     this.rows = rows;
     this.keys = keys;
   }
@@ -192,9 +192,9 @@ class KeeperChanges {
     this.changed.set(key.toString('latin1'), { key, value });
   }
 
-  setKeys(keeper: number, { customerId, keys, areAdded }: CustomerKeysChange): void {
+  setKeys(checkpoint: number, { customerId, keys, areAdded }: CustomerKeysChange): void {
     const who = customerPart(customerId);
-    const rowKey = this.keys.ofKeeper('customerKeys', keeper, who);
+    const rowKey = this.keys.ofCheckpoint('customerKeys', checkpoint, who);
     const row = this.read(rowKey);
     const before = row === undefined ? [] : decodeCustomerKeys(row);
     const texts = new Set(before.map(latin1Text));
@@ -203,14 +203,14 @@ class KeeperChanges {
     const left = areAdded ? before : before.filter((key) => wanted.has(latin1Text(key)));
     const after = [...left, ...added].slice(-LIMITS.eventKeysPerCustomerMax);
     const kept = new Set(after);
-    for (const key of before) if (!kept.has(key)) this.removePosting(keeper, key, customerId, who);
-    for (const key of added) if (kept.has(key)) this.addPosting(keeper, key, customerId, who);
+    for (const key of before) if (!kept.has(key)) this.removePosting(checkpoint, key, customerId, who);
+    for (const key of added) if (kept.has(key)) this.addPosting(checkpoint, key, customerId, who);
     if (after.length > 0) this.put(rowKey, encodeCustomerKeys(after));
     else if (row !== undefined) this.put(rowKey, null);
   }
 
-  private addPosting(keeper: number, key: Uint8Array, customerId: string, who: Uint8Array): void {
-    const rowKey = this.keys.ofKeeper('posting', keeper, key);
+  private addPosting(checkpoint: number, key: Uint8Array, customerId: string, who: Uint8Array): void {
+    const rowKey = this.keys.ofCheckpoint('posting', checkpoint, key);
     const row = this.read(rowKey);
     const posting = row === undefined ? { customerId: '', more: 0 } : decodePosting(row);
     if (posting.customerId === '') {
@@ -218,17 +218,17 @@ class KeeperChanges {
       return;
     }
     this.put(rowKey, encodePosting({ ...posting, more: posting.more + 1 }));
-    this.put(this.keys.ofKeeper('posting', keeper, key, who), NO_BYTES);
+    this.put(this.keys.ofCheckpoint('posting', checkpoint, key, who), NO_BYTES);
   }
 
-  private removePosting(keeper: number, key: Uint8Array, customerId: string, who: Uint8Array): void {
-    const rowKey = this.keys.ofKeeper('posting', keeper, key);
+  private removePosting(checkpoint: number, key: Uint8Array, customerId: string, who: Uint8Array): void {
+    const rowKey = this.keys.ofCheckpoint('posting', checkpoint, key);
     const row = this.read(rowKey);
     if (row === undefined) return;
     const posting = decodePosting(row);
     const isFirst = posting.customerId === customerId;
     const left = isFirst ? { ...posting, customerId: '' } : { ...posting, more: posting.more - 1 };
-    if (!isFirst) this.put(this.keys.ofKeeper('posting', keeper, key, who), null);
+    if (!isFirst) this.put(this.keys.ofCheckpoint('posting', checkpoint, key, who), null);
     this.put(rowKey, left.customerId === '' && left.more === 0 ? null : encodePosting(left));
   }
 

@@ -3,7 +3,7 @@ import { encodeCommit, encodeErasure } from '../../codec/rows.js';
 import type { StreamRemoval } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { customerHash } from '../../core/hash.js';
-import type { KeeperRecord } from '../../core/stream/keepers.js';
+import type { CheckpointRecord } from '../../core/stream/checkpoints.js';
 import type {
   LogEntry,
   RemoveEntry,
@@ -21,11 +21,11 @@ import type { SlotFoldCache } from '../read/fold-cache.js';
 import type { Interests } from '../read/interests.js';
 import { applyRestoration } from '../restore/apply-restoration.js';
 import { beingRestored, type Restoration } from '../restore/restoration.js';
-import { applyCut } from '../retention/apply-cut.js';
+import { applyTruncation } from '../retention/apply-truncation.js';
 import type { Retention } from '../retention/retention.js';
+import type { CheckpointRows } from '../rows/checkpoint-rows.js';
 import type { CustomerRows } from '../rows/customer-rows.js';
 import type { DamageGuard } from '../rows/damage-guard.js';
-import type { KeeperRows } from '../rows/keeper-rows.js';
 import { type CustomerAddress, customerAddress, type SlotKeys } from '../rows/keys.js';
 import { movedOn, type Splitting } from '../split/splitting.js';
 import { type AppendDecision, applyAppend, type Erasure } from './apply-append.js';
@@ -35,7 +35,7 @@ import type { Outcome } from './outcome.js';
 export interface StateMachineOptions {
   keys: SlotKeys;
   rows: CustomerRows;
-  keepers: KeeperRows;
+  keepers: CheckpointRows;
   foldCache: SlotFoldCache;
   guard: DamageGuard;
   /** Told of every change. */
@@ -114,7 +114,7 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
     this.options.rows.startFrom(appendIdsUntilMs);
     this.lastIndex = appliedIndex;
     this.newest = this.newTail(appliedIndex);
-    this.wakeFollowers();
+    this.wakeFeeds();
   }
 
   apply(entry: LogEntry, index: number, own: RowBatch): Outcome {
@@ -153,7 +153,7 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
         entry.kind === 'append'
           ? applyAppend(entry, address, index, rows, batch)
           : entry.kind === 'cut'
-            ? applyCut(entry, address, index, this.options, batch)
+            ? applyTruncation(entry, address, index, this.options, batch)
             : applyRestore(entry, address, index, rows, batch);
       return this.putCommits(decision, address, index, batch);
     } catch (error) {
@@ -195,7 +195,7 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
       else this.options.onRemoval();
     }
     if (hasRestoreMoved) this.options.onRestoration();
-    if (sealed.length > 0 || hasRestoreMoved) this.wakeFollowers();
+    if (sealed.length > 0 || hasRestoreMoved) this.wakeFeeds();
   }
 
   discard(): void {
@@ -249,7 +249,7 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
       )
         this.applied.push({ kind: 'growth', address, aggregateType });
     }
-    this.noteRemovals(removals, address, index);
+    this.recordRemovals(removals, address, index);
     for (const erasure of erasures) this.putErasure(erasure, address, index, batch);
     if (expiresAtMs !== undefined) this.applied.push({ kind: 'expiry', atMs: expiresAtMs });
     return outcome;
@@ -276,14 +276,14 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
       removed.map(({ aggregateType }) => aggregateType),
       batch,
     );
-    this.noteRemovals(removed, address, index);
+    this.recordRemovals(removed, address, index);
     // Of a customer that had no events, nobody is told anything.
     if (outcome.kind === 'removed' && outcome.removedStreams + outcome.removedValues > removed.length)
       this.applied.push({ kind: 'erasure' });
     return outcome;
   }
 
-  private noteRemovals(
+  private recordRemovals(
     removed: readonly (StreamHead | RemovedStream)[],
     address: CustomerAddress,
     index: number,
@@ -311,13 +311,13 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
   }
 
   /** Those who follow look again. */
-  wakeFollowers(): void {
+  wakeFeeds(): void {
     for (const listener of this.followers) listener();
   }
 }
 
 /** After which index a keeper reads the tail, now or when its scan is over. */
-function indexInTail({ cursor }: KeeperRecord): number {
+function indexInTail({ cursor }: CheckpointRecord): number {
   const { fromIndex, scan } = decodeCursor(cursor);
   return scan?.toIndex ?? fromIndex;
 }

@@ -86,8 +86,8 @@ export async function startHttpServer(options: HttpServerOptions): Promise<HttpS
   const close = async (graceMs: number) => {
     port.close();
     environment.calls.endAll(shuttingDown());
-    const cancel = clock.schedule(graceMs, () => port.cutAll());
-    answers.whenNone(() => port.cutAll());
+    const cancel = clock.schedule(graceMs, () => port.closeAll());
+    answers.whenNone(() => port.closeAll());
     await port.closed;
     cancel();
     server.close();

@@ -19,8 +19,8 @@ export interface NodeAccountsOptions {
   logger: Logger;
 }
 
-const LOOK_MS = 5;
-const LOOKS_MAX = 1000;
+const POLL_MS = 5;
+const POLLS_MAX = 1000;
 
 /** Lists accounts, and has the cluster agree on changes to them. */
 export class NodeAccounts implements AccessAdmin {
@@ -51,9 +51,9 @@ export class NodeAccounts implements AccessAdmin {
       `access changed by ${by || '--unlock'}: ${change.kind} ${account}`,
     );
     // The caller's next request must find the change in force here.
-    for (let looks = 0; looks < LOOKS_MAX; looks++) {
+    for (let polls = 0; polls < POLLS_MAX; polls++) {
       if ((gate.recordIndex ?? 0) >= index) return gate.accounts;
-      await new Promise<void>((resolve) => void clock.schedule(LOOK_MS, resolve));
+      await new Promise<void>((resolve) => void clock.schedule(POLL_MS, resolve));
     }
     throw new RingfoldError('UNAVAILABLE', 'the change is agreed on, but this node has not heard of it yet');
   }

@@ -39,7 +39,7 @@ const GATHER_MS = 2;
 /** Deliveries in one answer have about so much. */
 const ANSWER_BYTES_MAX = 1024 * 1024;
 /** Callers are told why a partition is not served, for so long. */
-const FAILURE_TOLD_MS = 2_000;
+const FAILURE_LOG_INTERVAL_MS = 2_000;
 const WARNING_INTERVAL_MS = 60_000;
 /** @limit consumer Processes per consumer. Further processes wait until others have exited. */
 const SESSIONS_MAX = 1000;
@@ -75,7 +75,7 @@ export class ConsumerGroup {
   private readonly endedSessions = new Map<string, number>();
   private readonly consumptions = new Map<Partition, Consumption>();
   private start: ConsumerStart = { kind: 'now', beganAgoMs: 0 };
-  private startToldAtMs = 0;
+  private startLoggedAtMs = 0;
   private failure: { error: RingfoldError; atMs: number } | undefined;
   private warnedAtMs = Number.NEGATIVE_INFINITY;
   /** Counts through the partitions, so that each gets its share of the processes. */
@@ -114,7 +114,7 @@ export class ConsumerGroup {
     const { clock } = this.options;
     if (this.sessions.size === 0) {
       this.start = request.start;
-      this.startToldAtMs = clock.monotonicMs();
+      this.startLoggedAtMs = clock.monotonicMs();
     }
     const session = this.sessionOf(request);
     endCall(session);
@@ -210,7 +210,7 @@ export class ConsumerGroup {
   private open(partition: Partition): void {
     const { clock, write } = this.options;
     const { start } = this;
-    const agoMs = clock.monotonicMs() - this.startToldAtMs;
+    const agoMs = clock.monotonicMs() - this.startLoggedAtMs;
     const from = start.kind === 'now' ? { ...start, beganAgoMs: start.beganAgoMs + agoMs } : start;
     const { filters } = this.filters.demand;
     const { name } = this.settings;
@@ -225,7 +225,7 @@ export class ConsumerGroup {
       void consumption.ended.then((reason) => {
         if (this.consumptions.get(partition) === consumption) this.consumptions.delete(partition);
         if (reason.code === 'INVALID_ARGUMENT') this.refuse(reason);
-        else this.warn(partition.noteDamage(reason));
+        else this.warn(partition.reportDamage(reason));
       });
     } catch (thrown) {
       const error = RingfoldError.from(thrown);
@@ -257,7 +257,7 @@ export class ConsumerGroup {
   private throwFailure(): void {
     if (this.failure === undefined) return;
     const { error, atMs } = this.failure;
-    if (this.options.clock.monotonicMs() - atMs < FAILURE_TOLD_MS) throw error;
+    if (this.options.clock.monotonicMs() - atMs < FAILURE_LOG_INTERVAL_MS) throw error;
     this.failure = undefined;
   }
 

@@ -16,7 +16,7 @@ import type { CallContext, CustomerStore } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { ClusterLevel } from '../../engines/raft/cluster/cluster-level.js';
-import { checkAlike } from '../../partition/consumers/consumer-keepers.js';
+import { checkAlike } from '../../partition/consumers/consumer-checkpoints.js';
 import { checkFeatureLevel } from '../../partition/history/restore-history.js';
 import type { Partition } from '../../partition/partition.js';
 import type { Clock } from '../../ports/clock.js';
@@ -158,7 +158,7 @@ export class Consumers implements EventConsumers {
   }
 
   /** Often, and when other nodes lead: what this one leads is served, and nothing else. */
-  look(): void {
+  poll(): void {
     if (this.isClosed) return;
     const partitions = new Set(this.options.partitions());
     const recorded = this.recorded();

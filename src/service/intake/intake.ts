@@ -17,7 +17,7 @@ import type { CustomerWrites } from '../../partition/write/customer-writes.js';
 import { type Arrival, IncomingWrite, meetsStages } from '../../partition/write/incoming-write.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Logger } from '../../ports/logger.js';
-import { CustomerTurns, type Turn } from './customer-turns.js';
+import { CustomerOrder, type Turn } from './customer-order.js';
 import { StageRunner } from './stage-runner.js';
 
 export type AtPartition<Result> = (writes: CustomerWrites, hash: number) => Promise<Result>;
@@ -39,7 +39,7 @@ export interface IntakeNumbers {
 export class Intake {
   private readonly options: IntakeOptions;
   private readonly runners: ReadonlyMap<Stage, StageRunner>;
-  private readonly turns = new CustomerTurns();
+  private readonly turns = new CustomerOrder();
   private waitingEvents = 0;
   private closedBy: RingfoldError | undefined;
 

@@ -51,7 +51,7 @@ export class StageRunner {
         this.counts[result === undefined ? 'filtered' : 'passed']++;
         return result;
       } catch (thrown) {
-        this.noteFailure(RingfoldError.from(thrown));
+        this.recordFailure(RingfoldError.from(thrown));
         throw thrown;
       }
     };
@@ -102,7 +102,7 @@ export class StageRunner {
     return stageUnavailable(this.stage, event, `it took longer than ${this.stage.timeoutMs} ms`);
   }
 
-  private noteFailure({ code, message }: RingfoldError): void {
+  private recordFailure({ code, message }: RingfoldError): void {
     if (code !== 'STAGE_FAILED' && code !== 'STAGE_UNAVAILABLE') return;
     this.counts[code]++;
     const nowMs = this.clock.monotonicMs();

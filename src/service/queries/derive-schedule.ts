@@ -2,7 +2,7 @@ import type { DerivedStatus } from '../../core/cluster-admin.js';
 import type { ErrorCode } from '../../core/errors.js';
 import { messageForLog } from '../../core/model/failure-for-log.js';
 import type { Partition } from '../../partition/partition.js';
-import type { Derived, DerivedTrouble } from '../../partition/views/derive-step.js';
+import type { Derived, ViewProblem } from '../../partition/views/derive-step.js';
 import type { Cancel, Clock } from '../../ports/clock.js';
 import type { Logger } from '../../ports/logger.js';
 import type { Clashes } from './clash-count.js';
@@ -21,8 +21,8 @@ export interface DeriveScheduleOptions {
 
 const SETTLE_MS_MAX = 1000;
 
-type Troubles = Pick<DerivedStatus, 'failures' | 'lastFailure' | 'isChanged' | 'slowestMs'>;
-const NO_TROUBLE: Troubles = { failures: 0, lastFailure: '', isChanged: false, slowestMs: 0 };
+type Problems = Pick<DerivedStatus, 'failures' | 'lastFailure' | 'isChanged' | 'slowestMs'>;
+const NO_PROBLEMS: Problems = { failures: 0, lastFailure: '', isChanged: false, slowestMs: 0 };
 
 /** Keeps indexes and projections up with the events, in all partitions at once, so that they share their batches. */
 export class DeriveSchedule {
@@ -31,7 +31,7 @@ export class DeriveSchedule {
   private cancel: Cancel | undefined;
   private isStopped = false;
   private round: Promise<void> = Promise.resolve();
-  private readonly troubles = new Map<Derived, Troubles>();
+  private readonly troubles = new Map<Derived, Problems>();
   /** Those of the last round; with an error where it could not go on. */
   private counted = new Map<Partition, ErrorCode | undefined>();
 
@@ -75,25 +75,25 @@ export class DeriveSchedule {
     cancel();
   }
 
-  noteTrouble(definition: Derived, trouble: DerivedTrouble): void {
+  recordFailure(definition: Derived, trouble: ViewProblem): void {
     const { kind, name, version } = definition;
-    const known = this.troubles.get(definition) ?? NO_TROUBLE;
+    const known = this.troubles.get(definition) ?? NO_PROBLEMS;
     const now = { ...known };
-    let isNews: boolean;
+    let isNew: boolean;
     if (trouble.kind === 'changed') {
-      isNews = !known.isChanged;
+      isNew = !known.isChanged;
       now.isChanged = true;
     } else if (trouble.kind === 'slow') {
-      isNews = known.slowestMs === 0;
+      isNew = known.slowestMs === 0;
       now.slowestMs = Math.max(known.slowestMs, Math.ceil(trouble.durationMs));
     } else {
-      isNews = known.failures === 0;
+      isNew = known.failures === 0;
       now.failures++;
       now.lastFailure = trouble.error.message;
     }
     this.troubles.set(definition, now);
     // Once is enough for the log: the same function may fail for a million customers.
-    if (isNews) this.options.logger.warn({ [kind]: name, version }, textOf(definition, trouble));
+    if (isNew) this.options.logger.warn({ [kind]: name, version }, textOf(definition, trouble));
   }
 
   /** Definitions that are being built, or that something is wrong with. */
@@ -113,7 +113,7 @@ export class DeriveSchedule {
       if (trouble === undefined && countedPercent === 100 && count === 0) return [];
       const status = { kind, name, version, partitions: shares.length, countedPercent };
       const clashingKey = example === undefined ? '' : JSON.stringify(example);
-      return { ...status, ...(trouble ?? NO_TROUBLE), clashes: count, clashingKey };
+      return { ...status, ...(trouble ?? NO_PROBLEMS), clashes: count, clashingKey };
     });
   }
 
@@ -136,7 +136,7 @@ export class DeriveSchedule {
       this.counted.set(partition, undefined);
       return isDone;
     } catch (thrown) {
-      const error = partition.noteDamage(thrown);
+      const error = partition.reportDamage(thrown);
       // Another node leads now, or the store has stopped: whoever it concerns is told elsewhere.
       if (error.retryable || this.isStopped || this.counted.get(partition) === error.code) return true;
       this.counted.set(partition, error.code);
@@ -149,7 +149,7 @@ export class DeriveSchedule {
   }
 }
 
-function textOf({ kind, name, version }: Derived, trouble: DerivedTrouble): string {
+function textOf({ kind, name, version }: Derived, trouble: ViewProblem): string {
   if (trouble.kind === 'failed')
     return `${kind} '${name}' left out an event or a customer: ${messageForLog(trouble.error)}. \`ringfold status\` has the details`;
   if (trouble.kind === 'slow')

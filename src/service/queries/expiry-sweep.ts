@@ -63,7 +63,7 @@ export class ExpirySweep {
         [...partitions()].map((partition) =>
           partition.derived
             .compactTotals(projection, lifetimes)
-            .catch((thrown) => partition.noteDamage(thrown)),
+            .catch((thrown) => partition.reportDamage(thrown)),
         ),
       );
       if (!hasMore) return;

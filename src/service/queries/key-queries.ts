@@ -39,7 +39,7 @@ import { similarName } from '../../lib/similar-name.js';
 import { checkFeatureLevel } from '../../partition/history/restore-history.js';
 import { type Derived, idOf } from '../../partition/views/derive-step.js';
 import type { Clock } from '../../ports/clock.js';
-import { hurtCopyError } from '../hurt-copy.js';
+import { damagedCopyError } from '../damaged-copy.js';
 import type { PartitionDirectory } from '../partition-directory.js';
 import { liveTotals, mergeTotals, STORED_PAGE_ROWS, withLastPlace } from './merge-totals.js';
 
@@ -259,7 +259,7 @@ export class KeyQueries implements CustomerQueries {
             const { start } = map.ranges[own[0]!]!;
             return decodeKeyPage(await this.options.ask(nodeId, encodeKeyQuery(query), context, start));
           } catch (thrown) {
-            const error = hurtCopyError(thrown, () => own.every(hasOtherReplicas));
+            const error = damagedCopyError(thrown, () => own.every(hasOtherReplicas));
             const isOver = clock.monotonicMs() >= untilMs || context.signal?.aborted === true;
             const { isBeingBuilt, isBeingRestored } = error.details;
             const takesLong = isBeingBuilt !== undefined || isBeingRestored !== undefined;

@@ -18,10 +18,10 @@ import type { PartitionMap } from '../../core/partition-map.js';
 import type { ClusterLevel } from '../../engines/raft/cluster/cluster-level.js';
 import type { ClusterProposals } from '../../engines/raft/cluster/cluster-proposals.js';
 import { Semaphore } from '../../lib/semaphore.js';
-import { encodedViewsOf } from '../../partition/backup/keepers-plan.js';
+import { encodedViewsOf } from '../../partition/backup/checkpoints-plan.js';
 import type { Partition } from '../../partition/partition.js';
 import { notBegun } from '../../partition/restore/apply-restoration.js';
-import { checkCutVersion, RESTORED_NUMBER_MAX } from '../../partition/restore/restored-rows.js';
+import { checkTruncationVersion, RESTORED_NUMBER_MAX } from '../../partition/restore/restored-rows.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Logger } from '../../ports/logger.js';
 import type { RestoreRouting } from './restore-routing.js';
@@ -104,7 +104,7 @@ export class NodeRestores implements BackupRestores {
     context: CallContext,
   ): Promise<RestoreAnswer> {
     const { model } = this.options;
-    for (const version of cutVersions) checkCutVersion(version, model);
+    for (const version of cutVersions) checkTruncationVersion(version, model);
     const partitions = await this.reserving(restoreId, context, () =>
       this.atAll('inspect', restoreId, context),
     );

@@ -8,7 +8,7 @@ import type {
   CustomerStore,
   ExplainRequest,
   Explanation,
-  ExportPiece,
+  ExportChunk,
   ExportRequest,
   GetRequest,
   GetResult,
@@ -101,7 +101,7 @@ export class CustomerCalls {
     );
   }
 
-  async *export(nodeId: string, request: ExportRequest, context: CallContext): AsyncIterable<ExportPiece> {
+  async *export(nodeId: string, request: ExportRequest, context: CallContext): AsyncIterable<ExportChunk> {
     const items = this.stream(nodeId, 'Export', exporting.requestSerialize(request), context);
     for await (const item of items) yield exporting.responseDeserialize(item);
   }
@@ -166,8 +166,8 @@ export class CustomerCalls {
       const steps = this.local.subscribe(orThrow(subscribe.requestDeserialize(request)), context);
       for await (const step of steps) yield subscribe.responseSerialize(step);
     } else if (method === 'Export') {
-      const pieces = this.local.export(orThrow(exporting.requestDeserialize(request)), context);
-      for await (const histories of pieces) yield exporting.responseSerialize(histories);
+      const chunks = this.local.export(orThrow(exporting.requestDeserialize(request)), context);
+      for await (const histories of chunks) yield exporting.responseSerialize(histories);
     } else {
       throw unknownMethod(method);
     }

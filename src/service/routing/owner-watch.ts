@@ -82,7 +82,7 @@ export class OwnerWatch {
   }
 
   /** Leaders have changed, or what gossip says of nodes. */
-  look(): void {
+  poll(): void {
     for (const waiting of this.waiting) this.doubt(waiting);
   }
 

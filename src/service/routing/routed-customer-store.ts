@@ -6,7 +6,7 @@ import type {
   CustomerStore,
   ExplainRequest,
   Explanation,
-  ExportPiece,
+  ExportChunk,
   ExportRequest,
   GetRequest,
   GetResult,
@@ -26,7 +26,7 @@ import { type ErrorCode, RingfoldError } from '../../core/errors.js';
 import type { PartitionMap } from '../../core/partition-map.js';
 import { isBeingRestored } from '../../partition/restore/restoration.js';
 import { hasMovedOn } from '../../partition/split/splitting.js';
-import { hurtCopyError } from '../hurt-copy.js';
+import { damagedCopyError } from '../damaged-copy.js';
 import type { CustomerCalls } from './customer-calls.js';
 import { exportParts } from './export-parts.js';
 import type { OwnerWatch } from './owner-watch.js';
@@ -137,7 +137,7 @@ export class RoutedCustomerStore implements CustomerStore {
     );
   }
 
-  async *export(request: ExportRequest, context: CallContext): AsyncIterable<ExportPiece> {
+  async *export(request: ExportRequest, context: CallContext): AsyncIterable<ExportChunk> {
     const { customerId, partition, after } = request;
     if (customerId !== undefined) return yield* this.exportPart(request, customerId, context);
     const { local } = this.options;
@@ -160,7 +160,7 @@ export class RoutedCustomerStore implements CustomerStore {
     request: ExportRequest,
     customer: CustomerKey,
     context: CallContext,
-  ): AsyncIterable<ExportPiece> {
+  ): AsyncIterable<ExportChunk> {
     const { local, remote } = this.options;
     return this.stream(local.export(request, context), customer, context, (owner, watched) =>
       remote.export(owner, request, watched),
@@ -263,6 +263,6 @@ export class RoutedCustomerStore implements CustomerStore {
   }
 
   private told(thrown: unknown, customer: CustomerKey): RingfoldError {
-    return hurtCopyError(thrown, () => this.options.hasOtherReplicas(customer));
+    return damagedCopyError(thrown, () => this.options.hasOtherReplicas(customer));
   }
 }

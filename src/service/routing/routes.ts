@@ -1,6 +1,6 @@
 import { customerHash } from '../../core/hash.js';
 import type { PartitionMap } from '../../core/partition-map.js';
-import type { LeaderNews } from '../../core/raft/frame.js';
+import type { LeaderUpdate } from '../../core/raft/frame.js';
 import type { PartitionTable } from '../../engines/raft/replica/partition-table.js';
 import type { Replica } from '../../engines/raft/replica/replica.js';
 import type { GossipMember } from '../../ports/membership.js';
@@ -65,14 +65,14 @@ export class Routes {
   }
 
   /** What is known of every group; undefined where nothing is. */
-  *allNews(): Iterable<LeaderNews | undefined> {
+  *allUpdates(): Iterable<LeaderUpdate | undefined> {
     const { map, table } = this.options;
     for (let group = 0; group <= map().ranges.length; group++) yield table.get(group);
   }
 }
 
 /** The leader's node, then the other voters', then the learners'. */
-function newestFirst(news: LeaderNews | undefined): string[] {
+function newestFirst(news: LeaderUpdate | undefined): string[] {
   if (news === undefined) return [];
   const replicas = [...news.configuration.replicas].sort(
     (a, b) => Number(b.role === 'voter') - Number(a.role === 'voter'),

@@ -53,7 +53,7 @@ export function throwFirst(errors: ReadonlyMap<number, RingfoldError>): void {
 }
 
 /** That replica is of no use; another one may be. */
-export const HURT_CODES: ReadonlySet<ErrorCode> = new Set([
+export const DAMAGE_CODES: ReadonlySet<ErrorCode> = new Set([
   'STORAGE_DAMAGED',
   'STORAGE_FAILED',
   'STORAGE_FULL',

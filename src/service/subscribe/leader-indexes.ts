@@ -4,7 +4,7 @@ import { RingfoldError } from '../../core/errors.js';
 import { groupBy } from '../../lib/group-by.js';
 import type { Partition } from '../../partition/partition.js';
 import type { Cancel, Clock } from '../../ports/clock.js';
-import { HURT_CODES } from './blamed-partitions.js';
+import { DAMAGE_CODES } from './blamed-partitions.js';
 import type { RemoteSubscriptions } from './subscription-sources.js';
 
 export interface LeaderIndexesOptions {
@@ -18,7 +18,7 @@ export interface LeaderIndexesOptions {
 }
 
 /** How often it is looked whether a partition has another leader, which is asked at once. */
-const LOOK_INTERVAL_MS = 50;
+const POLL_INTERVAL_MS = 50;
 /** The same leader is asked again after this, at first, and twice as long each time. */
 const LEADER_AGAIN_MS = 50;
 const LEADER_AGAIN_MAX_MS = 1000;
@@ -55,13 +55,13 @@ export class LeaderIndexes {
   }
 
   /**
-   * @param onNews called with all that is known, once when all leaders answer soon, and whenever it is more
+   * @param onUpdate called with all that is known, once when all leaders answer soon, and whenever it is more
    * @returns by partition, once all are known; undefined when the signal came first
    * @throws STORAGE_DAMAGED or STORAGE_FAILED when nobody else has the partition; INTERNAL
    */
   async of(
     partitions: readonly number[],
-    onNews: (found: ReadonlyMap<number, number>) => void,
+    onUpdate: (found: ReadonlyMap<number, number>) => void,
   ): Promise<ReadonlyMap<number, number> | undefined> {
     let known = 0;
     for (;;) {
@@ -69,21 +69,21 @@ export class LeaderIndexes {
       if (missing.length === 0) return this.found;
       if (this.context.signal.aborted) return undefined;
       this.ask(missing.filter((number) => this.isDue(number)));
-      const look = this.nextLook();
-      await Promise.race([Promise.all(this.underWay), look.promise]);
-      if (this.found.size > known && this.failure === undefined) onNews(new Map(this.found));
+      const poll = this.nextPoll();
+      await Promise.race([Promise.all(this.underWay), poll.promise]);
+      if (this.found.size > known && this.failure === undefined) onUpdate(new Map(this.found));
       known = this.found.size;
       const isEnd = this.failure !== undefined || missing.every((number) => this.found.has(number));
-      if (isEnd) look.cancel();
+      if (isEnd) poll.cancel();
       if (this.failure !== undefined) throw this.failure;
-      if (!isEnd) await look.promise;
+      if (!isEnd) await poll.promise;
     }
   }
 
-  private nextLook(): { promise: Promise<void>; cancel: Cancel } {
+  private nextPoll(): { promise: Promise<void>; cancel: Cancel } {
     let cancel: Cancel = () => undefined;
     const promise = new Promise<void>((resolve) => {
-      cancel = this.options.clock.schedule(LOOK_INTERVAL_MS, resolve);
+      cancel = this.options.clock.schedule(POLL_INTERVAL_MS, resolve);
     });
     return { promise, cancel };
   }
@@ -106,7 +106,7 @@ export class LeaderIndexes {
   }
 
   private askOne(nodeId: string, numbers: readonly number[]): void {
-    const asked = numbers.map((number) => this.noteAsked(number, nodeId));
+    const asked = numbers.map((number) => this.recordRequest(number, nodeId));
     const answer = nodeId === this.options.ownNodeId ? this.askHere(numbers) : this.askThere(nodeId, numbers);
     const done = answer
       .catch((thrown) => this.passOver(RingfoldError.from(thrown), nodeId, numbers))
@@ -118,7 +118,7 @@ export class LeaderIndexes {
     this.underWay.add(done);
   }
 
-  private noteAsked(number: number, nodeId: string): Asked {
+  private recordRequest(number: number, nodeId: string): Asked {
     const before = this.asked.get(number);
     const waitMs =
       before?.nodeId === nodeId ? Math.min(2 * before.waitMs, LEADER_AGAIN_MAX_MS) : LEADER_AGAIN_MS;
@@ -163,7 +163,7 @@ export class LeaderIndexes {
   private passOver(error: RingfoldError, nodeId: string, numbers: readonly number[]): void {
     if (error.retryable || error.code === 'CANCELLED') return;
     const hasOther = (number: number) => this.options.serversOf(number).some((one) => one !== nodeId);
-    if (HURT_CODES.has(error.code) && numbers.every(hasOther)) return;
+    if (DAMAGE_CODES.has(error.code) && numbers.every(hasOther)) return;
     this.failure ??= error;
   }
 }

@@ -12,7 +12,7 @@ export class SubscriptionSource {
   readonly partitions: readonly number[];
   private readonly steps: AsyncIterator<SubscriptionStep>;
   private readonly abort: AbortController;
-  private readonly onNews: () => void;
+  private readonly onUpdate: () => void;
   private waiting: SubscriptionStep | undefined;
   private failure: RingfoldError | undefined;
   private hasSentAny = false;
@@ -25,11 +25,11 @@ export class SubscriptionSource {
     checkpoint: string;
     open: (signal: AbortSignal) => AsyncIterable<SubscriptionStep>;
     /** A step waits, or it has failed. */
-    onNews: () => void;
+    onUpdate: () => void;
   }) {
     this.nodeId = options.nodeId;
     this.partitions = options.partitions;
-    this.onNews = options.onNews;
+    this.onUpdate = options.onUpdate;
     this.abort = new AbortController();
     this.taken = { checkpoint: options.checkpoint, cursors: undefined };
     this.steps = options.open(this.abort.signal)[Symbol.asyncIterator]();
@@ -79,12 +79,12 @@ export class SubscriptionSource {
         if (this.abort.signal.aborted) return;
         if (done) this.failure = new RingfoldError('UNAVAILABLE', 'another node has ended its part');
         else this.note(value);
-        this.onNews();
+        this.onUpdate();
       },
       (thrown: unknown) => {
         if (this.abort.signal.aborted) return;
         this.failure = RingfoldError.from(thrown);
-        this.onNews();
+        this.onUpdate();
       },
     );
   }

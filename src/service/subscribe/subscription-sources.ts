@@ -5,7 +5,7 @@ import type { PartitionMap } from '../../core/partition-map.js';
 import { groupBy } from '../../lib/group-by.js';
 import type { Clock } from '../../ports/clock.js';
 import { AvoidedServers } from './avoided-servers.js';
-import { blamedOf, HURT_CODES } from './blamed-partitions.js';
+import { blamedOf, DAMAGE_CODES } from './blamed-partitions.js';
 import { SubscriptionSource } from './subscription-source.js';
 import { type Cursors, dividedCursors } from './subscription-start.js';
 
@@ -63,7 +63,7 @@ export class SubscriptionSources {
   private readonly request: SubscribeRequest;
   private readonly context: CallContext;
   private readonly options: SubscriptionSourcesOptions;
-  private readonly onNews: () => void;
+  private readonly onUpdate: () => void;
   private readonly avoided: AvoidedServers;
   private sources: SubscriptionSource[] = [];
   /** Of partitions that nobody serves at the moment, and of all before they are served first. */
@@ -82,17 +82,17 @@ export class SubscriptionSources {
   private isReviewDue = true;
   private reviewedAtMs: number;
 
-  /** @param onNews there is something to `update` or to take */
+  /** @param onUpdate there is something to `update` or to take */
   constructor(
     request: SubscribeRequest,
     context: CallContext,
     options: SubscriptionSourcesOptions,
-    onNews: () => void,
+    onUpdate: () => void,
   ) {
     this.request = request;
     this.context = context;
     this.options = options;
-    this.onNews = onNews;
+    this.onUpdate = onUpdate;
     this.reviewedAtMs = options.clock.monotonicMs();
     this.avoided = new AvoidedServers(options.clock, this.reviewSoon);
   }
@@ -119,7 +119,7 @@ export class SubscriptionSources {
   /** Others may serve better now. */
   readonly reviewSoon = (): void => {
     this.isReviewDue = true;
-    this.onNews();
+    this.onUpdate();
   };
 
   /** @throws what no other node would do better; UNAVAILABLE when a partition was not served for long */
@@ -158,11 +158,11 @@ export class SubscriptionSources {
   private dropIfFailed(source: SubscriptionSource): void {
     const { failedBy: error, nodeId } = source;
     if (error === undefined) return;
-    const isHurt = HURT_CODES.has(error.code);
-    if (!PASSING.has(error.code) && !isHurt) throw error;
+    const isDamaged = DAMAGE_CODES.has(error.code);
+    if (!PASSING.has(error.code) && !isDamaged) throw error;
     const blamed = blamedOf(error, source.partitions);
     const hasOther = (number: number) => this.options.serversOf(number).some((one) => one !== nodeId);
-    if (isHurt && !blamed.every(hasOther)) throw error;
+    if (isDamaged && !blamed.every(hasOther)) throw error;
     this.avoided.add(blamed, nodeId);
     this.drop(source);
     for (const number of blamed) this.unservedOf(number).lastError = error;
@@ -180,7 +180,7 @@ export class SubscriptionSources {
 
   private review(): void {
     this.isReviewDue = false;
-    this.noteReview();
+    this.recordReview();
     for (const source of this.sources) {
       const isBest = source.partitions.every((number) => {
         const best = this.serverOf(number);
@@ -194,7 +194,7 @@ export class SubscriptionSources {
     for (const number of this.resting.keys()) {
       const nodeId = this.serverOf(number);
       const isServed = nodeId !== undefined && this.committed.has(this.originOf(number));
-      this.noteUnserved(number, isServed);
+      this.recordUnserved(number, isServed);
       if (!isServed) continue;
       const part = parts.get(nodeId);
       if (part === undefined) parts.set(nodeId, [number]);
@@ -228,7 +228,7 @@ export class SubscriptionSources {
   }
 
   /** While the subscriber takes nothing nobody is asked: that time says nothing about the nodes. */
-  private noteReview(): void {
+  private recordReview(): void {
     const nowMs = this.options.clock.monotonicMs();
     const missedMs = nowMs - this.reviewedAtMs - REVIEWS_APART_MS_MAX;
     this.reviewedAtMs = nowMs;
@@ -237,7 +237,7 @@ export class SubscriptionSources {
   }
 
   /** However long it was: as long as there is somebody to ask, that one is asked first. */
-  private noteUnserved(number: number, isAsked: boolean): void {
+  private recordUnserved(number: number, isAsked: boolean): void {
     const { sinceMs, lastError: cause } = this.unservedOf(number);
     if (isAsked || this.options.clock.monotonicMs() - sinceMs < UNSERVED_MAX_MS) return;
     const why = cause === undefined ? '' : ` (the last one that was asked said: ${cause.message})`;
@@ -271,10 +271,10 @@ export class SubscriptionSources {
       const context = { ...this.context, deadlineMs: Number.POSITIVE_INFINITY, signal };
       if (nodeId === ownNodeId) return local(request, context);
       const steps = remote.subscribe(nodeId, request, context);
-      return request.removals ? tellingRemovals(steps, nodeId) : steps;
+      return request.removals ? withRemovals(steps, nodeId) : steps;
     };
-    const { onNews } = this;
-    this.sources.push(new SubscriptionSource({ nodeId, partitions, checkpoint, open, onNews }));
+    const { onUpdate } = this;
+    this.sources.push(new SubscriptionSource({ nodeId, partitions, checkpoint, open, onUpdate }));
   }
 
   private asked(number: number, cursor: Uint8Array): Uint8Array {
@@ -290,7 +290,7 @@ export class SubscriptionSources {
  * must not look as if nothing was removed.
  * @throws UNAVAILABLE: another replica, or the same node later, may tell of them
  */
-export async function* tellingRemovals(
+export async function* withRemovals(
   steps: AsyncIterable<SubscriptionStep>,
   nodeId: string,
 ): AsyncGenerator<SubscriptionStep> {

@@ -7,7 +7,7 @@ import { type HistoryMarks, OMITTED_MARK } from '../../core/stream/history-marks
 import { areWithinBounds, narrowedCursor } from '../../core/stream/inherited-cursor.js';
 import type { Partition } from '../../partition/partition.js';
 import type { Clock } from '../../ports/clock.js';
-import { HURT_CODES } from './blamed-partitions.js';
+import { DAMAGE_CODES } from './blamed-partitions.js';
 
 /** Encoded cursors by partition. */
 export type Cursors = ReadonlyMap<number, Uint8Array>;
@@ -96,7 +96,7 @@ export function checkedCursors(checkpoint: string, ownClusterId: string): Cursor
 }
 
 /** The partition that a cursor should be of, as the asked replica has it. */
-export interface CursorSubject {
+export interface CursorPartition {
   readonly number: number;
   readonly range: KeyRange;
   readonly foundedRange: KeyRange | undefined;
@@ -108,7 +108,7 @@ export interface CursorSubject {
  * @param committed up to where its leader has committed; undefined when another one leads
  */
 export function whyNotOfHistory(
-  { number, range, foundedRange, marks }: CursorSubject,
+  { number, range, foundedRange, marks }: CursorPartition,
   cursor: Cursor,
   committed: number | undefined,
 ): RingfoldError | undefined {
@@ -177,7 +177,7 @@ export async function ledIndexes(
   });
   await Promise.race([Promise.all(answers), timeout]);
   cancel();
-  if (found.size === 0) throw errors.find(({ code }) => HURT_CODES.has(code)) ?? errors[0] ?? noAnswer();
+  if (found.size === 0) throw errors.find(({ code }) => DAMAGE_CODES.has(code)) ?? errors[0] ?? noAnswer();
   // A copy: what comes later is for the next one.
   return new Map(found);
 }

@@ -8,7 +8,13 @@ import type { Partition } from '../../partition/partition.js';
 import type { Clock } from '../../ports/clock.js';
 import type { PartitionDirectory } from '../partition-directory.js';
 import { ofEach } from './blamed-partitions.js';
-import { checkServing, type Follower, isCaughtUp, type SteppingOptions, stepOf } from './followers.js';
+import {
+  checkServing,
+  isCaughtUp,
+  type PartitionFeed,
+  type SteppingOptions,
+  stepOf,
+} from './partition-feeds.js';
 import { SilentProgress } from './silent-progress.js';
 import { checkedCursors, ledIndexes, whyNotOfHistory } from './subscription-start.js';
 
@@ -28,24 +34,24 @@ export interface SubscriptionOptions extends SteppingOptions {
 export async function* subscribe(options: SubscriptionOptions): AsyncGenerator<SubscriptionStep> {
   const { context, clock } = options;
   const wakeUp = new WakeUp();
-  const followers = await followersOf(options);
-  const stops = followers.map(({ partition }) => partition.follow(() => wakeUp.ring()));
+  const feeds = await feedsOf(options);
+  const stops = feeds.map(({ partition }) => partition.follow(() => wakeUp.ring()));
   const onAbort = () => wakeUp.ring();
   context.signal?.addEventListener('abort', onAbort);
   const deadline = startDeadline(context, clock, () => wakeUp.ring());
   try {
-    yield* steps(options, followers, wakeUp, deadline);
+    yield* steps(options, feeds, wakeUp, deadline);
   } finally {
     deadline.cancel();
     context.signal?.removeEventListener('abort', onAbort);
     for (const stop of stops) stop();
-    for (const { feed } of followers) feed.close();
+    for (const { feed } of feeds) feed.close();
   }
 }
 
 async function* steps(
   options: SubscriptionOptions,
-  followers: readonly Follower[],
+  feeds: readonly PartitionFeed[],
   wakeUp: WakeUp,
   deadline: Deadline,
 ): AsyncGenerator<SubscriptionStep> {
@@ -55,7 +61,7 @@ async function* steps(
   const tellsRemovals = options.request.removals === true;
   const stepWith = ({ events, removals }: StepContent, caughtUp = false): SubscriptionStep => {
     silence.sent();
-    const checkpoint = checkpointOf(directory.clusterId, followers);
+    const checkpoint = checkpointOf(directory.clusterId, feeds);
     return { events, checkpoint, caughtUp, ...(tellsRemovals && { removals, tellsRemovals }) };
   };
   for (;;) {
@@ -63,12 +69,12 @@ async function* steps(
     wakeUp.reset();
     if (context.signal?.aborted) return;
     // One that has left, or is hurt, has nothing new ever: that must not look like silence.
-    checkServing(followers);
-    for (const follower of followers) {
+    checkServing(feeds);
+    for (const follower of feeds) {
       while (follower.feed.isBehind) {
         if (context.signal?.aborted) return;
         checkDeadline(deadline);
-        const step = await stepOf(follower, followers, options);
+        const step = await stepOf(follower, feeds, options);
         if (step.isEmpty) silence.passed();
         if (step.isEmpty && !silence.isDue) continue;
         yield stepWith(step);
@@ -76,13 +82,13 @@ async function* steps(
         if (hasCaughtUp || isCaughtUp(follower)) break;
       }
     }
-    if (!hasCaughtUp && followers.every(isCaughtUp)) {
+    if (!hasCaughtUp && feeds.every(isCaughtUp)) {
       hasCaughtUp = true;
       yield stepWith(NOTHING, true);
     }
     if (context.signal?.aborted) return;
     checkDeadline(deadline);
-    if (followers.some(({ feed }) => feed.isBehind)) continue;
+    if (feeds.some(({ feed }) => feed.isBehind)) continue;
     if (silence.isDue) {
       yield stepWith(NOTHING);
       continue;
@@ -97,8 +103,8 @@ type StepContent = Pick<SubscriptionStep, 'events' | 'removals'>;
 
 const NOTHING: StepContent = { events: [], removals: [] };
 
-function checkpointOf(clusterId: string, followers: readonly Follower[]): string {
-  const cursors = new Map(followers.map(({ partition, encodedCursor }) => [partition.number, encodedCursor]));
+function checkpointOf(clusterId: string, feeds: readonly PartitionFeed[]): string {
+  const cursors = new Map(feeds.map(({ partition, encodedCursor }) => [partition.number, encodedCursor]));
   return encodeCheckpoint({ clusterId, cursors });
 }
 
@@ -126,11 +132,11 @@ function checkDeadline({ isPassed }: Deadline): void {
   );
 }
 
-async function followersOf(options: SubscriptionOptions): Promise<Follower[]> {
+async function feedsOf(options: SubscriptionOptions): Promise<PartitionFeed[]> {
   const { request, directory } = options;
   // Whoever asks has named those that are meant, one by one.
   const numbers = request.partitions.length > 0 ? request.partitions : directory.map.inOrder;
-  if (request.start.kind === 'now') return await followersFromNow(numbers, options);
+  if (request.start.kind === 'now') return await feedsFromNow(numbers, options);
   const cursorOf = startingCursors(request.start, directory.clusterId);
   return await ofEach(numbers, async (number) => {
     const partition = directory.partition(number);
@@ -141,28 +147,28 @@ async function followersOf(options: SubscriptionOptions): Promise<Follower[]> {
     const start = canSkip
       ? skippingRestored(cursor, partition.range, partition.restoration.restoredAtIndex)
       : cursor;
-    return followerOf(partition, request, start, ledIndex ?? partition.appliedIndex);
+    return feedOf(partition, request, start, ledIndex ?? partition.appliedIndex);
   });
 }
 
-async function followersFromNow(
+async function feedsFromNow(
   numbers: readonly number[],
   { request, directory, context, clock }: SubscriptionOptions,
-): Promise<Follower[]> {
+): Promise<PartitionFeed[]> {
   // Whoever asks has to hear of it before the deadline.
   const patienceMs = (context.deadlineMs - clock.monotonicMs()) / 2;
   const found = await ledIndexes(numbers, (number) => directory.partition(number), clock, patienceMs);
   return [...found].map(([number, fromIndex]) =>
-    followerOf(directory.partition(number), request, { fromIndex, sentEvents: 0 }, fromIndex),
+    feedOf(directory.partition(number), request, { fromIndex, sentEvents: 0 }, fromIndex),
   );
 }
 
-function followerOf(
+function feedOf(
   partition: Partition,
   request: SubscribeRequest,
   cursor: Cursor,
   caughtUpIndex: number,
-): Follower {
+): PartitionFeed {
   const filter = {
     aggregateTypes: new Set(request.aggregateTypes),
     eventTypes: new Set(request.eventTypes),

@@ -58,8 +58,8 @@ export class NodeStateWatches implements StateWatches {
     this.count++;
   }
 
-  noteOver(): void {
-    this.byAge.noteOver();
+  markEnded(): void {
+    this.byAge.markEnded();
     this.count--;
   }
 }
@@ -244,8 +244,8 @@ class StreamStateWatch implements StateWatch {
     epoch.watches.delete(watch);
     epoch.partition.interests.delete(watch);
     watch.letGo();
-    this.byAge.noteOver();
-    this.all.noteOver();
+    this.byAge.markEnded();
+    this.all.markEnded();
   }
 }
 

@@ -58,13 +58,13 @@ export class HistoryWriter {
 
   /** Returns whether all that came before it is stored. @throws what a history was refused with */
   async add(history: CustomerHistory): Promise<boolean> {
-    const [first, ...rest] = inPieces(history) as [CustomerHistory, ...CustomerHistory[]];
-    const isStored = await this.#addPiece(first);
-    for (const piece of rest) await this.#addPiece(piece);
+    const [first, ...rest] = inChunks(history) as [CustomerHistory, ...CustomerHistory[]];
+    const isStored = await this.#addChunk(first);
+    for (const chunk of rest) await this.#addChunk(chunk);
     return isStored;
   }
 
-  async #addPiece(history: CustomerHistory): Promise<boolean> {
+  async #addChunk(history: CustomerHistory): Promise<boolean> {
     const { customerHash, events, removedAppends } = history;
     const [sizeBytes, appends] = [sizeBytesOf(history), appendsIn(history)];
     const isFull =
@@ -103,17 +103,17 @@ export class HistoryWriter {
 }
 
 /** A history of many appends, in several that go on one after the other. */
-function inPieces(history: CustomerHistory): CustomerHistory[] {
-  const pieces: CustomerHistory[] = [];
+function inChunks(history: CustomerHistory): CustomerHistory[] {
+  const chunks: CustomerHistory[] = [];
   let start = 0;
   let appends = 0;
   for (const [at, { appendId }] of history.events.entries()) {
     if (at > 0 && compareBytes(appendId, history.events[at - 1]!.appendId) === 0) continue;
     if (++appends % BATCH_APPENDS_MAX !== 0 || at === 0) continue;
-    pieces.push({ ...history, events: history.events.slice(start, at) });
+    chunks.push({ ...history, events: history.events.slice(start, at) });
     start = at;
   }
-  return [...pieces, start === 0 ? history : { ...history, events: history.events.slice(start) }];
+  return [...chunks, start === 0 ? history : { ...history, events: history.events.slice(start) }];
 }
 
 function appendsIn({ events, values = [] }: CustomerHistory): number {

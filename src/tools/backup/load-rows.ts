@@ -9,7 +9,7 @@ import type { ByteRate } from './byte-rate.js';
 import { noTotals, type RestoredTotals } from './history-writer.js';
 import type { Backup, Manifest } from './manifest.js';
 import { mergedRows } from './merged-rows.js';
-import type { KeepersRestore } from './restore-keepers.js';
+import type { CheckpointsRestore } from './restore-checkpoints.js';
 import { RowSender } from './row-sender.js';
 import { checkDigests } from './verify-backup.js';
 
@@ -18,7 +18,7 @@ export interface LoadOptions {
   /** The oldest first; of format 2. */
   chain: readonly Backup[];
   restoreId: string;
-  keepers: KeepersRestore;
+  keepers: CheckpointsRestore;
   /** What is to stay out, from its beginning each time. */
   removals?: (() => AsyncIterable<CustomerHistory>) | undefined;
   untilMs?: number | undefined;

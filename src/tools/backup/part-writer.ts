@@ -64,9 +64,9 @@ export class PartWriter {
     if (this.#waitingBytes >= CHUNK_BYTES_MAX) await this.#packWaiting();
   }
 
-  async addKeepers(payload: Uint8Array): Promise<void> {
+  async addCheckpoints(payload: Uint8Array): Promise<void> {
     await this.endCustomers();
-    await this.#enqueue(keepersRecord(payload));
+    await this.#enqueue(checkpointsRecord(payload));
   }
 
   /** Returns the offset at which the records of views and consumers begin. */
@@ -128,7 +128,7 @@ async function chunkRecord(contents: readonly PartContent[]): Promise<Buffer> {
   return encodeRecord('chunk', Buffer.concat([hashes, packed]));
 }
 
-async function keepersRecord(payload: Uint8Array): Promise<Buffer> {
+async function checkpointsRecord(payload: Uint8Array): Promise<Buffer> {
   return encodeRecord('keepers', await compressed(payload));
 }
 

@@ -49,7 +49,7 @@ export function readRows(
 }
 
 /** The records of a part's views and consumers, decompressed. A part of format 1 has none. @throws as `readPart` */
-export async function* readKeepers(backup: Backup, part: BackupPart): AsyncGenerator<Uint8Array> {
+export async function* readCheckpoints(backup: Backup, part: BackupPart): AsyncGenerator<Uint8Array> {
   if (part.keepersOffset === undefined) return;
   const source = await openPart(backup, part, part.keepersOffset);
   try {

@@ -5,7 +5,7 @@ import { RingfoldError } from '../../core/errors.js';
 import { customerHash } from '../../core/hash.js';
 import { momentText } from '../../lib/moment.js';
 import { counted } from '../../lib/printable.js';
-import type { IsRemoved } from '../../partition/backup/keepers-section.js';
+import type { IsRemoved } from '../../partition/backup/checkpoints-section.js';
 import { faultOf } from './check-chain.js';
 import { list, parentOf } from './files.js';
 import { type Backup, isPartFile } from './manifest.js';

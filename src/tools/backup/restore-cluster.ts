@@ -4,7 +4,7 @@ import type { Client } from '../../client/types.js';
 import type { FinishedRestore } from '../../core/cluster/record.js';
 import { momentText } from '../../lib/moment.js';
 import { counted, printable } from '../../lib/printable.js';
-import type { IsRemoved } from '../../partition/backup/keepers-section.js';
+import type { IsRemoved } from '../../partition/backup/checkpoints-section.js';
 import { ByteRate } from './byte-rate.js';
 import { checkUntil, untilNotes } from './check-until.js';
 import { absolute, parentOf } from './files.js';

@@ -115,7 +115,7 @@ async function presentAppends(
 ): Promise<PresentAppends> {
   const streams = new Map<string, Set<string>>();
   const counts = new Map<string, number>();
-  const cutStreams = new Set<string>();
+  const truncatedStreams = new Set<string>();
   /** First revisions by append id, and last ones by aggregate. */
   const goneAppends = new Map<string, number>();
   const removals = new Map<string, number>();
@@ -124,7 +124,7 @@ async function presentAppends(
       goneAppends.set(latin1Text(appendId), firstRevision);
     for (const { aggregateType, lastRevision } of history.removals) removals.set(aggregateType, lastRevision);
     for (const { aggregateType, appendId, stateBefore } of history.events) {
-      if (stateBefore !== undefined) cutStreams.add(aggregateType);
+      if (stateBefore !== undefined) truncatedStreams.add(aggregateType);
       const ids = streams.get(aggregateType) ?? new Set();
       streams.set(aggregateType, ids.add(latin1Text(appendId)));
       counts.set(aggregateType, (counts.get(aggregateType) ?? 0) + 1);
@@ -132,7 +132,7 @@ async function presentAppends(
   }
   // What is gone from such a stream since its last removal was not retained.
   const isCut = (id: Uint8Array, aggregateType: string) =>
-    cutStreams.has(aggregateType) &&
+    truncatedStreams.has(aggregateType) &&
     (goneAppends.get(latin1Text(id)) ?? -1) > (removals.get(aggregateType) ?? -1);
   const idOf = ({ appendId, aggregateType }: RecordedEvent) => {
     let id = appendId;

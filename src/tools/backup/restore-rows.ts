@@ -1,17 +1,17 @@
 import { createHash } from 'node:crypto';
 import { decodeFoldedState } from '../../codec/rows.js';
 import { type Account, isExpired } from '../../core/access/account.js';
-import type { CutVersion, RestoreAnswer, RestoreStep } from '../../core/backup-restore.js';
+import type { RestoreAnswer, RestoreStep, TruncationVersion } from '../../core/backup-restore.js';
 import { originsAfterRestore } from '../../core/cluster/origin.js';
 import type { FinishedRestore } from '../../core/cluster/record.js';
 import { RingfoldError } from '../../core/errors.js';
 import { gapsText, type ModelSummary, modelGaps } from '../../core/model/model-summary.js';
 import { streamOf } from '../../partition/backup/backup-rows.js';
-import type { IsRemoved } from '../../partition/backup/keepers-section.js';
+import type { IsRemoved } from '../../partition/backup/checkpoints-section.js';
 import type { RestoredTotals } from './history-writer.js';
 import { type LoadOptions, loadRows, originOf, takeStep } from './load-rows.js';
 import { mergedRows } from './merged-rows.js';
-import { KeepersRestore } from './restore-keepers.js';
+import { CheckpointsRestore } from './restore-checkpoints.js';
 
 export interface RowRestoreOptions extends Omit<LoadOptions, 'restoreId' | 'keepers'> {
   isRemoved?: IsRemoved | undefined;
@@ -47,7 +47,7 @@ export async function restoreRows(options: RowRestoreOptions): Promise<RowRestor
   if (target.finished !== undefined) return { totals: undefined, finished: target.finished };
   if (target.partitions.some(({ restoredAtIndex }) => restoredAtIndex > 0))
     await onNote('continuing the restore that broke off');
-  const keepers = await KeepersRestore.prepare({ ...options, views: target.views });
+  const keepers = await CheckpointsRestore.prepare({ ...options, views: target.views });
   for (const note of [modelNote(target.model, model), ...keepers.lines, lockOutNote(accounts)])
     if (note !== undefined) await onNote(note);
 
@@ -75,7 +75,7 @@ async function finish(options: RowRestoreOptions, step: RestoreStep): Promise<Fi
 
 async function checkTarget(options: RowRestoreOptions, restoreId: string): Promise<RestoreAnswer> {
   const { client, callOptions } = options;
-  const cutVersions = await cutVersionsOf(options);
+  const cutVersions = await truncationVersionsOf(options);
   try {
     return await client.restoreBackup({ kind: 'check', restoreId, cutVersions }, callOptions);
   } catch (thrown) {
@@ -90,10 +90,14 @@ async function checkTarget(options: RowRestoreOptions, restoreId: string): Promi
 }
 
 /** It takes a pass over the backup, but only if that has truncated streams. */
-async function cutVersionsOf({ chain, removals, untilMs }: RowRestoreOptions): Promise<CutVersion[]> {
+async function truncationVersionsOf({
+  chain,
+  removals,
+  untilMs,
+}: RowRestoreOptions): Promise<TruncationVersion[]> {
   if (!chain.some(({ manifest }) => manifest.parts.some(({ digests }) => digests?.cut !== undefined)))
     return [];
-  const versions = new Map<string, CutVersion>();
+  const versions = new Map<string, TruncationVersion>();
   for await (const rows of mergedRows({ chain, removals: removals?.(), untilMs })) {
     for (const row of rows) {
       if (row.kind !== 'cut') continue;

@@ -38,15 +38,15 @@ async function takePart(run: BackupRun, start: number, eventsBefore: number): Pr
   const earlier = earlierPart(run, row);
   const since = earlier && { index: earlier.index, mark: earlier.mark };
   let writer: PartWriter | undefined;
-  for await (const piece of admin.snapshot({ signal, partition: row.partition, since })) {
-    if (piece.moment !== undefined) {
-      if (piece.moment.start !== start)
+  for await (const chunk of admin.snapshot({ signal, partition: row.partition, since })) {
+    if (chunk.moment !== undefined) {
+      if (chunk.moment.start !== start)
         throw new RingfoldError('UNAVAILABLE', 'the partitions have just changed');
-      writer = await PartWriter.begin(target, { format: HISTORY_FORMAT, id }, piece.moment);
+      writer = await PartWriter.begin(target, { format: HISTORY_FORMAT, id }, chunk.moment);
     } else if (writer !== undefined) {
-      await rate.take(piece.histories.length, signal);
-      await writer.add({ ...piece, bytes: piece.histories });
-      onProgress((piece.lastHash + 1) / HASH_SPACE_SIZE, eventsBefore + writer.counts.events);
+      await rate.take(chunk.histories.length, signal);
+      await writer.add({ ...chunk, bytes: chunk.histories });
+      onProgress((chunk.lastHash + 1) / HASH_SPACE_SIZE, eventsBefore + writer.counts.events);
     }
   }
   if (writer === undefined)

@@ -70,7 +70,7 @@ async function takePart(
   const summary = await moment.read(part, since, async (item) => {
     const bytes = item.kind === 'rows' ? item.rows : item.record;
     await moment.keepDuring(rate.take(bytes.length, callOptions.signal));
-    if (item.kind === 'keepers') return await writer.addKeepers(bytes);
+    if (item.kind === 'keepers') return await writer.addCheckpoints(bytes);
     await writer.add({ ...item, bytes });
     onProgress((item.lastHash + 1) / HASH_SPACE_SIZE, eventsBefore + writer.counts.events);
   });

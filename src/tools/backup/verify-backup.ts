@@ -1,5 +1,5 @@
+import { decodeCheckpointsChunk } from '../../codec/checkpoints-chunk.js';
 import { outlineOfCommit } from '../../codec/commit-outline.js';
-import { decodeKeepersChunk } from '../../codec/keepers-chunk.js';
 import { decodeCustomerRecord, decodeTombstone } from '../../codec/rows.js';
 import { RingfoldError } from '../../core/errors.js';
 import { type BackupRow, compareRows } from '../../partition/backup/backup-rows.js';
@@ -9,7 +9,7 @@ import { join } from './files.js';
 import { type Backup, type BackupPart, isScrubbed, ROW_FORMAT } from './manifest.js';
 import type { MergeOptions } from './merged-histories.js';
 import { mergedRows } from './merged-rows.js';
-import { readKeepers, readPart, readRows } from './read-part.js';
+import { readCheckpoints, readPart, readRows } from './read-part.js';
 import { damaged } from './records.js';
 import { unlessStopped } from './removals/tombstones.js';
 
@@ -146,7 +146,7 @@ async function countRows(backup: Backup, part: BackupPart): Promise<Counts> {
         last = row;
       }
     }
-    for await (const record of readKeepers(backup, part)) decodeKeepersChunk(record);
+    for await (const record of readCheckpoints(backup, part)) decodeCheckpointsChunk(record);
   } catch (thrown) {
     throw thrown instanceof RingfoldError ? thrown : damaged(file, 'has a row that cannot be decoded');
   }

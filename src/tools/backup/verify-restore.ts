@@ -5,20 +5,20 @@ import type { AdminClient } from '../../client/admin-types.js';
 import type { CallOptions } from '../../client/types.js';
 import { counted } from '../../lib/printable.js';
 import {
-  addKeepersRecord,
-  differingKeepers,
-  type KeepersDigest,
-} from '../../partition/backup/keepers-digest.js';
+  addCheckpointsRecord,
+  type CheckpointsDigest,
+  differingCheckpoints,
+} from '../../partition/backup/checkpoints-digest.js';
 import { type Digests, sumDigests } from '../../partition/backup/row-digest.js';
 import { ByteRate } from './byte-rate.js';
 import { ClusterMoment } from './cluster-moment.js';
 import { loadRows } from './load-rows.js';
 import { type Backup, ROW_FORMAT } from './manifest.js';
 import { pause } from './pause.js';
-import { readKeepers } from './read-part.js';
+import { readCheckpoints } from './read-part.js';
 import { damaged } from './records.js';
+import { CheckpointsRestore } from './restore-checkpoints.js';
 import { restoreHistories } from './restore-histories.js';
-import { KeepersRestore } from './restore-keepers.js';
 import { RestoreProgress } from './restore-progress.js';
 import { type ScratchNode, withScratchNode } from './scratch-node.js';
 import { checkDigests } from './verify-backup.js';
@@ -46,7 +46,7 @@ export async function verifyRestore(
     await withScratchNode(parts, foundedPartitionCount, async (node) => {
       if (format !== ROW_FORMAT) return await restoreFormat1(node, chain, callOptions, onProgress);
       for (const { start } of newest.manifest.parts) await splitAt(node.admin, start, stopped);
-      const keepers = await KeepersRestore.prepare({ chain });
+      const keepers = await CheckpointsRestore.prepare({ chain });
       await loadRows({
         client: node.client,
         chain,
@@ -98,17 +98,17 @@ async function compare(admin: AdminClient, backup: Backup, callOptions: CallOpti
   try {
     const digests: Digests[] = [];
     for (const part of backup.manifest.parts) {
-      const [backedUp, restored]: [KeepersDigest, KeepersDigest] = [new Map(), new Map()];
+      const [backedUp, restored]: [CheckpointsDigest, CheckpointsDigest] = [new Map(), new Map()];
       const stored = moment.description.parts.find(({ start }) => start === part.start)!;
       const summary = await moment.read(stored, undefined, async (item) => {
-        if (item.kind === 'keepers') addKeepersRecord(restored, item.record);
+        if (item.kind === 'keepers') addCheckpointsRecord(restored, item.record);
       });
       digests.push(summary.digests);
       const reading = async () => {
-        for await (const record of readKeepers(backup, part)) addKeepersRecord(backedUp, record);
+        for await (const record of readCheckpoints(backup, part)) addCheckpointsRecord(backedUp, record);
       };
       await moment.keepDuring(reading());
-      const lost = differingKeepers(backedUp, restored);
+      const lost = differingCheckpoints(backedUp, restored);
       if (lost.length > 0)
         throw damaged(backup.directory, `does not bring back all rows of ${lost.join(', ')}`);
     }

@@ -16,7 +16,7 @@ import type {
 import { customerHash } from '../../core/hash.js';
 import { asBuffer, hexText, NO_BYTES, utf8Bytes, utf8Text } from '../../lib/bytes.js';
 import { uuidBytes, uuidText } from '../../lib/uuid.js';
-import { jsonMembers } from './json-members.js';
+import { jsonMembers } from './json-fields.js';
 
 /** So many fit into a request, with what a line says besides. */
 const APPENDS_PER_LINE_MAX = 1000;

@@ -112,9 +112,9 @@ export class AppendWriter {
     const reused = new Map<NumberedAppend, RingfoldError>();
     for (const [at, append] of others.entries()) {
       const outcome = outcomes[at]!;
-      if (noteFiltered(append, outcome)) fates.set(append, 'filtered');
+      if (countFiltered(append, outcome)) fates.set(append, 'filtered');
       else if (outcome.ok && !outcome.repeated) {
-        this.streams.noteWritten(append, outcome);
+        this.streams.recordWritten(append, outcome);
         // Only a stream that was removed begins anew after its first revision.
         const isRevived = outcome.beganStream && outcome.firstRevision > 0n;
         fates.set(append, isRevived && this.#policy.onRemoved !== 'restore' ? 'revived' : 'written');
@@ -174,7 +174,7 @@ export class AppendWriter {
       const known = new Map<NumberedAppend, bigint>();
       for (const [at, append] of left.entries()) {
         const outcome = outcomes[at]!;
-        if (noteFiltered(append, outcome)) fates.set(append, 'filtered');
+        if (countFiltered(append, outcome)) fates.set(append, 'filtered');
         else if (outcome.ok && outcome.repeated) known.set(append, outcome.firstRevision);
         else if (outcome.ok) fates.set(append, 'written');
         else fates.set(append, isToRestore ? outcome.error : 'removed');
@@ -189,7 +189,7 @@ export class AppendWriter {
 }
 
 /** Notes how many events the model's filters dropped, and returns whether that is all of them. */
-function noteFiltered(append: NumberedAppend, outcome: AppendOutcome): boolean {
+function countFiltered(append: NumberedAppend, outcome: AppendOutcome): boolean {
   if (!outcome.ok || outcome.filteredEvents === undefined) return false;
   append.filteredEvents = outcome.filteredEvents;
   return outcome.filteredEvents === append.events.length;

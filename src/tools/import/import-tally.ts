@@ -17,16 +17,16 @@ export interface BadLineReport {
 }
 
 const REPORTS_MAX = 20;
-const CUSTOMERS_TOLD_MAX = 5;
+const CUSTOMERS_LISTED_MAX = 5;
 const TEXT_SHOWN_MAX = 80;
 
 /** Customers to tell of: the first few, and whether there are more. */
-export class ToldCustomers {
+export class ListedCustomers {
   readonly #names = new Set<string>();
   #hasMore = false;
 
   add(customerId: string): void {
-    if (this.#names.size < CUSTOMERS_TOLD_MAX) this.#names.add(customerId);
+    if (this.#names.size < CUSTOMERS_LISTED_MAX) this.#names.add(customerId);
     else if (!this.#names.has(customerId)) this.#hasMore = true;
   }
 
@@ -60,9 +60,9 @@ export class ImportTally {
   changedEvents = 0;
   /** Of customers who were removed since their events were imported. */
   removedEvents = 0;
-  readonly removedCustomers = new ToldCustomers();
+  readonly removedCustomers = new ListedCustomers();
   /** Removed before this import, and there again: it had events of theirs that the store had never seen. */
-  readonly revivedCustomers = new ToldCustomers();
+  readonly revivedCustomers = new ListedCustomers();
   failed = 0;
   /** The first of the failed lines. */
   readonly reports: BadLineReport[] = [];

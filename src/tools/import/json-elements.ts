@@ -49,7 +49,7 @@ export class JsonElements implements AsyncIterable<Line[]> {
   }
 
   async *[Symbol.asyncIterator](): AsyncGenerator<Line[]> {
-    for await (const piece of this.#input) yield this.#elementsOf(piece);
+    for await (const chunk of this.#input) yield this.#elementsOf(chunk);
     if (this.#element !== undefined) {
       const last: Line[] = [];
       this.#bytes.end(this.#element.lineNumber, this.#element.isLoose, last);
@@ -61,16 +61,16 @@ export class JsonElements implements AsyncIterable<Line[]> {
     }
   }
 
-  #elementsOf(piece: Uint8Array): Line[] {
+  #elementsOf(chunk: Uint8Array): Line[] {
     const elements: Line[] = [];
     /** Where the part of an element begins that is in this piece. */
     let start = 0;
-    for (let at = 0; at < piece.length; at++) {
-      const byte = piece[at]!;
+    for (let at = 0; at < chunk.length; at++) {
+      const byte = chunk[at]!;
       if (byte === NEWLINE ? !this.#isAfterReturn : byte === RETURN) this.#lineNumber++;
       this.#isAfterReturn = byte === RETURN;
       if (this.#element?.isLoose && (byte === COMMA || byte === CLOSE_ARRAY || BLANKS.has(byte))) {
-        this.#endElement(piece.subarray(start, at), elements);
+        this.#endElement(chunk.subarray(start, at), elements);
       }
       if (this.#isInString) {
         this.#passString(byte);
@@ -82,7 +82,7 @@ export class JsonElements implements AsyncIterable<Line[]> {
         start = at;
       }
       if (this.#passToken(byte)) {
-        this.#endElement(piece.subarray(start, at + 1), elements);
+        this.#endElement(chunk.subarray(start, at + 1), elements);
       } else if (this.#depth === 0 && this.#listlessLine !== undefined) {
         const problem = `it has no list "${this.#envelope!.field}", unlike the first object of the file`;
         elements.push({ number: this.#listlessLine, text: '', problem, terminated: true });
@@ -90,7 +90,7 @@ export class JsonElements implements AsyncIterable<Line[]> {
       }
     }
     if (this.#element !== undefined)
-      this.#bytes.add(piece.subarray(start), this.#element.lineNumber, elements);
+      this.#bytes.add(chunk.subarray(start), this.#element.lineNumber, elements);
     return elements;
   }
 

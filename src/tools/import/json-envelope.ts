@@ -1,4 +1,4 @@
-import { jsonMembers } from '../histories/json-members.js';
+import { jsonMembers } from '../histories/json-fields.js';
 import type { Line } from '../input/line-reader.js';
 
 /** The array that holds the records of an API's answer: `orders` at depth 1 in `{"orders":[…]}`. */

@@ -8,10 +8,10 @@ export interface Seen {
 
 /** The first lines of a file, until they are enough or the file ends. */
 export async function lookAhead(
-  pieces: AsyncIterable<readonly Line[]>,
+  chunks: AsyncIterable<readonly Line[]>,
   isEnough: (newest: readonly Line[]) => boolean,
 ): Promise<Seen> {
-  const iterator = pieces[Symbol.asyncIterator]();
+  const iterator = chunks[Symbol.asyncIterator]();
   const seen: Line[] = [];
   for (;;) {
     const { done, value } = await iterator.next();

@@ -66,12 +66,12 @@ export interface ReadLines {
 
 /** Reads a format of which each line stands for itself. */
 export async function* readLines(
-  pieces: AsyncIterable<readonly Line[]>,
+  chunks: AsyncIterable<readonly Line[]>,
   parse: LineParser,
 ): AsyncGenerator<ReadLines> {
   let lineCount = 0;
   let isFenced = false;
-  for await (const lines of pieces) {
+  for await (const lines of chunks) {
     const items: (NumberedAppend | RefusedLine)[] = [];
     for (const line of lines) {
       lineCount = line.number;

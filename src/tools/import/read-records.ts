@@ -4,13 +4,13 @@ import { onOneLine, parseRecord, withLongIntegersQuoted } from './json-record.js
 import { isRecognised, type NamedMapping } from './mapping/ready/index.js';
 import type { ReadLines } from './read-lines.js';
 import { jsonTableOf } from './rows/json-table.js';
-import { mapRows, type RowPiece } from './rows/map-rows.js';
+import { mapRows, type TableChunk } from './rows/map-rows.js';
 import type { MapperOptions, RowFormat } from './rows/record-mapper.js';
 import { Columns } from './table/columns.js';
 
 /** Reads JSON objects that are no events, such as a shop's API returns, through a mapping. */
 export function readRecords(
-  pieces: AsyncIterable<readonly Line[]>,
+  chunks: AsyncIterable<readonly Line[]>,
   options: MapperOptions,
 ): AsyncIterable<ReadLines> {
   const { chosen } = options;
@@ -22,7 +22,7 @@ export function readRecords(
       return { ...cells, columns: new Columns(names, chosen.mapping) };
     },
   };
-  return mapRows(rowsOf(pieces), format, options);
+  return mapRows(rowsOf(chunks), format, options);
 }
 
 /** The columns that the first records of a file have between them. Broken records have none. */
@@ -48,9 +48,9 @@ function objectOf(text: string, { sales }: NamedMapping): object {
   return sales?.unwrap?.(object) ?? object;
 }
 
-async function* rowsOf(pieces: AsyncIterable<readonly Line[]>): AsyncGenerator<RowPiece> {
+async function* rowsOf(chunks: AsyncIterable<readonly Line[]>): AsyncGenerator<TableChunk> {
   let lineCount = 0;
-  for await (const lines of pieces) {
+  for await (const lines of chunks) {
     lineCount = lines.at(-1)?.number ?? lineCount;
     const rows = lines
       .filter(({ text, problem }) => problem !== undefined || text.trim() !== '')

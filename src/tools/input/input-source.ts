@@ -16,7 +16,7 @@ export interface InputSource {
   sizeBytes?: number;
 }
 
-const PIECE_BYTES = 256 * 1024;
+const CHUNK_BYTES = 256 * 1024;
 
 /**
  * Opens a file, or the standard input for `-`. Reading it ends when the command is told to stop.
@@ -31,7 +31,7 @@ export async function openInput(
     return { name: 'stdin', ...counted(addAbortSignal(stopped, stdin as Readable)) };
   }
   const sizeBytes = await sizeOf(path);
-  const input = createReadStream(path, { highWaterMark: PIECE_BYTES, signal: stopped });
+  const input = createReadStream(path, { highWaterMark: CHUNK_BYTES, signal: stopped });
   // It is opened at once, but read later; until then nobody else listens.
   input.on('error', () => undefined);
   return { name: path, ...counted(input), sizeBytes };
@@ -40,9 +40,9 @@ export async function openInput(
 function counted(input: AsyncIterable<Uint8Array>): Pick<InputSource, 'input' | 'bytesRead'> {
   let bytesRead = 0;
   async function* counting(): AsyncGenerator<Uint8Array> {
-    for await (const piece of input) {
-      bytesRead += piece.length;
-      yield piece;
+    for await (const chunk of input) {
+      bytesRead += chunk.length;
+      yield chunk;
     }
   }
   return { input: counting(), bytesRead: () => bytesRead };

@@ -22,33 +22,33 @@ export class LineReader implements AsyncIterable<Line[]> {
 
   /** The lines that each piece of the input completes. */
   async *[Symbol.asyncIterator](): AsyncGenerator<Line[]> {
-    for await (const piece of this.#input) if (piece.length > 0) yield this.#linesOf(piece);
+    for await (const chunk of this.#input) if (chunk.length > 0) yield this.#linesOf(chunk);
     if (this.#line.isEmpty) return;
     const last: Line[] = [];
     this.#endLine(false, last);
     yield last;
   }
 
-  #linesOf(piece: Uint8Array): Line[] {
+  #linesOf(chunk: Uint8Array): Line[] {
     const lines: Line[] = [];
-    let start = this.#isAfterReturn && piece[0] === NEWLINE ? 1 : 0;
+    let start = this.#isAfterReturn && chunk[0] === NEWLINE ? 1 : 0;
     this.#isAfterReturn = false;
-    let newline = piece.indexOf(NEWLINE, start);
-    let carriageReturn = piece.indexOf(CARRIAGE_RETURN, start);
+    let newline = chunk.indexOf(NEWLINE, start);
+    let carriageReturn = chunk.indexOf(CARRIAGE_RETURN, start);
     while (newline !== -1 || carriageReturn !== -1) {
       const isReturn = carriageReturn !== -1 && (newline === -1 || carriageReturn < newline);
       const end = isReturn ? carriageReturn : newline;
-      this.#line.add(piece.subarray(start, end), this.#number, lines);
+      this.#line.add(chunk.subarray(start, end), this.#number, lines);
       this.#endLine(true, lines);
       start = end + 1;
       if (isReturn) {
-        if (start === piece.length) this.#isAfterReturn = true;
-        else if (piece[start] === NEWLINE) start++;
-        carriageReturn = piece.indexOf(CARRIAGE_RETURN, start);
+        if (start === chunk.length) this.#isAfterReturn = true;
+        else if (chunk[start] === NEWLINE) start++;
+        carriageReturn = chunk.indexOf(CARRIAGE_RETURN, start);
       }
-      if (newline !== -1 && newline < start) newline = piece.indexOf(NEWLINE, start);
+      if (newline !== -1 && newline < start) newline = chunk.indexOf(NEWLINE, start);
     }
-    this.#line.add(piece.subarray(start), this.#number, lines);
+    this.#line.add(chunk.subarray(start), this.#number, lines);
     return lines;
   }
 

@@ -29,7 +29,7 @@ export async function* utf8Input(
     const message = `${name}: some of it is not ${used}: it is damaged, or --encoding should name another one`;
     throw new RingfoldError('INVALID_ARGUMENT', message);
   };
-  for await (const piece of all) yield recode(decoder.write(asBuffer(piece)));
+  for await (const chunk of all) yield recode(decoder.write(asBuffer(chunk)));
   yield recode(decoder.end() ?? '');
 }
 

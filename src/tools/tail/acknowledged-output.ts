@@ -5,7 +5,7 @@ import { counted } from '../../lib/printable.js';
 import { shorten } from '../../lib/shorten.js';
 import { WakeUp } from '../../lib/wake-up.js';
 import { LineReader } from '../input/line-reader.js';
-import type { Delivery, Told } from './delivery.js';
+import type { Delivery, TailItem } from './delivery.js';
 
 /** @limit command Unacknowledged lines of `tail --ack`. `tail` waits for acknowledgements. */
 const UNACKNOWLEDGED_MAX = 10_000;
@@ -18,7 +18,7 @@ const PATIENCE_MS = 5000;
 export class AcknowledgedOutput implements Delivery {
   handedOver = 0;
   readonly #session: Session;
-  readonly #lineOf: (item: Told) => string;
+  readonly #lineOf: (item: TailItem) => string;
   readonly #onEnd: () => void;
   readonly #news = new WakeUp();
   #done = 0;
@@ -26,7 +26,7 @@ export class AcknowledgedOutput implements Delivery {
   #failure: RingfoldError | undefined;
 
   /** @param onEnd nothing more will be acknowledged: `settle` says why */
-  constructor(session: Session, lineOf: (item: Told) => string, onEnd: () => void) {
+  constructor(session: Session, lineOf: (item: TailItem) => string, onEnd: () => void) {
     this.#session = session;
     this.#lineOf = lineOf;
     this.#onEnd = onEnd;
@@ -34,7 +34,7 @@ export class AcknowledgedOutput implements Delivery {
     void this.#listen();
   }
 
-  async hand(item: Told): Promise<void> {
+  async hand(item: TailItem): Promise<void> {
     await this.#until(() => this.handedOver - this.#done < UNACKNOWLEDGED_MAX);
     if (this.#hasEnded || this.#session.stopped.aborted)
       throw new RingfoldError('CANCELLED', 'stopped while waiting for acknowledgements');

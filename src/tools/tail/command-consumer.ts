@@ -3,8 +3,8 @@ import type { Session } from '../../cli/session.js';
 import type { ConsumeOptions } from '../../client/consume-types.js';
 import { RingfoldError } from '../../core/errors.js';
 import { printable } from '../../lib/printable.js';
+import { eventName } from './item-line.js';
 import { runCommand } from './run-command.js';
-import { eventName } from './told-line.js';
 
 /** Runs a command for each event of a consumer, until it is interrupted. @throws CANCELLED then, or the cluster's refusal */
 export function consumeByCommand(

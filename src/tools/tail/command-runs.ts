@@ -2,7 +2,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { Session } from '../../cli/session.js';
 import { counted, printable } from '../../lib/printable.js';
 import { WakeUp } from '../../lib/wake-up.js';
-import type { Delivery, Told } from './delivery.js';
+import type { Delivery, TailItem } from './delivery.js';
 import { runCommand } from './run-command.js';
 
 const FIRST_PAUSE_MS = 1000;
@@ -16,9 +16,9 @@ export interface CommandRunsOptions {
   batchMax: number;
   /** Of one run, before it is given up. */
   retriesMax: number;
-  lineOf: (item: Told) => string;
+  lineOf: (item: TailItem) => string;
   /** What the messages call an item. */
-  nameOf: (item: Told) => string;
+  nameOf: (item: TailItem) => string;
   /** A run was given up: nothing more is taken. */
   onFailure: () => void;
 }
@@ -34,7 +34,7 @@ export class CommandRuns implements Delivery {
   readonly #session: Session;
   readonly #options: CommandRunsOptions;
   readonly #room = new WakeUp();
-  #waiting: Told[] = [];
+  #waiting: TailItem[] = [];
   #done = 0;
   #work: Promise<void> | undefined;
 
@@ -43,7 +43,7 @@ export class CommandRuns implements Delivery {
     this.#options = options;
   }
 
-  async hand(item: Told): Promise<void> {
+  async hand(item: TailItem): Promise<void> {
     this.#waiting.push(item);
     this.handedOver++;
     this.#work ??= this.#runAll();
@@ -80,7 +80,7 @@ export class CommandRuns implements Delivery {
   }
 
   /** False when it was given up, or has to stop. */
-  async #finish(batch: readonly Told[]): Promise<boolean> {
+  async #finish(batch: readonly TailItem[]): Promise<boolean> {
     const { command, lineOf, retriesMax, onFailure } = this.#options;
     const { stopped, notes } = this.#session;
     for (let retries = 0; ; retries++) {
@@ -101,7 +101,7 @@ export class CommandRuns implements Delivery {
     }
   }
 
-  #nameOf(batch: readonly Told[]): string {
+  #nameOf(batch: readonly TailItem[]): string {
     const first = printable(this.#options.nameOf(batch[0]!));
     return batch.length === 1 ? first : `${counted(batch.length, 'event')} from ${first} on`;
   }

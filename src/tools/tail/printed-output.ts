@@ -3,12 +3,12 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import type { Session } from '../../cli/session.js';
 import type { OutputStream } from '../../cli/terminal.js';
-import type { Delivery, Told } from './delivery.js';
+import type { Delivery, TailItem } from './delivery.js';
 import { PipeReader } from './pipe-reader.js';
 
 /** Linux lets nobody but root make a pipe larger. What was written so long ago has been read. */
 const PIPE_BYTES_MAX = 1024 * 1024;
-const LOOK_INTERVAL_MS = 50;
+const POLL_INTERVAL_MS = 50;
 /** A reader that starts slowly, or belongs to another user, gets so much time. */
 const UNSEEN_READER_MS_MAX = 2000;
 /**
@@ -24,12 +24,12 @@ const STOPPING_MS_MAX = 5000;
  */
 export class PrintedOutput implements Delivery {
   readonly #session: Session;
-  readonly #lineOf: (item: Told) => string;
+  readonly #lineOf: (item: TailItem) => string;
   readonly #reader: PipeReader | undefined;
   readonly #fileDescriptor: number | undefined;
   #done = 0;
 
-  constructor(session: Session, lineOf: (item: Told) => string) {
+  constructor(session: Session, lineOf: (item: TailItem) => string) {
     this.#session = session;
     this.#lineOf = lineOf;
     const { fd } = session.terminal.stdout as OutputStream & { fd?: number };
@@ -41,7 +41,7 @@ export class PrintedOutput implements Delivery {
     return this.#session.out.writtenBytes;
   }
 
-  async hand(item: Told): Promise<void> {
+  async hand(item: TailItem): Promise<void> {
     await this.#session.out.line(this.#lineOf(item));
   }
 
@@ -67,7 +67,7 @@ export class PrintedOutput implements Delivery {
       hasSeenReader ||= isThere;
       const hasReader = isThere || (!hasSeenReader && waitedMs < UNSEEN_READER_MS_MAX);
       if (!hasReader || waitedMs > (stopped.aborted ? STOPPING_MS_MAX : READER_MS_MAX)) break;
-      await sleep(LOOK_INTERVAL_MS);
+      await sleep(POLL_INTERVAL_MS);
     }
     // Whoever wanted no more, like `head`, needs no explanation.
     if (terminal.outputFailed.aborted) return;

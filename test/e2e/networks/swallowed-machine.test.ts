@@ -19,12 +19,12 @@ console.log('closed');`;
 
 /** How long a process goes on after it has said what it had to say. */
 async function lingeringMs(child: ChildProcess): Promise<number> {
-  let toldAtMs = 0;
+  let reportedAtMs = 0;
   child.stdout!.on('data', () => {
-    toldAtMs = performance.now();
+    reportedAtMs = performance.now();
   });
   await once(child, 'exit');
-  return performance.now() - toldAtMs;
+  return performance.now() - reportedAtMs;
 }
 
 describe('with one of three machines swallowing all packets', () => {

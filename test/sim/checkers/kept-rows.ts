@@ -1,16 +1,16 @@
 import { storedValue } from '../../../src/adapters/checked-storage/row-checksum.js';
 import {
+  decodeCheckpoints,
   decodeCustomerKeys,
-  decodeKeepers,
   decodePosting,
   decodeTotal,
-} from '../../../src/codec/keeper-rows.js';
+} from '../../../src/codec/derived-rows.js';
 import { customerHash, HASH_SPACE_SIZE } from '../../../src/core/hash.js';
 import type { KeyRange } from '../../../src/core/key-range.js';
 import { CUSTOMER_STATE_LIMITS } from '../../../src/core/model/customer-state.js';
 import { decodeKey } from '../../../src/core/model/ordered-key.js';
 import { asBuffer } from '../../../src/lib/bytes.js';
-import { kindAndSlotOf, parseKeeperKey, ROW_KINDS } from '../../../src/partition/rows/keys.js';
+import { kindAndSlotOf, parseDerivedKey, ROW_KINDS } from '../../../src/partition/rows/keys.js';
 import { kindsWhere } from '../../../src/partition/rows/row-kinds.js';
 import { customerPart } from '../../../src/partition/write/apply-set.js';
 import type { StoreImage } from '../../support/sorted-store.js';
@@ -76,7 +76,7 @@ function readRows(rows: readonly KeptRow[], range: KeyRange): Omit<KeptRows, 'no
   const entries = new Map<Asked, Map<string, readonly string[]>>();
   for (const { kind, value } of rows) {
     if (kind !== ROW_KINDS.keepers) continue;
-    for (const { id, number, cursor } of decodeKeepers(value).keepers) {
+    for (const { id, number, cursor } of decodeCheckpoints(value).keepers) {
       // What consumers keep is judged by what comes of it.
       const name = (id.startsWith('consumer/') ? id : id.split('/')[1]) as Asked;
       named.set(number, name);
@@ -89,14 +89,14 @@ function readRows(rows: readonly KeptRow[], range: KeyRange): Omit<KeptRows, 'no
   const others = new Map<string, number>();
   for (const { kind, key, value } of rows) {
     if (kind === ROW_KINDS.keepers) continue;
-    const { keeper, rest } = parseKeeperKey(key);
-    const kept = entries.get(named.get(keeper)!);
+    const { checkpoint, rest } = parseDerivedKey(key);
+    const kept = entries.get(named.get(checkpoint)!);
     if (kept === undefined)
-      throw new Violation('kept-rows', `there are rows of a keeper ${keeper}, and no keeper`);
-    if (named.get(keeper)!.startsWith('consumer/')) continue;
+      throw new Violation('kept-rows', `there are rows of a keeper ${checkpoint}, and no keeper`);
+    if (named.get(checkpoint)!.startsWith('consumer/')) continue;
     if (kind === ROW_KINDS.total) {
       const totalKey = String(decodeKey(rest).key);
-      const isOfCustomer = named.get(keeper) === 'customer';
+      const isOfCustomer = named.get(checkpoint) === 'customer';
       if (!isOfCustomer || isHere(totalKey)) kept.set(totalKey, countedIn(decodeTotal(value).value));
     } else if (kind === ROW_KINDS.customerKeys) {
       const keys = decodeCustomerKeys(value);
@@ -106,17 +106,17 @@ function readRows(rows: readonly KeptRow[], range: KeyRange): Omit<KeptRows, 'no
           customerId,
           keys.map((one) => String(decodeKey(one).key)),
         );
-      for (const one of keys) byCustomer.add(placeOf(keeper, one, rest));
+      for (const one of keys) byCustomer.add(placeOf(checkpoint, one, rest));
     } else {
       const { length } = decodeKey(rest);
       const [posted, who] = [rest.subarray(0, length), rest.subarray(length)];
-      const ownKey = placeOf(keeper, posted, NOBODY);
+      const ownKey = placeOf(checkpoint, posted, NOBODY);
       if (who.length > 0) {
-        byKey.add(placeOf(keeper, posted, who));
+        byKey.add(placeOf(checkpoint, posted, who));
         others.set(ownKey, (others.get(ownKey) ?? 0) - 1);
       } else {
         const { customerId, more } = decodePosting(value);
-        if (customerId !== '') byKey.add(placeOf(keeper, posted, customerPart(customerId)));
+        if (customerId !== '') byKey.add(placeOf(checkpoint, posted, customerPart(customerId)));
         others.set(ownKey, (others.get(ownKey) ?? 0) + more);
       }
     }
@@ -132,8 +132,8 @@ function readRows(rows: readonly KeptRow[], range: KeyRange): Omit<KeptRows, 'no
 const HASH_BYTES = 4;
 const NOBODY = new Uint8Array(0);
 
-function placeOf(keeper: number, key: Uint8Array, who: Uint8Array): string {
-  return `${keeper} ${String(decodeKey(key).key)} ${asBuffer(who).toString('latin1', HASH_BYTES)}`;
+function placeOf(checkpoint: number, key: Uint8Array, who: Uint8Array): string {
+  return `${checkpoint} ${String(decodeKey(key).key)} ${asBuffer(who).toString('latin1', HASH_BYTES)}`;
 }
 
 function textOf(rows: readonly KeptRow[]): string {

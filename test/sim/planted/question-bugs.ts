@@ -1,7 +1,7 @@
 import type { Cursor } from '../../../src/core/stream/cursor.js';
 import type { LogEntry } from '../../../src/core/stream/log-entry.js';
 import { SNAPSHOT_KINDS } from '../../../src/engines/raft/replica/snapshot-rows.js';
-import { KeeperRows } from '../../../src/partition/rows/keeper-rows.js';
+import { CheckpointRows } from '../../../src/partition/rows/checkpoint-rows.js';
 import { Deriver } from '../../../src/partition/views/deriver.js';
 import {
   PartitionStateMachine,
@@ -76,7 +76,7 @@ export const QUESTION_BUGS: readonly PlantedBug[] = [
   {
     name: 'postings are changed as they are on disk, whatever was decided since',
     plant: () =>
-      patchMethod(KeeperRows.prototype, 'latestRow', () => {
+      patchMethod(CheckpointRows.prototype, 'latestRow', () => {
         return function (key) {
           return this.storage.getSync(key);
         };
@@ -118,7 +118,7 @@ function countersAreIgnored(): () => void {
     return function (this: { options: StateMachineOptions }, entry: LogEntry, ...given) {
       if (entry.kind !== 'set') return apply.call(this, entry, ...given);
       const known = this.options.keepers.latest().keepers;
-      const counterOf = (id: string) => known.find((keeper) => keeper.id === id)?.counter ?? 0;
+      const counterOf = (id: string) => known.find((checkpoint) => checkpoint.id === id)?.counter ?? 0;
       const keepers = entry.keepers.map((change) => ({ ...change, counter: counterOf(change.id) }));
       return apply.call(this, { ...entry, keepers }, ...given);
     };

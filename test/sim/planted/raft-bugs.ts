@@ -196,7 +196,7 @@ function lateAppendsTruncate(): () => void {
 interface LeadershipInternals {
   state: ReplicaState<unknown>;
   progresses: readonly { readonly matchIndex: number }[];
-  hasNews: boolean;
+  hasUpdates: boolean;
 }
 
 function heartbeatsCommitAll(): () => void {

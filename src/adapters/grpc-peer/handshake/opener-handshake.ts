@@ -51,7 +51,7 @@ export class OpenerHandshake {
   /** @throws HandshakeRefusal, NotALinkMessage */
   receive(bytes: Uint8Array): OpenerStep {
     const message = decodeLinkMessage(bytes);
-    if (message.kind === 'refusal') throw toldRefusal(message.refusal);
+    if (message.kind === 'refusal') throw receivedRefusal(message.refusal);
     if (this.welcome === undefined) return this.receiveWelcome(message, bytes);
     return this.receiveProof(message, this.welcome);
   }
@@ -108,7 +108,12 @@ export class OpenerHandshake {
 }
 
 /** What the other side said when it refused; not to be trusted, but to be shown. */
-export function toldRefusal({ reason, message, protocolMin, protocolMax }: LinkRefusal): HandshakeRefusal {
+export function receivedRefusal({
+  reason,
+  message,
+  protocolMin,
+  protocolMax,
+}: LinkRefusal): HandshakeRefusal {
   const text = shorten(message, REFUSAL_MESSAGE_LENGTH_MAX);
   return new HandshakeRefusal(refusalReasonOf(reason), text, { min: protocolMin, max: protocolMax });
 }

@@ -16,23 +16,23 @@ import { maskedCrc } from '../verify/masked-crc.js';
  */
 export function rescueLog(log: Buffer): Buffer {
   const records: Buffer[] = [];
-  let pieces: Buffer[] = [];
+  let chunks: Buffer[] = [];
   let position = 0;
   while (position < log.length) {
     if (!isIntactFragment(log, position)) {
       // The next one may be at any byte, since lengths cannot be relied upon any more. What was damaged may have been a
       // part of the record that had begun, or the end of it.
       position++;
-      pieces = [];
+      chunks = [];
       continue;
     }
     const type = log[position + 6]!;
     const begins = type === FRAGMENT.full || type === FRAGMENT.first;
-    if (begins) pieces = [];
-    if (begins || pieces.length > 0) pieces.push(payloadAt(log, position));
-    if ((type === FRAGMENT.full || type === FRAGMENT.last) && pieces.length > 0) {
-      records.push(Buffer.concat(pieces));
-      pieces = [];
+    if (begins) chunks = [];
+    if (begins || chunks.length > 0) chunks.push(payloadAt(log, position));
+    if ((type === FRAGMENT.full || type === FRAGMENT.last) && chunks.length > 0) {
+      records.push(Buffer.concat(chunks));
+      chunks = [];
     }
     position += LOG_HEADER_SIZE_BYTES + payloadSizeBytesAt(log, position);
     const blockEnd = blockEndAt(log, position);

@@ -21,7 +21,7 @@ export type LogEnd =
   | { kind: 'damaged'; problem: LogProblem };
 
 /** Gets each whole record: where it begins, and its payload in pieces, in the memory of the log. */
-export type RecordVisitor = (offset: number, pieces: readonly Buffer[]) => void;
+export type RecordVisitor = (offset: number, chunks: readonly Buffer[]) => void;
 
 /**
  * Reads a log up to its end or the first thing that is wrong with it.
@@ -31,7 +31,7 @@ export type RecordVisitor = (offset: number, pieces: readonly Buffer[]) => void;
 export function readLog(log: Buffer, visit: RecordVisitor, from = 0): LogEnd {
   let position = from;
   let recordOffset = 0;
-  let pieces: Buffer[] = [];
+  let chunks: Buffer[] = [];
   while (position < log.length) {
     const blockEnd = blockEndAt(log, position);
     if (isPadding(position, blockEnd)) {
@@ -40,23 +40,23 @@ export function readLog(log: Buffer, visit: RecordVisitor, from = 0): LogEnd {
     }
     if (!isIntactFragment(log, position)) {
       return looksTorn(log, position)
-        ? { kind: 'torn', offset: pieces.length > 0 ? recordOffset : position }
+        ? { kind: 'torn', offset: chunks.length > 0 ? recordOffset : position }
         : { kind: 'damaged', problem: { offset: position, what: 'a record is damaged' } };
     }
     const type = log[position + 6]!;
     const begins = type === FRAGMENT.full || type === FRAGMENT.first;
-    if (begins !== (pieces.length === 0)) {
+    if (begins !== (chunks.length === 0)) {
       return { kind: 'damaged', problem: { offset: position, what: 'a part of a record is missing' } };
     }
     if (begins) recordOffset = position;
-    pieces.push(payloadAt(log, position));
+    chunks.push(payloadAt(log, position));
     position += LOG_HEADER_SIZE_BYTES + payloadSizeBytesAt(log, position);
     if (type === FRAGMENT.full || type === FRAGMENT.last) {
-      visit(recordOffset, pieces);
-      pieces = [];
+      visit(recordOffset, chunks);
+      chunks = [];
     }
   }
-  return pieces.length > 0 ? { kind: 'torn', offset: recordOffset } : { kind: 'clean' };
+  return chunks.length > 0 ? { kind: 'torn', offset: recordOffset } : { kind: 'clean' };
 }
 
 function isPadding(position: number, blockEnd: number): boolean {

@@ -47,8 +47,8 @@ export interface Edit {
 export function readManifest(manifest: Buffer): { live: LiveFiles; end: LogEnd; editCount: number } {
   const live: LiveFiles = { logNumber: 0, previousLogNumber: 0, lastSequence: 0, tables: new Map() };
   let editCount = 0;
-  const end = readLog(manifest, (_offset, pieces) => {
-    const { numbers, deletedTables, addedTables } = readEdit(Buffer.concat(pieces));
+  const end = readLog(manifest, (_offset, chunks) => {
+    const { numbers, deletedTables, addedTables } = readEdit(Buffer.concat(chunks));
     Object.assign(live, numbers);
     // LevelDB applies the deletions of an edit before its additions: a table may move to another level.
     for (const number of deletedTables) live.tables.delete(number);

@@ -99,8 +99,8 @@ interface WriteAheadLog {
 export function readWriteAheadLog(log: Buffer): WriteAheadLog {
   const found: WriteAheadLog = { end: { kind: 'clean' }, firstSequence: undefined, nextSequence: undefined };
   let gapOffset: number | undefined;
-  const end = readLog(log, (offset, pieces) => {
-    const batch = readBatchHeader(pieces);
+  const end = readLog(log, (offset, chunks) => {
+    const batch = readBatchHeader(chunks);
     found.firstSequence ??= batch?.sequence;
     if (batch === undefined || batch.sequence !== (found.nextSequence ?? batch.sequence))
       gapOffset ??= offset;
@@ -113,11 +113,11 @@ export function readWriteAheadLog(log: Buffer): WriteAheadLog {
   };
 }
 
-function readBatchHeader(pieces: readonly Buffer[]): { sequence: number; rowCount: number } | undefined {
+function readBatchHeader(chunks: readonly Buffer[]): { sequence: number; rowCount: number } | undefined {
   // The first piece may be as short as nothing, at the end of a block.
-  const [first] = pieces;
+  const [first] = chunks;
   const header =
-    first !== undefined && first.length >= BATCH_HEADER_SIZE_BYTES ? first : Buffer.concat(pieces);
+    first !== undefined && first.length >= BATCH_HEADER_SIZE_BYTES ? first : Buffer.concat(chunks);
   if (header.length < BATCH_HEADER_SIZE_BYTES) return undefined;
   return { sequence: Number(header.readBigUInt64LE(0)), rowCount: header.readUInt32LE(8) };
 }

@@ -12,7 +12,7 @@ import type { SlotKeys } from '../../../partition/rows/keys.js';
 import type { PartitionLog, StateMachine } from '../../../ports/partition-log.js';
 import type { RowBatch, Storage } from '../../../ports/storage.js';
 import type { CommandCodec } from '../replica/command.js';
-import type { ReplicaSubject } from '../replica/replica.js';
+import type { ReplicatedMachine } from '../replica/replica.js';
 
 /** Commands that may wait in the cluster group: people and failure detectors are slow. */
 const WAITING_MAX = 1000;
@@ -24,7 +24,7 @@ const CODEC: CommandCodec<ClusterCommand> = {
 };
 
 /** The cluster record as this node has applied it: one row. */
-export class ClusterState implements ReplicaSubject<ClusterCommand, ClusterCommandOutcome> {
+export class ClusterState implements ReplicatedMachine<ClusterCommand, ClusterCommandOutcome> {
   readonly codec = CODEC;
   readonly waitingMax = WAITING_MAX;
   readonly machine: StateMachine<ClusterCommand, ClusterCommandOutcome>;
@@ -78,7 +78,7 @@ export class ClusterState implements ReplicaSubject<ClusterCommand, ClusterComma
     this.attachedLog = log;
   }
 
-  noteDamage(error: RingfoldError): RingfoldError {
+  reportDamage(error: RingfoldError): RingfoldError {
     this.quarantine ??= error;
     return this.quarantine;
   }

@@ -1,7 +1,7 @@
 import type { ClusterCommand } from '../../../core/cluster/commands.js';
 import type { ClusterRecord, Member } from '../../../core/cluster/record.js';
 import { RingfoldError } from '../../../core/errors.js';
-import type { LeaderNews } from '../../../core/raft/frame.js';
+import type { LeaderUpdate } from '../../../core/raft/frame.js';
 import type { Clock } from '../../../ports/clock.js';
 import type { Logger } from '../../../ports/logger.js';
 
@@ -15,7 +15,7 @@ export interface ClusterWatchOptions {
   /** When a node was last heard, by gossip or from its port; on the monotonic clock. */
   lastHeardMs: (nodeId: string) => number | undefined;
   /** What is known of every group, the cluster group included. Undefined for those nothing is known of. */
-  groups: () => Iterable<LeaderNews | undefined>;
+  groups: () => Iterable<LeaderUpdate | undefined>;
   propose: (command: ClusterCommand) => Promise<void>;
 }
 
@@ -34,7 +34,7 @@ export class ClusterWatch {
   }
 
   /** Looks around. Called now and then. */
-  look(): void {
+  poll(): void {
     const { isLeading, clock, record } = this.options;
     if (!isLeading()) {
       this.leadingSinceMs = undefined;

@@ -39,7 +39,7 @@ export class MemberSearch {
   }
 
   /** Called now and then. */
-  look(): void {
+  poll(): void {
     const { membership, members } = this.options;
     const heard = new Set(
       membership.members().flatMap(({ nodeId, health }) => (health === 'alive' ? nodeId : [])),

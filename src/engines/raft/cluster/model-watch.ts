@@ -2,7 +2,7 @@ import { gapsText, type ModelSummary, modelGaps } from '../../../core/model/mode
 import type { Logger } from '../../../ports/logger.js';
 
 /** Differences that are remembered as told. */
-const TOLD_MAX = 100;
+const WARNINGS_MAX = 100;
 
 /** Tells the operator when other nodes have something in their models that this one lacks. */
 export class ModelWatch {
@@ -19,7 +19,7 @@ export class ModelWatch {
   note(nodeId: string, model: ModelSummary): void {
     const gaps = modelGaps(this.own, model);
     const lacking = gapsText(gaps);
-    if (lacking === '' || this.told.has(lacking) || this.told.size >= TOLD_MAX) return;
+    if (lacking === '' || this.told.has(lacking) || this.told.size >= WARNINGS_MAX) return;
     this.told.add(lacking);
     const effect = gaps.some(({ stage }) => stage !== undefined)
       ? 'Events are stored here without passing that stage'

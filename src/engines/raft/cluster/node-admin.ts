@@ -33,7 +33,7 @@ import type { Membership } from '../../../ports/membership.js';
 import type { PeerTransport } from '../../../ports/peer-transport.js';
 import { CLUSTER_GROUP, groupOf, partitionOf } from '../../../service/partition-directory.js';
 import type { GroupRuntime } from '../replica/group-runtime.js';
-import { PartitionSubject } from '../replica/partition-subject.js';
+import { PartitionMachine } from '../replica/partition-machine.js';
 import type { Replica } from '../replica/replica.js';
 import { softwareLevels } from './software-levels.js';
 
@@ -291,9 +291,9 @@ export class NodeAdmin implements ClusterAdmin {
     const { groups, nodeId, peers } = this.options;
     let hasBegun = false;
     try {
-      for await (const piece of this.snapshotHere(request, context)) {
+      for await (const chunk of this.snapshotHere(request, context)) {
         hasBegun = true;
-        yield piece;
+        yield chunk;
       }
       return;
     } catch (thrown) {
@@ -307,8 +307,8 @@ export class NodeAdmin implements ClusterAdmin {
         ...{ request: snapshot.requestSerialize(request), principal: context.principal },
       });
       const { deadlineMs, signal } = context;
-      for await (const piece of peers.stream({ nodeId: leader }, asked, { deadlineMs, signal, isBulk: true }))
-        yield snapshot.responseDeserialize(piece);
+      for await (const chunk of peers.stream({ nodeId: leader }, asked, { deadlineMs, signal, isBulk: true }))
+        yield snapshot.responseDeserialize(chunk);
     }
   }
 
@@ -317,7 +317,7 @@ export class NodeAdmin implements ClusterAdmin {
     const { snapshot } = CLUSTER_ADMIN_SERVICE;
     const request = snapshot.requestDeserialize(Buffer.from(bytes));
     if (request instanceof RingfoldError) throw request;
-    for await (const piece of this.snapshotHere(request, context)) yield snapshot.responseSerialize(piece);
+    for await (const chunk of this.snapshotHere(request, context)) yield snapshot.responseSerialize(chunk);
   }
 
   private async *snapshotHere(
@@ -330,9 +330,9 @@ export class NodeAdmin implements ClusterAdmin {
     }
     this.openSnapshots++;
     try {
-      for await (const piece of this.options.snapshotHere(request)) {
+      for await (const chunk of this.options.snapshotHere(request)) {
         this.checkGoingOn(context);
-        yield piece;
+        yield chunk;
       }
     } finally {
       this.openSnapshots--;
@@ -471,7 +471,7 @@ export function statusOf({ group, replicaId, log, subject }: Replica): ReplicaSt
   const partition = partitionOf(group);
   const stopped = subject.quarantine ?? log?.stopped;
   const { sizeBytes, operations } =
-    subject instanceof PartitionSubject ? subject.partition : { sizeBytes: 0, operations: 0 };
+    subject instanceof PartitionMachine ? subject.partition : { sizeBytes: 0, operations: 0 };
   if (log === undefined || stopped !== undefined) {
     const problem = stopped?.message ?? 'it could not be opened';
     const indexes = { term: 0, commitIndex: 0, appliedIndex: 0, lagEntries: 0 };
@@ -490,7 +490,7 @@ export function statusOf({ group, replicaId, log, subject }: Replica): ReplicaSt
     problem: '',
     sizeBytes,
     operations,
-    ...(subject instanceof PartitionSubject &&
+    ...(subject instanceof PartitionMachine &&
       subject.partition.restoration.isClosed && { isBeingRestored: true }),
   };
 }

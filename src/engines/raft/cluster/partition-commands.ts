@@ -17,8 +17,8 @@ export interface PartitionCommandsOptions {
 }
 
 /** How long whoever asks for a split waits for its number. */
-const SPLIT_LOOK_MS = 20;
-const SPLIT_LOOKS_MAX = 250;
+const SPLIT_POLL_MS = 20;
+const SPLIT_POLLS_MAX = 250;
 
 /** What an operator can do to a partition: split it, move a replica, choose its leader. */
 export class PartitionCommands {
@@ -36,10 +36,10 @@ export class PartitionCommands {
     await this.options.proposals.propose({ kind: 'begin_split', partition, atHash });
     const isChild = ({ start }: KeyRange, number: number) => number !== partition && start === atHash;
     // It is agreed on; this node may hear of it a moment later.
-    for (let looks = 0; looks < SPLIT_LOOKS_MAX; looks++) {
+    for (let polls = 0; polls < SPLIT_POLLS_MAX; polls++) {
       const child = this.options.map().ranges.findIndex(isChild);
       if (child !== -1) return { child, atHash };
-      await new Promise<void>((resolve) => void this.options.clock.schedule(SPLIT_LOOK_MS, resolve));
+      await new Promise<void>((resolve) => void this.options.clock.schedule(SPLIT_POLL_MS, resolve));
     }
     throw new RingfoldError(
       'UNAVAILABLE',

@@ -22,7 +22,7 @@ export interface ReconcilerOptions {
 }
 
 /** Time itself is a reason for a step: a leadership has settled, a quarantine was long ago. */
-const LOOK_INTERVAL_MS = 1000;
+const POLL_INTERVAL_MS = 1000;
 
 /**
  * Each leader takes its group one safe step at a time toward the placement. Looks at all groups that are
@@ -36,26 +36,26 @@ export class Reconciler {
   /** Groups led here with a replica that is catching up. */
   movesInProgress = 0;
   private isDue = true;
-  private lookedAtMs = Number.NEGATIVE_INFINITY;
+  private polledAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: ReconcilerOptions) {
     this.options = options;
   }
 
   /** Of a group, of the placement, or of who is well. */
-  noteChange(): void {
+  markChanged(): void {
     this.isDue = true;
   }
 
   tick(): void {
-    const sinceLookMs = this.options.clock.monotonicMs() - this.lookedAtMs;
-    if (this.isDue || this.movesInProgress > 0 || sinceLookMs >= LOOK_INTERVAL_MS) this.look();
+    const sincePollMs = this.options.clock.monotonicMs() - this.polledAtMs;
+    if (this.isDue || this.movesInProgress > 0 || sincePollMs >= POLL_INTERVAL_MS) this.poll();
   }
 
-  private look(): void {
+  private poll(): void {
     const { replicas, concurrentMovesMax, clock } = this.options;
     this.isDue = false;
-    this.lookedAtMs = clock.monotonicMs();
+    this.polledAtMs = clock.monotonicMs();
     const health = this.options.health();
     const led = [...replicas.all()].filter(isLed);
     let moves = led.filter((replica) => isMoving(replica, health)).length;

@@ -24,7 +24,7 @@ export class RemovalCheck {
   }
 
   /** Asks the next one. Called now and then. */
-  look(): void {
+  poll(): void {
     const { clusterId, others } = this.options;
     const nodeIds = others();
     if (this.isAsking || clusterId() === '' || nodeIds.length === 0) return;

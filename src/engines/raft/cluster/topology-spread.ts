@@ -1,14 +1,14 @@
-import type { LeaderNews } from '../../../core/raft/frame.js';
+import type { LeaderUpdate } from '../../../core/raft/frame.js';
 import type { Clock } from '../../../ports/clock.js';
 
 export interface TopologySpreadOptions {
   clock: Clock;
   intervalMs: number;
   /** What this node's leaders have to tell. */
-  ownNews: () => readonly LeaderNews[];
+  ownUpdates: () => readonly LeaderUpdate[];
   /** Members that may listen, this node not included. */
   peers: () => readonly string[];
-  send: (nodeId: string, news: readonly LeaderNews[]) => void;
+  send: (nodeId: string, news: readonly LeaderUpdate[]) => void;
 }
 
 /**
@@ -18,7 +18,7 @@ export interface TopologySpreadOptions {
  */
 export class TopologySpread {
   private readonly options: TopologySpreadOptions;
-  private readonly changed = new Map<number, LeaderNews>();
+  private readonly changed = new Map<number, LeaderUpdate>();
   private cancel: (() => void) | undefined;
   private isScheduled = false;
   private turn = 0;
@@ -30,7 +30,7 @@ export class TopologySpread {
   start(): void {
     const { clock, intervalMs } = this.options;
     this.cancel = clock.schedule(intervalMs, () => {
-      this.tellHalf();
+      this.sendHalf();
       this.start();
     });
   }
@@ -40,7 +40,7 @@ export class TopologySpread {
   }
 
   /** Something about a group that this node leads is new. */
-  tell(news: LeaderNews): void {
+  send(news: LeaderUpdate): void {
     this.changed.set(news.group, news);
     if (this.isScheduled) return;
     this.isScheduled = true;
@@ -53,13 +53,13 @@ export class TopologySpread {
   }
 
   /** Everything, to one that may know nothing yet. */
-  tellAllTo(nodeId: string): void {
-    const news = this.options.ownNews();
+  sendAllTo(nodeId: string): void {
+    const news = this.options.ownUpdates();
     if (news.length > 0) this.options.send(nodeId, news);
   }
 
-  private tellHalf(): void {
+  private sendHalf(): void {
     const half = this.turn++ % 2;
-    for (const [at, nodeId] of this.options.peers().entries()) if (at % 2 === half) this.tellAllTo(nodeId);
+    for (const [at, nodeId] of this.options.peers().entries()) if (at % 2 === half) this.sendAllTo(nodeId);
   }
 }

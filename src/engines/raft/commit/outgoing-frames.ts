@@ -1,11 +1,11 @@
 import { type EncodedPayload, encodePeerFrame } from '../../../codec/peer-frame.js';
 import type {
   GroupMessage,
-  LeaderNews,
+  LeaderUpdate,
   PeerFrame,
   ReadConfirmation,
   ReadProbe,
-  ReplicaTrouble,
+  ReplicaFailure,
 } from '../../../core/raft/frame.js';
 import type { Clock } from '../../../ports/clock.js';
 import type { PeerTransport } from '../../../ports/peer-transport.js';
@@ -26,8 +26,8 @@ interface Draft {
   entriesSizeBytes: number;
   readProbe?: ReadProbe;
   readConfirmation?: ReadConfirmation;
-  troubles: ReplicaTrouble[];
-  leaders: LeaderNews[];
+  troubles: ReplicaFailure[];
+  leaders: LeaderUpdate[];
 }
 
 /** What goes to other nodes, gathered in a turn of the event loop: one frame a node, whatever groups it is of. */
@@ -65,11 +65,11 @@ export class OutgoingFrames {
     this.draft(nodeId).readConfirmation = confirmation;
   }
 
-  trouble(nodeId: string, trouble: ReplicaTrouble): void {
+  trouble(nodeId: string, trouble: ReplicaFailure): void {
     this.draft(nodeId).troubles.push(trouble);
   }
 
-  leaders(nodeId: string, news: readonly LeaderNews[]): void {
+  leaders(nodeId: string, news: readonly LeaderUpdate[]): void {
     this.draft(nodeId).leaders.push(...news);
   }
 

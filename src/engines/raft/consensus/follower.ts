@@ -4,12 +4,12 @@ import type { Entry, Message, Position, ReplicaId } from '../../../core/raft/typ
 import { assert } from '../../../lib/assert.js';
 import type { ReplicaState } from './replica-state.js';
 
-type Told<Payload, Kind> = Extract<Message<Payload>, { kind: Kind }>;
+type MessageOf<Payload, Kind> = Extract<Message<Payload>, { kind: Kind }>;
 
 /** §3.5, figure 2: AppendEntries, receiver. */
 export function takeAppend<Payload>(
   state: ReplicaState<Payload>,
-  { from, previous, entries, commit }: Told<Payload, 'append_request'>,
+  { from, previous, entries, commit }: MessageOf<Payload, 'append_request'>,
 ): void {
   // What is committed is the same in both logs, whether it is still in this one or not.
   const isCommitted = previous.index < state.commit;
@@ -49,7 +49,7 @@ function agreementHint<Payload>({ log, commit }: ReplicaState<Payload>, previous
 
 export function takeHeartbeat<Payload>(
   state: ReplicaState<Payload>,
-  { from, commit }: Told<Payload, 'heartbeat'>,
+  { from, commit }: MessageOf<Payload, 'heartbeat'>,
 ): void {
   state.commitTo(commit);
   const { id, term, outbox } = state;
@@ -59,7 +59,7 @@ export function takeHeartbeat<Payload>(
 /** True when there is no other way. Else what was offered is here already, and the leader is told so. */
 export function takeOffer<Payload>(
   state: ReplicaState<Payload>,
-  { from, position }: Told<Payload, 'snapshot_offer'>,
+  { from, position }: MessageOf<Payload, 'snapshot_offer'>,
 ): boolean {
   if (wantsSnapshot(state, position)) return true;
   if (state.log.has(position)) state.commitTo(position.index);

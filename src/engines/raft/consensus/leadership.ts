@@ -26,7 +26,7 @@ export class Leadership<Payload> {
   private tickNumber = 0;
   private transfer: Transfer | undefined;
   /** Something may be there for others: entries, room in a window, a later commit. */
-  private hasNews = true;
+  private hasUpdates = true;
   private readonly matchIndexes: number[] = [];
 
   constructor(state: ReplicaState<Payload>) {
@@ -53,7 +53,7 @@ export class Leadership<Payload> {
     for (let at = 0; at < payloads.length; at++) {
       log.append({ kind: 'command', payload: payloads[at]!, index: firstIndex + at, term });
     }
-    this.hasNews = true;
+    this.hasUpdates = true;
     return firstIndex;
   }
 
@@ -62,7 +62,7 @@ export class Leadership<Payload> {
     const index = log.lastIndex + 1;
     this.state.append({ kind: 'configuration', configuration, index, term });
     this.followConfiguration();
-    this.hasNews = true;
+    this.hasUpdates = true;
     return index;
   }
 
@@ -107,12 +107,12 @@ export class Leadership<Payload> {
     const { log } = this.state;
     if (message.isRejected) {
       const agreementIndex = log.lastIndexUpTo(message.hint.index, message.hint.term);
-      if (progress.reject(message.rejectedIndex, agreementIndex)) this.hasNews = true;
+      if (progress.reject(message.rejectedIndex, agreementIndex)) this.hasUpdates = true;
       return;
     }
     assert(message.matchIndex <= log.lastIndex, 'a replica acknowledges what its leader has');
     if (!progress.acknowledge(message.matchIndex, log.start.index)) return;
-    this.hasNews = true;
+    this.hasUpdates = true;
     if (progress.state === 'snapshot') this.offerSnapshot(progress);
     this.advanceCommit();
     this.askTransferee();
@@ -123,7 +123,7 @@ export class Leadership<Payload> {
     if (progress === undefined) return;
     progress.heardAtTick = this.tickNumber;
     const isStalled = progress.isStalledAtHeartbeat();
-    this.hasNews = true;
+    this.hasUpdates = true;
     const { state, matchIndex, nextIndex } = progress;
     const { lastIndex } = this.state.log;
     if (state === 'replicating' && isStalled && matchIndex < lastIndex && matchIndex < nextIndex - 1) {
@@ -142,7 +142,7 @@ export class Leadership<Payload> {
     const index = indexOnQuorum(matchIndexes);
     if (index <= state.commit || state.log.termAt(index) !== state.term) return;
     state.commitTo(index);
-    this.hasNews = true;
+    this.hasUpdates = true;
   }
 
   beginTransfer(to: ReplicaId): void {
@@ -172,26 +172,26 @@ export class Leadership<Payload> {
     const progress = this.find(replica);
     if (progress?.state !== 'replicating') return;
     progress.probe();
-    this.hasNews = true;
+    this.hasUpdates = true;
   }
 
   /** Some know less than could be told them. */
-  get hasCommitToTell(): boolean {
+  get hasCommitToSend(): boolean {
     for (const progress of this.progresses) if (this.commitFor(progress) > progress.sentCommit) return true;
     return false;
   }
 
-  /** Sends everybody what there is and what fits. @param tellsCommit also when there are no entries to go with it */
-  replicate(tellsCommit: boolean): void {
-    if (!this.hasNews && !(tellsCommit && this.hasCommitToTell)) return;
-    this.hasNews = false;
+  /** Sends everybody what there is and what fits. @param sendsCommit also when there are no entries to go with it */
+  replicate(sendsCommit: boolean): void {
+    if (!this.hasUpdates && !(sendsCommit && this.hasCommitToSend)) return;
+    this.hasUpdates = false;
     const { lastIndex } = this.state.log;
     for (const progress of this.progresses) {
       if (progress.state === 'probing' && !progress.isProbeSent) this.sendAppend(progress, lastIndex);
       while (progress.state === 'replicating' && progress.nextIndex <= lastIndex && !progress.window.isFull) {
         this.sendAppend(progress, lastIndex);
       }
-      if (tellsCommit && this.commitFor(progress) > progress.sentCommit) this.sendHeartbeat(progress);
+      if (sendsCommit && this.commitFor(progress) > progress.sentCommit) this.sendHeartbeat(progress);
     }
   }
 

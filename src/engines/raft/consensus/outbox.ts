@@ -1,5 +1,5 @@
 import type { Message, ReplicaId } from '../../../core/raft/types.js';
-import type { HardStateKeeper } from './hard-state-keeper.js';
+import type { HardStateTracker } from './hard-state-tracker.js';
 
 /** Further ones are lost, as any message may be. Only a disk that does not answer lets so many gather. */
 export const OUTBOX_MESSAGES_MAX = 4096;
@@ -11,12 +11,12 @@ export const OUTBOX_MESSAGES_MAX = 4096;
  */
 export class Outbox<Payload> {
   private readonly from: ReplicaId;
-  private readonly hardState: HardStateKeeper;
+  private readonly hardState: HardStateTracker;
   private messages: Message<Payload>[] = [];
   private acknowledgedTo: ReplicaId = 0;
   private acknowledgedIndex = 0;
 
-  constructor(from: ReplicaId, hardState: HardStateKeeper) {
+  constructor(from: ReplicaId, hardState: HardStateTracker) {
     this.from = from;
     this.hardState = hardState;
   }

@@ -288,7 +288,7 @@ export class Raft<Payload> {
   /** Others wait for what the batch would have: entries, term or vote. */
   get isReadyDue(): boolean {
     const { state } = this;
-    return !this.isBatchInFlight && (state.log.hasUnwritten || state.hardState.hasNews);
+    return !this.isBatchInFlight && (state.log.hasUnwritten || state.hardState.hasUpdates);
   }
 
   /**
@@ -327,17 +327,17 @@ export class Raft<Payload> {
 
   /**
    * Messages that depend on nothing that is not on disk: they may leave at once.
-   * @param tellsCommit false: followers hear what is committed with the next entries, or when this is called again
+   * @param sendsCommit false: followers hear what is committed with the next entries, or when this is called again
    */
-  takeMessages(tellsCommit = true): readonly Message<Payload>[] {
+  takeMessages(sendsCommit = true): readonly Message<Payload>[] {
     if (!this.state.hardState.isOnDisk) return [];
-    this.leadership?.replicate(tellsCommit);
+    this.leadership?.replicate(sendsCommit);
     return this.state.outbox.take();
   }
 
   /** Followers that have committed entries do not know yet that they are. */
-  get hasCommitToTell(): boolean {
-    return this.leadership?.hasCommitToTell ?? false;
+  get hasCommitToSend(): boolean {
+    return this.leadership?.hasCommitToSend ?? false;
   }
 
   /**

@@ -7,7 +7,7 @@ import type {
 } from '../../../core/raft/types.js';
 import { assert } from '../../../lib/assert.js';
 import { ConfigurationHistory } from './configuration-history.js';
-import { HardStateKeeper } from './hard-state-keeper.js';
+import { HardStateTracker } from './hard-state-tracker.js';
 import { RaftLog } from './log.js';
 import type { RaftOptions } from './options.js';
 import { Outbox } from './outbox.js';
@@ -16,7 +16,7 @@ import { Outbox } from './outbox.js';
 export class ReplicaState<Payload> {
   readonly options: RaftOptions<Payload>;
   readonly id: ReplicaId;
-  readonly hardState: HardStateKeeper;
+  readonly hardState: HardStateTracker;
   readonly log: RaftLog<Payload>;
   readonly configurations: ConfigurationHistory;
   readonly outbox: Outbox<Payload>;
@@ -35,7 +35,7 @@ export class ReplicaState<Payload> {
     const { applied, entries, hardState, logStart, beginIndex = 0 } = persisted;
     this.options = options;
     this.id = replicaId;
-    this.hardState = new HardStateKeeper(hardState);
+    this.hardState = new HardStateTracker(hardState);
     this.outbox = new Outbox(replicaId, this.hardState);
     this.log = new RaftLog(logStart, payloadSizeBytes);
     this.configurations = new ConfigurationHistory(applied.index, applied.configuration);

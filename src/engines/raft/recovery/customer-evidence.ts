@@ -165,7 +165,7 @@ class CustomersOfHash {
   }
 
   private note(kind: RowKind, key: Uint8Array, value: Uint8Array): boolean {
-    if (kind === 'commit') return this.noteCommit(key, value);
+    if (kind === 'commit') return this.recordCommit(key, value);
     if (kind === 'customer') {
       const customer = parseCustomerKey(key);
       const record = decodeCustomerRecord(value);
@@ -207,7 +207,7 @@ class CustomersOfHash {
     return true;
   }
 
-  private noteCommit(key: Uint8Array, value: Uint8Array): boolean {
+  private recordCommit(key: Uint8Array, value: Uint8Array): boolean {
     const stream = parseStreamKey(key);
     const { index, recordedAtMs, appendId, events } = decodeCommit(value);
     if (stream === undefined || events.length === 0) return false;

@@ -2,7 +2,7 @@ import { HASH_SPACE_SIZE } from '../../../core/hash.js';
 import type { KeyRange } from '../../../core/key-range.js';
 
 /** A partition, and which hashes it has as far as something tells. */
-export interface ToldRange {
+export interface KnownRange {
   readonly number: number;
   readonly range: KeyRange | undefined;
 }
@@ -15,7 +15,7 @@ export interface ToldRange {
  * @param here partitions whose rows are in the store
  * @param elsewhere further ones that there were
  */
-export function dividedHashes(here: readonly ToldRange[], elsewhere: readonly ToldRange[]): KeyRange[] {
+export function dividedHashes(here: readonly KnownRange[], elsewhere: readonly KnownRange[]): KeyRange[] {
   const numbers = [...here, ...elsewhere].map(({ number }) => number);
   const ranges: KeyRange[] = Array.from({ length: Math.max(...numbers) + 1 }, () => ({ start: 0, end: 0 }));
   const homeless = here.filter(({ range }) => range === undefined).map(({ number }) => number);
@@ -39,7 +39,7 @@ export function dividedHashes(here: readonly ToldRange[], elsewhere: readonly To
   return ranges;
 }
 
-function byStart(told: readonly ToldRange[]): { number: number; range: KeyRange }[] {
+function byStart(told: readonly KnownRange[]): { number: number; range: KeyRange }[] {
   return told
     .flatMap(({ number, range }) => (range === undefined ? [] : [{ number, range }]))
     .sort((one, other) => one.range.start - other.range.start);

@@ -16,10 +16,10 @@ import { NO_BYTES } from '../../../lib/bytes.js';
 import { customerAddress, parseStreamKey, SlotKeys } from '../../../partition/rows/keys.js';
 import { cellOf, HASHED_KINDS, kindsWhere, type RowKind } from '../../../partition/rows/row-kinds.js';
 import { partitionOf } from '../../../service/partition-directory.js';
+import { CheckpointRecovery } from './checkpoint-recovery.js';
 import { type CustomerEvidence, customersOf } from './customer-evidence.js';
 import { describeCustomer } from './describe-customer.js';
 import { countEvents, judgeCustomer } from './judge-customer.js';
-import { KeeperRecovery } from './keeper-recovery.js';
 import { mendCustomer } from './mend-customer.js';
 import { type Recovery, understood } from './recovery.js';
 import type { FoundReplica } from './store-layout.js';
@@ -80,19 +80,19 @@ export class PartitionRecovery {
         this.where,
         `it was taken out of service: ${quarantine.value?.reason ?? 'the reason cannot be read'}`,
       );
-    const noteUseless = (kind: RowKind, key: Uint8Array) => {
+    const recordUseless = (kind: RowKind, key: Uint8Array) => {
       this.useless.set(kind, (this.useless.get(kind) ?? 0) + 1);
       recovery.delete(key);
     };
-    if (this.restored === 'partly') await this.checkPartlyRestored(noteUseless);
+    if (this.restored === 'partly') await this.checkPartlyRestored(recordUseless);
     else
-      for await (const customer of customersOf(recovery, keys, noteUseless))
+      for await (const customer of customersOf(recovery, keys, recordUseless))
         await this.recoverCustomer(customer);
     // Whoever meets a damaged one fails all the same.
     for (const kind of kindsWhere('recover', 'kept', 'rebuilt'))
       for await (const page of recovery.pages(keys.all(kind)))
-        for (const { key, damaged } of page) if (damaged) noteUseless(kind, key);
-    const keepers = new KeeperRecovery(recovery, keys, this.where);
+        for (const { key, damaged } of page) if (damaged) recordUseless(kind, key);
+    const keepers = new CheckpointRecovery(recovery, keys, this.where);
     await keepers.check();
     await this.checkLeftovers();
     await this.checkApplied();
@@ -116,7 +116,7 @@ export class PartitionRecovery {
   }
 
   /** Missing rows are no loss here, and nothing needs mending: the restore writes all rows again when it continues. */
-  private async checkPartlyRestored(noteUseless: (kind: RowKind, key: Uint8Array) => void): Promise<void> {
+  private async checkPartlyRestored(recordUseless: (kind: RowKind, key: Uint8Array) => void): Promise<void> {
     const { recovery, keys } = this;
     recovery.log.note(
       this.where,
@@ -124,7 +124,7 @@ export class PartitionRecovery {
     );
     for (const kind of kindsWhere('recover', 'judged'))
       for await (const page of recovery.pages(keys.all(kind)))
-        for (const { key, damaged } of page) if (damaged) noteUseless(kind, key);
+        for (const { key, damaged } of page) if (damaged) recordUseless(kind, key);
   }
 
   /** The node deletes what customers left behind when they went to another partition, but stops at a damaged row. */
@@ -157,8 +157,8 @@ export class PartitionRecovery {
 
   private async recoverCustomer(evidence: CustomerEvidence): Promise<void> {
     const { recovery } = this;
-    this.noteIndexes(evidence);
-    this.noteVersions(evidence);
+    this.recordIndexes(evidence);
+    this.recordVersions(evidence);
     const verdict = judgeCustomer(evidence);
     describeCustomer(verdict, this.number, recovery.log);
     const events = verdict.streams.reduce((sum, { kept }) => sum + countEvents(kept), 0);
@@ -168,7 +168,7 @@ export class PartitionRecovery {
   }
 
   /** All rows of an entry are of one customer. */
-  private noteIndexes({ commits, appends, tombstone }: CustomerEvidence): void {
+  private recordIndexes({ commits, appends, tombstone }: CustomerEvidence): void {
     const indexes = new Set<number>();
     for (const ofStream of commits.values()) for (const { index } of ofStream) indexes.add(index);
     for (const { record } of appends) indexes.add(record.index);
@@ -180,7 +180,7 @@ export class PartitionRecovery {
     }
   }
 
-  private noteVersions({ values, appends, tombstone }: CustomerEvidence): void {
+  private recordVersions({ values, appends, tombstone }: CustomerEvidence): void {
     const note = (version: number, index: number) => {
       if (version > index) this.highestVersion = Math.max(this.highestVersion, version);
     };
@@ -233,7 +233,7 @@ export class PartitionRecovery {
     log.damage(this.where, `nothing but the place in the log is left of ${entries}`);
   }
 
-  private async mend(keepers: KeeperRecovery, mark: number | undefined): Promise<void> {
+  private async mend(keepers: CheckpointRecovery, mark: number | undefined): Promise<void> {
     const { recovery, keys } = this;
     await keepers.mend();
     // All of them: which ones were made from what is gone is not worth finding out.

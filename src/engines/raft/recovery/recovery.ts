@@ -8,7 +8,7 @@ import type { RecoveryLog } from './recovery-log.js';
 
 const ROWS_PER_PAGE = 512;
 const BATCH_SIZE_BYTES_MAX = 1024 * 1024;
-const TOLD_EVERY_MS = 1000;
+const REPORT_INTERVAL_MS = 1000;
 
 export const ALL_ROWS: ByteRange = { start: new Uint8Array(0), end: Buffer.alloc(64, 0xff) };
 
@@ -44,12 +44,12 @@ export class Recovery {
   customers = 0;
   events = 0;
   private batch: RowBatch | undefined;
-  private toldAtMs: number;
+  private reportedAtMs: number;
 
   constructor(parts: RecoveryParts) {
     this.parts = parts;
     this.log = parts.log;
-    this.toldAtMs = parts.clock.monotonicMs();
+    this.reportedAtMs = parts.clock.monotonicMs();
   }
 
   /** All rows of a range, damaged or not, some at a time. @throws CANCELLED */
@@ -61,7 +61,7 @@ export class Recovery {
     const scan = this.parts.storage.scanAll(range, options);
     try {
       for (;;) {
-        this.tellPace();
+        this.reportProgress();
         const page = await scan.next(rowsPerPage);
         if (page.length === 0) return;
         yield page;
@@ -102,13 +102,13 @@ export class Recovery {
     if (batch !== undefined) await this.parts.storage.commit(batch);
   }
 
-  private tellPace(): void {
+  private reportProgress(): void {
     const { clock, logger, signal } = this.parts;
     if (signal?.aborted)
       throw new RingfoldError('CANCELLED', 'the recovery was stopped; nothing was changed');
     const nowMs = clock.monotonicMs();
-    if (nowMs - this.toldAtMs < TOLD_EVERY_MS) return;
-    this.toldAtMs = nowMs;
+    if (nowMs - this.reportedAtMs < REPORT_INTERVAL_MS) return;
+    this.reportedAtMs = nowMs;
     logger.info({ customers: this.customers, events: this.events }, 'checking the store');
   }
 }

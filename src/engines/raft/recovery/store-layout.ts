@@ -31,7 +31,7 @@ import { cellOf, SLOT_KINDS } from '../../../partition/rows/row-kinds.js';
 import type { FoundRow } from '../../../ports/recoverable-storage.js';
 import type { ByteRange } from '../../../ports/storage.js';
 import { CLUSTER_GROUP, groupOf, partitionOf } from '../../../service/partition-directory.js';
-import { dividedHashes, type ToldRange } from './partition-ranges.js';
+import { dividedHashes, type KnownRange } from './partition-ranges.js';
 import { type Reading, type Recovery, understood } from './recovery.js';
 
 const LAST_SLOT = 0xfffffffe;
@@ -226,11 +226,11 @@ export class StoreLayout {
   }
 
   private async makeWhole(told: readonly KeyRange[]): Promise<void> {
-    const here = this.replicas.flatMap((replica): ToldRange[] => {
+    const here = this.replicas.flatMap((replica): KnownRange[] => {
       const { group } = replica;
       return group === CLUSTER_GROUP ? [] : [{ number: partitionOf(group), range: this.rangeOf(replica) }];
     });
-    const elsewhere = [...told.entries()].flatMap(([number, range]): ToldRange[] =>
+    const elsewhere = [...told.entries()].flatMap(([number, range]): KnownRange[] =>
       this.found.has(groupOf(number)) || range.end === range.start ? [] : [{ number, range }],
     );
     this.divided = dividedHashes(here, elsewhere);

@@ -1,5 +1,5 @@
 import { RingfoldError } from '../../../core/errors.js';
-import type { LeaderNews } from '../../../core/raft/frame.js';
+import type { LeaderUpdate } from '../../../core/raft/frame.js';
 import type { BackgroundWrites } from '../../../ports/background-writes.js';
 import type { Clock } from '../../../ports/clock.js';
 import type { Logger } from '../../../ports/logger.js';
@@ -10,7 +10,7 @@ import { OutgoingFrames } from '../commit/outgoing-frames.js';
 import { ReadRounds } from '../commit/read-rounds.js';
 import { PartitionTable } from './partition-table.js';
 import { RaftTiming } from './raft-timing.js';
-import type { AnySubject, Replica } from './replica.js';
+import type { AnyMachine, Replica } from './replica.js';
 import type { ReplicaObserver } from './replica-observer.js';
 import { Replicas } from './replicas.js';
 import type { SlotRegistry } from './slot-registry.js';
@@ -34,13 +34,13 @@ export interface GroupRuntimeOptions {
   electionTimeoutMs: number;
   logTailBytesPerGroup: number;
   snapshotBytesPerSecond: number;
-  subjectOf: (group: number, slot: number) => AnySubject | undefined;
+  machineOf: (group: number, slot: number) => AnyMachine | undefined;
   /** A group's replica here is another one, or none any more. */
   onReplica: (group: number, replica: Replica | undefined) => void;
   /** A group's role, leader or configuration here is another one, or is committed by now. */
   onChange: () => void;
   /** A replica here began to lead, or what its leader has to tell is new. */
-  onNews: (news: LeaderNews) => void;
+  onUpdate: (news: LeaderUpdate) => void;
   /** Of a term that a replica here is to lead; undefined while other members may not know of marks. */
   newMark: () => number | undefined;
   /** As in ReplicaMessagesOptions. */
@@ -57,7 +57,7 @@ const READ_WAIT_MAX_MS = 2000;
 /** Replicas that may have been removed ask about it so often. */
 const ASK_AGAIN_MS = 500;
 /** A replica that was said to be quarantined is believed to be for so long. */
-const QUARANTINE_NEWS_MS = 10_000;
+const QUARANTINE_REPORT_MS = 10_000;
 
 /** A leader announces itself to every node at least every two seconds. One that is silent for this long counts as gone. */
 const LEADER_SILENT_MS = 5000;
@@ -109,12 +109,12 @@ export class GroupRuntime {
       ...options,
       timing: this.timing,
       send: (nodeId, message) => this.frames.message(nodeId, message),
-      sendTrouble: (nodeId, trouble) => this.frames.trouble(nodeId, trouble),
-      tellLeader: (nodeId, group) => this.tell(nodeId, this.newsOfAll([group])),
+      sendFailure: (nodeId, trouble) => this.frames.trouble(nodeId, trouble),
+      sendLeaderUpdate: (nodeId, group) => this.send(nodeId, this.updatesOf([group])),
       confirmLeadership: (group, term) => this.rounds.confirm(group, term),
-      onChange: (group) => this.noteChange(group),
+      onChange: (group) => this.markChanged(group),
       onSnapshotOffer: (replica, nodeId) => this.snapshots.fetch(replica, nodeId),
-      onQuarantined: (group, nodeId, replicaId) => this.noteQuarantined(group, nodeId, replicaId),
+      onQuarantined: (group, nodeId, replicaId) => this.recordQuarantined(group, nodeId, replicaId),
       notOwner: (group) => this.notOwner(group),
     });
     this.snapshots = new Snapshots({
@@ -158,17 +158,17 @@ export class GroupRuntime {
     if (frame.readConfirmation !== undefined) this.rounds.onConfirmation(frame.readConfirmation);
   }
 
-  tell(nodeId: string, news: readonly LeaderNews[]): void {
+  send(nodeId: string, news: readonly LeaderUpdate[]): void {
     this.frames.leaders(nodeId, news);
   }
 
   /** What the replicas that lead here have to tell. */
-  ownNews(): LeaderNews[] {
-    return this.newsOfAll([...this.replicas.all()].map(({ group }) => group));
+  ownUpdates(): LeaderUpdate[] {
+    return this.updatesOf([...this.replicas.all()].map(({ group }) => group));
   }
 
-  private newsOfAll(groups: readonly number[]): LeaderNews[] {
-    return groups.flatMap((group) => this.newsOf(group) ?? []);
+  private updatesOf(groups: readonly number[]): LeaderUpdate[] {
+    return groups.flatMap((group) => this.updateOf(group) ?? []);
   }
 
   /** When a frame of the node came last, on the monotonic clock. */
@@ -191,7 +191,7 @@ export class GroupRuntime {
   /** Its node has said of late that this replica is damaged. */
   isQuarantined(group: number, replicaId: number): boolean {
     const sinceMs = this.quarantined.get(`${group}/${replicaId}`);
-    return sinceMs !== undefined && this.options.clock.monotonicMs() - sinceMs < QUARANTINE_NEWS_MS;
+    return sinceMs !== undefined && this.options.clock.monotonicMs() - sinceMs < QUARANTINE_REPORT_MS;
   }
 
   notOwner(group: number): RingfoldError {
@@ -214,7 +214,7 @@ export class GroupRuntime {
     this.replicas.close(error);
   }
 
-  private noteChange(group: number): void {
+  private markChanged(group: number): void {
     const replica = this.replicas.get(group);
     if (this.shown.get(group) !== replica) {
       if (replica === undefined) this.shown.delete(group);
@@ -228,15 +228,15 @@ export class GroupRuntime {
     else if (this.ledUntilMs.get(group) === Number.POSITIVE_INFINITY)
       this.ledUntilMs.set(group, this.options.clock.monotonicMs());
     this.options.onChange();
-    const news = this.newsOf(group) ?? this.newsFromFollower(replica);
+    const news = this.updateOf(group) ?? this.updateFromFollower(replica);
     if (news !== undefined && this.table.update(news)) {
-      if (news.leaderNodeId === this.options.nodeId) this.options.onNews(news);
+      if (news.leaderNodeId === this.options.nodeId) this.options.onUpdate(news);
       this.leaderChanges++;
       if (news.leaderNodeId === this.options.nodeId) this.elections++;
     }
   }
 
-  private newsOf(group: number): LeaderNews | undefined {
+  private updateOf(group: number): LeaderUpdate | undefined {
     const log = this.replicas.get(group)?.activeLog;
     if (log?.raft.role !== 'leader') return undefined;
     const { term, configurationIndex, configuration } = log.raft;
@@ -244,7 +244,7 @@ export class GroupRuntime {
   }
 
   /** What a follower's log says of its leader. */
-  private newsFromFollower(replica: Replica | undefined): LeaderNews | undefined {
+  private updateFromFollower(replica: Replica | undefined): LeaderUpdate | undefined {
     const raft = replica?.log?.raft;
     if (raft === undefined) return undefined;
     const { term, leader, configurationIndex, configuration } = raft;
@@ -253,7 +253,7 @@ export class GroupRuntime {
     return { group: replica!.group, term, configurationIndex, leaderNodeId, configuration };
   }
 
-  private noteQuarantined(group: number, nodeId: string, replicaId: number): void {
+  private recordQuarantined(group: number, nodeId: string, replicaId: number): void {
     const raft = this.replicas.get(group)?.log?.raft;
     const isItsReplica = raft?.configuration.replicas.some(
       (one) => one.id === replicaId && one.nodeId === nodeId,

@@ -1,7 +1,7 @@
 /** About what an entry occupies in memory besides its payload. */
 const ENTRY_OVERHEAD_BYTES = 400;
 /** Once it is over its size a log is cut to this part of it, so that it is not cut again at once. */
-const CUT_TO = 0.75;
+const TRUNCATE_TO = 0.75;
 /** A log that is held may grow to so many times its size. */
 const HELD_SIZE_FACTOR = 16;
 
@@ -72,7 +72,7 @@ export class LogTail {
     const { isOver } = this;
     let dropped = 0;
     for (let index = this.firstIndex; index <= appliedIndex && dropped < this.sizes.length; index++) {
-      const isTooMuch = isOver && this.sizeBytes > this.sizeBytesMax * CUT_TO;
+      const isTooMuch = isOver && this.sizeBytes > this.sizeBytesMax * TRUNCATE_TO;
       if (!isTooMuch && index > this.unwantedTo) break;
       this.sizeBytes -= this.sizes[dropped]!;
       dropped++;

@@ -1,4 +1,4 @@
-import type { LeaderNews } from '../../../core/raft/frame.js';
+import type { LeaderUpdate } from '../../../core/raft/frame.js';
 import { CLUSTER_GROUP } from '../../../service/partition-directory.js';
 
 /**
@@ -6,12 +6,12 @@ import { CLUSTER_GROUP } from '../../../service/partition-directory.js';
  * out of date, never wrong for good: whoever is asked and does not lead says so.
  */
 export class PartitionTable {
-  private readonly rows = new Map<number, LeaderNews>();
+  private readonly rows = new Map<number, LeaderUpdate>();
   private readonly listeners = new Set<(group: number) => void>();
   /** Grows with every change. */
   version = 0;
 
-  get(group: number): LeaderNews | undefined {
+  get(group: number): LeaderUpdate | undefined {
     return this.rows.get(group);
   }
 
@@ -20,7 +20,7 @@ export class PartitionTable {
   }
 
   /** Takes the news unless it is old. Returns whether it was new. */
-  update(news: LeaderNews): boolean {
+  update(news: LeaderUpdate): boolean {
     const known = this.rows.get(news.group);
     if (known !== undefined && !isNewer(news, known)) return false;
     this.rows.set(news.group, news);
@@ -42,7 +42,7 @@ export class PartitionTable {
   }
 }
 
-function isNewer(news: LeaderNews, known: LeaderNews): boolean {
+function isNewer(news: LeaderUpdate, known: LeaderUpdate): boolean {
   if (news.term !== known.term) return news.term > known.term;
   if (news.configurationIndex !== known.configurationIndex) {
     return news.configurationIndex > known.configurationIndex;

@@ -1,4 +1,4 @@
-import type { GroupMessage, LeaderNews } from '../../../core/raft/frame.js';
+import type { GroupMessage, LeaderUpdate } from '../../../core/raft/frame.js';
 import type { Configuration, Message, ReplicaId } from '../../../core/raft/types.js';
 import type { Command } from './command.js';
 import type { Replica } from './replica.js';
@@ -21,7 +21,7 @@ export class ReplicaBelonging {
   }
 
   /** Asks the leader whose configuration does not name the replica. One that is not committed yet is no answer. */
-  askLeader(replica: ReplicaHere, { leaderNodeId, configuration }: LeaderNews): void {
+  askLeader(replica: ReplicaHere, { leaderNodeId, configuration }: LeaderUpdate): void {
     const leader = configuration.replicas.find(({ nodeId }) => nodeId === leaderNodeId);
     if (leader === undefined || this.isNamed(replica, configuration)) return;
     if (replica.replicaId < configuration.nextReplicaId) this.ask(replica, leader);
@@ -31,7 +31,7 @@ export class ReplicaBelonging {
    * To be called now and then, since nothing else is as sure to come: who had no answer asks again, and who has no leader
    * and may not campaign asks all whom it knows, as one that was away when it was removed would.
    */
-  askAgain(replica: ReplicaHere, news: LeaderNews | undefined): void {
+  askAgain(replica: ReplicaHere, news: LeaderUpdate | undefined): void {
     if (news !== undefined) this.askLeader(replica, news);
     const raft = replica.log?.raft;
     if (raft === undefined || raft.role !== 'follower' || raft.leader !== 0) return;
@@ -45,7 +45,7 @@ export class ReplicaBelonging {
    * log, and a leader has all that was committed before its term (§3.6): so the change that has added this replica was
    * not, and cannot be in that term. Whoever has heard of no term as late as that has told nobody anything that counted.
    */
-  wasNeverAdded(replica: Replica, { term, leaderNodeId, configuration }: LeaderNews): boolean {
+  wasNeverAdded(replica: Replica, { term, leaderNodeId, configuration }: LeaderUpdate): boolean {
     const { replicaId, log } = replica;
     if (log === undefined || leaderNodeId === '') return false;
     if (this.isNamed(replica, configuration) || replicaId < configuration.nextReplicaId) return false;

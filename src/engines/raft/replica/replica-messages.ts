@@ -1,6 +1,6 @@
 import { decodePeerFrame } from '../../../codec/peer-frame.js';
 import { RingfoldError } from '../../../core/errors.js';
-import type { GroupMessage, PeerFrame, ReplicaTrouble } from '../../../core/raft/frame.js';
+import type { GroupMessage, PeerFrame, ReplicaFailure } from '../../../core/raft/frame.js';
 import type { Message } from '../../../core/raft/types.js';
 import { Command, type CommandCodec } from './command.js';
 import type { FailedReads } from './failed-reads.js';
@@ -19,9 +19,9 @@ export interface ReplicaMessagesOptions {
   /** Nothing can be written at the moment, or any more. */
   isStoreStopped: () => boolean;
   send: (nodeId: string, message: GroupMessage<Command<unknown>>) => void;
-  sendTrouble: (nodeId: string, trouble: ReplicaTrouble) => void;
+  sendFailure: (nodeId: string, trouble: ReplicaFailure) => void;
   /** Tells another node what the replica here, which leads, has to tell of its group. */
-  tellLeader: (nodeId: string, group: number) => void;
+  sendLeaderUpdate: (nodeId: string, group: number) => void;
   /** The group was split off from one that has, or had, a replica here, and none of the new group was made. */
   hasMissedSplit: (group: number) => boolean;
   /** A leader offers a snapshot. */
@@ -76,8 +76,8 @@ export class ReplicaMessages {
       this.receiveForAnother(fromNodeId, received);
     else if (replica.activeLog === undefined) this.receiveForStopped(fromNodeId, replica);
     else if (isFromRemoved(replica, fromNodeId, message))
-      this.options.sendTrouble(fromNodeId, { group, replica: message.from, isQuarantined: false });
-    else if (isFromUndone(replica, message)) this.options.tellLeader(fromNodeId, group);
+      this.options.sendFailure(fromNodeId, { group, replica: message.from, isQuarantined: false });
+    else if (isFromUndone(replica, message)) this.options.sendLeaderUpdate(fromNodeId, group);
     else this.step(fromNodeId, replica, replica.activeLog, message);
   }
 
@@ -85,7 +85,7 @@ export class ReplicaMessages {
     // Whoever does not campaign has asked whether it was removed, and was answered by one that does not know. Its term
     // stays what it was: in a later one it would seem to have been spoken to by the leader of that.
     if (message.kind === 'vote_response' && log.raft.role === 'follower') return;
-    this.noteSender(replica.group, message.from, fromNodeId);
+    this.recordSender(replica.group, message.from, fromNodeId);
     try {
       log.step(message);
     } catch (thrown) {
@@ -98,11 +98,11 @@ export class ReplicaMessages {
   }
 
   private receiveForStopped(fromNodeId: string, { group, replicaId, subject }: Replica): void {
-    const { isStoreStopped, failedReads, sendTrouble } = this.options;
+    const { isStoreStopped, failedReads, sendFailure } = this.options;
     // A full disk passes: the store will be opened anew, and nothing is wrong with what is on it. So may a failed read.
     if (isStoreStopped()) return;
     if (subject.quarantine === undefined && failedReads.mayPass(group)) return;
-    sendTrouble(fromNodeId, { group, replica: replicaId, isQuarantined: true });
+    sendFailure(fromNodeId, { group, replica: replicaId, isQuarantined: true });
   }
 
   /** The message is for a replica that is not here: it was here once, or it is to be made, or it cannot be opened. */
@@ -110,30 +110,30 @@ export class ReplicaMessages {
     fromNodeId: string,
     { group, message, isToLearner }: GroupMessage<Command<unknown>>,
   ): void {
-    const { places, failedReads, isMember, isStoreStopped, sendTrouble, onUnknown, hasMissedSplit } =
+    const { places, failedReads, isMember, isStoreStopped, sendFailure, onUnknown, hasMissedSplit } =
       this.options;
     const { slot, replicaId, removedReplicaId } = places.of(group);
     if (isStoreStopped() || message.to <= removedReplicaId || message.to < replicaId) return;
     if (message.to === replicaId) {
       if (slot !== 0 && failedReads.isLasting(group))
-        sendTrouble(fromNodeId, { group, replica: replicaId, isQuarantined: true });
+        sendFailure(fromNodeId, { group, replica: replicaId, isQuarantined: true });
       return;
     }
     if (!isMember()) return;
     // A split may have made a replica whose place could not be read yet. A new one would leave its rows on disk for good.
     if (slot === 0 && failedReads.has(group)) {
       if (!isToLearner && failedReads.isLasting(group))
-        sendTrouble(fromNodeId, { group, replica: message.to, isQuarantined: true });
+        sendFailure(fromNodeId, { group, replica: message.to, isQuarantined: true });
       return;
     }
     // A voter that was lost with its disk must not vote as if it were new. A voter that a split never made here has
     // promised nothing, so it starts empty and keeps its vote: without it the group would survive one failure less.
     if (!isToLearner && !(hasMissedSplit(group) && places.wasNeverHere(group))) return;
-    this.noteSender(group, message.from, fromNodeId);
+    this.recordSender(group, message.from, fromNodeId);
     onUnknown(group, message.to);
   }
 
-  private noteSender(group: number, replicaId: number, nodeId: string): void {
+  private recordSender(group: number, replicaId: number, nodeId: string): void {
     let senders = this.senders.get(group);
     if (senders === undefined) {
       senders = new Map();

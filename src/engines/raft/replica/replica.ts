@@ -16,7 +16,7 @@ import { ReplicaRows } from './replica-rows.js';
 import { type AnyLog, type LogHost, ReplicatedLog } from './replicated-log.js';
 
 /** What a group's log drives, in one slot. */
-export interface ReplicaSubject<Value, Outcome> {
+export interface ReplicatedMachine<Value, Outcome> {
   /** Of its slot. */
   readonly keys: SlotKeys;
   readonly machine: StateMachine<Value, Outcome>;
@@ -28,7 +28,7 @@ export interface ReplicaSubject<Value, Outcome> {
   /** Why its rows are not to be trusted, as far as is known when it is opened. */
   readonly quarantine: RingfoldError | undefined;
   /** A row of it was found damaged. Returns what to tell callers. */
-  noteDamage(error: RingfoldError): RingfoldError;
+  reportDamage(error: RingfoldError): RingfoldError;
   /** Its rows go. Returns the slot of what is to go with them; 0: nothing. */
   endSplitCopy(): number;
   /** Another slot or node has taken its place: whoever reads it is told. */
@@ -36,7 +36,7 @@ export interface ReplicaSubject<Value, Outcome> {
 }
 
 // biome-ignore lint/suspicious/noExplicitAny: groups of different kinds live in one registry; each knows its own types
-export type AnySubject = ReplicaSubject<any, any>;
+export type AnyMachine = ReplicatedMachine<any, any>;
 
 /** The node, as all its replicas see it. */
 export interface ReplicaHost extends LogHost {
@@ -64,7 +64,7 @@ export class Replica {
   readonly group: number;
   readonly replicaId: number;
   readonly slot: number;
-  readonly subject: AnySubject;
+  readonly subject: AnyMachine;
   private readonly host: ReplicaHost;
   private ownLog: AnyLog | undefined;
   private reached: Exclude<ReplicaPhase, 'stopped'> = 'opening';
@@ -73,7 +73,7 @@ export class Replica {
     host: ReplicaHost,
     group: number,
     place: Pick<ReplicaPlace, 'slot' | 'replicaId'>,
-    subject: AnySubject,
+    subject: AnyMachine,
   ) {
     assert(place.slot !== 0, 'a replica has a slot');
     this.host = host;
@@ -119,7 +119,7 @@ export class Replica {
     } catch (thrown) {
       const error = RingfoldError.from(thrown);
       if (error.code !== 'STORAGE_DAMAGED') throw error;
-      subject.noteDamage(error);
+      subject.reportDamage(error);
     }
     if (this.group === CLUSTER_GROUP && subject.quarantine !== undefined)
       await refuseUnlessReplaceable(host.storage, host.nodeId, subject.quarantine);
@@ -168,7 +168,7 @@ export class Replica {
 
   /** One of its rows was found damaged: it stops. */
   quarantine(error: RingfoldError): void {
-    this.subject.noteDamage(error);
+    this.subject.reportDamage(error);
     this.log?.stop(error);
   }
 

@@ -1,7 +1,7 @@
 import type { ReplicaPlace } from '../../../codec/replica-rows.js';
 import { decodeSplitCopy } from '../../../codec/replica-rows.js';
 import { RingfoldError } from '../../../core/errors.js';
-import type { GroupMessage, LeaderNews, ReplicaTrouble } from '../../../core/raft/frame.js';
+import type { GroupMessage, LeaderUpdate, ReplicaFailure } from '../../../core/raft/frame.js';
 import type { SnapshotMetadata } from '../../../core/raft/types.js';
 import { assert } from '../../../lib/assert.js';
 import { SlotKeys } from '../../../partition/rows/keys.js';
@@ -11,7 +11,7 @@ import type { RowBatch } from '../../../ports/storage.js';
 import { CLUSTER_GROUP, groupOf } from '../../../service/partition-directory.js';
 import type { Command } from './command.js';
 import { FailedReads } from './failed-reads.js';
-import { type AnySubject, Replica, type ReplicaHost } from './replica.js';
+import { type AnyMachine, Replica, type ReplicaHost } from './replica.js';
 import { ReplicaBelonging, type ReplicaHere } from './replica-belonging.js';
 import { ReplicaMessages } from './replica-messages.js';
 import { ReplicaPlaces } from './replica-places.js';
@@ -26,11 +26,11 @@ export interface ReplicasOptions extends Omit<ReplicaHost, 'send' | 'onStopped'>
   slots: SlotRegistry;
   logger: Logger;
   /** Undefined: this node does not know yet what the group is about. */
-  subjectOf: (group: number, slot: number) => AnySubject | undefined;
+  machineOf: (group: number, slot: number) => AnyMachine | undefined;
   send: (nodeId: string, message: GroupMessage<Command<unknown>>) => void;
-  sendTrouble: (nodeId: string, trouble: ReplicaTrouble) => void;
+  sendFailure: (nodeId: string, trouble: ReplicaFailure) => void;
   /** Tells another node what the replica here, which leads, has to tell of its group. */
-  tellLeader: (nodeId: string, group: number) => void;
+  sendLeaderUpdate: (nodeId: string, group: number) => void;
   /** A replica's role, leader or configuration has changed; or it is new, or gone. */
   onChange: (group: number) => void;
   /** A leader offers a snapshot. */
@@ -148,7 +148,7 @@ export class Replicas {
   }
 
   /** A node's process seems to have ended, and its replicas with it. */
-  noteGone(nodeId: string): void {
+  markGone(nodeId: string): void {
     for (const { log } of this.replicas.values()) {
       const gone = log?.raft.configuration.replicas.find((replica) => replica.nodeId === nodeId);
       if (gone !== undefined) log!.raft.reportGone(gone.id);
@@ -156,21 +156,21 @@ export class Replicas {
   }
 
   /** The news may say that the replica here was removed. */
-  askWhetherRemoved(news: LeaderNews): void {
+  askWhetherRemoved(news: LeaderUpdate): void {
     const replica = this.here(news.group);
     if (replica !== undefined) this.belonging.askLeader(replica, news);
   }
 
   /** To be called now and then. */
-  askAgain(newsOf: (group: number) => LeaderNews | undefined): void {
-    for (const group of this.places.groups()) this.belonging.askAgain(this.here(group)!, newsOf(group));
+  askAgain(updateOf: (group: number) => LeaderUpdate | undefined): void {
+    for (const group of this.places.groups()) this.belonging.askAgain(this.here(group)!, updateOf(group));
   }
 
   /**
    * The replica goes if its addition was undone. Others may yet add it, under the same id: that is not remembered, and it
    * comes back as one that has nothing.
    */
-  async leaveIfNeverAdded(news: LeaderNews): Promise<void> {
+  async leaveIfNeverAdded(news: LeaderUpdate): Promise<void> {
     const { group, term } = news;
     const replica = this.replicas.get(group);
     if (replica === undefined || this.inTransition.has(group)) return;
@@ -193,7 +193,7 @@ export class Replicas {
   /** The snapshot in `slot` takes the place of what the replica has. The slot's rows are durable. */
   async switchTo(replica: Replica, slot: number, metadata: SnapshotMetadata): Promise<void> {
     const { group, replicaId } = replica;
-    const subject = this.options.subjectOf(group, slot);
+    const subject = this.options.machineOf(group, slot);
     if (subject === undefined || replica.phase !== 'running' || this.inTransition.has(group))
       throw replacedMeanwhile();
     // It would begin from nothing, and not from the snapshot.
@@ -342,7 +342,7 @@ export class Replicas {
   }
 
   private async openReplica(group: number, place: ReplicaPlace): Promise<void> {
-    const subject = this.options.subjectOf(group, place.slot);
+    const subject = this.options.machineOf(group, place.slot);
     if (subject === undefined) return;
     const replica = new Replica(this.host, group, place, subject);
     await replica.read();

@@ -211,7 +211,7 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
     if (!this.isAtRest) this.stopFor(this.apply(this.raft.takeCommitted()));
     for (const message of this.raft.takeMessages(!this.options.loop.isUnderLoad))
       this.options.host.send(this, message);
-    this.noteChanges();
+    this.reportChanges();
     if (this.isBatchDue) this.options.loop.wake(this);
     else if (this.hasWork) this.options.loop.wakeSoon(this);
   }
@@ -306,7 +306,7 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
 
   get hasWork(): boolean {
     if (this.isAtRest || this.underWay !== undefined) return false;
-    return this.isBatchDue || this.raft.hasReady || this.raft.hasCommitToTell;
+    return this.isBatchDue || this.raft.hasReady || this.raft.hasCommitToSend;
   }
 
   /** Somebody waits for what the next batch would have. */
@@ -499,7 +499,7 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
     return leader === 0 && isVoter ? electionUnderWay() : this.options.host.notOwner(this.group);
   }
 
-  private noteChanges(): void {
+  private reportChanges(): void {
     const { raft, seen } = this;
     if (seen !== undefined && isStill(seen, raft)) return;
     const { role } = raft;

@@ -41,12 +41,12 @@ const PART_MIN = 1 / 8;
 /** A cluster that has grown gets more partitions, so that all its nodes have work. */
 const PARTITIONS_PER_NODE_MIN = 2;
 
-const LOOK_INTERVAL_MS = 25_000;
-const LOOK_INTERVAL_SPREAD_MS = 10_000;
+const POLL_INTERVAL_MS = 25_000;
+const POLL_INTERVAL_SPREAD_MS = 10_000;
 
 /** Nodes look at paces of their own: two that look at the same moment may each begin a split. */
-export function lookIntervalMs(nodeId: string): number {
-  return LOOK_INTERVAL_MS + (customerHash('', nodeId) % LOOK_INTERVAL_SPREAD_MS);
+export function pollIntervalMs(nodeId: string): number {
+  return POLL_INTERVAL_MS + (customerHash('', nodeId) % POLL_INTERVAL_SPREAD_MS);
 }
 
 /**
@@ -55,16 +55,16 @@ export function lookIntervalMs(nodeId: string): number {
  */
 export class PartitionGrowth {
   private readonly options: PartitionGrowthOptions;
-  private isLooking = false;
+  private isPolling = false;
 
   constructor(options: PartitionGrowthOptions) {
     this.options = options;
   }
 
   /** Called now and then. Resolves when it is done. */
-  async look(): Promise<void> {
-    if (this.isLooking) return;
-    this.isLooking = true;
+  async poll(): Promise<void> {
+    if (this.isPolling) return;
+    this.isPolling = true;
     try {
       for (const partition of this.options.partitions()) {
         partition.sizeBytes = await this.sizeOf(partition, partition.range);
@@ -74,7 +74,7 @@ export class PartitionGrowth {
       const { code, message } = RingfoldError.from(thrown);
       this.options.logger.debug({ code }, `partitions were not looked at, or not split: ${message}`);
     } finally {
-      this.isLooking = false;
+      this.isPolling = false;
     }
   }
 

@@ -73,7 +73,7 @@ export class PartitionSplitter implements PartitionSplits {
   }
 
   /** Called now and then, and when the record has changed. */
-  look(): void {
+  poll(): void {
     const { record, partitions } = this.options;
     const here = new Map(Array.from(partitions(), (partition) => [partition.number, partition]));
     for (const partition of here.values()) this.clearUnused(partition);
@@ -151,8 +151,8 @@ export class PartitionSplitter implements PartitionSplits {
       .finally(() => {
         this.opening.delete(child);
         onSplit({ partition: partition.number, child, atHash });
-        partition.splitting.noteChildOpened();
-        this.look();
+        partition.splitting.markChildOpened();
+        this.poll();
       });
   }
 
@@ -203,11 +203,11 @@ export class PartitionSplitter implements PartitionSplits {
       }
     };
     work()
-      .then(() => this.look())
+      .then(() => this.poll())
       .catch((thrown: unknown) => {
         if (this.isStopped || partition.isRetired) return;
         // A damaged row that nobody else has read takes this replica out of its group, which replaces it.
-        const { message } = partition.noteDamage(thrown);
+        const { message } = partition.reportDamage(thrown);
         logger.warn(
           { partition: partition.number },
           `copying a part of a partition failed, and begins again: ${message}`,

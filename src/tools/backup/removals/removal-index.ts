@@ -1,6 +1,6 @@
 import { customerDigest } from '../../../client/customer-digest.js';
 import { customerHash } from '../../../core/hash.js';
-import type { IsRemoved } from '../../../partition/backup/keepers-section.js';
+import type { IsRemoved } from '../../../partition/backup/checkpoints-section.js';
 import type { RemovedCustomer, RemovedCustomers } from './removal.js';
 import type { Kept, Scratch } from './scratch.js';
 

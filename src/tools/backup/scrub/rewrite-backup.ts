@@ -83,7 +83,7 @@ async function rewritePart(
       await writer.add(content);
     }
     const keepersOffset = await writer.endCustomers();
-    for await (const record of keepers?.() ?? []) await writer.addKeepers(record);
+    for await (const record of keepers?.() ?? []) await writer.addCheckpoints(record);
     const { sizeBytes } = await writer.finish(part.partition, undefined);
     return { ...part, file: name, sizeBytes, ...writer.counts, ...(keepers && { keepersOffset, digests }) };
   } finally {

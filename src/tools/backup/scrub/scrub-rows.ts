@@ -4,7 +4,7 @@
  * digests are right at every moment.
  */
 import { type BackupRow, compareRows, packRows, unpackRows } from '../../../partition/backup/backup-rows.js';
-import { type IsRemoved, keepersWithout } from '../../../partition/backup/keepers-section.js';
+import { checkpointsWithout, type IsRemoved } from '../../../partition/backup/checkpoints-section.js';
 import { LiveRows } from '../../../partition/backup/live-rows.js';
 import {
   type Digests,
@@ -17,7 +17,7 @@ import type { Backup, BackupPart } from '../manifest.js';
 import { partOf } from '../merged-histories.js';
 import { mergedRows } from '../merged-rows.js';
 import type { PartContent } from '../part-writer.js';
-import { readKeepers, readRows } from '../read-part.js';
+import { readCheckpoints, readRows } from '../read-part.js';
 import { affectedInRows } from '../removals/affected-customers.js';
 import {
   countOf,
@@ -68,10 +68,10 @@ export class RowChanges {
     const parts = new Map<BackupPart, PartChange>();
     for (const part of backup.manifest.parts) {
       const isAffected = (await lookup.firstFrom(part.start)) < part.end;
-      if (!isAffected && (due.isEmpty || !(await losesKeeperRows(backup, part, isRemoved)))) continue;
+      if (!isAffected && (due.isEmpty || !(await losesDerivedRows(backup, part, isRemoved)))) continue;
       parts.set(part, {
         contents: () => contentsOf(withHeads(readRows(backup, part), heads, part), part),
-        keepers: () => keepersWithout(readKeepers(backup, part), isRemoved),
+        keepers: () => checkpointsWithout(readCheckpoints(backup, part), isRemoved),
         // Only the difference is applied, so digests that were wrong before stay wrong.
         digests:
           part.digests &&
@@ -178,11 +178,12 @@ async function* contentsOf(pages: Pages, { sinceIndex }: BackupPart): AsyncGener
 }
 
 /** A part without removed customers of its own may hold a write that a consumer has for one. */
-async function losesKeeperRows(backup: Backup, part: BackupPart, isRemoved: IsRemoved): Promise<boolean> {
+async function losesDerivedRows(backup: Backup, part: BackupPart, isRemoved: IsRemoved): Promise<boolean> {
   let hasLost = false;
   const onDropped = () => {
     hasLost = true;
   };
-  for await (const _ of keepersWithout(readKeepers(backup, part), isRemoved, onDropped)) if (hasLost) break;
+  for await (const _ of checkpointsWithout(readCheckpoints(backup, part), isRemoved, onDropped))
+    if (hasLost) break;
   return hasLost;
 }

@@ -63,7 +63,7 @@ export class StoredStreams {
   }
 
   /** Saves reading back what this import has written. */
-  noteWritten(append: ImportedAppend, { firstRevision, filteredEvents }: AppendResult): void {
+  recordWritten(append: ImportedAppend, { firstRevision, filteredEvents }: AppendResult): void {
     const stream = streamOf(append);
     const known = this.#events.get(stream);
     if (known === undefined || filteredEvents !== undefined) return;

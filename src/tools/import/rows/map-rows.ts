@@ -10,9 +10,9 @@ import { type GatheredRecord, type Row, RowGatherer } from './row-gatherer.js';
 import { runSplitter } from './split-runs.js';
 
 /** After so many gathered rows, signals and the answers of the node get their turn. */
-const ROWS_PER_PIECE = 1000;
+const ROWS_PER_CHUNK = 1000;
 
-export interface RowPiece {
+export interface TableChunk {
   readonly rows: readonly Row[];
   /** The lines of the file up to the end of this piece. */
   readonly lineCount: number;
@@ -20,7 +20,7 @@ export interface RowPiece {
 
 /** Maps the rows of a file. With `rowsOf`, no record is known to be complete before the file has ended. */
 export async function* mapRows(
-  pieces: AsyncIterable<RowPiece>,
+  chunks: AsyncIterable<TableChunk>,
   format: RowFormat,
   options: MapperOptions,
 ): AsyncGenerator<ReadLines> {
@@ -28,15 +28,15 @@ export async function* mapRows(
   const { mapping, sales } = options.chosen;
   // An order from the API of a shop is complete.
   if (mapping.rowsOf !== undefined && !(format.isJson && sales !== undefined)) {
-    yield* mapGathered(pieces, mapping.rowsOf, mapper, options);
+    yield* mapGathered(chunks, mapping.rowsOf, mapper, options);
     return;
   }
-  for await (const { rows, lineCount } of pieces)
+  for await (const { rows, lineCount } of chunks)
     yield { items: rows.flatMap((row) => mapper.itemsOf({ rows: [row], rowCount: 1 })), lineCount };
 }
 
 async function* mapGathered(
-  pieces: AsyncIterable<RowPiece>,
+  chunks: AsyncIterable<TableChunk>,
   rowsOf: Names,
   mapper: RecordMapper,
   options: MapperOptions,
@@ -46,8 +46,8 @@ async function* mapGathered(
   let mayRefuseEarly = options.keepGoing !== true;
   let lineCount = 0;
   try {
-    for await (const piece of pieces) {
-      for (const row of piece.rows) {
+    for await (const chunk of chunks) {
+      for (const row of chunk.rows) {
         // The rest of such a line may be endless, and the records before it may have rows after it.
         if (row.isCut && options.keepGoing !== true)
           throw new RingfoldError('INVALID_ARGUMENT', `line ${row.lineNumber}: ${row.problem}`);
@@ -59,13 +59,13 @@ async function* mapGathered(
         }
         gatherer.add(row, name);
       }
-      lineCount = piece.lineCount;
+      lineCount = chunk.lineCount;
       let refusal: ReadItem | undefined;
       if (mayRefuseEarly) {
         // A wrong option shows in the first record, and nothing before that record has to be imported.
         const { rows, isClosed } = gatherer.beginning;
         refusal = rows.length === 0 ? undefined : mapper.certainRefusalOf(rows);
-        mayRefuseEarly = !isClosed && rows.length < ROWS_PER_PIECE;
+        mayRefuseEarly = !isClosed && rows.length < ROWS_PER_CHUNK;
       }
       yield { items: refusal ? [refusal] : [], lineCount: 0 };
       if (refusal) return;
@@ -96,12 +96,12 @@ async function* mapRecords(
     ({ per, times }) => per === undefined && times === undefined,
   );
   const evidence = new AmountEvidence(open.map(({ amount }) => amount));
-  for (const records of open.length === 0 ? [] : piecesOf(gatherer)) {
+  for (const records of open.length === 0 ? [] : chunksOf(gatherer)) {
     for (const { rows } of records) if (rows.length > 1) evidence.add(mapper.recordOf(rows));
     // The import can stop between pieces.
     yield { items: [], lineCount: 0 };
   }
-  for (const records of piecesOf(gatherer)) {
+  for (const records of chunksOf(gatherer)) {
     const items: ReadItem[] = records.flatMap((record) =>
       mapper.itemsOf(record, (column) => evidence.perOf(column)),
     );
@@ -110,13 +110,13 @@ async function* mapRecords(
   }
 }
 
-function* piecesOf(gatherer: RowGatherer): Generator<GatheredRecord[]> {
+function* chunksOf(gatherer: RowGatherer): Generator<GatheredRecord[]> {
   let records: GatheredRecord[] = [];
   let rowCount = 0;
   for (const record of gatherer.records()) {
     records.push(record);
     rowCount += record.rows.length;
-    if (rowCount < ROWS_PER_PIECE) continue;
+    if (rowCount < ROWS_PER_CHUNK) continue;
     yield records;
     records = [];
     rowCount = 0;

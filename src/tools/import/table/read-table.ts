@@ -6,7 +6,7 @@ import type { Spelling } from '../mapping/mapped-record.js';
 import type { NamedMapping } from '../mapping/ready/index.js';
 import { plainWord } from '../mapping/words.js';
 import type { ReadLines } from '../read-lines.js';
-import { mapRows, type RowPiece } from '../rows/map-rows.js';
+import { mapRows, type TableChunk } from '../rows/map-rows.js';
 import type { MapperOptions, RowFormat } from '../rows/record-mapper.js';
 import type { Row } from '../rows/row-gatherer.js';
 import { type Layout, layoutOf } from './layout.js';
@@ -21,7 +21,7 @@ const SAMPLE_LENGTH = 16 * 1024 * 1024;
 /** Each line costs memory, however short it is. */
 const SAMPLE_LINES_MAX = 400_000;
 /** After so many lines of the sample, signals and the progress bar get their turn. */
-const LINES_PER_PIECE = 2000;
+const LINES_PER_CHUNK = 2000;
 
 export interface TableOptions extends Omit<MapperOptions, 'chosen' | 'spelling'> {
   readonly fileName: string;
@@ -32,11 +32,11 @@ export interface TableOptions extends Omit<MapperOptions, 'chosen' | 'spelling'>
 
 /** Reads a table: each record, of one row or several, becomes the events that a mapping makes of it. */
 export async function* readTable(
-  pieces: AsyncIterable<readonly Line[]>,
+  chunks: AsyncIterable<readonly Line[]>,
   options: TableOptions,
 ): AsyncGenerator<ReadLines> {
   let length = 0;
-  const { seen: sample, rest } = await lookAhead(pieces, (lines) => {
+  const { seen: sample, rest } = await lookAhead(chunks, (lines) => {
     for (const { text } of lines) length += text.length;
     return length >= SAMPLE_LENGTH || (lines.at(-1)?.number ?? 0) >= SAMPLE_LINES_MAX;
   });
@@ -72,18 +72,18 @@ async function* rowsOf(
   { separator, columns, headerLine }: Layout,
   sample: readonly Line[],
   rest: AsyncIterable<readonly Line[]> | readonly [] = [],
-): AsyncGenerator<RowPiece> {
+): AsyncGenerator<TableChunk> {
   const records = new TableRecords(separator, columns.names.length);
   let lineCount = headerLine;
-  const pieceOf = (lines: readonly Line[]) => {
+  const chunkOf = (lines: readonly Line[]) => {
     lineCount = lines.at(-1)?.number ?? lineCount;
     return { rows: records.add(lines), lineCount };
   };
-  for (let at = 0; at < sample.length; at += LINES_PER_PIECE) {
-    yield pieceOf(sample.slice(at, at + LINES_PER_PIECE));
+  for (let at = 0; at < sample.length; at += LINES_PER_CHUNK) {
+    yield chunkOf(sample.slice(at, at + LINES_PER_CHUNK));
     await setImmediate();
   }
-  for await (const lines of rest) yield pieceOf(lines);
+  for await (const lines of rest) yield chunkOf(lines);
   yield { rows: records.end(), lineCount };
 }
 
@@ -106,7 +106,7 @@ async function spellingFor(
   for await (const { rows } of rowsOf(layout, sample)) {
     if (rows.some(({ cells, problem }) => problem === undefined && learnt.learn(cells))) break;
     // A table that is broken throughout shows nothing, and its refusal should not wait.
-    if (rows.length > LINES_PER_PIECE / 2 && rows.every(({ problem }) => problem !== undefined)) break;
+    if (rows.length > LINES_PER_CHUNK / 2 && rows.every(({ problem }) => problem !== undefined)) break;
   }
   const told = options.spellingOf(layout.chosen);
   return { ...told, order: told.order ?? learnt.order, decimal: told.decimal ?? learnt.decimal };

@@ -1,0 +1,116 @@
+import { decodeConsumedStream, encodeConsumedStream } from '../../../codec/consumed-stream.js';
+import {
+  decodeCheckpoints,
+  decodeTotal,
+  encodeCheckpoints,
+  encodeTotal,
+} from '../../../codec/derived-rows.js';
+import { decodeCustomerRecord } from '../../../codec/rows.js';
+import { customerHash } from '../../../core/hash.js';
+import { decodeKey } from '../../../core/model/ordered-key.js';
+import { type CheckpointRecord, type Checkpoints, NO_CHECKPOINTS } from '../../../core/stream/checkpoints.js';
+import type { ConsumedStream } from '../../../core/stream/consumed-stream.js';
+import { headOf } from '../../../core/stream/records.js';
+import { consumerOf } from '../../../partition/consumers/consumer-checkpoints.js';
+import { customerAddress, parseDerivedKey, type SlotKeys } from '../../../partition/rows/keys.js';
+import { DERIVED_ROW_KINDS } from '../../../partition/rows/row-kinds.js';
+import type { FoundRow } from '../../../ports/recoverable-storage.js';
+import { type Recovery, understood } from './recovery.js';
+
+/**
+ * Checks and mends the keepers of one partition. Indexes and projections are dropped, and the node counts them again.
+ * Consumers are kept: no event says what they have handled, or which timers they have set.
+ */
+export class CheckpointRecovery {
+  private readonly recovery: Recovery;
+  private readonly keys: SlotKeys;
+  private readonly where: string;
+  /** The consumers' records alone. */
+  private kept: Checkpoints = NO_CHECKPOINTS;
+
+  constructor(recovery: Recovery, keys: SlotKeys, where: string) {
+    this.recovery = recovery;
+    this.keys = keys;
+    this.where = where;
+  }
+
+  async check(): Promise<void> {
+    const { recovery, keys, where } = this;
+    const { log } = recovery;
+    const { value: all = NO_CHECKPOINTS, isDamaged } = await recovery.read(keys.keepers(), decodeCheckpoints);
+    this.kept = { ...all, keepers: all.keepers.filter((record) => consumerOf(record) !== undefined) };
+    let hasRows = false;
+    const damaged = { ofViews: 0, ofConsumers: 0 };
+    for await (const row of this.rows()) {
+      hasRows = true;
+      if (row.damaged) damaged[this.consumerWith(row) === undefined ? 'ofViews' : 'ofConsumers']++;
+    }
+    if (isDamaged || (hasRows && all === NO_CHECKPOINTS))
+      log.damage(
+        where,
+        'the row that lists its indexes, projections and consumers is lost. Indexes and projections are counted ' +
+          'again. Consumers begin here as new ones, without their states, timers and parked events',
+      );
+    else if (damaged.ofViews > 0)
+      log.warning(
+        where,
+        `rows of indexes and projections are damaged: ${damaged.ofViews}; they are counted again`,
+      );
+    if (damaged.ofConsumers === 0) return;
+    log.damage(
+      where,
+      `rows with a consumer's state, timers and parked events are damaged: ${damaged.ofConsumers}`,
+    );
+    log.lose('consumerStates', damaged.ofConsumers);
+  }
+
+  /** Call it after `check`, when the customers are mended. */
+  async mend(): Promise<void> {
+    const { recovery, keys, kept } = this;
+    await recovery.flush();
+    for await (const row of this.rows()) {
+      const record = this.consumerWith(row);
+      if (record === undefined) recovery.delete(row.key);
+      else await this.mendConsumed(row, record);
+    }
+    if (kept.keepers.length === 0) recovery.delete(keys.keepers());
+    else recovery.put(keys.keepers(), encodeCheckpoints(kept));
+  }
+
+  private async mendConsumed(row: FoundRow, { aggregateType }: CheckpointRecord): Promise<void> {
+    const { recovery, keys } = this;
+    const found = understood(row, (value) => ({
+      customerId: String(decodeKey(parseDerivedKey(row.key).rest).key),
+      stream: decodeConsumedStream(decodeTotal(value).value),
+    }));
+    if (found === undefined) return recovery.delete(row.key);
+    const address = customerAddress('', found.customerId, customerHash('', found.customerId));
+    const { value: customer } = await recovery.read(keys.customer(address), decodeCustomerRecord);
+    const head = headOf(customer, aggregateType);
+    if (head === undefined) return recovery.delete(row.key);
+    const value = encodeConsumedStream(withoutLostEvents(found.stream, head.lastRevision));
+    recovery.put(row.key, encodeTotal({ value, expiresAtMs: 0 }));
+  }
+
+  private async *rows(): AsyncGenerator<FoundRow> {
+    for (const kind of DERIVED_ROW_KINDS)
+      for await (const page of this.recovery.pages(this.keys.all(kind))) yield* page;
+  }
+
+  /** Compares bytes, because the key of a damaged row may be too short to parse. */
+  private consumerWith({ key }: FoundRow): CheckpointRecord | undefined {
+    return this.kept.keepers.find(({ number }) => {
+      const prefix = this.keys.ofCheckpoint('total', number);
+      return prefix.equals(key.subarray(0, prefix.length));
+    });
+  }
+}
+
+/** New events get the revisions of lost ones, and the consumer must not take them for events that it knows. */
+function withoutLostEvents(stream: ConsumedStream, lastRevision: number): ConsumedStream {
+  if (stream.nextRevision <= lastRevision) return stream;
+  const parked = stream.parked.filter(
+    ({ revision, timer, writes }) => revision <= lastRevision || timer !== undefined || writes.length > 0,
+  );
+  return { ...stream, nextRevision: lastRevision + 1, waiting: undefined, parked };
+}

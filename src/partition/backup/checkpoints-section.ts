@@ -1,0 +1,156 @@
+/** Takes removed customers out of a backup's section of views and consumers. */
+
+import { decodeCheckpointsChunk, encodeCheckpointsChunk } from '../../codec/checkpoints-chunk.js';
+import { decodeConsumedStream, encodeConsumedStream } from '../../codec/consumed-stream.js';
+import type { WriteRequest } from '../../core/customer-store.js';
+import { customerHash } from '../../core/hash.js';
+import { decodeKey } from '../../core/model/ordered-key.js';
+import type {
+  BackedUpCheckpoint,
+  CheckpointList,
+  DerivedRowsChunk,
+  KeyedTotal,
+} from '../../core/stream/checkpoints-chunk.js';
+import type { Cursor, InheritedCursor } from '../../core/stream/cursor.js';
+import { consumerOf } from '../consumers/consumer-checkpoints.js';
+
+/**
+ * Whether a customer's stream was removed after the backup. Without an aggregate: whether the whole customer was. It is
+ * also asked about customers that the backup does not have.
+ */
+export type IsRemoved = (customerId: string, aggregateType: string | undefined) => boolean | Promise<boolean>;
+
+/**
+ * A section without the index keys, totals by customer and consumers' rows of removed streams, without unfinished writes to
+ * them, and without their ids in positions. Other totals outlive their customers, as they do in a cluster.
+ *
+ * @param onDropped is called with the number of rows, writes or positions that a chunk loses
+ */
+export async function* checkpointsWithout(
+  records: AsyncIterable<Uint8Array>,
+  isRemoved: IsRemoved,
+  onDropped: (count: number) => void = () => {},
+): AsyncGenerator<Uint8Array> {
+  let keepers: readonly BackedUpCheckpoint[] = [];
+  for await (const record of records) {
+    const chunk = decodeCheckpointsChunk(record);
+    const filter = new RemovalFilter(isRemoved);
+    if (chunk.kind === 'list') keepers = chunk.keepers;
+    const left = chunk.kind === 'list' ? await filter.list(chunk) : await filter.rows(chunk, keepers);
+    if (filter.dropped === 0) {
+      yield record;
+      continue;
+    }
+    onDropped(filter.dropped);
+    if (left.kind === 'list' || left.customers.length + left.totals.length > 0)
+      yield encodeCheckpointsChunk(left);
+  }
+}
+
+class RemovalFilter {
+  dropped = 0;
+  private readonly isRemoved: IsRemoved;
+
+  constructor(isRemoved: IsRemoved) {
+    this.isRemoved = isRemoved;
+  }
+
+  async list({ keepers }: CheckpointList): Promise<CheckpointList> {
+    const left: BackedUpCheckpoint[] = [];
+    for (const checkpoint of keepers) {
+      // The records of a consumer have one cursor, which is needed while one of their aggregates is left.
+      const consumer = consumerOf(checkpoint);
+      const related =
+        consumer === undefined ? [checkpoint] : keepers.filter((one) => consumerOf(one) === consumer);
+      const gone = new Set<string>();
+      for (const customerId of customersNamedBy(checkpoint.cursor)) {
+        const answers = related.map(({ aggregateType }) => this.isRemoved(customerId, aggregateType));
+        if ((await Promise.all(answers)).every(Boolean) || (await this.isRemoved(customerId, undefined)))
+          gone.add(customerId);
+      }
+      this.dropped += gone.size;
+      left.push({ ...checkpoint, cursor: withoutCustomers(checkpoint.cursor, gone) });
+    }
+    return { kind: 'list', keepers: left };
+  }
+
+  async rows(chunk: DerivedRowsChunk, keepers: readonly BackedUpCheckpoint[]): Promise<DerivedRowsChunk> {
+    const checkpoint = keepers.find(({ id }) => id === chunk.keeperId);
+    if (checkpoint === undefined) return chunk;
+    const { aggregateType, isByCustomer } = checkpoint;
+    const customers = await this.kept(chunk.customers, (row) =>
+      this.isRemoved(row.customerId, aggregateType),
+    );
+    if (!isByCustomer) return { ...chunk, customers };
+    const totals = await this.kept(chunk.totals, (row) =>
+      this.isRemoved(customerOfTotal(row), aggregateType),
+    );
+    if (consumerOf(checkpoint) !== undefined)
+      for (const [at, row] of totals.entries()) totals[at] = await this.consumerRow(row);
+    return { ...chunk, customers, totals };
+  }
+
+  /** A write that a restore sent again would bring its removed target back. */
+  private async consumerRow(row: KeyedTotal): Promise<KeyedTotal> {
+    const stream = decodeConsumedStream(row.value);
+    const droppedBefore = this.dropped;
+    const writes = await this.writes(stream.writes);
+    const parked = [];
+    for (const one of stream.parked) {
+      const left = await this.writes(one.writes);
+      const hasLost = left.length < one.writes.length || left.some((write, at) => write !== one.writes[at]);
+      // The refusal may quote the write, or name its customer.
+      if (!hasLost) parked.push(one);
+      else if (left.length > 0) parked.push({ ...one, writes: left, message: 'what it led to was refused' });
+    }
+    if (this.dropped === droppedBefore) return row;
+    const writesOf = writes.length === 0 ? undefined : stream.writesOf;
+    return { ...row, value: encodeConsumedStream({ ...stream, writes, writesOf, parked }) };
+  }
+
+  private async writes(writes: readonly WriteRequest[]): Promise<WriteRequest[]> {
+    const left: WriteRequest[] = [];
+    for (const write of await this.kept(writes, ({ customerId }) => this.isRemoved(customerId, undefined))) {
+      const streams = await this.kept(write.streams, (one) =>
+        this.isRemoved(write.customerId, one.aggregateType),
+      );
+      if (streams.length === write.streams.length) left.push(write);
+      else if (streams.length + write.values.length > 0) left.push({ ...write, streams });
+    }
+    return left;
+  }
+
+  private async kept<Item>(items: readonly Item[], isRemoved: (item: Item) => ReturnType<IsRemoved>) {
+    const left: Item[] = [];
+    for (const item of items) if (!(await isRemoved(item))) left.push(item);
+    this.dropped += items.length - left.length;
+    return left;
+  }
+}
+
+export function customerOfTotal({ key }: Pick<KeyedTotal, 'key'>): string {
+  return String(decodeKey(key).key);
+}
+
+/** A scan's position is the last event that it has passed. */
+export function customersNamedBy({ inherited = [] }: Cursor): string[] {
+  return inherited.flatMap(({ scan }) => scan?.last?.customerId ?? []);
+}
+
+/**
+ * The same position without the ids of customers who have no events to be read. A scan goes by hash, so its range is
+ * divided at the customer's hash. Only another customer with that very hash may get events once more.
+ */
+export function withoutCustomers(cursor: Cursor, customerIds: ReadonlySet<string>): Cursor {
+  if (customerIds.size === 0) return cursor;
+  const inherited = cursor.inherited?.flatMap((one): InheritedCursor[] => {
+    const { range, fromIndex, sentEvents, scan } = one;
+    if (scan?.last === undefined || !customerIds.has(scan.last.customerId)) return [one];
+    const hash = Math.min(Math.max(customerHash('', scan.last.customerId), range.start), range.end);
+    return [
+      { range: { start: range.start, end: hash }, fromIndex: scan.toIndex, sentEvents: 0 },
+      { range: { start: hash, end: range.end }, fromIndex, sentEvents },
+    ].filter((part) => part.range.start < part.range.end);
+  });
+  return { ...cursor, inherited };
+}

@@ -1,0 +1,124 @@
+import { type TroubledEvent, UNTIL_RETRIED_MS } from '../../core/consumers.js';
+import type { ConsumedStream } from '../../core/stream/consumed-stream.js';
+import type { Clock } from '../../ports/clock.js';
+import type { StreamName } from './consumed-streams.js';
+import type { Ledger } from './ledger.js';
+import { retried, skipped } from './stream-progress.js';
+import type { FailureCounts } from './tracked-streams.js';
+
+/** Rows that an operator's command has in memory at a time. */
+const RESOLVED_AT_ONCE = 500;
+
+type Action = 'retry' | 'skip';
+export type HeldFailure = Omit<TroubledEvent, 'isParked' | 'retryAtMs'>;
+
+/** The events of a partition that a consumer has failed for, as operators see and resolve them. */
+export class FailedEvents {
+  private readonly ledger: Ledger;
+  private readonly clock: Clock;
+  private readonly held = new Map<TroubledEvent, (action: Action) => void>();
+
+  constructor(ledger: Ledger, clock: Clock) {
+    this.ledger = ledger;
+    this.clock = clock;
+  }
+
+  get counts(): FailureCounts {
+    const { waitingCount, parkedCount } = this.ledger.tracked.failureCounts;
+    return { waitingCount: waitingCount + this.held.size, parkedCount };
+  }
+
+  /** Those that hold up the position come first. */
+  *events(): Iterable<TroubledEvent> {
+    yield* this.held.keys();
+    for (const name of this.ledger.tracked.troubled()) yield* this.eventsOf(name, this.ledger.get(name));
+  }
+
+  /** Shows a failure that cannot be stored, until the delay is over or an operator says what to do. */
+  hold(failure: HeldFailure, delayMs: number): Promise<Action> {
+    const event = { ...failure, isParked: false, retryAtMs: this.shownTime(this.clock.nowMs() + delayMs) };
+    return new Promise((resolve) => {
+      const end = (action: Action) => {
+        cancel?.();
+        this.held.delete(event);
+        resolve(action);
+      };
+      const cancel = event.retryAtMs === 0 ? undefined : this.clock.schedule(delayMs, () => end('retry'));
+      this.held.set(event, end);
+    });
+  }
+
+  /** Goes on showing a failure during the next attempt, which may be long. Undefined: an operator has skipped it meanwhile. */
+  async holdDuring<Result>(failure: HeldFailure, attempt: Promise<Result>): Promise<Result | undefined> {
+    const event = { ...failure, isParked: false, retryAtMs: this.clock.nowMs() };
+    let isSkipped = false;
+    this.held.set(event, (action) => {
+      if (action !== 'skip') return;
+      isSkipped = true;
+      this.held.delete(event);
+    });
+    const result = await attempt.finally(() => this.held.delete(event));
+    return isSkipped ? undefined : result;
+  }
+
+  /** Of one customer, or of all. Resolves with how many events it concerned. */
+  async resolve(action: Action, customerId: string | undefined): Promise<number> {
+    const isMeant = (name: StreamName) => customerId === undefined || name.customerId === customerId;
+    const names = [...this.ledger.tracked.troubled()].filter(isMeant);
+    const held = [...this.held].filter(([event]) => isMeant(event));
+    for (const [, end] of held) end(action);
+    let count = held.length;
+    for (let at = 0; at < names.length; at += RESOLVED_AT_ONCE) {
+      const changes = names.slice(at, at + RESOLVED_AT_ONCE).map((name) => this.resolveStream(action, name));
+      for (const resolved of await Promise.all(changes)) count += resolved;
+    }
+    return count;
+  }
+
+  close(): void {
+    for (const end of this.held.values()) end('retry');
+  }
+
+  private async resolveStream(action: Action, name: StreamName): Promise<number> {
+    const before = this.ledger.get(name);
+    const count = this.eventsOf(name, before).length;
+    if (count === 0) return 0;
+    const isDecided = this.ledger.change(
+      name,
+      action === 'retry' ? retried(before, this.clock.nowMs()) : skipped(before),
+    );
+    this.ledger.forgetLater(name);
+    return (await isDecided) === 'written' ? count : 0;
+  }
+
+  /** 0 stands for no further attempt, so an attempt that is due at once is shown with the present time. */
+  private shownTime(retryAtMs: number): number {
+    const nowMs = this.clock.nowMs();
+    return retryAtMs - nowMs > UNTIL_RETRIED_MS / 2 ? 0 : retryAtMs || nowMs;
+  }
+
+  private eventsOf(name: StreamName, stream: ConsumedStream): TroubledEvent[] {
+    const { customerId, aggregateType } = name;
+    const { nextRevision, waiting, timers, parked } = stream;
+    const common = { customerId, aggregateType, revision: nextRevision, timer: '', isParked: false };
+    const events: TroubledEvent[] = [];
+    if (waiting !== undefined && waiting.attempts > 0)
+      events.push({ ...common, ...waiting, retryAtMs: this.shownTime(waiting.retryAtMs) });
+    for (const { name: timer, attempts, message, dueAtMs } of timers)
+      if (attempts > 0)
+        events.push({ ...common, timer, attempts, message, retryAtMs: this.shownTime(dueAtMs) });
+    for (const { revision, timer, attempts, message } of parked)
+      events.push({
+        ...common,
+        revision,
+        timer: timer?.name ?? '',
+        isParked: true,
+        attempts,
+        message,
+        retryAtMs: 0,
+      });
+    // The removal of a customer deletes its row without a word to the consumer.
+    if (events.length === 0) this.ledger.tracked.note(name, stream);
+    return events;
+  }
+}

@@ -1,0 +1,73 @@
+import type { ConsumedStream } from '../../core/stream/consumed-stream.js';
+import { DueQueue } from '../../lib/due-queue.js';
+import { idOf, type StreamName } from './consumed-streams.js';
+
+/**
+ * @limit consumer Streams per partition with failed events or pending timers. An event that fails or sets a timer in a
+ * further stream holds up later events.
+ */
+export const TRACKED_STREAMS_MAX = 100_000;
+
+export interface FailureCounts {
+  waitingCount: number;
+  parkedCount: number;
+}
+
+/** Streams that something comes of later, or that a consumer has trouble with. */
+export class TrackedStreams {
+  private readonly streams = new Map<string, StreamName & FailureCounts>();
+  private readonly due = new DueQueue<string>();
+  private readonly counts: FailureCounts = { waitingCount: 0, parkedCount: 0 };
+
+  /** When something is to be done for the first of them. */
+  get dueAtMs(): number {
+    return this.due.dueAtMs;
+  }
+
+  get failureCounts(): Readonly<FailureCounts> {
+    return this.counts;
+  }
+
+  /** With events that have failed. */
+  *troubled(): Iterable<StreamName> {
+    for (const one of this.streams.values()) if (one.waitingCount + one.parkedCount > 0) yield one;
+  }
+
+  hasRoomFor(name: StreamName): boolean {
+    return this.streams.size < TRACKED_STREAMS_MAX || this.streams.has(idOf(name));
+  }
+
+  note(name: StreamName, { waiting, timers, parked }: ConsumedStream): void {
+    this.forget(name);
+    if (waiting === undefined && timers.length + parked.length === 0) return;
+    let dueAtMs = parked.some(({ isDue }) => isDue) ? 0 : (waiting?.retryAtMs ?? Number.POSITIVE_INFINITY);
+    let waitingCount = waiting !== undefined && waiting.attempts > 0 ? 1 : 0;
+    for (const timer of timers) {
+      // Timers wait behind a waiting event; an earlier one was handed out before it.
+      if (waiting === undefined) dueAtMs = Math.min(dueAtMs, timer.dueAtMs);
+      if (timer.attempts > 0) waitingCount++;
+    }
+    const id = idOf(name);
+    const { customerId, aggregateType } = name;
+    this.streams.set(id, { customerId, aggregateType, waitingCount, parkedCount: parked.length });
+    this.counts.waitingCount += waitingCount;
+    this.counts.parkedCount += parked.length;
+    if (Number.isFinite(dueAtMs)) this.due.set(id, dueAtMs);
+  }
+
+  forget(name: StreamName): void {
+    const id = idOf(name);
+    const known = this.streams.get(id);
+    if (known === undefined) return;
+    this.streams.delete(id);
+    this.due.delete(id);
+    this.counts.waitingCount -= known.waitingCount;
+    this.counts.parkedCount -= known.parkedCount;
+  }
+
+  /** The next one that something is to be done for now; each is told once, until it is noted again. */
+  takeDue(nowMs: number): StreamName | undefined {
+    const id = this.due.takeDue(nowMs);
+    return id === undefined ? undefined : this.streams.get(id);
+  }
+}

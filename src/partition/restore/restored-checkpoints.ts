@@ -1,0 +1,190 @@
+import { encodeCursor } from '../../codec/checkpoint.js';
+import { decodeConsumedStream, encodeConsumedStream } from '../../codec/consumed-stream.js';
+import { decodeTotal } from '../../codec/derived-rows.js';
+import { customerHash } from '../../core/hash.js';
+import type { Model } from '../../core/model/model.js';
+import type { CheckpointRecord } from '../../core/stream/checkpoints.js';
+import {
+  CHECKPOINTS_CHUNK_BYTES,
+  type CheckpointDefinition,
+  type CheckpointList,
+  type DerivedRowsChunk,
+  derivedRowBytes,
+  hasSharedTotals,
+  type KeyedTotal,
+} from '../../core/stream/checkpoints-chunk.js';
+import { UNKNOWN_STREAM } from '../../core/stream/consumed-stream.js';
+import { skippingRestored } from '../../core/stream/inherited-cursor.js';
+import type { CheckpointChange, SetEntry } from '../../core/stream/log-entry.js';
+import { headOf, type StreamHead } from '../../core/stream/records.js';
+import { latin1Text } from '../../lib/bytes.js';
+import { groupBy } from '../../lib/group-by.js';
+import { Semaphore } from '../../lib/semaphore.js';
+import type { Clock } from '../../ports/clock.js';
+import { customerOfTotal } from '../backup/checkpoints-section.js';
+import { consumerOf } from '../consumers/consumer-checkpoints.js';
+import type { CheckpointRows } from '../rows/checkpoint-rows.js';
+import type { CustomerRows } from '../rows/customer-rows.js';
+import { customerAddress, type SlotKeys } from '../rows/keys.js';
+import { idOf } from '../views/derive-step.js';
+import { checkDerivedRows, checkedCheckpointsChunk, outOfOrder } from './check-checkpoints.js';
+import { mergedTotal } from './merged-total.js';
+
+export interface RestoredCheckpointsOptions {
+  keys: SlotKeys;
+  model: Model;
+  clock: Pick<Clock, 'nowMs'>;
+  rows: CustomerRows;
+  keepers: CheckpointRows;
+  restoration: { readonly restoredAtIndex: number };
+  /** Waits until this replica has applied all that is committed. @throws NOT_OWNER */
+  readBarrier: () => Promise<void> | undefined;
+}
+
+type RestoredSet = Pick<SetEntry, 'keepers' | 'cursor' | 'dropped'>;
+
+/** Resolves when the set is applied. It must not give up while its entry may still be applied. */
+type Propose = (set: RestoredSet) => Promise<void>;
+
+/** Turns the steps that restore views and consumers into changes of a closed partition. For its leader. */
+export class RestoredCheckpoints {
+  private readonly options: RestoredCheckpointsOptions;
+  /** A step reads what the steps before it have written. */
+  private readonly lock = new Semaphore(1);
+
+  constructor(options: RestoredCheckpointsOptions) {
+    this.options = options;
+  }
+
+  /** A step that is repeated changes nothing. @throws INVALID_ARGUMENT, and what `propose` throws */
+  async take(content: Uint8Array, propose: Propose): Promise<void> {
+    const chunk = checkedCheckpointsChunk(content);
+    await this.lock.run(async () => {
+      await this.options.readBarrier();
+      if (chunk.kind === 'list') return await this.list(chunk, propose);
+      const record = this.recordOf(chunk.keeperId);
+      checkDerivedRows(chunk, record);
+      if (hasSharedTotals(record)) await this.sharedTotals(chunk, propose);
+      else await this.customersRows(chunk, record, propose);
+    });
+  }
+
+  /** What an earlier attempt has restored stays, unless the model or the backup's files have changed since. */
+  private async list({ keepers }: CheckpointList, propose: Propose): Promise<void> {
+    const { keys, restoration } = this.options;
+    const wanted = keepers.map((checkpoint) => ({
+      ...checkpoint,
+      cursor: encodeCursor(skippingRestored(checkpoint.cursor, keys.range, restoration.restoredAtIndex)),
+    }));
+    const known = this.options.keepers.latest().keepers;
+    const dropped = known.filter((record) => !wanted.some((one) => isSame(one, record))).map(({ id }) => id);
+    if (dropped.length > 0)
+      await propose({ keepers: [], cursor: encodeCursor({ fromIndex: 0, sentEvents: 0 }), dropped });
+    const added = wanted.filter((one) => !known.some((record) => isSame(one, record)));
+    for (const group of groupBy(added, ({ cursor }) => latin1Text(cursor)).values())
+      await propose({
+        keepers: group.map((one) => changeOf(one, {})),
+        cursor: group[0]!.cursor,
+        dropped: [],
+      });
+  }
+
+  private async customersRows(
+    chunk: DerivedRowsChunk,
+    record: CheckpointRecord,
+    propose: Propose,
+  ): Promise<void> {
+    const streamOf = (customerId: string) => this.restoredStream(customerId, record, chunk.asOfIndex);
+    const customers = chunk.customers
+      .filter(({ customerId }) => streamOf(customerId) !== undefined)
+      .map((row) => ({ ...row, areAdded: false }));
+    const totals = chunk.totals.flatMap((row) => {
+      const head = streamOf(customerOfTotal(row));
+      if (head === undefined) return [];
+      return consumerOf(record) === undefined ? row : withinStream(row, head);
+    });
+    if (customers.length + totals.length === 0) return;
+    await propose({ keepers: [changeOf(record, { customers, totals })], cursor: record.cursor, dropped: [] });
+  }
+
+  /** Undefined: the restore has left the stream out, so the log must not get its customer's id or keys. */
+  private restoredStream(
+    customerId: string,
+    { aggregateType }: CheckpointRecord,
+    asOfIndex: number | undefined,
+  ): StreamHead | undefined {
+    const { keys, rows } = this.options;
+    const address = customerAddress('', customerId, customerHash('', customerId));
+    if (!keys.has(address.hash)) throw outOfOrder('has a customer of another partition');
+    const customer = rows.published(address);
+    if (asOfIndex !== undefined && customer?.hasTombstone) {
+      const removed = rows.tombstone(address)?.streams.find((one) => one.aggregateType === aggregateType);
+      if ((removed?.originIndex ?? 0) > asOfIndex) return undefined;
+    }
+    return headOf(customer, aggregateType);
+  }
+
+  /**
+   * Totals of several parts are merged, which must happen once. So the record's counter says how many totals it has taken,
+   * and a repeated step skips as many. Merged totals may be much larger than the step's, and need several entries.
+   */
+  private async sharedTotals(chunk: DerivedRowsChunk, propose: Propose): Promise<void> {
+    const { keepers, keys, model, clock } = this.options;
+    const { keeperId, totals, totalsBefore = 0 } = chunk;
+    const projection = model.projections.find((one) => idOf(one) === keeperId);
+    for (;;) {
+      const record = this.recordOf(keeperId);
+      const taken = record.counter - 1;
+      if (taken < totalsBefore) throw outOfOrder(`comes before earlier totals of ${keeperId}`);
+      const merged: KeyedTotal[] = [];
+      let sizeBytes = 0;
+      for (const total of totals.slice(taken - totalsBefore)) {
+        const row = keepers.latestRow(keys.ofCheckpoint('total', record.number, total.key));
+        const next =
+          row === undefined ? total : mergedTotal(decodeTotal(row), total, projection, clock.nowMs());
+        merged.push(next);
+        sizeBytes += derivedRowBytes(next);
+        if (sizeBytes >= 2 * CHECKPOINTS_CHUNK_BYTES) break;
+      }
+      if (merged.length === 0) return;
+      const change = changeOf(record, { counter: taken + merged.length, totals: merged });
+      await propose({ keepers: [change], cursor: record.cursor, dropped: [] });
+    }
+  }
+
+  private recordOf(id: string): CheckpointRecord {
+    const record = this.options.keepers.latest().keepers.find((one) => one.id === id);
+    if (record === undefined) throw outOfOrder('has rows of a view or consumer that it has not listed');
+    return record;
+  }
+}
+
+function changeOf(definition: CheckpointDefinition, rows: Partial<CheckpointChange>): CheckpointChange {
+  const { id, aggregateType, isByCustomer, fingerprint } = definition;
+  return { id, aggregateType, isByCustomer, fingerprint, counter: 0, customers: [], totals: [], ...rows };
+}
+
+function isSame(one: Omit<CheckpointRecord, 'number' | 'counter'>, other: CheckpointRecord): boolean {
+  return (
+    one.id === other.id &&
+    one.fingerprint === other.fingerprint &&
+    latin1Text(one.cursor) === latin1Text(other.cursor)
+  );
+}
+
+/**
+ * `--until` can end a stream before events that the consumer has seen. New events get their revisions, and must not pass
+ * for handled. The state, the timers and the writes may rest on the lost events, so they are left out.
+ */
+function withinStream(row: KeyedTotal, { lastRevision }: StreamHead): KeyedTotal {
+  const stream = decodeConsumedStream(row.value);
+  const nextRevision = lastRevision + 1;
+  if (stream.nextRevision > nextRevision) {
+    const parked = stream.parked.filter(
+      ({ revision, timer }) => revision < nextRevision && timer === undefined,
+    );
+    return { ...row, value: encodeConsumedStream({ ...UNKNOWN_STREAM, nextRevision, parked }) };
+  }
+  const isFailureLost = stream.nextRevision === nextRevision && (stream.waiting?.attempts ?? 0) > 0;
+  return isFailureLost ? { ...row, value: encodeConsumedStream({ ...stream, waiting: undefined }) } : row;
+}

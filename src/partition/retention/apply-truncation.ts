@@ -1,0 +1,69 @@
+import { decodeCursor } from '../../codec/checkpoint.js';
+import { encodeFoldedState } from '../../codec/rows.js';
+import type { Checkpoints } from '../../core/stream/checkpoints.js';
+import type { TruncationEntry } from '../../core/stream/log-entry.js';
+import { goneOf, headOf, type RemovedStream, type StreamHead } from '../../core/stream/records.js';
+import { NO_BYTES } from '../../lib/bytes.js';
+import type { RowBatch } from '../../ports/storage.js';
+import type { CheckpointRows } from '../rows/checkpoint-rows.js';
+import type { CustomerRows } from '../rows/customer-rows.js';
+import type { CustomerAddress, SlotKeys } from '../rows/keys.js';
+import type { AppendDecision } from '../write/apply-append.js';
+
+/**
+ * Decides a cut. For all but the state it is a removal of the oldest events: the tombstone knows of them, so that their
+ * append ids are answered as before, and the erasure row has them cleared from disk. All reading comes before the first
+ * `put`.
+ */
+export function applyTruncation(
+  entry: TruncationEntry,
+  address: CustomerAddress,
+  index: number,
+  { rows, keepers, keys }: { rows: CustomerRows; keepers: CheckpointRows; keys: SlotKeys },
+  batch: RowBatch,
+): AppendDecision {
+  const { aggregateType } = entry;
+  const customer = rows.latest(address);
+  const head = headOf(customer, aggregateType);
+  const tombstone = rows.latestTombstone(address);
+  const isWanted =
+    entry.expectedFirstRevision === undefined
+      ? head === undefined && rows.latestAppend(rows.appendKey(address, entry.nextAppendId)) === undefined
+      : head !== undefined && isInside(entry, head) && isCounted(entry, keepers.latest());
+  if (!isWanted) return { outcome: { kind: 'cut', isApplied: false, index }, commits: [] };
+
+  // Revisions of what was removed here are not used again: a restored stream begins after them.
+  const lastRevision = Math.max(
+    entry.firstRevision - 1,
+    goneOf(tombstone, aggregateType)?.lastRevision ?? -1,
+  );
+  const before = { ...entry.before, revision: lastRevision };
+  const cut: RemovedStream = { aggregateType, lastRevision, lastRecordedAtMs: before.recordedAtMs, index };
+  const others = (tombstone?.cuts ?? []).filter((one) => one.aggregateType !== aggregateType);
+  rows.putTombstone(batch, address, { streams: [], ...tombstone, cuts: [...others, cut] });
+  batch.put(keys.cut(address, aggregateType), encodeFoldedState(before));
+  batch.put(keys.cutVersion(aggregateType, before.stateVersion), NO_BYTES);
+  if (customer !== undefined) {
+    const firstRevision = lastRevision + 1;
+    const streams = customer.streams.map((one) => (one === head ? { ...head, firstRevision } : one));
+    rows.putCustomer(batch, address, { ...customer, streams, hasTombstone: true });
+  }
+  const erasures = head === undefined ? [] : [cut];
+  return { outcome: { kind: 'cut', isApplied: true, index }, commits: [], erasures };
+}
+
+function isInside({ firstRevision, expectedFirstRevision }: TruncationEntry, head: StreamHead): boolean {
+  return (
+    head.firstRevision === expectedFirstRevision &&
+    firstRevision > head.firstRevision &&
+    firstRevision <= head.lastRevision
+  );
+}
+
+/** No index or projection of the aggregate still needs the events. */
+function isCounted({ aggregateType, countedIndex }: TruncationEntry, { keepers }: Checkpoints): boolean {
+  return keepers.every(
+    (checkpoint) =>
+      checkpoint.aggregateType !== aggregateType || decodeCursor(checkpoint.cursor).fromIndex >= countedIndex,
+  );
+}

@@ -1,0 +1,117 @@
+import type { CustomerHistory, ExportChunk, RecordedEvent } from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
+import type { Model } from '../../core/model/model.js';
+import type { TruncationEntry } from '../../core/stream/log-entry.js';
+import { type FoldedState, headOf } from '../../core/stream/records.js';
+import { utf8Text } from '../../lib/bytes.js';
+import type { CustomerRows } from '../rows/customer-rows.js';
+import { customerAddress } from '../rows/keys.js';
+import type { Outcome } from '../write/outcome.js';
+import { inNewestVersion, stateBefore, type TruncationSource } from './truncated-states.js';
+
+/**
+ * The pieces of an export, in which the first event of a cut stream has the state that those before it led to.
+ * @throws CUSTOMER_REMOVED when a stream is cut of which a part was exported: the state would be that of too many events
+ */
+export async function* withStatesBefore(
+  source: TruncationSource & { rows: CustomerRows },
+  chunks: AsyncIterable<ExportChunk>,
+): AsyncGenerator<ExportChunk> {
+  let last: RecordedEvent | undefined;
+  for await (const chunk of chunks) {
+    const customers = chunk.customers.map((history) => {
+      let hasTruncation = false;
+      const events = history.events.map((event) => {
+        const cut = isNext(last, event) ? undefined : truncateBefore(source, history, event);
+        if (cut !== undefined && last !== undefined && isOfSame(last, event)) throw truncatedMeanwhile(event);
+        last = event;
+        hasTruncation ||= cut !== undefined;
+        return cut === undefined ? event : withState(event, cut);
+      });
+      return hasTruncation ? { ...history, events } : history;
+    });
+    yield { ...chunk, customers };
+  }
+}
+
+function isNext(last: RecordedEvent | undefined, event: RecordedEvent): boolean {
+  return event.revision === 0 || (event.revision - 1 === last?.revision && isOfSame(last, event));
+}
+
+function isOfSame(one: RecordedEvent, other: RecordedEvent): boolean {
+  return one.aggregateType === other.aggregateType && one.customerId === other.customerId;
+}
+
+function truncateBefore(
+  source: TruncationSource & { rows: CustomerRows },
+  { customerId, customerHash }: CustomerHistory,
+  { aggregateType, revision }: RecordedEvent,
+): FoldedState | undefined {
+  const address = customerAddress('', customerId, customerHash);
+  const head = headOf(source.rows.published(address), aggregateType);
+  return head?.firstRevision === revision ? stateBefore(source, address, head) : undefined;
+}
+
+function truncatedMeanwhile({ customerId, aggregateType, revision }: RecordedEvent): RingfoldError {
+  return new RingfoldError(
+    'CUSTOMER_REMOVED',
+    `events of the ${aggregateType} stream of customer ${JSON.stringify(customerId)} before revision ${revision} were no ` +
+      'longer retained while they were exported; begin the export anew',
+  );
+}
+
+/** Of an event that follows a cut. */
+export function withState(event: RecordedEvent, cut: FoldedState): RecordedEvent {
+  const { state, stateVersion, recordedAtMs } = cut;
+  return { ...event, stateBefore: { state, stateVersion, recordedAtMs } };
+}
+
+/**
+ * The history with the states that its events follow as the model has them now: the events that led to them are gone, so a
+ * node could not start with earlier ones. Newer ones stay, since other nodes may have that model already.
+ * @throws INVALID_ARGUMENT for a state that is no JSON, MODEL_OUTDATED for one that the model cannot convert, FOLD_FAILED
+ */
+export function withNewestStates(history: CustomerHistory, model: Model): CustomerHistory {
+  if (history.events.every(({ stateBefore }) => stateBefore === undefined)) return history;
+  const events = history.events.map((event) => {
+    const { stateBefore: before, aggregateType } = event;
+    if (before === undefined) return event;
+    checkJson(before.state, aggregateType);
+    const aggregate = model.aggregates.find(({ type }) => type === aggregateType);
+    if (aggregate === undefined || before.stateVersion >= aggregate.stateVersion) return event;
+    return { ...event, stateBefore: inNewestVersion(before, aggregate) };
+  });
+  return { ...history, events };
+}
+
+/**
+ * Restores the states that the events of a history follow, before these are restored.
+ * @throws what proposing fails with
+ */
+export async function restoreStatesBefore(
+  { events, customerId }: CustomerHistory,
+  context: { stampedAtMs: number; principal: string; propose: (entry: TruncationEntry) => Promise<Outcome> },
+): Promise<void> {
+  for (const { stateBefore: before, aggregateType, revision: firstRevision, appendId } of events) {
+    if (before === undefined || firstRevision === 0) continue;
+    const outcome = await context.propose({
+      ...{ kind: 'cut', space: '', customerId, aggregateType, firstRevision, nextAppendId: appendId },
+      ...{ stampedAtMs: context.stampedAtMs, actor: context.principal },
+      ...{ expectedFirstRevision: undefined, countedIndex: 0 },
+      before: { ...before, revision: firstRevision - 1 },
+    });
+    if (outcome.kind === 'refused') throw outcome.error;
+  }
+}
+
+function checkJson(state: Uint8Array, aggregateType: string): void {
+  try {
+    JSON.parse(utf8Text(state));
+  } catch (thrown) {
+    throw new RingfoldError(
+      'INVALID_ARGUMENT',
+      `this is no history that Export gave: the state of ${aggregateType} before its first event is no JSON`,
+      { cause: thrown },
+    );
+  }
+}

@@ -1,0 +1,105 @@
+import { decodeFoldedState } from '../../codec/rows.js';
+import type { StateBefore } from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
+import type { Aggregate } from '../../core/model/aggregate.js';
+import type { Model } from '../../core/model/model.js';
+import { newestState } from '../../core/model/newest-state.js';
+import type { FoldedState, StreamHead } from '../../core/stream/records.js';
+import { utf8Bytes, utf8Text } from '../../lib/bytes.js';
+import type { Storage } from '../../ports/storage.js';
+import {
+  type CustomerAddress,
+  parseStreamKey,
+  parseTruncationVersionKey,
+  type SlotKeys,
+} from '../rows/keys.js';
+import { RowCursor } from '../rows/row-cursor.js';
+
+export interface TruncationSource {
+  storage: Storage;
+  keys: SlotKeys;
+}
+
+/**
+ * The state that a stream's first event follows, as it was stored; undefined when no events before it were cut off. It may be
+ * that of a later cut, which readers are about to see.
+ */
+export function stateBefore(
+  { storage, keys }: TruncationSource,
+  address: CustomerAddress,
+  { aggregateType, firstRevision }: StreamHead,
+): FoldedState | undefined {
+  if (firstRevision === 0) return undefined;
+  const row = storage.getSync(keys.cut(address, aggregateType));
+  const cut = row && decodeFoldedState(row);
+  // That of a removed stream stays on disk for a while.
+  return cut !== undefined && cut.revision >= firstRevision - 1 ? cut : undefined;
+}
+
+/** The state as the model has it now. @throws MODEL_OUTDATED, FOLD_FAILED */
+export function inNewestVersion<State extends StateBefore>(cut: State, aggregate: Aggregate): State {
+  const { stateVersion } = aggregate;
+  if (cut.stateVersion === stateVersion) return cut;
+  const state = newestState(aggregate, JSON.parse(utf8Text(cut.state)), cut.stateVersion);
+  return { ...cut, stateVersion, state: utf8Bytes(JSON.stringify(state)) };
+}
+
+/** Events that are asked for and were not retained. */
+export function notRetained(
+  customerId: string,
+  aggregateType: string,
+  what: string,
+  firstRevision: number,
+): RingfoldError {
+  return new RingfoldError(
+    'INVALID_ARGUMENT',
+    `${what} of the ${aggregateType} stream of customer ${JSON.stringify(customerId)} was not retained: its events begin ` +
+      `at revision ${firstRevision}`,
+    { details: { firstRevision } },
+  );
+}
+
+/**
+ * States that the model cannot bring up to its own version: what led to them is gone, so they cannot be folded again. Costs
+ * next to nothing, unless there is something to refuse.
+ * @throws INVALID_MODEL
+ */
+export async function refuseOutdatedTruncations(source: TruncationSource, model: Model): Promise<void> {
+  const { storage, keys } = source;
+  const versions = new RowCursor(storage, keys.all('cutVersion'));
+  for (let row = await versions.next(); row !== undefined; row = await versions.next()) {
+    const { aggregateType, stateVersion } = parseTruncationVersionKey(row.key);
+    const aggregate = model.aggregates.find(({ type }) => type === aggregateType);
+    if (aggregate === undefined || aggregate.upgradeState !== undefined) continue;
+    // A newer one is another node's, whose model this one is still to get.
+    if (stateVersion >= aggregate.stateVersion) continue;
+    if (await hasTruncation(source, aggregateType, stateVersion))
+      throw cannotUpgrade(aggregate, stateVersion);
+  }
+}
+
+/** The last one may have been removed, or cut again, since its version was noted. */
+async function hasTruncation(
+  { storage, keys }: TruncationSource,
+  aggregateType: string,
+  stateVersion: number,
+): Promise<boolean> {
+  const cuts = new RowCursor(storage, keys.all('cut'));
+  for (let row = await cuts.next(); row !== undefined; row = await cuts.next())
+    if (
+      parseStreamKey(row.key)?.aggregateType === aggregateType &&
+      decodeFoldedState(row.value).stateVersion === stateVersion
+    )
+      return true;
+  return false;
+}
+
+function cannotUpgrade({ type, stateVersion }: Aggregate, from: number): RingfoldError {
+  return new RingfoldError(
+    'INVALID_MODEL',
+    `aggregate '${type}' has stateVersion ${stateVersion}, but the store has states of stateVersion ${from} whose events ` +
+      `were not retained, so they cannot be folded again. Add upgradeState: (state, fromVersion) => … to the aggregate, ` +
+      `which makes a state of version ${stateVersion} from one of version ${from}, or start the node with the earlier model`,
+    { details: { aggregate: type, stateVersion, storedStateVersion: from } },
+  );
+}

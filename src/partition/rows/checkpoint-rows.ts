@@ -1,0 +1,97 @@
+import { decodeCheckpoints, encodeCheckpoints } from '../../codec/derived-rows.js';
+import { type CheckpointRecord, type Checkpoints, NO_CHECKPOINTS } from '../../core/stream/checkpoints.js';
+import { latin1Text } from '../../lib/bytes.js';
+import type { RowBatch, Storage } from '../../ports/storage.js';
+import type { SlotKeys } from './keys.js';
+
+/** What was put and is not durable yet, by key; null: deleted. */
+class StagedRows {
+  readonly rows = new Map<string, Uint8Array | null>();
+  keepers: Checkpoints | undefined;
+
+  clear(): void {
+    this.rows.clear();
+    this.keepers = undefined;
+  }
+}
+
+/**
+ * The rows of indexes and projections that later entries are decided from. As with customers' rows there are two generations
+ * that are not durable: those in the batch under way, and those for the next one.
+ */
+export class CheckpointRows {
+  private readonly storage: Storage;
+  private readonly keys: SlotKeys;
+  private staged = new StagedRows();
+  private sealed = new StagedRows();
+  private durable: Checkpoints | undefined;
+  /** There may be rows of keepers that nobody needs any more. */
+  hasDropped = true;
+
+  constructor(storage: Storage, keys: SlotKeys) {
+    this.storage = storage;
+    this.keys = keys;
+  }
+
+  /** What readers may see. */
+  published(): Checkpoints {
+    if (this.durable === undefined) {
+      const row = this.storage.getSync(this.keys.keepers());
+      this.durable = row === undefined ? NO_CHECKPOINTS : decodeCheckpoints(row);
+    }
+    return this.durable;
+  }
+
+  /** What the next decision must see. */
+  latest(): Checkpoints {
+    return this.staged.keepers ?? this.sealed.keepers ?? this.published();
+  }
+
+  /** As `latest`, of any row. */
+  latestRow(key: Buffer): Uint8Array | undefined {
+    const text = key.toString('latin1');
+    for (const { rows } of [this.staged, this.sealed]) {
+      const known = rows.get(text);
+      if (known !== undefined) return known ?? undefined;
+    }
+    return this.storage.getSync(key);
+  }
+
+  putCheckpoints(batch: RowBatch, keepers: Checkpoints): void {
+    batch.put(this.keys.keepers(), encodeCheckpoints(keepers));
+    this.staged.keepers = keepers;
+  }
+
+  /** Puts a row, or deletes it (null). */
+  put(batch: RowBatch, key: Uint8Array, value: Uint8Array | null): void {
+    if (value === null) batch.delete(key);
+    else batch.put(key, value);
+    this.staged.rows.set(latin1Text(key), value);
+  }
+
+  /** What was put so far is in the batch that is written next. */
+  seal(): void {
+    const empty = this.sealed;
+    this.sealed = this.staged;
+    this.staged = empty;
+  }
+
+  /** The sealed rows are durable. Returns the keepers if they have changed. */
+  publish(): Checkpoints | undefined {
+    const { keepers: next } = this.sealed;
+    if (next !== undefined) {
+      const isKept = ({ number }: CheckpointRecord) => next.keepers.some((one) => one.number === number);
+      this.hasDropped ||= this.durable?.keepers.every(isKept) === false;
+      this.durable = next;
+    }
+    this.sealed.clear();
+    return next;
+  }
+
+  /** Nothing that was put since the last `publish` is certain to be there. */
+  discard(): void {
+    this.staged.clear();
+    this.sealed.clear();
+    this.durable = undefined;
+  }
+}

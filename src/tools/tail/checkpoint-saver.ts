@@ -1,0 +1,98 @@
+import type { CheckpointFile } from '../../cli/output/checkpoint-file.js';
+import type { Subscription } from '../../client/types.js';
+import type { Delivery } from './delivery.js';
+
+/** How much may come again after a crash, against one fsync each time. */
+const SAVE_INTERVAL_MS = 250;
+
+/** A place that the subscription can go on from, once all that was handed over before it is done. */
+interface Mark {
+  handedOver: number;
+  /** Put together only when it is needed. */
+  at: { readonly checkpoint: string };
+}
+
+/** Keeps a checkpoint file at the last place up to which everything is done. */
+export class CheckpointSaver {
+  readonly #file: CheckpointFile;
+  readonly #subscription: Pick<Subscription, 'checkpoint'>;
+  readonly #delivery: Delivery;
+  readonly #onFailure: () => void;
+  #marks: Mark[] = [];
+  /** The subscription has given an item that is not handed over. */
+  #isTaking = false;
+  #timer: NodeJS.Timeout | undefined;
+  #saving: Promise<void> = Promise.resolve();
+  #isClosed = false;
+  #failure: { thrown: unknown } | undefined;
+
+  /** @param onFailure the file cannot be written: `close` says why */
+  constructor(
+    file: CheckpointFile,
+    subscription: Pick<Subscription, 'checkpoint'>,
+    delivery: Delivery,
+    onFailure: () => void,
+  ) {
+    this.#file = file;
+    this.#subscription = subscription;
+    this.#delivery = delivery;
+    this.#onFailure = onFailure;
+    this.#saveLater();
+  }
+
+  /** Call before an item is handed over. */
+  taking(): void {
+    this.#isTaking = true;
+  }
+
+  /** Call once it is. */
+  handedOver(item: { readonly checkpoint: string }): void {
+    this.#isTaking = false;
+    this.#mark(item);
+  }
+
+  /** Saves once more. @throws when the file could not be written, now or before */
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    clearTimeout(this.#timer);
+    await this.#saving;
+    if (this.#failure === undefined) await this.#save();
+    if (this.#failure !== undefined) throw this.#failure.thrown;
+  }
+
+  #saveLater(): void {
+    this.#timer = setTimeout(() => {
+      this.#saving = this.#save().then(() => {
+        if (this.#failure !== undefined) this.#onFailure();
+        else if (!this.#isClosed) this.#saveLater();
+      });
+    }, SAVE_INTERVAL_MS);
+  }
+
+  async #save(): Promise<void> {
+    try {
+      this.#markSilence();
+      const done = await this.#delivery.done();
+      const open = this.#marks.findIndex(({ handedOver }) => handedOver > done);
+      const passed = this.#marks.splice(0, open === -1 ? this.#marks.length : open);
+      const reached = passed.at(-1)?.at.checkpoint;
+      if (reached !== undefined) await this.#file.write(reached);
+    } catch (thrown) {
+      this.#failure = { thrown };
+    }
+  }
+
+  /** The subscription moves on as well while only events pass that nobody has asked for. */
+  #markSilence(): void {
+    const { checkpoint } = this.#subscription;
+    if (this.#isTaking || checkpoint === '') return;
+    this.#mark({ checkpoint });
+  }
+
+  #mark(at: Mark['at']): void {
+    const { handedOver } = this.#delivery;
+    // A consumer may stand still for days: of one place the last mark is enough.
+    if (this.#marks.at(-1)?.handedOver === handedOver) this.#marks.pop();
+    this.#marks.push({ handedOver, at });
+  }
+}

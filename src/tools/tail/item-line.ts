@@ -1,0 +1,57 @@
+import type { Colors } from 'picocolors/types.js';
+import { eventJson } from '../../cli/output/event-json.js';
+import type { RecordedEvent, StreamRemoval } from '../../client/types.js';
+import { printable } from '../../lib/printable.js';
+import { shorten } from '../../lib/shorten.js';
+import type { TailItem } from './delivery.js';
+
+/** For people. @param columnsMax of the window; undefined when nothing is to be cut */
+export function textLineOf(colours: Colors, columnsMax: number | undefined): (item: TailItem) => string {
+  return (item) =>
+    item.kind === 'removed' ? removalLine(item.removal, colours) : eventLine(item.event, colours, columnsMax);
+}
+
+/** For programs. */
+export function jsonLineOf(item: TailItem): string {
+  if (item.kind === 'event') return JSON.stringify(eventJson(item.event));
+  const { removal } = item;
+  // A member that no event has comes first, so that the two are told apart at a glance.
+  return JSON.stringify({ removed: true, ...removal, lastRevision: Number(removal.lastRevision) });
+}
+
+/** For messages. */
+export function nameOf(item: TailItem): string {
+  if (item.kind === 'removed') {
+    const { customerId = item.removal.customerDigest, aggregate } = item.removal;
+    return `the removal of ${customerId}/${aggregate}`;
+  }
+  return eventName(item.event);
+}
+
+export function eventName({ customerId, aggregate, revision, type }: RecordedEvent): string {
+  return `${customerId}/${aggregate}@${revision} (${type})`;
+}
+
+/** A removed stream on one line, to stand between those of events. */
+function removalLine(removal: StreamRemoval, colours: Colors): string {
+  const { customerId, customerDigest, aggregate, lastRevision, audit } = removal;
+  const by = audit === undefined ? '' : `, by ${printable(audit.actor)} at ${audit.at.toISOString()}`;
+  const customer = customerId === undefined ? `digest:${customerDigest}` : printable(customerId);
+  const stream = aggregate === 'customer' ? customer : `${customer}/${printable(aggregate)}`;
+  return `${colours.bold(stream)}  ${colours.red('removed')}  up to revision ${lastRevision}${by}`;
+}
+
+/** An event of any customer on one line. @param columnsMax of the window; undefined when nothing is to be cut */
+function eventLine(event: RecordedEvent, colours: Colors, columnsMax?: number): string {
+  const time = event.recordedAt.toISOString();
+  const stream = event.aggregate === 'customer' ? event.customerId : `${event.customerId}/${event.aggregate}`;
+  const place = `${printable(stream)}@${event.revision}`;
+  const type = printable(event.type);
+  const data = printable(JSON.stringify(event.data));
+  const taken = time.length + place.length + type.length + 3 * 2;
+  const shown =
+    columnsMax === undefined ? data : shorten(data, Math.max(DATA_COLUMNS_MIN, columnsMax - taken));
+  return `${colours.dim(time)}  ${colours.bold(place)}  ${colours.cyan(type)}  ${shown}`;
+}
+
+const DATA_COLUMNS_MIN = 20;
