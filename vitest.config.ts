@@ -1,7 +1,9 @@
 import { defineConfig } from 'vitest/config';
+import { mutantsNamed } from './test/mutants/mutants.js';
+import { applyMutants } from './test/mutants/vite-plugin.js';
 
-/** Tests of single parts. They need Node.js alone, and a file takes a few seconds at most. */
-const QUICK = ['test/{unit,property,conformance}/**/!(*.slow).test.ts'];
+/** These tests need Node.js alone, and a file takes a few seconds at most. */
+const QUICK = ['test/{unit,property,conformance,contract,scenarios,mutants}/**/!(*.slow).test.ts'];
 
 /** They wait for nothing and no clock judges them, so CI runs them at low priority beside the other steps. */
 const SIMULATED = ['test/sim/**/!(*.slow).test.ts'];
@@ -9,6 +11,7 @@ const SIMULATED = ['test/sim/**/!(*.slow).test.ts'];
 const LONG_TIMEOUT_MS = 1_200_000;
 
 export default defineConfig({
+  plugins: [applyMutants(process.cwd(), mutantsNamed(process.env.RINGFOLD_MUTANTS))],
   test: {
     projects: [
       // Quick tests share a worker's modules, because most would take longer to load than to run. The others get a
