@@ -1,9 +1,6 @@
-import { encodeCursor } from '../codec/checkpoint.js';
 import type { RangeRow, SplitOff } from '../codec/replica-rows.js';
 import type { PartitionRestoreStep, RestoredPartition } from '../core/backup-restore.js';
 import type { SnapshotPiece, SnapshotRequest } from '../core/cluster-admin.js';
-import type { ConsumerFilter } from '../core/consumer-filter.js';
-import type { ConsumerInventory, ConsumerSettings, ConsumerStart } from '../core/consumers.js';
 import type {
   AnswerRoom,
   CallContext,
@@ -28,26 +25,19 @@ import { customerHash } from '../core/hash.js';
 import type { KeyPage } from '../core/key-pages.js';
 import { isSameRange, type KeyRange } from '../core/key-range.js';
 import type { Aggregate } from '../core/model/aggregate.js';
-import { checkEventsKnown } from '../core/model/chosen-events.js';
 import type { Model } from '../core/model/model.js';
 import { type Cursor, reachedIndex } from '../core/stream/cursor.js';
 import type { HistoryMarks, MarkedPosition } from '../core/stream/history-marks.js';
-import type { LogEntry, SetEntry, SplitEntry } from '../core/stream/log-entry.js';
+import type { LogEntry, SplitEntry } from '../core/stream/log-entry.js';
 import { type FoldedState, headOf } from '../core/stream/records.js';
 import { assert } from '../lib/assert.js';
-import { NO_BYTES } from '../lib/bytes.js';
 import type { BackgroundWrites } from '../ports/background-writes.js';
 import type { Clock } from '../ports/clock.js';
 import type { Digest } from '../ports/digest.js';
 import type { PartitionLog } from '../ports/partition-log.js';
 import type { Random } from '../ports/random.js';
 import type { RowBatch, Storage } from '../ports/storage.js';
-import type { StreamName } from './consumers/consumed-streams.js';
-import { consumersOf, recordsOf } from './consumers/consumer-checkpoints.js';
-import { Consumption } from './consumers/consumption.js';
-import type { ConsumptionGroup, ConsumptionOptions } from './consumers/consumption-options.js';
-import { inventoryOf } from './consumers/inventory.js';
-import { type OutboxHold, OutboxHolds } from './consumers/outbox-holds.js';
+import { PartitionConsumers } from './consumers/partition-consumers.js';
 import { Eraser } from './erasure/eraser.js';
 import { Feed } from './feed/feed.js';
 import type { FeedFilter } from './feed/feed-step.js';
@@ -77,8 +67,9 @@ import { Expiries } from './values/expiries.js';
 import { readValues, type ValuesSource } from './values/values.js';
 import { clearDropped } from './views/clear-dropped.js';
 import type { Derived, ViewProblem } from './views/derive-step.js';
-import { DerivedData, type DerivedQuery } from './views/derived-data.js';
+import type { DerivedData, DerivedQuery } from './views/derived-data.js';
 import type { SharedTimeSlice } from './views/shared-time-slice.js';
+import { derivedData } from './views/view-host.js';
 import { checkRestoredEventLevels } from './write/customer-event-levels.js';
 import { CustomerWrites } from './write/customer-writes.js';
 import type { Outcome } from './write/outcome.js';
@@ -158,7 +149,7 @@ export class Partition {
   private readonly environment: PartitionEnvironment;
   private readonly rows: CustomerRows;
   private readonly keepers: CheckpointRows;
-  private readonly outboxHolds: OutboxHolds;
+  readonly consumers: PartitionConsumers;
   private readonly restoredCheckpoints: RestoredCheckpoints;
   /** Its indexes and projections. */
   readonly derived: DerivedData;
@@ -232,8 +223,18 @@ export class Partition {
     const wasSplit = () => !isSameRange(this.range, this.foundedRange);
     this.leftovers = new Leftovers({ storage, keys: this.keys }, writes, wasSplit);
     this.keepers = new CheckpointRows(storage, this.keys);
-    this.outboxHolds = new OutboxHolds({ clock, range: () => this.range, isRetired: () => this.isRetired });
-    this.derived = this.derivedData();
+    const host = {
+      environment,
+      keys: this.keys,
+      rows: this.rows,
+      keepers: this.keepers,
+      guard: this.guard,
+      lookups: this.lookups,
+      log: () => this.attachedLog,
+      partition: this,
+    };
+    this.derived = derivedData(host);
+    this.consumers = new PartitionConsumers(host);
     this.splitting = new Splitting({
       ...{ storage, writes, keys: this.keys, keepers: this.keepers },
       splitOffAt: (...entry) => environment.splits.splitOffAt(number, ...entry),
@@ -593,7 +594,7 @@ export class Partition {
   }
 
   /** As `readIndex`, without a turn of the event loop where nothing has to be waited for. */
-  private readIndexNow(): number | Promise<number> {
+  readIndexNow(): number | Promise<number> {
     this.checkServing();
     const barrier = this.attachedLog.readBarrier();
     return barrier === undefined ? this.appliedIndex : barrier.then(() => this.appliedIndex);
@@ -731,147 +732,6 @@ export class Partition {
         this.checkServing();
         return this.attachedLog.propose(entry, { deadlineMs: clock.monotonicMs() + OWN_DEADLINE_MS });
       },
-    });
-  }
-
-  /** A consumer's way through the partition, for as long as this replica leads. */
-  consume(settings: ConsumerSettings, start: ConsumerStart, group: ConsumptionGroup): Consumption {
-    const { model, digest } = this.environment;
-    const streamHead = ({ customerId, aggregateType }: StreamName) =>
-      headOf(
-        this.rows.published(customerAddress('', customerId, customerHash('', customerId))),
-        aggregateType,
-      );
-    const firstRevisionOf = (customerId: string, aggregateType: string) =>
-      streamHead({ customerId, aggregateType })?.firstRevision;
-    const options: ConsumptionOptions = {
-      ...{ settings, digest, ...this.keeping(), ...group, firstRevisionOf, headOf: streamHead },
-      holds: this.outboxHolds,
-      canChangeFilter: () => this.environment.featureLevel() >= FEATURE_LEVELS.consumerFilters,
-      removedAtIndex: ({ customerId, aggregateType }) => {
-        const address = customerAddress('', customerId, customerHash('', customerId));
-        const customer = this.rows.published(address);
-        if (customer !== undefined && !customer.hasTombstone) return 0;
-        const removed = this.rows.tombstone(address)?.streams;
-        return removed?.find((stream) => stream.aggregateType === aggregateType)?.index ?? 0;
-      },
-      follow: (listener) => this.follow(listener),
-      countAfter: (index) => this.machine.tail.countAfter(index),
-      indexBefore: (recordedFromMs) => this.machine.tail.indexBefore(recordedFromMs),
-      nextEvent: async ({ customerId, aggregateType }, revision, isWanted) => {
-        const fromRevision = Math.max(revision, firstRevisionOf(customerId, aggregateType) ?? 0);
-        const request = { customerId, aggregateType, direction: 'forwards', fromRevision } as const;
-        // Most often the first event is the one, and a whole batch need not be read.
-        for (const limit of [1, Number.POSITIVE_INFINITY]) {
-          const read = { ...request, limit, consistency: 'eventual', sessionToken: '' } as const;
-          for await (const { events } of this.read(read, customerHash('', customerId))) {
-            const event = events.find((one) => isWanted?.(one) ?? true);
-            if (event !== undefined || events.length === 0) return event;
-          }
-        }
-        return undefined;
-      },
-      check: (write) => this.writes.deferred(write),
-    };
-    if (this.consumers.some(({ name }) => name === settings.name))
-      for (const aggregateType of settings.aggregateTypes) model.aggregate(aggregateType);
-    else this.checkFilter(settings);
-    return new Consumption(options, start);
-  }
-
-  /** For a backup: pauses the writes of all consumers, including consumers that begin meanwhile. */
-  holdOutboxes(durationMs: number): OutboxHold {
-    return this.outboxHolds.hold(durationMs);
-  }
-
-  /** @throws UNKNOWN_AGGREGATE, UNKNOWN_EVENT unless the model has all that a consumer's filter names */
-  checkFilter({ aggregateTypes, eventTypes }: ConsumerFilter): void {
-    checkEventsKnown(
-      aggregateTypes.map((type) => this.environment.model.aggregate(type)),
-      eventTypes,
-    );
-  }
-
-  async consumerInventory(name: string): Promise<ConsumerInventory> {
-    const keeping = this.keeping();
-    return await this.guard.run(() => inventoryOf(keeping, recordsOf(keeping.keepers(), name)));
-  }
-
-  /** Those that have begun here; none while their row cannot be read. */
-  get consumers(): readonly ConsumerSettings[] {
-    if (this.quarantine !== undefined || this.retired !== undefined) return [];
-    try {
-      return consumersOf(this.keeping().keepers());
-    } catch {
-      // Timers ask for this. The guard has noted any damage, and a failed read is repeated with the next call.
-      return [];
-    }
-  }
-
-  /** All that it keeps goes, and its position. */
-  async forgetConsumer(name: string): Promise<void> {
-    const keepers = recordsOf(this.keeping().keepers(), name);
-    if (keepers.length === 0) return;
-    const outcome = await this.keeping().propose({
-      ...{ kind: 'set', space: '', customerId: '', actor: '', stampedAtMs: this.environment.clock.nowMs() },
-      ...{ keepers: [], derivedAtIndex: 0, dropped: keepers.map(({ id }) => id) },
-      cursor: encodeCursor({ fromIndex: 0, sentEvents: 0 }),
-    });
-    if (outcome.kind === 'refused') throw outcome.error;
-    assert(outcome.kind === 'set', 'a set entry becomes a change of keepers');
-    await this.whenApplied(outcome.index);
-  }
-
-  /** For those who keep what they derive from events in the partition's own log. */
-  private keeping() {
-    const { storage, clock } = this.environment;
-    const { keepers } = this;
-    return {
-      ...{ storage, clock, keys: this.keys },
-      row: (key: Uint8Array) => this.guard.run(() => storage.getSync(key)),
-      keepers: () => this.guard.run(() => keepers.published()),
-      feed: (filter: FeedFilter, cursor: Cursor, onCursor: (cursor: Cursor) => void) =>
-        this.feed(filter, cursor, (after) => {
-          onCursor(after);
-          return NO_BYTES;
-        }),
-      propose: (entry: SetEntry) => {
-        // What was read of a copy that was replaced meanwhile may have been cleared already.
-        this.checkServing();
-        checkFeatureLevel(this.environment.featureLevel(), FEATURE_LEVELS.keepers, 'keep indexes');
-        return this.attachedLog.propose(entry, { deadlineMs: Number.POSITIVE_INFINITY });
-      },
-      readIndexNow: () => this.readIndexNow(),
-      appliedIndex: () => this.appliedIndex,
-      whenApplied: (index: number) => this.whenApplied(index),
-    };
-  }
-
-  private derivedData(): DerivedData {
-    const { model, turns, onViewProblem } = this.environment;
-    return new DerivedData({
-      ...{ turns, range: () => this.range, checkServing: () => this.checkServing(), ...this.keeping() },
-      definitions: [...model.indexes, ...model.projections],
-      featureLevel: this.environment.featureLevel,
-      aggregate: (type) => model.aggregate(type),
-      stateOf: (customerId, aggregateType, revision) => {
-        const address = customerAddress('', customerId, customerHash('', customerId));
-        // A step can outlast a split. The rows of customers who have left are cleared, which would look like damage.
-        if (!this.keys.has(address.hash)) throw movedOn();
-        const asOf = revision === undefined ? undefined : ({ kind: 'revision', revision } as const);
-        const stateOf = (found: Found) => (found.status === 'found' ? found.folded.state : undefined);
-        const aggregate = model.aggregate(aggregateType);
-        const isPassing = asOf === undefined && this.derived.isBuilding(aggregateType);
-        const found = this.guard.run(() =>
-          isPassing
-            ? this.lookups.findInPassing(address, aggregate)
-            : this.lookups.find(address, aggregate, asOf),
-        );
-        return found instanceof Promise ? found.then(stateOf) : stateOf(found);
-      },
-      onFailure: (definition, error) => onViewProblem(definition, { kind: 'failed', error }),
-      onSlow: (definition, durationMs) => onViewProblem(definition, { kind: 'slow', durationMs }),
-      onChanged: (definition) => onViewProblem(definition, { kind: 'changed' }),
     });
   }
 

@@ -12,7 +12,7 @@ const forget = ({ node }: MemoryNode, consumer = 'mail') =>
 
 /** The number of replicas on the node that have a record of the consumer. */
 const recordsOn = ({ node }: MemoryNode) =>
-  node.partitions.filter(({ consumers }) => consumers.some(({ name }) => name === 'mail')).length;
+  node.partitions.filter(({ consumers }) => consumers.settings.some(({ name }) => name === 'mail')).length;
 
 /** Starts three nodes with a consumer whose process has ended. */
 async function clusterWithConsumer(): Promise<MemoryCluster> {

@@ -124,10 +124,10 @@ describe('a filter that gains a type', () => {
   it('waits for the upgrade also where two processes have begun the partitions with different filters', async () => {
     stayAtFeatureLevel(6);
     const mail = await ConsumedNode.open({ model: MODEL, settings: { partitions: 2 } });
-    const recorded = () => mail.node.partitions.map(({ consumers }) => consumers[0]?.eventTypes);
+    const recorded = () => mail.node.partitions.map(({ consumers }) => consumers.settings[0]?.eventTypes);
     const group = { write: async () => {}, demand: () => NO_DEMAND, onReady: () => {} };
     const begun = [ORDERS, TAGS].map(({ consumer }, at) =>
-      mail.node.partitions[at]!.consume(consumer!, { kind: 'beginning' }, group),
+      mail.node.partitions[at]!.consumers.consume(consumer!, { kind: 'beginning' }, group),
     );
     await expect.poll(recorded, SOON).toEqual([['order-placed'], ['tagged']]);
     for (const consumption of begun) consumption.close();

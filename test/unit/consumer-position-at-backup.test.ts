@@ -4,7 +4,7 @@ import { ConsumedNode, done, nameOf } from '../support/consumed-node.js';
 it('a backup waits until the position has passed the events that were just handled', async () => {
   const consumed = await ConsumedNode.open({ settings: { partitions: 1 } });
   await consumed.handle('ana', done());
-  const hold = consumed.node.partitions[0]!.holdOutboxes(1000);
+  const hold = consumed.node.partitions[0]!.consumers.holdOutboxes(1000);
   await hold.positionsSaved;
   hold.release();
 
@@ -19,7 +19,7 @@ it('a backup has the events that were handled while an earlier one holds up the 
   const [, first] = await consumed.take(2);
   await consumed.finish([first!], done());
   await consumed.finish(await consumed.take(1), done());
-  const hold = consumed.node.partitions[0]!.holdOutboxes(1000);
+  const hold = consumed.node.partitions[0]!.consumers.holdOutboxes(1000);
   await hold.positionsSaved;
   hold.release();
 

@@ -37,7 +37,7 @@ interface HeldPartition {
   partition: Partition;
   log: LeadingLog;
   term: number;
-  hold: ReturnType<Partition['holdOutboxes']>;
+  hold: ReturnType<Partition['consumers']['holdOutboxes']>;
 }
 
 /** This node's share of one moment. */
@@ -123,7 +123,7 @@ export class LocalMoments {
       checkReadable(partition, digestsOnly);
       const log = this.options.leadingLog(number);
       if (log === undefined) throw disturbed(number);
-      const hold = partition.holdOutboxes(HOLD_MS_MAX);
+      const hold = partition.consumers.holdOutboxes(HOLD_MS_MAX);
       moment.held.push({ partition, log, term: log.raft.term, hold });
     }
   }

@@ -204,7 +204,7 @@ export class ConsumerGroup {
   }
 
   private recordedIn(partition: Partition): ConsumerSettings | undefined {
-    return partition.consumers.find(({ name }) => name === this.settings.name);
+    return partition.consumers.settings.find(({ name }) => name === this.settings.name);
   }
 
   private open(partition: Partition): void {
@@ -216,7 +216,7 @@ export class ConsumerGroup {
     const { name } = this.settings;
     const settings = filters.length > 0 ? { name, ...joinFilters(filters) } : this.recordedIn(partition)!;
     try {
-      const consumption = partition.consume(settings, from, {
+      const consumption = partition.consumers.consume(settings, from, {
         write,
         demand: () => this.filters.demand,
         onReady: () => this.wakeSoon(),

@@ -178,7 +178,7 @@ export class Consumers implements EventConsumers {
   private async withInventory(view: ConsumerView): Promise<ConsumerView> {
     let inventory: ConsumerInventory = { states: 0, timers: 0, writes: 0, failures: 0 };
     for (const partition of [...this.options.partitions()])
-      inventory = sumOf(inventory, await partition.consumerInventory(view.name));
+      inventory = sumOf(inventory, await partition.consumers.inventory(view.name));
     return { ...view, inventory };
   }
 
@@ -187,12 +187,12 @@ export class Consumers implements EventConsumers {
     const partitions = [...this.options.partitions()];
     this.groups.delete(name);
     await group?.close();
-    await Promise.all(partitions.map((partition) => partition.forgetConsumer(name)));
+    await Promise.all(partitions.map((partition) => partition.consumers.forget(name)));
   }
 
   /** The settings that consumers were begun with, as far as the partitions that this node leads know them. */
   private recorded(): Map<string, ConsumerSettings> {
-    const all = [...this.options.partitions()].flatMap(({ consumers }) => consumers);
+    const all = [...this.options.partitions()].flatMap(({ consumers }) => consumers.settings);
     return new Map(all.map((settings) => [settings.name, settings]));
   }
 
@@ -207,7 +207,7 @@ export class Consumers implements EventConsumers {
       checkFeatureLevel(this.options.level.known, FEATURE_LEVELS.importedEvents, 'leave out imported events');
     // A recorded filter was checked before: if this node's model lacks a part of it, the model is at fault.
     const [partition] = this.options.partitions();
-    if (recorded === undefined || !covers(recorded, settings)) partition?.checkFilter(settings);
+    if (recorded === undefined || !covers(recorded, settings)) partition?.consumers.checkFilter(settings);
     if (!this.canChangeFilters) this.checkUnchanged(settings, recorded);
     return this.groupOf(settings);
   }
