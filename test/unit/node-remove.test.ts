@@ -9,16 +9,7 @@ import { encodeKey } from '../../src/core/model/ordered-key.js';
 import type { RingfoldNode } from '../../src/engines/raft/node.js';
 import { groupOf } from '../../src/service/partition-directory.js';
 import { anyCall, openTestNode } from '../support/open-node.js';
-import {
-  anAppend,
-  anEvent,
-  anOrder,
-  aRead,
-  aRemove,
-  eventsOf,
-  orderIdsOf,
-  stateOf,
-} from '../support/store-requests.js';
+import { anAppend, anOrder, aRead, aRemove, eventsOf, stateOf } from '../support/store-requests.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 
 const cart = defineAggregate({
@@ -44,35 +35,6 @@ const erase = async () => {
 };
 
 describe('a removal', () => {
-  it('of a customer ends every stream, of a stream only that one', async () => {
-    await append('ada', [anOrder('1')]);
-    await append('ada', [anEvent('filled', {})], { aggregateType: 'cart' });
-    expect(await remove('ada', { aggregateType: 'cart' })).toMatchObject({ removedStreams: 1 });
-    expect((await stateOf(node.store, 'ada', { aggregateType: 'cart' })).result.status).toBe('removed');
-    expect((await stateOf(node.store, 'ada')).result.status).toBe('found');
-    await append('ada', [anEvent('filled', {})], { aggregateType: 'cart' });
-    expect(await remove('ada')).toMatchObject({ removedStreams: 2 });
-    expect((await stateOf(node.store, 'ada')).result.status).toBe('removed');
-    expect(await remove('ada')).toMatchObject({ removedStreams: 0 });
-    expect(await remove('nobody')).toMatchObject({ removedStreams: 0 });
-  });
-
-  it('keeps revisions from being used again', async () => {
-    await append('ada', [anOrder('1'), anOrder('2')]);
-    await remove('ada');
-    const gone = { code: 'REVISION_CONFLICT', details: { actualRevision: 'none' } };
-    for (const expected of [{ kind: 'stream_exists' }, { kind: 'exact', revision: 1 }] as const) {
-      await expect(append('ada', [anOrder('3')], { expected })).rejects.toMatchObject(gone);
-    }
-    expect(await append('ada', [anOrder('3')], { expected: { kind: 'no_stream' } })).toMatchObject({
-      firstRevision: 2,
-    });
-    expect(orderIdsOf(await eventsOf(node.store, 'ada'))).toEqual(['3']);
-    expect((await stateOf(node.store, 'ada')).state.orders.placed).toBe(1);
-    const early = await stateOf(node.store, 'ada', { asOf: { kind: 'revision', revision: 1 } });
-    expect(early.result).toMatchObject({ status: 'removed', revision: 1 });
-  });
-
   it('keeps them so through repeated removals, erasures and restarts', async () => {
     for (let round = 0; round < 5; round++) {
       expect(await append('ada', [anOrder(`${round}`)])).toMatchObject({ firstRevision: round });
@@ -82,18 +44,6 @@ describe('a removal', () => {
       node = await openTestNode({ store, model });
       expect((await stateOf(node.store, 'ada')).result).toMatchObject({ status: 'removed', revision: round });
     }
-  });
-
-  it('with an expected revision removes just that', async () => {
-    await append('ada', [anOrder('1')]);
-    const expecting = (expectedRevision: number) =>
-      remove('ada', { aggregateType: 'customer', expectedRevision });
-    await expect(expecting(1)).rejects.toMatchObject({
-      code: 'REVISION_CONFLICT',
-      details: { actualRevision: 0 },
-    });
-    expect(await expecting(0)).toMatchObject({ removedStreams: 1 });
-    await expect(remove('ada', { expectedRevision: 0 })).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' });
   });
 
   it('does not disturb what is appended after it, whenever the old events are cleared', async () => {

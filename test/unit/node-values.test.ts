@@ -11,16 +11,7 @@ import { builtInModel } from '../../src/core/model/built-in-model.js';
 import type { RingfoldNode } from '../../src/engines/raft/node.js';
 import { FOUNDING_KEY } from '../../src/partition/rows/keys.js';
 import { anyCall, openTestNode } from '../support/open-node.js';
-import {
-  anAppend,
-  anOrder,
-  appendIdOf,
-  aRemove,
-  aWrite,
-  eventsOf,
-  stateOf,
-  valuesOf,
-} from '../support/store-requests.js';
+import { anOrder, appendIdOf, aRemove, aWrite, valuesOf } from '../support/store-requests.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 
 let node: RingfoldNode;
@@ -44,30 +35,6 @@ const orders = (...ids: string[]) => ({
 });
 
 describe('values of a customer', () => {
-  it('are put, read, replaced and deleted, and versions grow', async () => {
-    const first = await write('ada', [{ name: 'cart', value: ['tea'] }]);
-    const second = await write('ada', [
-      { name: 'cart', value: ['tea', 'cup'] },
-      { name: 'flag', value: true },
-    ]);
-    expect(second.valueVersion).toBeGreaterThan(first.valueVersion);
-    const version = second.valueVersion;
-    expect(await values()).toEqual({
-      cart: { value: ['tea', 'cup'], version },
-      flag: { value: true, version },
-    });
-    expect(await valuesOf(node.store, 'ada', { names: ['flag', 'none'] })).toEqual({
-      flag: { value: true, version },
-    });
-    expect(await valuesOf(node.store, 'ada', { namesOnly: true })).toEqual({
-      cart: { version },
-      flag: { version },
-    });
-    await write('ada', [{ name: 'cart' }]);
-    expect(Object.keys(await values())).toEqual(['flag']);
-    expect(await values('bob')).toEqual({});
-  });
-
   it('are read as they were at one moment, also while a batch is on its way to the disk', async () => {
     const directory = await temporaryDirectory();
     const onDisk = await openTestNode({ store: new LevelDbStore({ directory }) });
@@ -94,115 +61,6 @@ describe('values of a customer', () => {
     expect(reads).toBeGreaterThan(100);
     await onDisk.close();
   });
-
-  it('are put only at the version that is expected', async () => {
-    const { valueVersion } = await write('ada', [{ name: 'cart', value: 1, expectedVersion: 0 }]);
-    const conflict = (actualVersion: number | 'none') => ({
-      ...{ code: 'REVISION_CONFLICT', details: { value: 'cart', actualVersion } },
-    });
-    await expect(write('ada', [{ name: 'cart', value: 2, expectedVersion: 0 }])).rejects.toMatchObject(
-      conflict(valueVersion),
-    );
-    await expect(write('bob', [{ name: 'cart', value: 2, expectedVersion: 5 }])).rejects.toMatchObject(
-      conflict('none'),
-    );
-    await write('ada', [{ name: 'cart', value: 2, expectedVersion: valueVersion }]);
-    expect(await values()).toMatchObject({ cart: { value: 2 } });
-  });
-
-  it('survive a restart, and a customer who has nothing else', async () => {
-    await write('ada', [{ name: 'cart', value: 1 }]);
-    await node.close();
-    node = await openTestNode({ store, clock });
-    expect(await values()).toMatchObject({ cart: { value: 1 } });
-    expect((await stateOf(node.store, 'ada')).result.status).toBe('not_found');
-  });
-
-  it.each([
-    ['no name', [{ name: '', value: 1 }], 'INVALID_ARGUMENT'],
-    [
-      'a name that is too long',
-      [{ name: 'n'.repeat(LIMITS.valueNameBytesMax + 1), value: 1 }],
-      'INVALID_ARGUMENT',
-    ],
-    ['one name twice', [{ name: 'a', value: 1 }, { name: 'a' }], 'INVALID_ARGUMENT'],
-    ['too late an end', [{ name: 'a', value: 1, ttlMs: LIMITS.valueTtlMsMax + 1 }], 'INVALID_ARGUMENT'],
-    ['half a millisecond', [{ name: 'a', value: 1, ttlMs: 0.5 }], 'INVALID_ARGUMENT'],
-    ['a version that is none', [{ name: 'a', value: 1, expectedVersion: -1 }], 'INVALID_ARGUMENT'],
-    ['nothing', [], 'INVALID_ARGUMENT'],
-    ['too much', [{ name: 'a', value: 'x'.repeat(LIMITS.requestBytesMax) }], 'REQUEST_TOO_LARGE'],
-  ])('are refused with %s', async (_, changes, code) => {
-    await expect(write('ada', changes)).rejects.toMatchObject({ code });
-    expect(await values()).toEqual({});
-  });
-
-  it('are so many at most', async () => {
-    const some = (from: number, count: number) =>
-      Array.from({ length: count }, (_, at) => ({ name: `value ${from + at}`, value: at }));
-    await write('ada', some(0, LIMITS.valuesPerCustomerMax));
-    await expect(write('ada', some(LIMITS.valuesPerCustomerMax, 1))).rejects.toMatchObject({
-      code: 'REQUEST_TOO_LARGE',
-    });
-    await write('ada', some(0, 3));
-    await write('ada', [{ name: 'value 0' }, { name: 'another', value: 1 }]);
-    expect(Object.keys(await values())).toHaveLength(LIMITS.valuesPerCustomerMax);
-  });
-
-  it('that do not fit an answer are read by name', async () => {
-    const large = 'x'.repeat(LIMITS.requestBytesMax - 10);
-    for (const name of ['a', 'b', 'c', 'd']) await write('ada', [{ name, value: large }]);
-    await expect(values()).rejects.toMatchObject({ code: 'REQUEST_TOO_LARGE' });
-    expect(Object.keys(await valuesOf(node.store, 'ada', { names: ['b', 'd'] }))).toEqual(['b', 'd']);
-    expect(Object.keys(await valuesOf(node.store, 'ada', { namesOnly: true }))).toHaveLength(4);
-  });
-});
-
-describe('one write', () => {
-  it('appends and changes values, all of it or nothing', async () => {
-    const { streams, valueVersion } = await write('ada', [{ name: 'cart', value: 1 }], {
-      streams: [orders('1', '2')],
-    });
-    expect(streams).toEqual([{ firstRevision: 0, lastRevision: 1, beganStream: true }]);
-    const wrongValue = write('ada', [{ name: 'cart', value: 2, expectedVersion: 0 }], {
-      streams: [orders('3')],
-    });
-    await expect(wrongValue).rejects.toMatchObject({ code: 'REVISION_CONFLICT' });
-    const wrongRevision = write('ada', [{ name: 'cart', value: 2 }], {
-      streams: [{ ...orders('3'), expected: { kind: 'exact', revision: 0 } }],
-    });
-    await expect(wrongRevision).rejects.toMatchObject({ code: 'REVISION_CONFLICT' });
-    expect(await eventsOf(node.store, 'ada')).toHaveLength(2);
-    expect(await values()).toEqual({ cart: { value: 1, version: valueVersion } });
-  });
-
-  it('goes to several aggregates, whose events have append ids of their own, and is known again', async () => {
-    await node.close();
-    node = await openTestNode({ store, clock, model: builtInModel });
-    const appendId = appendIdOf(9);
-    const both = { appendId, streams: [orders('1'), { ...orders('1', '2'), aggregateType: 'activity' }] };
-    const first = await write('ada', [], both);
-    expect(first.streams).toEqual([
-      { firstRevision: 0, lastRevision: 0, beganStream: true },
-      { firstRevision: 0, lastRevision: 1, beganStream: true },
-    ]);
-    await node.store.append(anAppend('ada', [anOrder('3')], { aggregateType: 'activity' }), anyCall);
-    expect(await write('ada', [], both)).toEqual({ ...first, repeated: true });
-    const ids = [
-      ...(await eventsOf(node.store, 'ada')),
-      ...(await eventsOf(node.store, 'ada', { aggregateType: 'activity' })),
-    ].map((event) => Buffer.from(event.appendId).toString('hex'));
-    expect(ids[0]).toBe(Buffer.from(appendId).toString('hex'));
-    expect(ids[1]).toBe(ids[2]);
-    expect(new Set(ids).size).toBe(3);
-    await remove('ada', { aggregateType: 'activity' });
-    expect(await write('ada', [], both)).toEqual({ ...first, repeated: true });
-    expect(await eventsOf(node.store, 'ada', { aggregateType: 'activity' })).toEqual([]);
-  });
-
-  it('names each aggregate once', async () => {
-    const twice = write('ada', [], { streams: [orders('1'), orders('2')] });
-    await expect(twice).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' });
-  });
 });
 
 it('a cluster that has not been upgraded yet refuses values, and appends as ever', async () => {
@@ -227,15 +85,6 @@ it('a cluster that has not been upgraded yet refuses values, and appends as ever
 describe('a retry', () => {
   const again = { appendId: appendIdOf(7) };
 
-  it('gets the first answer while that is under way', async () => {
-    const answers = await Promise.all([
-      write('ada', [{ name: 'cart', value: 1 }], again),
-      write('ada', [{ name: 'cart', value: 1 }], again),
-    ]);
-    expect(answers.map(({ repeated }) => repeated)).toEqual([false, true]);
-    expect(answers[0].valueVersion).toBe(answers[1].valueVersion);
-  });
-
   it.each([
     ['a newer value', async () => void (await write('ada', [{ name: 'cart', value: 'new' }]))],
     ['its deletion', async () => void (await write('ada', [{ name: 'cart' }]))],
@@ -259,20 +108,6 @@ describe('a retry', () => {
     node = await openTestNode({ store, clock });
     expect(await put()).toMatchObject({ repeated: true, valueVersion });
     expect(await values()).toEqual(before);
-  });
-
-  it('of a deletion does not delete a newer value', async () => {
-    const drop = () => write('ada', [{ name: 'cart' }], again);
-    await drop();
-    await write('ada', [{ name: 'cart', value: 'new' }]);
-    await drop();
-    expect(await values()).toMatchObject({ cart: { value: 'new' } });
-  });
-
-  it('with another value is refused', async () => {
-    await write('ada', [{ name: 'cart', value: 1 }], again);
-    const other = write('ada', [{ name: 'cart', value: 2 }], again);
-    await expect(other).rejects.toMatchObject({ code: 'APPEND_ID_REUSED' });
   });
 });
 
@@ -351,19 +186,6 @@ describe('a value that has ended', () => {
 });
 
 describe('a removal', () => {
-  it('takes the values of the customer, but not with one aggregate', async () => {
-    await write('ada', [{ name: 'cart', value: 1 }], { streams: [orders('1')] });
-    expect(await remove('ada', { aggregateType: 'customer' })).toMatchObject({
-      ...{ removedStreams: 1, removedValues: 0 },
-    });
-    expect(await values()).toMatchObject({ cart: { value: 1 } });
-    expect(await remove('ada')).toMatchObject({ removedStreams: 0, removedValues: 1 });
-    expect(await values()).toEqual({});
-    expect(await remove('ada')).toMatchObject({ removedStreams: 0, removedValues: 0 });
-    await node.store.append(anAppend('ada', [anOrder('2')]), anyCall);
-    expect(await eventsOf(node.store, 'ada')).toMatchObject([{ revision: 1 }]);
-  });
-
   it('leaves nothing of them in any file', async () => {
     const directory = await temporaryDirectory();
     const onDisk = await openTestNode({ store: new LevelDbStore({ directory }) });

@@ -2,8 +2,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { systemClock } from '../../src/adapters/system-clock.js';
 import type { RingfoldNode } from '../../src/engines/raft/node.js';
 import { NO_BYTES, utf8Bytes } from '../../src/lib/bytes.js';
-import { CrashStore } from '../support/crash-store.js';
-import { anyCall, openTestNode } from '../support/open-node.js';
+import { anyCall } from '../support/open-node.js';
 import {
   anAppend,
   anEvent,
@@ -15,15 +14,16 @@ import {
   stateOf,
 } from '../support/store-requests.js';
 import { waitUntil } from '../support/wait-until.js';
+import { type Database, newDatabase, openNode } from './engine.js';
 
 const YEAR_MS = 365 * 24 * 3600 * 1000;
 
-let store: CrashStore;
+let database: Database;
 let node: RingfoldNode;
 
 beforeEach(async () => {
-  store = new CrashStore({ seed: 1 });
-  node = await openTestNode({ store, settings: { mailboxRequestsMax: 5, partitions: 1 } });
+  database = newDatabase();
+  node = await openNode({ database, settings: { mailboxRequestsMax: 5, partitions: 1 } });
 });
 afterEach(() => node.close());
 
@@ -49,7 +49,7 @@ describe('an append', () => {
     let aheadMs = YEAR_MS;
     await node.close();
     const clock = { ...systemClock, nowMs: () => systemClock.nowMs() + aheadMs };
-    node = await openTestNode({ clock });
+    node = await openNode({ clock });
     await append('ada', [anOrder('1')]);
     aheadMs = 0;
     const beforeMs = systemClock.nowMs();
@@ -251,23 +251,23 @@ describe('a repeated append id', () => {
 
 describe('the mailbox of a partition', () => {
   it('takes so many requests and refuses one more at once, to be retried', async () => {
-    store.holdWrites();
+    database.holdWrites();
     const first = append('ada', [anOrder('0')]);
-    await waitUntil(() => store.writesUnderWay === 1);
+    await waitUntil(() => database.writesUnderWay === 1);
     const waiting = [1, 2, 3, 4, 5].map((i) => append('ada', [anOrder(String(i))]));
     await expect(append('ada', [anOrder('6')])).rejects.toMatchObject({
       code: 'RESOURCE_EXHAUSTED',
       retryable: true,
       retryAfterMs: expect.any(Number),
     });
-    await store.releaseWrites();
+    await database.releaseWrites();
     await Promise.all([first, ...waiting]);
     expect(await eventsOf(node.store, 'ada')).toHaveLength(6);
   });
 
   it('and all others take so many bytes and refuse one more, until there is room', async () => {
     await node.close();
-    node = await openTestNode({ store, settings: { appendBytesMax: 2500 } });
+    node = await openNode({ database, settings: { appendBytesMax: 2500 } });
     const withNote = (size: number) => append('ada', [anEvent('note-added', { text: 'x'.repeat(size) })]);
     const two = [withNote(1000), withNote(1000)];
     await expect(withNote(1000)).rejects.toEqual(failsWith('RESOURCE_EXHAUSTED'));
@@ -277,16 +277,16 @@ describe('the mailbox of a partition', () => {
   });
 
   it('does not execute a request whose deadline has passed or whose caller has gone', async () => {
-    store.holdWrites();
+    database.holdWrites();
     const first = append('ada', [anOrder('0')]);
-    await waitUntil(() => store.writesUnderWay === 1);
+    await waitUntil(() => database.writesUnderWay === 1);
     const gone = new AbortController();
     const request = anAppend('ada', [anOrder('1')]);
     const expired = node.store.append(request, { ...anyCall, deadlineMs: performance.now() });
     const cancelled = node.store.append(request, { ...anyCall, signal: gone.signal });
     const outcomes = Promise.allSettled([expired, cancelled]);
     gone.abort();
-    await store.releaseWrites();
+    await database.releaseWrites();
     await first;
     expect((await outcomes).map((one) => (one as PromiseRejectedResult).reason.code)).toEqual([
       'DEADLINE_EXCEEDED',
@@ -296,28 +296,28 @@ describe('the mailbox of a partition', () => {
   });
 
   it('shares one write among all that wait', async () => {
-    store.holdWrites();
+    database.holdWrites();
     const first = append('ada', [anOrder('0')]);
-    await waitUntil(() => store.writesUnderWay === 1);
+    await waitUntil(() => database.writesUnderWay === 1);
     const others = ['bob', 'eve', 'ada'].map((customer) => append(customer, [anOrder('1')]));
-    await store.releaseWrite();
+    await database.releaseWrite();
     await first;
-    await waitUntil(() => store.writesUnderWay === 1);
-    await store.releaseWrite();
+    await waitUntil(() => database.writesUnderWay === 1);
+    await database.releaseWrite();
     await Promise.all(others);
-    await store.releaseWrites();
+    await database.releaseWrites();
   });
 });
 
 describe('before an append is durable', () => {
   it('neither lookups nor reads see it', async () => {
     await append('ada', [anOrder('1')]);
-    store.holdWrites();
+    database.holdWrites();
     const second = append('ada', [anOrder('2')]);
-    await waitUntil(() => store.writesUnderWay === 1);
+    await waitUntil(() => database.writesUnderWay === 1);
     expect((await stateOf(node.store, 'ada')).result).toMatchObject({ revision: 0 });
     expect(await eventsOf(node.store, 'ada')).toHaveLength(1);
-    await store.releaseWrites();
+    await database.releaseWrites();
     await second;
     expect((await stateOf(node.store, 'ada')).result).toMatchObject({ revision: 1 });
   });

@@ -5,7 +5,7 @@ import { customerModel, defineAggregate, z } from '../../src/core/model/index.js
 import type { RingfoldNode } from '../../src/engines/raft/node.js';
 import { hexText, NO_BYTES } from '../../src/lib/bytes.js';
 import { aRemoval, aStoredEvent, aHistory as historyOf } from '../support/histories.js';
-import { anyCall, openTestNode } from '../support/open-node.js';
+import { anyCall } from '../support/open-node.js';
 import {
   anAppend,
   anOrder,
@@ -15,10 +15,11 @@ import {
   orderIdsOf,
   stateOf,
 } from '../support/store-requests.js';
+import { openNode } from './engine.js';
 
 let node: RingfoldNode;
 beforeEach(async () => {
-  node = await openTestNode();
+  node = await openNode();
 });
 afterEach(() => node.close());
 
@@ -115,7 +116,7 @@ describe('a restored history', () => {
 
   it('may have more appends than the mailbox has room for', async () => {
     await node.close();
-    node = await openTestNode({ settings: { mailboxRequestsMax: 10 } });
+    node = await openNode({ settings: { mailboxRequestsMax: 10 } });
     const events = Array.from({ length: 35 }, (_, at) => anEvent(at, at + 1));
     expect(await restore(aHistory(events))).toMatchObject({ events: 35, movedEvents: 0, repeatedEvents: 0 });
   });
@@ -185,5 +186,5 @@ async function openTwoAggregates(): Promise<void> {
     events: { 'item-added': { schema: z.object({}), fold: (state) => state } },
   });
   await node.close();
-  node = await openTestNode({ model: customerModel.withAggregates([cart]) });
+  node = await openNode({ model: customerModel.withAggregates([cart]) });
 }

@@ -5,12 +5,13 @@ import type { CustomerHistory } from '../../src/core/customer-store.js';
 import type { RingfoldNode } from '../../src/engines/raft/node.js';
 import { utf8Text } from '../../src/lib/bytes.js';
 import { ManualClock } from '../support/manual-clock.js';
-import { anyCall, openTestNode } from '../support/open-node.js';
+import { anyCall } from '../support/open-node.js';
 import { anAppend, anOrder, aWrite } from '../support/store-requests.js';
+import { openNode } from './engine.js';
 
 let node: RingfoldNode;
 beforeEach(async () => {
-  node = await openTestNode({ settings: { partitions: 1 } });
+  node = await openNode({ settings: { partitions: 1 } });
 });
 afterEach(() => node.close());
 
@@ -94,7 +95,7 @@ describe('a snapshot of a partition', () => {
   it('ends when nobody takes it, since the store keeps for it what was deleted', async () => {
     await node.close();
     const clock = new ManualClock();
-    node = await openTestNode({ settings: { partitions: 1 }, clock });
+    node = await openNode({ settings: { partitions: 1 }, clock });
     await node.store.append(anAppend('ada', [anOrder('1')]), anyCall);
     const pieces = node.admin.snapshot({ partition: 0 }, anyCall)[Symbol.asyncIterator]();
     expect((await pieces.next()).done).toBe(false);

@@ -1,0 +1,29 @@
+/**
+ * The tests in this directory hold for every engine. They use public calls only, and get their nodes here.
+ * RINGFOLD_TEST_ENGINE chooses the engine.
+ */
+import type { RingfoldNode } from '../../src/engines/raft/node.js';
+import type { Database, EngineUnderTest, NodeOptions as OpenOptions } from './engines/engine-under-test.js';
+import { raftEngine } from './engines/raft.js';
+
+export type { Database };
+export type NodeOptions = OpenOptions & { database?: Database };
+
+const ENGINES: Readonly<Record<string, EngineUnderTest>> = { raft: raftEngine };
+
+export const engine = engineNamed(process.env.RINGFOLD_TEST_ENGINE ?? 'raft');
+
+export function newDatabase(): Database {
+  return engine.newDatabase();
+}
+
+/** Opens a node that owns all partitions, on an empty database unless one is given. */
+export function openNode({ database = newDatabase(), ...options }: NodeOptions = {}): Promise<RingfoldNode> {
+  return database.openNode(options);
+}
+
+function engineNamed(name: string): EngineUnderTest {
+  const found = ENGINES[name];
+  if (found !== undefined) return found;
+  throw new Error(`RINGFOLD_TEST_ENGINE is '${name}'; use one of: ${Object.keys(ENGINES).join(', ')}`);
+}
