@@ -8,7 +8,7 @@ import type { CallContext } from '../../src/core/customer-store.js';
 import type { RingfoldError } from '../../src/core/errors.js';
 import { customerModel } from '../../src/core/model/index.js';
 import type { Model } from '../../src/core/model/model.js';
-import { type NodeSettings, RingfoldNode } from '../../src/engines/raft/node.js';
+import { type NodeParts, type NodeSettings, RingfoldNode } from '../../src/engines/raft/node.js';
 import type { Clock } from '../../src/ports/clock.js';
 import type { KeyValueStore } from '../../src/ports/key-value-store.js';
 import type { Logger } from '../../src/ports/logger.js';
@@ -54,6 +54,8 @@ export interface TestNodeOptions {
   onFatal?: (error: RingfoldError) => void;
   hasRoom?: () => Promise<boolean>;
   reopen?: () => Promise<Storage>;
+  /** Replaces any other part, such as the peers of a node that is not alone. */
+  parts?: Partial<NodeParts>;
 }
 
 /** A node on a store in memory, or on the given one. */
@@ -84,6 +86,7 @@ export async function openTestNode(options: TestNodeOptions = {}): Promise<Ringf
       ((error: RingfoldError) => {
         throw error;
       }),
+    ...options.parts,
   };
   return await RingfoldNode.open(parts, { ...testSettings, ...options.settings });
 }
