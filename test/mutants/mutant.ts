@@ -19,6 +19,14 @@ export interface RevertedFix extends Mutant {
   readonly scenario: string;
 }
 
+export function replace(file: string, find: string, replacement: string): Patch {
+  return { file, find, replace: replacement };
+}
+
+export function insertAfter(file: string, find: string, added: string): Patch {
+  return { file, find, replace: `${find} ${added}` };
+}
+
 const GAP = String.raw`(?:\s|//[^\n]*\n|/\*(?:[^*]|\*(?!/))*\*/)*`;
 
 /**

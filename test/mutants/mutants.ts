@@ -1,11 +1,35 @@
 import type { Mutant, RevertedFix } from './mutant.js';
+import { CONSUMER_BUGS } from './planted/consumers.js';
+import type { PlantedBug } from './planted/planted-bug.js';
+import { RAFT_BUGS } from './planted/raft.js';
+import { READ_BUGS } from './planted/reads.js';
+import { REMOVAL_BUGS } from './planted/removal.js';
+import { RETENTION_BUGS } from './planted/retention.js';
+import { SPLIT_BUGS } from './planted/splits.js';
+import { STORAGE_BUGS } from './planted/storage.js';
+import { SUBSCRIPTION_BUGS } from './planted/subscriptions.js';
+import { VALUE_BUGS } from './planted/values.js';
+import { VIEW_BUGS } from './planted/views.js';
 import { REVERTED_REPLICA_FIXES } from './reverted/replicas.js';
 import { REVERTED_STORY_FIXES } from './reverted/stories.js';
 import { TIMING_CHANGES } from './timing.js';
 
+export const PLANTED_BUGS: readonly PlantedBug[] = [
+  ...RAFT_BUGS,
+  ...STORAGE_BUGS,
+  ...READ_BUGS,
+  ...REMOVAL_BUGS,
+  ...RETENTION_BUGS,
+  ...SUBSCRIPTION_BUGS,
+  ...VIEW_BUGS,
+  ...VALUE_BUGS,
+  ...SPLIT_BUGS,
+  ...CONSUMER_BUGS,
+];
+
 export const REVERTED_FIXES: readonly RevertedFix[] = [...REVERTED_REPLICA_FIXES, ...REVERTED_STORY_FIXES];
 
-export const MUTANTS: readonly Mutant[] = [...REVERTED_FIXES, ...TIMING_CHANGES];
+export const MUTANTS: readonly Mutant[] = [...PLANTED_BUGS, ...REVERTED_FIXES, ...TIMING_CHANGES];
 
 /**
  * Returns the mutants of a list such as the value of RINGFOLD_MUTANTS: names with semicolons between them.

@@ -1,4 +1,3 @@
-import { fullDisks, unreadableDisks } from './bug-profiles.js';
 import {
   together,
   type World,
@@ -9,6 +8,7 @@ import {
   withoutSubscribers,
   withoutValues,
 } from './named-worlds.js';
+import { fullDisks, unreadableDisks } from './worlds.js';
 
 /** A seed that once found something, to be tried before all others. */
 export interface KeptSeed {

@@ -1,38 +1,5 @@
-import {
-  fullDisks,
-  joiningInCuts,
-  leaderHunt,
-  restlessConfiguration,
-  sleepyNodes,
-  sleepyWholeNodes,
-  unreadableDisks,
-} from './bug-profiles.js';
 import type { FaultProfile } from './fault-profile.js';
-import {
-  consumersAndPartitionSplits,
-  consumersAndRemovals,
-  cutsInSnapshots,
-  manyConsumers,
-  manyCuts,
-  manyPartitionSplits,
-  manyQuestions,
-  manyReaders,
-  manyRemovals,
-  manySnapshots,
-  manySubscribers,
-  manyValues,
-  questionsAndPartitionSplits,
-  questionsAndRemovals,
-  questionsInSnapshots,
-  questionsToManyLeaders,
-  removalsAndPartitionSplits,
-  removalsInSnapshots,
-  slowDisks,
-  subscribersAndPartitionSplits,
-  subscribersAndRemovals,
-  valuesInSnapshots,
-  wildFrames,
-} from './planted/worlds.js';
+import * as CHOSEN_WORLDS from './worlds.js';
 
 /** Changes what a seed drew. Its name is what a failing seed is repeated with. */
 export type World = (profile: FaultProfile) => FaultProfile;
@@ -67,29 +34,15 @@ export function withoutValues(profile: FaultProfile): FaultProfile {
 }
 
 const WORLDS: readonly World[] = [
-  ...[fullDisks, joiningInCuts, leaderHunt, restlessConfiguration, sleepyNodes, sleepyWholeNodes],
-  ...[unreadableDisks, manyReaders, manyRemovals, manySnapshots, manySubscribers, removalsInSnapshots],
-  ...[
-    manyQuestions,
-    manyValues,
-    questionsAndRemovals,
-    questionsInSnapshots,
-    questionsToManyLeaders,
-    slowDisks,
-  ],
-  ...[manyPartitionSplits, removalsAndPartitionSplits],
-  ...[manyConsumers, consumersAndRemovals, consumersAndPartitionSplits],
-  ...[questionsAndPartitionSplits, subscribersAndPartitionSplits],
-  ...[subscribersAndRemovals, valuesInSnapshots, wildFrames, manyCuts, cutsInSnapshots],
-  ...[
-    withoutConsumers,
-    withoutCuts,
-    withoutPartitionSplits,
-    withoutQuestions,
-    withoutSubscribers,
-    withoutValues,
-  ],
+  ...Object.values(CHOSEN_WORLDS),
+  withoutConsumers,
+  withoutCuts,
+  withoutPartitionSplits,
+  withoutQuestions,
+  withoutSubscribers,
+  withoutValues,
 ];
+export type WorldName = keyof typeof CHOSEN_WORLDS;
 export const WORLD_NAMES: readonly string[] = WORLDS.map(({ name }) => name);
 const BETWEEN_NAMES = '+';
 

@@ -1,51 +1,83 @@
+import { execFile } from 'node:child_process';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { describe, expect, it } from 'vitest';
+import type { Mutant } from '../mutants/mutant.js';
+import { mutantsNamed, PLANTED_BUGS } from '../mutants/mutants.js';
+import { buildMutated } from '../mutants/mutated-build.js';
 import { times } from '../support/thorough.js';
-import { leaderHunt, restlessConfiguration, sleepyNodes } from './bug-profiles.js';
-import type { FaultProfile } from './fault-profile.js';
-import { PLANTED_BUGS } from './planted-bugs.js';
+import type { Finding, Hunt } from './hunt.js';
+import { type WorldName, worldNamed } from './named-worlds.js';
 import { raftSubject } from './raft-replica.js';
+import { ringfoldSubject } from './ringfold-subject.js';
+import type { Subject } from './sim-node.js';
 import { simulate } from './simulation.js';
 import { failureText } from './simulation-result.js';
+import { WORKER_OPTIONS } from './soak/soak.js';
 
-interface Hunt {
-  bug: keyof typeof PLANTED_BUGS;
-  checker: string;
-  /** Within so many seeds, from 1 on. */
-  seedsMax: number;
-  adjust?: (profile: FaultProfile) => FaultProfile;
-}
+const OLD_TERMS = 'entries of an old term are committed by counting';
+const TWO_CHANGES = 'a second configuration change begins before the first has committed';
 
-/** In the world as every seed draws it, and where that takes long, in one that is bad in a chosen way. */
-const HUNTS: readonly Hunt[] = [
-  { bug: 'vote not on disk', checker: 'promises-kept', seedsMax: 15 },
-  { bug: 'commit counts an old term', checker: 'leader-commits', seedsMax: 15 },
-  { bug: 'commit counts an old term', checker: 'leader-commits', seedsMax: 15, adjust: leaderHunt },
-  { bug: 'answer before fsync', checker: 'promises-kept', seedsMax: 15 },
-  { bug: 'read without read index', checker: 'reads-fresh', seedsMax: 50, adjust: sleepyNodes },
-  { bug: 'stale configuration', checker: 'leader-commits', seedsMax: 15 },
-  { bug: 'stale configuration', checker: 'leader-commits', seedsMax: 5, adjust: restlessConfiguration },
+/** A toy replica is the Raft core with little around it. The bug is either in the toy, or planted in the core. */
+const TOY_HUNTS: readonly (Hunt & { planted?: string })[] = [
+  { toy: 'votes leave before they are on disk', caughtBy: ['promises-kept'], seedsMax: 15 },
+  { toy: 'everything is answered before it is on disk', caughtBy: ['promises-kept'], seedsMax: 15 },
+  {
+    toy: 'a leader reads without asking whether it still leads',
+    caughtBy: ['reads-fresh'],
+    seedsMax: 50,
+    world: 'sleepyNodes',
+  },
+  { toy: 'correct', planted: OLD_TERMS, caughtBy: ['leader-commits'], seedsMax: 15 },
+  { toy: 'correct', planted: OLD_TERMS, caughtBy: ['leader-commits'], seedsMax: 15, world: 'leaderHunt' },
+  { toy: 'correct', planted: TWO_CHANGES, caughtBy: ['leader-commits'], seedsMax: 15 },
+  {
+    toy: 'correct',
+    planted: TWO_CHANGES,
+    caughtBy: ['leader-commits'],
+    seedsMax: 5,
+    world: 'restlessConfiguration',
+  },
 ];
 
-describe('a planted bug is caught', () => {
-  for (const { bug, checker, seedsMax, adjust } of HUNTS) {
-    it(`${bug}: by ${checker} within ${seedsMax} seeds${adjust ? ` of ${adjust.name}` : ''}`, async () => {
-      const caughtBy: string[] = [];
-      for (let seed = 1; seed <= seedsMax && !caughtBy.includes(checker); seed++) {
-        const { failure } = await simulate(seed, { subject: PLANTED_BUGS[bug](), adjust });
-        if (failure !== undefined) caughtBy.push(failure.checker);
-      }
-      expect(caughtBy).toContain(checker);
-    });
-  }
-});
+function titleOf(name: string | undefined, { seedsMax, world }: Hunt): string {
+  return `${name}: within ${seedsMax} seeds${world ? ` of ${world}` : ''}`;
+}
 
-describe('without a bug', () => {
-  for (const adjust of [leaderHunt, sleepyNodes, restlessConfiguration]) {
-    it(`nothing is found in ${adjust.name}`, async () => {
-      for (let seed = 1; seed <= times(2, 300); seed++) {
-        const result = await simulate(seed, { subject: raftSubject(), adjust });
+/** Hunts in a process of its own, which runs a build with the mutants. */
+async function expectCaught(hunt: Hunt, mutants: readonly Mutant[], signal: AbortSignal): Promise<void> {
+  const program = join(await buildMutated(['test/sim/hunt.ts'], mutants), 'hunt.js');
+  const args = [...WORKER_OPTIONS, program, JSON.stringify(hunt)];
+  const { stdout } = await promisify(execFile)(process.execPath, args, { signal });
+  const findings: Finding[] = JSON.parse(stdout);
+  const last = findings.at(-1);
+  expect(last?.checker, `the failed seeds are ${stdout}`).toBeOneOf([...hunt.caughtBy]);
+  console.log(`caught after ${last?.seed} seeds, by ${last?.checker}`);
+}
+
+/** A hunt shows nothing if its world fails without the bug too. */
+function itFindsNothing(hunts: readonly Hunt[], createSubject: () => Subject, seedCount: number): void {
+  for (const world of new Set(hunts.flatMap(({ world }): WorldName[] => (world ? [world] : [])))) {
+    it(`nothing is found in ${world} without a bug`, async () => {
+      for (let seed = 1; seed <= seedCount; seed++) {
+        const result = await simulate(seed, { subject: createSubject(), adjust: worldNamed(world) });
         if (result.failure !== undefined) expect.fail(failureText(result));
       }
     });
   }
+}
+
+describe('a bug in whole nodes is caught', () => {
+  for (const bug of PLANTED_BUGS)
+    it(titleOf(bug.name, bug), ({ signal }) => expectCaught(bug, [bug], signal));
+  itFindsNothing(PLANTED_BUGS, ringfoldSubject, times(1, 200));
+});
+
+describe('a bug in toy replicas is caught', () => {
+  for (const hunt of TOY_HUNTS) {
+    it(titleOf(hunt.planted ?? hunt.toy, hunt), ({ signal }) =>
+      expectCaught(hunt, mutantsNamed(hunt.planted), signal),
+    );
+  }
+  itFindsNothing(TOY_HUNTS, raftSubject, times(2, 300));
 });

@@ -244,7 +244,7 @@ export class RingfoldSimNode implements SimNode {
   }
 
   private async openStorage(): Promise<Storage> {
-    const opened = await CheckedStorage.open(this.options.diskOf(this.ports.store), {
+    const opened = await CheckedStorage.open(this.ports.store, {
       unmergedSizeBytesMax: UNMERGED_BYTES_MAX,
     });
     if (opened.suspicion !== undefined) throw new RingfoldError('STORAGE_DAMAGED', opened.suspicion);

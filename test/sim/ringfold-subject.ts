@@ -3,7 +3,6 @@ import { equalKeyRanges, findKeyRange } from '../../src/core/key-range.js';
 import { RaftTiming } from '../../src/engines/raft/replica/raft-timing.js';
 import { FeedStep } from '../../src/partition/feed/feed-step.js';
 import { Retention } from '../../src/partition/retention/retention.js';
-import type { KeyValueStore } from '../../src/ports/key-value-store.js';
 import type { StoreImage } from '../support/sorted-store.js';
 import { foundCluster } from './founded-cluster.js';
 import { patchGetter, patchMethod } from './patch-method.js';
@@ -22,10 +21,6 @@ export interface RingfoldOptions {
   replaceAfterMs: number;
   /** Nodes that those who join are told of: so many, from the first one on. */
   seedsMax: number;
-  /** What a node takes for its disk. */
-  diskOf: (store: KeyValueStore) => KeyValueStore;
-  /** Puts a bug into the classes that nodes are made of, until the function that comes back is called. */
-  plant: () => () => void;
 }
 
 /** Streams of clients are few; they fall into two partitions. Everybody holds everything in the end. */
@@ -37,14 +32,12 @@ const SMALL_AND_QUICK: RingfoldOptions = {
   electionTimeoutMs: 200,
   replaceAfterMs: 2000,
   seedsMax: Number.POSITIVE_INFINITY,
-  diskOf: (store) => store,
-  plant: () => () => undefined,
 };
 
 /** The whole node as the simulation's subject: joining, placement, replication, snapshots, reads. For one run. */
 export function ringfoldSubject(options: Partial<RingfoldOptions> = {}): Subject {
   const all = { ...SMALL_AND_QUICK, ...options };
-  const { plant: _plant, diskOf: _diskOf, name: _name, ...shape } = all;
+  const { name: _name, ...shape } = all;
   let founded: StateDigests | undefined;
   let digests = new StateDigests();
   return {
@@ -64,10 +57,7 @@ export function ringfoldSubject(options: Partial<RingfoldOptions> = {}): Subject
     },
     prepare: (tuning) => {
       digests = new StateDigests(founded);
-      const restore = [boundMessages(tuning), all.plant()];
-      return () => {
-        for (const one of restore) one();
-      };
+      return boundMessages(tuning);
     },
     createNode: (ports) => new RingfoldSimNode(ports, all, digests),
   };
@@ -80,11 +70,8 @@ interface FoundedCluster {
 
 const foundedClusters = new Map<string, Promise<FoundedCluster>>();
 
-/** Of nodes without a bug. One for all runs that look alike. */
-function foundedCluster(
-  shape: Omit<RingfoldOptions, 'name' | 'diskOf' | 'plant'>,
-  nodeCount: number,
-): Promise<FoundedCluster> {
+/** Runs with the same options share one founded cluster. */
+function foundedCluster(shape: Omit<RingfoldOptions, 'name'>, nodeCount: number): Promise<FoundedCluster> {
   const key = `${JSON.stringify(shape)} ${nodeCount}`;
   const known = foundedClusters.get(key);
   if (known !== undefined) return known;

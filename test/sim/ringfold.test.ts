@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { times } from '../support/thorough.js';
-import { fullDisks } from './bug-profiles.js';
 import { KEPT_SEEDS } from './kept-seeds.js';
 import { ringfoldSubject } from './ringfold-subject.js';
 import { onlySeed, simulateSeeds } from './simulate-seeds.js';
 import { simulate } from './simulation.js';
 import { failureText } from './simulation-result.js';
+import { fullDisks } from './worlds.js';
 
 describe('a cluster of whole nodes in the simulator', () => {
   it.each(onlySeed === undefined ? KEPT_SEEDS : [])('no longer fails: $showed', async ({ seed, adjust }) => {

@@ -4,13 +4,13 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { mutantsNamed } from '../mutants/mutants.js';
+import { buildMutated } from '../mutants/mutated-build.js';
 import { waitUntil } from '../support/wait-until.js';
-import { fullDisks } from './bug-profiles.js';
-import { KEPT_SEEDS } from './kept-seeds.js';
-import { together, withoutSubscribers, worldNamed } from './named-worlds.js';
-import { NODE_BUGS } from './planted/node-bugs.js';
+import { together } from './named-worlds.js';
 import { ringfoldSubject } from './ringfold-subject.js';
 import { simulate } from './simulation.js';
+import { fullDisks, manyValues } from './worlds.js';
 
 const ONE = 'dist-sim/test/sim/soak/simulate-one.js';
 const SOAK = 'dist-sim/test/sim/soak/main.js';
@@ -59,28 +59,22 @@ describe('a seed in another process', () => {
   });
 
   it('is in the world that it is told to, of one or more names', async () => {
-    const adjust = together(fullDisks, withoutSubscribers);
+    const adjust = together(fullDisks, manyValues);
     const { world, traceHash } = await simulate(48, { subject: ringfoldSubject(), adjust });
     const there = await run([ONE, '--seed', '48', '--world', world!, '--hash']);
     expect(there.stdout.trim()).toBe(traceHash);
   });
-
-  it('can be in each world that kept seeds and planted bugs were found in', () => {
-    const worlds = [...KEPT_SEEDS, ...NODE_BUGS].flatMap(({ adjust }) =>
-      adjust === undefined ? [] : adjust.name,
-    );
-    expect(worlds.filter((world) => worldNamed(world) === undefined)).toEqual([]);
-  });
 });
 
 describe('the soak', () => {
-  const soak = (minutes: number, fromSeed: number, env?: NodeJS.ProcessEnv) => {
-    const place = ['--directory', directory, '--jobs', '1', '--json'];
-    return run([SOAK, '--minutes', String(minutes), '--from-seed', String(fromSeed), ...place], env);
+  const oneJob = () => ['--directory', directory, '--jobs', '1', '--json'];
+  const soakWithBug = async () => {
+    const entries = ['test/sim/soak/main.ts', 'test/sim/soak/worker.ts'];
+    return join(await buildMutated(entries, mutantsNamed('append ids are forgotten')), 'main.js');
   };
 
   it('simulates until the time is over, and says how much that was', async () => {
-    const { code, stdout } = await soak(0.03, 7);
+    const { code, stdout } = await run([SOAK, '--minutes', '0.03', '--from-seed', '7', ...oneJob()]);
     const { seeds, operations, failures } = JSON.parse(stdout);
     expect(seeds).toBeGreaterThan(0);
     expect(operations).toBeGreaterThanOrEqual(300 * seeds);
@@ -89,10 +83,14 @@ describe('the soak', () => {
   });
 
   it('fails when a seed does, and keeps what it takes to see it again', async () => {
-    const { code, stdout } = await soak(0.03, 1, {
-      RINGFOLD_SIM_BUG: 'append ids are forgotten',
-    });
-    // Seed 1 is the first one that begins, however slow the machine is, and one that shows the bug.
+    const { code, stdout } = await run([
+      await soakWithBug(),
+      '--seeds',
+      '4',
+      '--from-seed',
+      '1',
+      ...oneJob(),
+    ]);
     const { failures } = JSON.parse(stdout);
     expect(code).toBe(1);
     expect(failures.length).toBeGreaterThan(0);
@@ -106,17 +104,16 @@ describe('the soak', () => {
   });
 
   it('ends early when it is interrupted, with what it has seen', async () => {
-    const child = spawn(process.execPath, [SOAK, '--jobs', '1', '--directory', directory, '--json'], {
-      env: { ...process.env, RINGFOLD_SIM_BUG: 'append ids are forgotten' },
-      // As by Ctrl-C: all processes of its group are told.
+    const child = spawn(process.execPath, [await soakWithBug(), ...oneJob()], {
+      // Ctrl-C signals all processes of the group.
       detached: true,
       stdio: ['ignore', 'pipe', 'ignore'],
     });
     try {
-      const told = text(child.stdout);
+      const output = text(child.stdout);
       await waitUntil(() => readdirSync(directory).length > 0, 'a seed has failed', WITHIN_MS);
       process.kill(-child.pid!, 'SIGINT');
-      const { seeds, failures } = JSON.parse(await told);
+      const { seeds, failures } = JSON.parse(await output);
       expect(seeds).toBeGreaterThan(0);
       expect(failures.length).toBeGreaterThan(0);
     } finally {

@@ -32,8 +32,8 @@ export async function soak({
   await Promise.all(Array.from({ length: jobs }, () => work(next, onReport)));
 }
 
-/** Processes are as many as are wanted: threads of V8's beside them, for garbage and for code, cost more than they save. */
-const WORKER_OPTIONS = ['--single-threaded', '--max-semi-space-size=64'];
+/** There is a process for each core already, so the threads of V8 for garbage and compilation cost more than they save. */
+export const WORKER_OPTIONS = ['--single-threaded', '--max-semi-space-size=64'];
 
 /** One process's part. @throws when it dies in the midst of a seed */
 async function work(next: () => number | undefined, onReport: SoakOptions['onReport']): Promise<void> {

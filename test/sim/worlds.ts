@@ -1,10 +1,30 @@
-/** Worlds in which bugs show that others keep well hidden. */
-import { leaderHunt, NO_FAULTS } from '../bug-profiles.js';
-import type { FaultProfile } from '../fault-profile.js';
-import { CALM_NETWORK } from '../network-options.js';
-import { CALM_DISK } from '../sim-store.js';
+// A world changes the faults and clients that a seed drew, so that a rare bug shows within a few seeds.
+// Every export of this file is a world, and `npm run sim -- --world` knows it by its name.
+import type { FaultIntervals, FaultProfile } from './fault-profile.js';
+import { CALM_NETWORK } from './network-options.js';
+import { CALM_DISK } from './sim-store.js';
 
-/** Who are together from the start, with clients that only append and read. */
+/** No fault is injected. */
+const NO_FAULTS: FaultIntervals = {
+  crashMs: 0,
+  blackoutMs: 0,
+  crashInWriteMs: 0,
+  splitMs: 0,
+  oneWayMs: 0,
+  isolateMs: 0,
+  pauseMs: 0,
+  disturbMs: 0,
+  clockJumpMs: 0,
+  fullDiskMs: 0,
+  diskErrorMs: 0,
+  diskLossMs: 0,
+  damageMs: 0,
+  readErrorMs: 0,
+  drainMs: 0,
+  divideMs: 0,
+};
+
+/** A founded cluster, with clients that only append and read. */
 const THREE_NODES = {
   nodeCount: 3,
   founderCount: 3,
@@ -15,6 +35,113 @@ const THREE_NODES = {
   askerCount: 0,
   consumerCount: 0,
 } satisfies Partial<FaultProfile>;
+
+/** No leader lasts: every election is soon followed by a network split, a crash or a pause. */
+export function leaderHunt(profile: FaultProfile): FaultProfile {
+  return {
+    ...profile,
+    clientRemoveProbability: 0,
+    subscriberCount: 0,
+    valueClientCount: 0,
+    askerCount: 0,
+    consumerCount: 0,
+    nodeCount: 5,
+    beginsWhole: true,
+    founderCount: 5,
+    network: { ...CALM_NETWORK, delayMsMean: 10 },
+    disk: CALM_DISK,
+    intervals: NO_FAULTS,
+    huntProbability: 0.9,
+    huntMsMean: 30,
+    outageMsMean: 400,
+    tuning: { ...profile.tuning, appendBytesMax: 1, inFlightMessagesMax: 1 },
+  };
+}
+
+/** The configuration changes all the time, during network splits. */
+export function restlessConfiguration(profile: FaultProfile): FaultProfile {
+  return {
+    ...profile,
+    clientRemoveProbability: 0,
+    subscriberCount: 0,
+    valueClientCount: 0,
+    askerCount: 0,
+    consumerCount: 0,
+    nodeCount: 5,
+    beginsWhole: true,
+    founderCount: 5,
+    network: { ...CALM_NETWORK, delayMsMean: 2 },
+    disk: CALM_DISK,
+    intervals: { ...NO_FAULTS, disturbMs: 100 },
+    huntProbability: 0,
+    outageMsMean: 800,
+  };
+}
+
+/** Nodes pause and wake up cut off, unaware of what they missed. Clients keep asking them. */
+export function sleepyNodes(profile: FaultProfile): FaultProfile {
+  return {
+    ...profile,
+    clientRemoveProbability: 0,
+    subscriberCount: 0,
+    valueClientCount: 0,
+    askerCount: 0,
+    consumerCount: 0,
+    nodeCount: 3,
+    beginsWhole: true,
+    founderCount: 3,
+    clientCount: 12,
+    clientThinkMsMean: 20,
+    clientTimeoutMs: 100,
+    clientStrayProbability: 0.4,
+    keyCount: 1,
+    network: CALM_NETWORK,
+    disk: CALM_DISK,
+    intervals: { ...NO_FAULTS, pauseMs: 700 },
+    huntProbability: 0.5,
+    huntMsMean: 300,
+    outageMsMean: 700,
+  };
+}
+
+/**
+ * `sleepyNodes` for whole nodes, which take longer to elect a leader and do more for each request. Clients wait for a
+ * paused node, so it sees their requests before it learns of the new leader.
+ */
+export function sleepyWholeNodes(profile: FaultProfile): FaultProfile {
+  return {
+    ...sleepyNodes(profile),
+    clientThinkMsMean: 40,
+    clientStrayProbability: 0.6,
+    clientCount: 12,
+    clientTimeoutMs: 1000,
+    keyCount: 4,
+    intervals: { ...NO_FAULTS, pauseMs: 1500 },
+    huntProbability: 0,
+    outageMsMean: 1500,
+  };
+}
+
+/** Nodes join, so that configurations change, during network splits. */
+export function joiningInCuts(profile: FaultProfile): FaultProfile {
+  return {
+    ...restlessConfiguration(profile),
+    network: { ...CALM_NETWORK, delayMsMean: 15 },
+    intervals: { ...NO_FAULTS, splitMs: 500 },
+    outageMsMean: 400,
+    beginsWhole: false,
+  };
+}
+
+/** Disks are often full, in addition to the faults that the seed drew. */
+export function fullDisks(profile: FaultProfile): FaultProfile {
+  return { ...profile, intervals: { ...profile.intervals, fullDiskMs: 700 } };
+}
+
+/** Reads often fail on any node, in addition to the faults that the seed drew. */
+export function unreadableDisks(profile: FaultProfile): FaultProfile {
+  return { ...profile, intervals: { ...profile.intervals, readErrorMs: 100 } };
+}
 
 /** Disks take far longer than messages do, and power fails often. */
 export function slowDisks(profile: FaultProfile): FaultProfile {
@@ -27,12 +154,12 @@ export function slowDisks(profile: FaultProfile): FaultProfile {
     disk: { ...CALM_DISK, writeMsMin: 1, writeMsMean: 20, stallProbability: 0.1, stallMsMean: 200 },
     intervals: { ...NO_FAULTS, crashMs: 150 },
     huntProbability: 0,
-    // Who has what the others lack is away while they decide.
+    // A node with entries that the others lack stays down until they have elected a leader.
     outageMsMean: 400,
   };
 }
 
-/** Frames come twice, or late, which no connection does: the protocol itself must stand it. */
+/** Frames arrive twice or out of order. No connection does that, but the protocol must tolerate it. */
 export function wildFrames(profile: FaultProfile): FaultProfile {
   return {
     ...leaderHunt(profile),
@@ -49,7 +176,7 @@ export function wildFrames(profile: FaultProfile): FaultProfile {
   };
 }
 
-/** Leaders come and go, and readers come at once to whoever leads, before what it begins with is on slow disks. */
+/** Leaders change often, and reads reach a new leader before its first entry is on the slow disks. */
 export function manyReaders(profile: FaultProfile): FaultProfile {
   return {
     ...profile,
@@ -113,7 +240,7 @@ export function cutsInSnapshots(profile: FaultProfile): FaultProfile {
   return manyCuts(manySnapshots(profile));
 }
 
-/** Clients subscribe, and come back to logs that are ahead of them. */
+/** Clients subscribe, and resume far behind the end of the log. */
 export function manySubscribers(profile: FaultProfile): FaultProfile {
   return {
     ...profile,
@@ -131,7 +258,7 @@ export function subscribersAndRemovals(profile: FaultProfile): FaultProfile {
   return { ...manySubscribers(profile), clientRemoveProbability: 0.05 };
 }
 
-/** Clients put, read and delete values, beside others who append. */
+/** Clients put, read and delete values, while others append. */
 export function manyValues(profile: FaultProfile): FaultProfile {
   return { ...profile, clientCount: 6, clientRemoveProbability: 0, subscriberCount: 0, valueClientCount: 6 };
 }
@@ -141,7 +268,7 @@ export function valuesInSnapshots(profile: FaultProfile): FaultProfile {
   return { ...manySnapshots(profile), valueClientCount: 4 };
 }
 
-/** Clients ask for indexes and projections all the time, while leaders change. */
+/** Clients query indexes and projections all the time, while leaders change. */
 export function manyQuestions(profile: FaultProfile): FaultProfile {
   return {
     ...profile,
@@ -168,7 +295,7 @@ export function questionsInSnapshots(profile: FaultProfile): FaultProfile {
   return { ...removalsInSnapshots(profile), askerCount: 2 };
 }
 
-/** Processes of a consumer, whose leaders come and go. */
+/** Several processes run one consumer, while leaders change. */
 export function manyConsumers(profile: FaultProfile): FaultProfile {
   return {
     ...profile,
@@ -190,7 +317,7 @@ export function consumersAndPartitionSplits(profile: FaultProfile): FaultProfile
   return manyPartitionSplits(manyConsumers(profile));
 }
 
-/** Partitions are split all the time, in all that seeds draw. */
+/** Partitions are split all the time, in addition to the faults that the seed drew. */
 export function manyPartitionSplits(profile: FaultProfile): FaultProfile {
   return { ...profile, intervals: { ...profile.intervals, divideMs: 250 } };
 }
@@ -205,7 +332,7 @@ export function subscribersAndPartitionSplits(profile: FaultProfile): FaultProfi
   return manyPartitionSplits(manySubscribers(profile));
 }
 
-/** The same, and clients ask for indexes and projections. */
+/** The same, and clients query indexes and projections. */
 export function questionsAndPartitionSplits(profile: FaultProfile): FaultProfile {
   return manyPartitionSplits(manyQuestions(profile));
 }

@@ -1,0 +1,35 @@
+import type { RowKind } from '../../../src/partition/rows/keys.js';
+import type { WorldName } from '../../sim/named-worlds.js';
+import { insertAfter, type Mutant, type Patch } from '../mutant.js';
+
+/**
+ * A bug of a kind that replicated stores have shipped with. The simulator must find each one.
+ *
+ * These bugs were tried and not found within 150 seeds, because a second defence covers them or the simulator is too
+ * mild: replaced entries stay on disk; a learner counts for a majority; a replica confirms leaders of any term; a read
+ * joins a round that has already begun; decisions rest on rows of a failed batch; a slot is cleared after it was
+ * switched on.
+ */
+export interface PlantedBug extends Mutant {
+  /** One of these checkers must report it. */
+  readonly caughtBy: readonly string[];
+  /** The hunt tries the seeds from 1 to this one, and stops at the first that shows the bug. */
+  readonly seedsMax: number;
+  /** For a bug that takes too long to show under the faults that seeds draw. */
+  readonly world?: WorldName;
+}
+
+export function leftOutOfSnapshots(kind: RowKind): Patch {
+  const file = 'src/engines/raft/replica/snapshot-rows.ts';
+  return insertAfter(file, "kindsWhere('snapshot', 'sent')", `.filter((kind) => kind !== '${kind}')`);
+}
+
+/** An expression that gives another append id each time. */
+export const NEW_APPEND_ID =
+  "Buffer.from(String((globalThis.plantedIds = (globalThis.plantedIds ?? 0) + 1)).padStart(32, '0'), 'hex')";
+
+/** Returns a statement that moves the variable `cursor` if it points into the log, past its beginning. */
+export function shiftCursor(offset: number): string {
+  return `if (cursor.scan === undefined && cursor.fromIndex > 0)
+    cursor = { ...cursor, fromIndex: cursor.fromIndex + ${offset} };`;
+}

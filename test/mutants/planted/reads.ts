@@ -1,0 +1,77 @@
+import { insertAfter, replace } from '../mutant.js';
+import type { PlantedBug } from './planted-bug.js';
+
+/** Bugs that give readers stale answers. */
+export const READ_BUGS: readonly PlantedBug[] = [
+  {
+    name: 'a leader reads without asking whether it still leads',
+    patches: [
+      insertAfter(
+        'src/engines/raft/commit/read-rounds.ts',
+        'confirm(group: number, term: number): Promise<void> {',
+        'return Promise.resolve();',
+      ),
+    ],
+    caughtBy: ['reads-fresh'],
+    seedsMax: 30,
+    world: 'sleepyWholeNodes',
+  },
+  {
+    name: 'a new leader reads before it knows what was committed',
+    patches: [
+      insertAfter(
+        'src/engines/raft/consensus/leadership.ts',
+        'get hasCommittedInTerm(): boolean {',
+        'return true;',
+      ),
+    ],
+    caughtBy: ['reads-fresh', 'leader-commits'],
+    seedsMax: 30,
+    world: 'manyReaders',
+  },
+  {
+    name: 'a read does not wait for what is committed to be applied',
+    patches: [
+      insertAfter(
+        'src/engines/raft/replica/replicated-log.ts',
+        'caughtUp(index: number): Promise<void> {',
+        'return;',
+      ),
+    ],
+    caughtBy: ['reads-fresh'],
+    seedsMax: 30,
+    world: 'slowDisks',
+  },
+  {
+    name: 'a read of a session does not wait for what the session has seen',
+    patches: [
+      insertAfter(
+        'src/engines/raft/replica/replicated-log.ts',
+        'whenApplied(index: number): Promise<void> | undefined {',
+        'return undefined;',
+      ),
+    ],
+    caughtBy: ['reads-fresh'],
+    seedsMax: 20,
+  },
+  {
+    name: 'a cached state outlives the events that come after it',
+    patches: [
+      replace('src/partition/read/fold-cache.ts', 'if (state !== undefined) state.current = false;', ''),
+    ],
+    caughtBy: ['reads-fresh'],
+    seedsMax: 20,
+  },
+  {
+    name: 'a follower answers linearizable reads',
+    patches: [
+      insertAfter(
+        'src/engines/raft/replica/replicated-log.ts',
+        'readBarrier(): Promise<void> | undefined {',
+        "if (this.raft.role !== 'leader') return undefined;",
+      ),
+    ],
+    caughtBy: ['reads-fresh'],
+    seedsMax: 20,
+  },
+];

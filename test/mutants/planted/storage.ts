@@ -1,0 +1,167 @@
+import { insertAfter, replace } from '../mutant.js';
+import { leftOutOfSnapshots, NEW_APPEND_ID, type PlantedBug } from './planted-bug.js';
+
+/** Bugs in applying entries, in snapshots and in the handling of failed writes. */
+export const STORAGE_BUGS: readonly PlantedBug[] = [
+  {
+    name: 'append ids are forgotten',
+    patches: [
+      insertAfter(
+        'src/partition/rows/customer-rows.ts',
+        'latestAppend(key: Buffer): AppendRecord | undefined {',
+        'return undefined;',
+      ),
+    ],
+    caughtBy: ['appends-kept'],
+    seedsMax: 20,
+  },
+  {
+    name: 'after a start all append ids count as new',
+    patches: [
+      replace(
+        'src/partition/rows/customer-rows.ts',
+        'new AppendIdTimes(appendIdsUntilMs)',
+        'new AppendIdTimes(0)',
+      ),
+    ],
+    caughtBy: ['appends-kept', 'same-state'],
+    seedsMax: 30,
+  },
+  {
+    name: 'the time of the latest append id is not stored',
+    patches: [
+      replace(
+        'src/engines/raft/replica/replica-rows.ts',
+        'encodeApplied({ index, term, appendIdsUntilMs })',
+        'encodeApplied({ index, term, appendIdsUntilMs: 1 })',
+      ),
+    ],
+    caughtBy: ['appends-kept', 'same-state'],
+    seedsMax: 30,
+  },
+  {
+    name: 'after a snapshot all append ids count as new',
+    patches: [
+      insertAfter(
+        'src/engines/raft/replica/replicated-log.ts',
+        'this.raft.restore(metadata);',
+        'rows.appendIdsUntilMs = 0;',
+      ),
+    ],
+    caughtBy: ['appends-kept', 'same-state'],
+    seedsMax: 30,
+    world: 'manySnapshots',
+  },
+  {
+    name: 'append ids are left out of snapshots',
+    patches: [leftOutOfSnapshots('appendId')],
+    caughtBy: ['appends-kept', 'same-state'],
+    seedsMax: 30,
+  },
+  {
+    name: 'a forwarded append gets another id',
+    patches: [
+      replace(
+        'src/service/routing/customer-calls.ts',
+        'append.requestSerialize(request)',
+        `append.requestSerialize({ ...request, appendId: ${NEW_APPEND_ID} })`,
+      ),
+    ],
+    caughtBy: ['appends-kept'],
+    seedsMax: 20,
+  },
+  {
+    name: 'expected revisions are not checked',
+    patches: [
+      replace(
+        'src/partition/write/apply-append.ts',
+        'expectationFailure(expected, head?.lastRevision, stream)',
+        'undefined',
+      ),
+    ],
+    caughtBy: ['appends-kept'],
+    seedsMax: 20,
+  },
+  {
+    name: 'the rows of an entry are written after it counts as applied',
+    patches: [
+      replace(
+        'src/partition/write/state-machine.ts',
+        'const batch = splitting.mirrored(own);',
+        `for (const write of this.held ?? []) write(own);
+        const held = (this.held = []);
+        const batch = splitting.mirrored({
+          sizeBytes: own.sizeBytes,
+          put: (key, value) => void held.push((next) => next.put(key, value)),
+          delete: (key) => void held.push((next) => next.delete(key)),
+        });`,
+      ),
+    ],
+    caughtBy: ['reads-fresh', 'appends-kept', 'same-state'],
+    seedsMax: 20,
+  },
+  {
+    name: 'a retry is not recognised while the first attempt is being written',
+    patches: [replace('src/partition/rows/customer-rows.ts', '?? this.sealed.append(text)', '')],
+    caughtBy: ['appends-kept', 'same-state'],
+    seedsMax: 60,
+    world: 'slowDisks',
+  },
+  {
+    name: 'rows that are staged during a write are dropped when it ends',
+    patches: [
+      insertAfter(
+        'src/partition/rows/customer-rows.ts',
+        'known.record)); } this.sealed.clear();',
+        'this.staged.clear();',
+      ),
+    ],
+    caughtBy: ['appends-kept', 'same-state'],
+    seedsMax: 20,
+    world: 'slowDisks',
+  },
+  {
+    name: 'readers see rows before they are on disk',
+    patches: [
+      insertAfter(
+        'src/partition/write/state-machine.ts',
+        'this.sealed = this.applied; this.applied = [];',
+        'this.publish();',
+      ),
+    ],
+    caughtBy: ['liveness', 'reads-fresh', 'crash', 'same-state'],
+    seedsMax: 20,
+    world: 'slowDisks',
+  },
+  {
+    name: 'an incomplete snapshot is used',
+    patches: [
+      replace(
+        'src/engines/raft/replica/snapshot-installer.ts',
+        'for await (const bytes of chunks)',
+        'try { for await (const bytes of chunks)',
+      ),
+      insertAfter(
+        'src/engines/raft/replica/snapshot-installer.ts',
+        "throw broken('it was cut off');",
+        '} catch (thrown) { if (metadata === undefined) throw thrown; return metadata; }',
+      ),
+    ],
+    caughtBy: ['same-state', 'appends-kept', 'reads-fresh', 'crash'],
+    seedsMax: 30,
+    world: 'manySnapshots',
+  },
+  {
+    name: 'a write that failed counts as done',
+    patches: [
+      replace(
+        'src/adapters/checked-storage.ts',
+        'async commit(batch: RowBatch): Promise<void> {',
+        'commit(batch) { return this.tryCommit(batch).catch(() => undefined); } async tryCommit(batch) {',
+      ),
+    ],
+    caughtBy: ['same-state', 'promises-kept', 'appends-kept'],
+    seedsMax: 20,
+    world: 'fullDisks',
+  },
+];

@@ -1,0 +1,83 @@
+import { insertAfter, type Patch, replace } from '../mutant.js';
+import { type PlantedBug, shiftCursor } from './planted-bug.js';
+
+/** Bugs that make subscribers miss events or get them twice. */
+export const SUBSCRIPTION_BUGS: readonly PlantedBug[] = [
+  {
+    name: 'a resumed subscription repeats the commit at its checkpoint',
+    patches: [feedsBeginOffBy(-1)],
+    caughtBy: ['subscriptions'],
+    seedsMax: 10,
+    world: 'manySubscribers',
+  },
+  {
+    name: 'a resumed subscription skips the commit after its checkpoint',
+    patches: [feedsBeginOffBy(1)],
+    caughtBy: ['subscriptions'],
+    seedsMax: 10,
+    world: 'manySubscribers',
+  },
+  {
+    name: 'a feed skips the commits that were applied during its scan',
+    patches: [
+      replace(
+        'src/partition/feed/feed.ts',
+        'this.position = after(toIndex);',
+        'this.position = after(this.source.appliedIndex());',
+      ),
+    ],
+    caughtBy: ['subscriptions'],
+    seedsMax: 10,
+    world: 'manySubscribers',
+  },
+  {
+    name: 'the end of a scan moves with the log',
+    patches: [
+      insertAfter(
+        'src/partition/feed/feed.ts',
+        'passRow(row: Row, toIndex: number, step: FeedStep): boolean {',
+        'toIndex = this.source.appliedIndex();',
+      ),
+    ],
+    caughtBy: ['subscriptions'],
+    seedsMax: 10,
+    world: 'manySubscribers',
+  },
+  {
+    name: 'a feed that is behind the commits in memory does not scan',
+    patches: [insertAfter('src/partition/feed/feed.ts', 'get needsScan(): boolean {', 'return false;')],
+    caughtBy: ['subscriptions'],
+    seedsMax: 10,
+    world: 'manySubscribers',
+  },
+  {
+    name: 'a subscription reports too early that it has caught up',
+    patches: [
+      insertAfter('src/service/subscribe/routed-subscription.ts', 'isCaughtUp(): boolean {', 'return true;'),
+    ],
+    caughtBy: ['subscriptions'],
+    seedsMax: 10,
+    world: 'manySubscribers',
+  },
+  {
+    name: 'a scan skips removals',
+    patches: [
+      replace(
+        'src/partition/feed/feed.ts',
+        'await this.readRows(tombstonesAfter(this.source.keys, lastRemoval))',
+        '[]',
+      ),
+    ],
+    caughtBy: ['told-removals'],
+    seedsMax: 10,
+    world: 'subscribersAndRemovals',
+  },
+];
+
+function feedsBeginOffBy(offset: number): Patch {
+  return insertAfter(
+    'src/partition/feed/feed.ts',
+    'filter: FeedFilter, cursor: Cursor) {',
+    shiftCursor(offset),
+  );
+}

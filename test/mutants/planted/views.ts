@@ -1,0 +1,100 @@
+import { insertAfter, type Patch, replace } from '../mutant.js';
+import { leftOutOfSnapshots, type PlantedBug, shiftCursor } from './planted-bug.js';
+
+/** Bugs that make indexes and projections disagree with the events. */
+export const VIEW_BUGS: readonly PlantedBug[] = [
+  {
+    name: 'view changes apply although another leader has moved the checkpoint',
+    patches: [
+      replace(
+        'src/partition/write/apply-set.ts',
+        'if (entry.keepers.some(({ id, counter }) => counterOf(id) !== counter))',
+        'entry = { ...entry, keepers: entry.keepers.map((one) => ({ ...one, counter: counterOf(one.id) })) }; if (false)',
+      ),
+    ],
+    caughtBy: ['questions', 'kept-rows'],
+    seedsMax: 40,
+    world: 'questionsToManyLeaders',
+  },
+  {
+    name: 'a new leader counts the last event again',
+    patches: [viewsBeginOffBy(-1)],
+    caughtBy: ['questions', 'kept-rows'],
+    seedsMax: 10,
+    world: 'manyQuestions',
+  },
+  {
+    name: 'a new leader leaves out the next event',
+    patches: [viewsBeginOffBy(1)],
+    caughtBy: ['questions', 'kept-rows'],
+    seedsMax: 10,
+    world: 'manyQuestions',
+  },
+  {
+    name: 'a query does not wait for its view to catch up',
+    patches: [
+      replace(
+        'src/partition/views/deriver.ts',
+        'const counted = this.counted(definition, index);',
+        'index = 0; const counted = this.counted(definition, index);',
+      ),
+    ],
+    caughtBy: ['questions'],
+    seedsMax: 10,
+    world: 'manyQuestions',
+  },
+  {
+    name: 'view changes from before a removal bring the customer back',
+    patches: [
+      replace(
+        'src/partition/write/apply-set.ts',
+        'const customer = this.rows.latest(address);',
+        "const customer = { streams: [{ aggregateType: 'customer' }], hasTombstone: false };",
+      ),
+    ],
+    caughtBy: ['questions', 'kept-rows', 'removed-stays-removed'],
+    seedsMax: 20,
+    world: 'questionsAndRemovals',
+  },
+  {
+    name: 'a removal leaves the keys of the customer in indexes',
+    patches: [
+      replace(
+        'src/partition/write/apply-set.ts',
+        'const { keepers } = rows.keepers.latest();',
+        'const keepers = [];',
+      ),
+    ],
+    caughtBy: ['questions', 'kept-rows', 'removed-stays-removed'],
+    seedsMax: 10,
+    world: 'questionsAndRemovals',
+  },
+  {
+    name: 'changes of postings ignore staged rows',
+    patches: [
+      insertAfter(
+        'src/partition/rows/checkpoint-rows.ts',
+        'latestRow(key: Buffer): Uint8Array | undefined {',
+        'return this.storage.getSync(key);',
+      ),
+    ],
+    caughtBy: ['questions', 'kept-rows'],
+    seedsMax: 30,
+    world: 'questionsAndRemovals',
+  },
+  {
+    name: 'totals are left out of snapshots',
+    patches: [leftOutOfSnapshots('total')],
+    caughtBy: ['questions', 'kept-rows'],
+    seedsMax: 20,
+    world: 'questionsInSnapshots',
+  },
+];
+
+function viewsBeginOffBy(offset: number): Patch {
+  return insertAfter(
+    'src/partition/views/deriver.ts',
+    "trackAt(cursor: Cursor, kept: Track['kept']): Track {",
+    shiftCursor(offset),
+  );
+}
