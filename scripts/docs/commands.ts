@@ -1,8 +1,8 @@
 import type { Argument, Command, Option } from 'commander';
-import { EXIT, EXIT_MEANINGS } from '../../src/cli/exit-codes.js';
 import { createProgram } from '../../src/cli/program.js';
 import type { ProgramParts } from '../../src/cli/program-parts.js';
 import { CONFIG_OPTIONS } from '../../src/config.js';
+import { EXIT, EXIT_MEANINGS } from '../../src/tools/terminal/exit-codes.js';
 import { code, fromPlainText, linkTo, type Regions, table } from './markdown.js';
 
 /** These options of `start` have their own page. */

@@ -1,8 +1,8 @@
 import { status } from '@grpc/grpc-js';
-import { exitCodeOf } from '../../src/cli/exit-codes.js';
 import { ERROR_CODES, type ErrorCode } from '../../src/core/errors.js';
 import { STATUS_BY_CODE } from '../../src/server/error-mapping.js';
 import { HTTP_STATUS_BY_CODE } from '../../src/server/http/problem.js';
+import { exitCodeOf } from '../../src/tools/terminal/exit-codes.js';
 import { ERROR_TEXTS } from './error-texts.js';
 import { code, type Regions, table } from './markdown.js';
 

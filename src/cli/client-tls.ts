@@ -2,13 +2,7 @@ import { Option } from 'commander';
 import type { TlsOptions } from '../client/types.js';
 import { RingfoldError } from '../core/errors.js';
 import { readTextFile } from '../tools/input/text-file.js';
-
-/** Files in PEM. Undefined members were not named. */
-export interface TlsFiles {
-  readonly ca: string | undefined;
-  readonly cert: string | undefined;
-  readonly key: string | undefined;
-}
+import type { TlsFiles } from '../tools/terminal/session.js';
 
 /**
  * An operating system's whole bundle of certificate authorities takes a quarter of this.

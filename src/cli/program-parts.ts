@@ -4,9 +4,9 @@ import type { Config } from '../config.js';
 import type { Model } from '../core/model/model.js';
 import type { RecoverOptions, RecoveryReport } from '../core/recovery-report.js';
 import type { HostPort } from '../lib/host-port.js';
-import type { ExitCode } from './exit-codes.js';
+import type { ExitCode } from '../tools/terminal/exit-codes.js';
+import type { Terminal } from '../tools/terminal/terminal.js';
 import type { LaunchNode } from './local-cluster/launched-node.js';
-import type { Terminal } from './terminal.js';
 
 export type Connect = (options: ConnectOptions) => Client | Promise<Client>;
 export type ConnectAdmin = (options: ConnectOptions) => AdminClient | Promise<AdminClient>;

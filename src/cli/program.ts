@@ -1,4 +1,5 @@
 import { Command, Help, type Option } from 'commander';
+import { exitCodesHelp } from '../tools/terminal/exit-codes.js';
 import { TLS_FLAGS } from './client-tls.js';
 import { addAccessCommand } from './commands/access.js';
 import { addAppendCommand } from './commands/append.js';
@@ -26,7 +27,6 @@ import { addTransferLeaderCommand } from './commands/transfer-leader.js';
 import { addUpgradeCommand } from './commands/upgrade.js';
 import { addValuesCommand } from './commands/values.js';
 import { addWhyCommand } from './commands/why.js';
-import { exitCodesHelp } from './exit-codes.js';
 import type { ProgramParts } from './program-parts.js';
 import { addGlobalOptions } from './settings.js';
 

@@ -4,9 +4,9 @@ import { RingfoldError } from '../core/errors.js';
 import { printable, printableLines } from '../lib/printable.js';
 import { wrapWords } from '../lib/wrap-words.js';
 import { fileError } from '../tools/input/text-file.js';
-import { EXIT, exitCodeOf } from './exit-codes.js';
+import { EXIT, exitCodeOf } from '../tools/terminal/exit-codes.js';
+import { columnsOf, type OutputStream, type Terminal } from '../tools/terminal/terminal.js';
 import { hintOf } from './hints.js';
-import { columnsOf, type OutputStream, type Terminal } from './terminal.js';
 
 /** Messages stand beside `error:` and `hint:`. */
 const INDENT = ' '.repeat('error: '.length);

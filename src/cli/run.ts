@@ -1,10 +1,10 @@
 import type { Command } from 'commander';
-import { LineWriter } from './output/line-writer.js';
+import { LineWriter } from '../tools/terminal/line-writer.js';
+import { processTerminal, type Terminal } from '../tools/terminal/terminal.js';
 import { createProgram } from './program.js';
 import type { ProgramParts } from './program-parts.js';
 import { type ErrorStyle, reportError, reportOutputFailure } from './report-error.js';
 import { settingsOf } from './settings.js';
-import { processTerminal, type Terminal } from './terminal.js';
 
 export interface RunParts extends Omit<ProgramParts, 'terminal' | 'finish'> {
   /** Default: that of this process. */

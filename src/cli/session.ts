@@ -1,35 +1,13 @@
 import { setMaxListeners } from 'node:events';
 import type { Command } from 'commander';
 import picocolors from 'picocolors';
-import type { Colors } from 'picocolors/types.js';
-import type { CallOptions, Client, ConnectOptions } from '../client/types.js';
+import { EXIT, type ExitCode } from '../tools/terminal/exit-codes.js';
+import { LineWriter } from '../tools/terminal/line-writer.js';
+import type { Session } from '../tools/terminal/session.js';
+import { columnsOf, type Terminal } from '../tools/terminal/terminal.js';
 import { readTlsFiles } from './client-tls.js';
-import { EXIT, type ExitCode } from './exit-codes.js';
-import { LineWriter } from './output/line-writer.js';
 import type { Connect, ProgramParts } from './program-parts.js';
-import { type Settings, settingsOf } from './settings.js';
-import { columnsOf, type Terminal } from './terminal.js';
-
-/** What a command works with while it runs. */
-export interface Session {
-  readonly settings: Settings;
-  readonly terminal: Terminal;
-  readonly colours: Colors;
-  /** Aborted when the command is to end early, for whatever reason. */
-  readonly stopped: AbortSignal;
-  /** Results, to stdout. */
-  readonly out: LineWriter;
-  /** Remarks beside the results, to stderr. */
-  readonly notes: LineWriter;
-  /** How wide the window is, to cut long lines to; undefined when stdout is no terminal and nothing is cut. */
-  readonly columnsMax: number | undefined;
-  /** For every request: it ends with the command, and in the time the user allows. */
-  readonly callOptions: CallOptions;
-  /** How to connect to a node at an address. @throws INVALID_ARGUMENT for files that cannot be read */
-  connectOptions(address: string): Promise<ConnectOptions>;
-  /** Connects, works, and lets go of the connection however it ends. */
-  withClient<Result>(work: (client: Client) => Promise<Result>): Promise<Result>;
-}
+import { settingsOf } from './settings.js';
 
 function openSession(command: Command, terminal: Terminal, connect: Connect): Session {
   const settings = settingsOf(command, terminal);

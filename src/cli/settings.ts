@@ -1,20 +1,8 @@
 import { type Command, Option } from 'commander';
 import { parseDeadline } from '../tools/input/arguments.js';
-import { type TlsFiles, tlsFilesOf, tlsOptions } from './client-tls.js';
-import type { Terminal } from './terminal.js';
-
-/** The options that every command understands. */
-export interface Settings {
-  /** `host:port` of the node. */
-  address: string;
-  isAddressTyped: boolean;
-  tlsFiles: TlsFiles;
-  json: boolean;
-  verbose: boolean;
-  /** Undefined: what the command thinks right. */
-  deadlineMs: number | undefined;
-  colours: boolean;
-}
+import type { Settings, TlsFiles } from '../tools/terminal/session.js';
+import type { Terminal } from '../tools/terminal/terminal.js';
+import { tlsFilesOf, tlsOptions } from './client-tls.js';
 
 export const DEFAULT_ADDRESS = '127.0.0.1:7400';
 const ADDRESS_VARIABLE = 'RINGFOLD_ADDRESS';

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { EXIT } from '../../src/cli/exit-codes.js';
+import { EXIT } from '../../src/tools/terminal/exit-codes.js';
 import { AppendLoad, percentile } from '../support/append-load.js';
 import { LocalCluster } from '../support/local-cluster.js';
 import { contentsOf, type NodeContents } from '../support/replica-contents.js';

@@ -5,7 +5,7 @@ import type { MarkedPosition } from '../../src/core/stream/history-marks.js';
 import type { RingfoldNode } from '../../src/engines/raft/node.js';
 import { streamOf } from '../../src/partition/backup/backup-rows.js';
 import { LocalMoments } from '../../src/service/backup/local-moments.js';
-import { openBackup } from '../../src/tools/backup/repository.js';
+import { openBackup } from '../../src/tools/backup/repository/repository.js';
 import { collect } from '../support/collect.js';
 import { CrashStore } from '../support/crash-store.js';
 import { MemoryCluster } from '../support/memory-cluster.js';

@@ -5,7 +5,7 @@ import type { BackupMoment, OpenPart } from '../../src/core/backup-admin.js';
 import type { TakeRequest } from '../../src/core/consumers.js';
 import type { RingfoldNode } from '../../src/engines/raft/node.js';
 import { streamOf } from '../../src/partition/backup/backup-rows.js';
-import { openBackup } from '../../src/tools/backup/repository.js';
+import { openBackup } from '../../src/tools/backup/repository/repository.js';
 import { collect } from '../support/collect.js';
 import { run } from '../support/command-line.js';
 import { MAIL, stayAtFeatureLevel } from '../support/consumed-node.js';

@@ -1,7 +1,7 @@
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { type Client, connect } from '../../src/client/index.js';
-import { openBackup } from '../../src/tools/backup/repository.js';
+import { openBackup } from '../../src/tools/backup/repository/repository.js';
 import { LocalCluster } from '../support/local-cluster.js';
 import { Release, ReleasedHosts } from '../support/releases.js';
 import { finished, runRingfold, spawnRingfold } from '../support/ringfold-process.js';

@@ -1,13 +1,13 @@
 import { cp, readdir, readFile, rename, rm, symlink, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
-import { EXIT } from '../../src/cli/exit-codes.js';
 import { connect, connectAdmin } from '../../src/client/index.js';
 import type { Client } from '../../src/client/types.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import { defineAggregate, defineIndex, defineProjection, z } from '../../src/core/model/index.js';
 import { type RunningNode, startNode } from '../../src/embedded.js';
-import { diskStore } from '../../src/tools/backup/disk-store.js';
+import { diskStore } from '../../src/tools/backup/files/disk-store.js';
+import { EXIT } from '../../src/tools/terminal/exit-codes.js';
 import { collect } from '../support/collect.js';
 import { type CommandLineOptions, run } from '../support/command-line.js';
 import { FakeMembers } from '../support/fake-members.js';

@@ -7,7 +7,6 @@ import {
 } from '@aws-sdk/client-s3';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import { freePorts } from '../../bench/server-process.js';
-import { EXIT } from '../../src/cli/exit-codes.js';
 import type { RunningNode } from '../../src/embedded.js';
 import {
   createFile,
@@ -17,9 +16,10 @@ import {
   readText,
   stopRequestsOn,
   writeText,
-} from '../../src/tools/backup/files.js';
-import { S3Connection } from '../../src/tools/backup/s3/s3-connection.js';
-import { S3Store } from '../../src/tools/backup/s3/s3-store.js';
+} from '../../src/tools/backup/files/files.js';
+import { S3Connection } from '../../src/tools/backup/files/s3/s3-connection.js';
+import { S3Store } from '../../src/tools/backup/files/s3/s3-store.js';
+import { EXIT } from '../../src/tools/terminal/exit-codes.js';
 import { backUpDaysAgo, backupsIn, runOn, runOneRound } from '../support/backup-repository.js';
 import { run } from '../support/command-line.js';
 import {

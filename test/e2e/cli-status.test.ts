@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { EXIT } from '../../src/cli/exit-codes.js';
 import { connectAdmin } from '../../src/client/connect-admin.js';
+import { EXIT } from '../../src/tools/terminal/exit-codes.js';
 import { run } from '../support/command-line.js';
 import { type ControlPair, controlPairs } from '../support/control-pair.js';
 import { nodeIdOf, nodeView } from '../support/made-up-cluster.js';

@@ -1,11 +1,11 @@
 import { expect } from 'vitest';
 import { connectAdmin } from '../../src/client/index.js';
 import type { RunningNode } from '../../src/embedded.js';
-import { join, list, nameOf, stopRequestsOn, writeText } from '../../src/tools/backup/files.js';
-import { isLockFile } from '../../src/tools/backup/lock.js';
-import { MANIFEST_FILE, manifestText } from '../../src/tools/backup/manifest.js';
-import { regularName } from '../../src/tools/backup/regular-name.js';
-import { openBackup, readRepository } from '../../src/tools/backup/repository.js';
+import { join, list, nameOf, stopRequestsOn, writeText } from '../../src/tools/backup/files/files.js';
+import { isLockFile } from '../../src/tools/backup/files/lock.js';
+import { MANIFEST_FILE, manifestText } from '../../src/tools/backup/format/manifest.js';
+import { regularName } from '../../src/tools/backup/repository/regular-name.js';
+import { openBackup, readRepository } from '../../src/tools/backup/repository/repository.js';
 import type { CommandLineOptions, CommandLineResult } from './command-line.js';
 import { runAt } from './real-node.js';
 import { waitUntil } from './wait-until.js';

@@ -1,9 +1,9 @@
 import { PassThrough, Readable } from 'node:stream';
 import { loadModel } from '../../src/adapters/model-file.js';
 import { type RunParts, runCommandLine } from '../../src/cli/run.js';
-import type { Terminal } from '../../src/cli/terminal.js';
 import type { AdminClient } from '../../src/client/admin-types.js';
 import type { ConnectOptions } from '../../src/client/types.js';
+import type { Terminal } from '../../src/tools/terminal/terminal.js';
 import { FakeClient } from './fake-client.js';
 
 export interface CommandLineOptions {

@@ -47,7 +47,7 @@ export const LAYER_RULES: Readonly<Record<string, LayerRule>> = {
     builtins: true,
   },
   client: { layers: ['api', 'codec', 'core', 'lib'], packages: 'any', builtins: true },
-  tools: { layers: ['cli', 'client', 'config.ts', 'core', 'lib'], packages: 'any', builtins: true },
+  tools: { layers: ['client', 'core', 'lib'], packages: 'any', builtins: true },
   cli: { layers: ['tools', 'client', 'config.ts', 'core', 'lib'], packages: 'any', builtins: true },
   'config.ts': { layers: ['config', 'lib', 'core/errors'], packages: ['zod'], builtins: true },
   // What config.ts is made of; nothing else imports it.

@@ -5,9 +5,9 @@ import type { BackupItem, OpenPart } from '../../src/core/backup-admin.js';
 import type { RingfoldNode } from '../../src/engines/raft/node.js';
 import type { BackupRow } from '../../src/partition/backup/backup-rows.js';
 import { RowDigest, sumDigests } from '../../src/partition/backup/row-digest.js';
-import { mergedRows } from '../../src/tools/backup/merged-rows.js';
-import { openChain } from '../../src/tools/backup/repository.js';
-import { verifyBackup } from '../../src/tools/backup/verify-backup.js';
+import { mergedRows } from '../../src/tools/backup/merge/merged-rows.js';
+import { openChain } from '../../src/tools/backup/repository/repository.js';
+import { verifyBackup } from '../../src/tools/backup/verify/verify-backup.js';
 import { type CommandLineResult, run } from './command-line.js';
 import { anyCall } from './open-node.js';
 

@@ -1,8 +1,8 @@
 import { inflateSync } from 'node:zlib';
 import type { AdminClient } from '../../src/client/admin-types.js';
-import { join, list, openFile } from '../../src/tools/backup/files.js';
-import { isPartFile } from '../../src/tools/backup/manifest.js';
-import { CHUNK_HEADER_BYTES, HEADER_BYTES, RECORD_KINDS } from '../../src/tools/backup/records.js';
+import { join, list, openFile } from '../../src/tools/backup/files/files.js';
+import { isPartFile } from '../../src/tools/backup/format/manifest.js';
+import { CHUNK_HEADER_BYTES, HEADER_BYTES, RECORD_KINDS } from '../../src/tools/backup/format/records.js';
 
 /** The text of every file below a location, with the records of parts and their drafts decompressed. */
 export async function unpackedFiles(location: string): Promise<Map<string, string>> {

@@ -1,7 +1,7 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { CheckpointFile } from '../../src/cli/output/checkpoint-file.js';
+import { CheckpointFile } from '../../src/tools/tail/checkpoint-file.js';
 import { CheckpointSaver } from '../../src/tools/tail/checkpoint-saver.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 

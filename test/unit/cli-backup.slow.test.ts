@@ -1,15 +1,15 @@
 import { mkdir, readdir, rename, rm, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { EXIT } from '../../src/cli/exit-codes.js';
 import { CUSTOMER_STORE_SERVICE } from '../../src/codec/service.js';
 import type { SnapshotPiece, SnapshotRequest } from '../../src/core/cluster-admin.js';
 import type { CustomerHistory } from '../../src/core/customer-store.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import { NO_BYTES } from '../../src/lib/bytes.js';
-import { HISTORY_FORMAT, type Manifest, manifestText } from '../../src/tools/backup/manifest.js';
-import { readRepository } from '../../src/tools/backup/repository.js';
+import { HISTORY_FORMAT, type Manifest, manifestText } from '../../src/tools/backup/format/manifest.js';
+import { readRepository } from '../../src/tools/backup/repository/repository.js';
 import { parseHistoryLine } from '../../src/tools/histories/history-lines.js';
+import { EXIT } from '../../src/tools/terminal/exit-codes.js';
 import { run } from '../support/command-line.js';
 import { FakeMembers } from '../support/fake-members.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { EXIT } from '../../src/cli/exit-codes.js';
 import { numberRanges } from '../../src/cli/status/number-ranges.js';
 import { shortIds } from '../../src/cli/status/short-ids.js';
 import type { MemberView } from '../../src/client/admin-types.js';
 import { RingfoldError } from '../../src/core/errors.js';
+import { EXIT } from '../../src/tools/terminal/exit-codes.js';
 import { run } from '../support/command-line.js';
 import { FakeMembers } from '../support/fake-members.js';
 import { nodeIdOf } from '../support/made-up-cluster.js';

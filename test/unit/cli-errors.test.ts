@@ -1,9 +1,9 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { EXIT, EXIT_MEANINGS, exitCodeOf } from '../../src/cli/exit-codes.js';
 import { hintOf } from '../../src/cli/hints.js';
 import { ERROR_CODES, type ErrorCode, RingfoldError } from '../../src/core/errors.js';
+import { EXIT, EXIT_MEANINGS, exitCodeOf } from '../../src/tools/terminal/exit-codes.js';
 import { run } from '../support/command-line.js';
 import { FakeClient } from '../support/fake-client.js';
 import { startRealNode } from '../support/real-node.js';

@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
-import { EXIT } from '../../src/cli/exit-codes.js';
 import type { NodeView } from '../../src/core/cluster-admin.js';
 import { sizeText } from '../../src/lib/size.js';
+import { EXIT } from '../../src/tools/terminal/exit-codes.js';
 import { run } from '../support/command-line.js';
 import { FakeMembers } from '../support/fake-members.js';
 import { nodeIdOf } from '../support/made-up-cluster.js';

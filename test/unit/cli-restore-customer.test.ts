@@ -1,8 +1,8 @@
 import { randomUUID } from 'node:crypto';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { EXIT } from '../../src/cli/exit-codes.js';
 import { connect, connectAdmin } from '../../src/client/index.js';
+import { EXIT } from '../../src/tools/terminal/exit-codes.js';
 import { stayAtFeatureLevel } from '../support/consumed-node.js';
 import { runAt, startRealNode } from '../support/real-node.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';

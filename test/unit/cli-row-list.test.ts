@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { RowList } from '../../src/cli/output/row-list.js';
-import type { Session } from '../../src/cli/session.js';
+import type { Session } from '../../src/tools/terminal/session.js';
 
 async function printed(
   count: number,

@@ -1,9 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import { EXIT } from '../../src/cli/exit-codes.js';
 import type { MemberView, PartitionView } from '../../src/client/admin-types.js';
 import type { DerivedStatus } from '../../src/core/cluster-admin.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import type { AggregateSummary } from '../../src/core/model/model-summary.js';
+import { EXIT } from '../../src/tools/terminal/exit-codes.js';
 import { run } from '../support/command-line.js';
 import { FakeMembers } from '../support/fake-members.js';
 import { nodeIdOf } from '../support/made-up-cluster.js';

@@ -1,7 +1,7 @@
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { EXIT } from '../../src/cli/exit-codes.js';
+import { EXIT } from '../../src/tools/terminal/exit-codes.js';
 import { CERTIFICATES } from '../support/certificates.js';
 import { run } from '../support/command-line.js';
 import { FakeMembers } from '../support/fake-members.js';

@@ -11,11 +11,12 @@ import {
 import { RingfoldError } from '../../core/errors.js';
 import { parseDurationMs } from '../../lib/duration.js';
 import { printable } from '../../lib/printable.js';
+import { EXIT } from '../../tools/terminal/exit-codes.js';
+import type { Session } from '../../tools/terminal/session.js';
 import { addControlOption, type ControlOptions, withAdmin } from '../control-session.js';
-import { EXIT } from '../exit-codes.js';
 import { renderTable } from '../output/table.js';
 import type { ProgramParts } from '../program-parts.js';
-import { type Session, setAction } from '../session.js';
+import { setAction } from '../session.js';
 
 interface AccessOptions extends ControlOptions, Partial<Record<(typeof RIGHT_FLAGS)[ListedRight], string[]>> {
   operate?: boolean;

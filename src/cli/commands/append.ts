@@ -6,8 +6,9 @@ import { counted, printable } from '../../lib/printable.js';
 import { parseCount, parseExpected, parseTime, parseUuid } from '../../tools/input/arguments.js';
 import { readEventsFile } from '../../tools/input/events-file.js';
 import { checkArgumentText, readJsonArgument } from '../../tools/input/json-argument.js';
+import type { Session } from '../../tools/terminal/session.js';
 import type { ProgramParts } from '../program-parts.js';
-import { type Session, setAction } from '../session.js';
+import { setAction } from '../session.js';
 
 interface AppendCommandOptions {
   data?: string;

@@ -1,12 +1,13 @@
 import type { Command } from 'commander';
 import { printable } from '../../lib/printable.js';
 import { sizeText } from '../../lib/size.js';
-import type { ListedBackup } from '../../tools/backup/list-backups.js';
-import { nameOf } from '../../tools/backup/locations.js';
-import { EXIT, type ExitCode } from '../exit-codes.js';
+import { nameOf } from '../../tools/backup/files/locations.js';
+import type { ListedBackup } from '../../tools/backup/repository/list-backups.js';
+import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
+import type { Session } from '../../tools/terminal/session.js';
 import { type Column, renderTable } from '../output/table.js';
 import type { ProgramParts } from '../program-parts.js';
-import { type Session, setAction } from '../session.js';
+import { setAction } from '../session.js';
 
 export function addListCommand(backup: Command, parts: ProgramParts): void {
   const command = backup
@@ -39,7 +40,7 @@ const COLUMNS: readonly Column[] = [
 const CLUSTER_ID_LENGTH = 8;
 
 async function list({ settings, out, notes, colours }: Session, directory: string): Promise<ExitCode> {
-  const { listBackups } = await import('../../tools/backup/list-backups.js');
+  const { listBackups } = await import('../../tools/backup/repository/list-backups.js');
   const backups = await listBackups(directory);
   if (settings.json) for (const backup of backups) await out.line(JSON.stringify(backup));
   else if (backups.length === 0) await notes.line(`${printable(directory)} has no backups`);

@@ -3,11 +3,12 @@ import type { Command } from 'commander';
 import { RingfoldError } from '../../core/errors.js';
 import { counted, printable } from '../../lib/printable.js';
 import { sizeText } from '../../lib/size.js';
-import type { Backup } from '../../tools/backup/manifest.js';
-import { EXIT, type ExitCode } from '../exit-codes.js';
-import { startProgress } from '../output/progress.js';
+import type { Backup } from '../../tools/backup/format/manifest.js';
+import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
+import { startProgress } from '../../tools/terminal/progress.js';
+import type { Session } from '../../tools/terminal/session.js';
 import type { ProgramParts } from '../program-parts.js';
-import { type Session, setAction } from '../session.js';
+import { setAction } from '../session.js';
 
 interface VerifyOptions {
   restore?: boolean;
@@ -40,10 +41,10 @@ async function verify(
   { restore }: VerifyOptions,
   location: string,
 ): Promise<ExitCode> {
-  const { openChain } = await import('../../tools/backup/repository.js');
-  const { isStreamed, spoolBackup } = await import('../../tools/backup/spool.js');
-  const { verifyChainDigests } = await import('../../tools/backup/verify-backup.js');
-  const { ROW_FORMAT } = await import('../../tools/backup/manifest.js');
+  const { openChain } = await import('../../tools/backup/repository/repository.js');
+  const { isStreamed, spoolBackup } = await import('../../tools/backup/files/spool.js');
+  const { verifyChainDigests } = await import('../../tools/backup/verify/verify-backup.js');
+  const { ROW_FORMAT } = await import('../../tools/backup/format/manifest.js');
   const spool = (await isStreamed(location)) ? await spoolBackup(location, session) : undefined;
   const nameOf = ({ directory }: Backup) => (spool === undefined ? directory : location);
   try {
@@ -52,8 +53,12 @@ async function verify(
     const hasDigests = newest.manifest.format === ROW_FORMAT;
     await readAll(session, chain, nameOf);
     if (hasDigests) await verifyChainDigests(chain, session.stopped);
-    if (restore)
-      await (await import('../../tools/backup/verify-restore.js')).verifyRestore(session, parts, chain);
+    if (restore) {
+      const { withScratchNode } = await import('../scratch-node.js');
+      const { verifyRestore } = await import('../../tools/backup/verify/verify-restore.js');
+      const { foundedPartitionCount = 1 } = newest.manifest;
+      await withScratchNode(parts, foundedPartitionCount, (node) => verifyRestore(session, node, chain));
+    }
     for (const backup of chain)
       await report(session, backup, nameOf(backup), restore === true && backup === newest);
     if (restore && !session.settings.json)
@@ -73,7 +78,7 @@ async function readAll(
   chain: readonly Backup[],
   nameOf: (backup: Backup) => string,
 ): Promise<void> {
-  const { verifyBackup } = await import('../../tools/backup/verify-backup.js');
+  const { verifyBackup } = await import('../../tools/backup/verify/verify-backup.js');
   const progress = startProgress(session, 'verify', 100 * chain.length);
   try {
     for (const [at, backup] of chain.entries()) {
@@ -93,7 +98,7 @@ async function report(
   directory: string,
   isRestored: boolean,
 ): Promise<void> {
-  const { contentsOf } = await import('../../tools/backup/verify-backup.js');
+  const { contentsOf } = await import('../../tools/backup/verify/verify-backup.js');
   const contents = contentsOf(backup);
   const { startedAt, since } = backup.manifest;
   const incremental = since !== undefined;

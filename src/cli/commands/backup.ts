@@ -3,10 +3,11 @@ import type { AdminClient } from '../../client/admin-types.js';
 import { RingfoldError } from '../../core/errors.js';
 import { parseDurationMs } from '../../lib/duration.js';
 import { parseSizeBytes } from '../../lib/size.js';
+import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
+import type { Session } from '../../tools/terminal/session.js';
 import { addControlOption, type ControlOptions, withAdmin } from '../control-session.js';
-import { EXIT, type ExitCode } from '../exit-codes.js';
 import type { ProgramParts } from '../program-parts.js';
-import { type Session, setAction } from '../session.js';
+import { setAction } from '../session.js';
 import { addListCommand } from './backup-list.js';
 import { addScrubCommand, parseAge } from './backup-scrub.js';
 import { addVerifyCommand } from './backup-verify.js';
@@ -57,7 +58,7 @@ export function addBackupCommand(program: Command, parts: ProgramParts): void {
 /** For a command that reads or writes backups, and the commands below it. */
 export function stopsRequestsWhenInterrupted(command: Command, { terminal }: ProgramParts): void {
   command.hook('preAction', async () => {
-    const { stopRequestsOn } = await import('../../tools/backup/files.js');
+    const { stopRequestsOn } = await import('../../tools/backup/files/files.js');
     stopRequestsOn(terminal.interrupted);
   });
 }
@@ -137,7 +138,7 @@ async function backUp(
   const { ByteRate } = await import('../../tools/backup/byte-rate.js');
   const rate = new ByteRate(bytesPerSecond);
   if (isRegular) {
-    const { backUpRegularly } = await import('../../tools/backup/regular-backups.js');
+    const { backUpRegularly } = await import('../../tools/backup/take/regular-backups.js');
     return await backUpRegularly({
       session,
       admin,
@@ -148,8 +149,8 @@ async function backUp(
       rate,
     });
   }
-  const { openBackup } = await import('../../tools/backup/repository.js');
-  const { backUpOnce } = await import('../../tools/backup/back-up-once.js');
+  const { openBackup } = await import('../../tools/backup/repository/repository.js');
+  const { backUpOnce } = await import('../../tools/backup/take/back-up-once.js');
   const base = since === undefined ? undefined : await openBackup(since);
   await backUpOnce({ session, admin, directory, base, rate });
   return EXIT.ok;

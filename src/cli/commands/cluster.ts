@@ -6,14 +6,15 @@ import { type Command, InvalidArgumentError, Option } from 'commander';
 import { RingfoldError } from '../../core/errors.js';
 import { parseCount } from '../../tools/input/arguments.js';
 import { fileError } from '../../tools/input/text-file.js';
-import { EXIT, type ExitCode } from '../exit-codes.js';
+import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
+import type { Session } from '../../tools/terminal/session.js';
 import { ClusterDisplay } from '../local-cluster/cluster-display.js';
 import { reportOf } from '../local-cluster/cluster-report.js';
 import { endOf, lastErrorIn } from '../local-cluster/last-error.js';
 import { LocalCluster } from '../local-cluster/local-cluster.js';
 import { environmentOfNodes, NODES_MAX, type NodePlan, planNodes } from '../local-cluster/node-plan.js';
 import type { ProgramParts } from '../program-parts.js';
-import { type Session, setAction } from '../session.js';
+import { setAction } from '../session.js';
 import { DEFAULT_ADDRESS } from '../settings.js';
 import { askClusterStatus, type ClusterStatus } from '../status/cluster-status.js';
 

@@ -1,10 +1,11 @@
 import type { Command } from 'commander';
 import type { AdminClient, MemberView } from '../../client/admin-types.js';
 import { counted, printable } from '../../lib/printable.js';
+import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
+import type { Session } from '../../tools/terminal/session.js';
 import { addControlOption, type ControlOptions, withAdmin } from '../control-session.js';
-import { EXIT, type ExitCode } from '../exit-codes.js';
 import type { ProgramParts } from '../program-parts.js';
-import { type Session, setAction } from '../session.js';
+import { setAction } from '../session.js';
 import { findMember } from '../status/find-member.js';
 
 const NODE = 'node id, a prefix of the id, or an address of the node';

@@ -2,11 +2,12 @@ import type { Command } from 'commander';
 import type { RecordedEvent } from '../../client/types.js';
 import { printable } from '../../lib/printable.js';
 import { parseCount, parseRevision } from '../../tools/input/arguments.js';
-import { EXIT, type ExitCode } from '../exit-codes.js';
-import { eventJson } from '../output/event-json.js';
+import { eventJson } from '../../tools/terminal/event-json.js';
+import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
+import type { Session } from '../../tools/terminal/session.js';
 import { EventTable } from '../output/event-table.js';
 import type { ProgramParts } from '../program-parts.js';
-import { type Session, setAction } from '../session.js';
+import { setAction } from '../session.js';
 
 interface EventsCommandOptions {
   aggregate: string;

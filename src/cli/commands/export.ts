@@ -1,14 +1,15 @@
 import type { Command } from 'commander';
 import type { CustomerHistory } from '../../client/types.js';
 import { counted, printable } from '../../lib/printable.js';
+import { AtomicFile } from '../../tools/atomic-file.js';
 import { linesOf } from '../../tools/histories/history-lines.js';
 import { collect } from '../../tools/input/arguments.js';
-import { EXIT, type ExitCode } from '../exit-codes.js';
-import { AtomicFile } from '../output/atomic-file.js';
-import { LineWriter } from '../output/line-writer.js';
-import { startProgress } from '../output/progress.js';
+import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
+import { LineWriter } from '../../tools/terminal/line-writer.js';
+import { startProgress } from '../../tools/terminal/progress.js';
+import type { Session } from '../../tools/terminal/session.js';
 import type { ProgramParts } from '../program-parts.js';
-import { type Session, setAction } from '../session.js';
+import { setAction } from '../session.js';
 
 interface ExportCommandOptions {
   output?: string;

@@ -7,10 +7,11 @@ import { progressNote, summaryJson, summaryText } from '../../tools/import/impor
 import { ImportTally } from '../../tools/import/import-tally.js';
 import type { NumberedAppend } from '../../tools/import/imported-append.js';
 import { parseCount, parseSeed, parseTime } from '../../tools/input/arguments.js';
-import { EXIT, type ExitCode } from '../exit-codes.js';
-import { type Progress, startProgress } from '../output/progress.js';
+import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
+import { type Progress, startProgress } from '../../tools/terminal/progress.js';
+import type { Session } from '../../tools/terminal/session.js';
 import type { ProgramParts } from '../program-parts.js';
-import { type Session, setAction } from '../session.js';
+import { setAction } from '../session.js';
 
 interface GenerateCommandOptions {
   seed: number;

@@ -4,10 +4,11 @@ import { BUILT_IN_STATE_VERSIONS_FROM } from '../../core/model/built-in-versions
 import { printable } from '../../lib/printable.js';
 import { UNDATED_AT_MS } from '../../lib/undated.js';
 import { parseRevision, parseTime } from '../../tools/input/arguments.js';
-import { EXIT, type ExitCode } from '../exit-codes.js';
+import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
+import type { Session } from '../../tools/terminal/session.js';
 import { prettyJson } from '../output/pretty-json.js';
 import type { ProgramParts } from '../program-parts.js';
-import { type Session, setAction } from '../session.js';
+import { setAction } from '../session.js';
 
 interface GetCommandOptions extends Pick<GetOptions, 'atRevision' | 'atTime'> {
   aggregate: string;

@@ -6,10 +6,11 @@ import {
   type KeysCommandOptions,
   keysMeant,
 } from '../../tools/input/key-argument.js';
-import { EXIT, type ExitCode } from '../exit-codes.js';
+import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
+import type { Session } from '../../tools/terminal/session.js';
 import { RowList } from '../output/row-list.js';
 import type { ProgramParts } from '../program-parts.js';
-import { type Session, setAction } from '../session.js';
+import { setAction } from '../session.js';
 import { cellOf } from './find.js';
 
 export function addProjectionCommand(program: Command, parts: ProgramParts): void {

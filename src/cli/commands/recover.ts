@@ -1,10 +1,11 @@
 import type { Command } from 'commander';
 import type { RecoveryReport } from '../../core/recovery-report.js';
 import { printable } from '../../lib/printable.js';
-import { EXIT } from '../exit-codes.js';
+import { EXIT } from '../../tools/terminal/exit-codes.js';
+import type { Session } from '../../tools/terminal/session.js';
 import { renderTable } from '../output/table.js';
 import type { ProgramParts } from '../program-parts.js';
-import { type Session, setAction } from '../session.js';
+import { setAction } from '../session.js';
 
 interface RecoverCommandOptions {
   dataDir: string;

@@ -8,10 +8,11 @@ import {
   totalsJson,
   totalsText,
 } from '../../tools/rehearse/rehearsal-report.js';
-import { EXIT, type ExitCode } from '../exit-codes.js';
-import { startProgress } from '../output/progress.js';
+import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
+import { startProgress } from '../../tools/terminal/progress.js';
+import type { Session } from '../../tools/terminal/session.js';
 import type { ProgramParts } from '../program-parts.js';
-import { type Session, setAction } from '../session.js';
+import { setAction } from '../session.js';
 
 interface RehearseCommandOptions {
   rate: number;

@@ -1,9 +1,10 @@
 import type { Command } from 'commander';
 import type { AdminClient } from '../../client/admin-types.js';
+import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
+import type { Session } from '../../tools/terminal/session.js';
 import { addControlOption, type ControlOptions, withAdmin } from '../control-session.js';
-import { EXIT, type ExitCode } from '../exit-codes.js';
 import type { ProgramParts } from '../program-parts.js';
-import { type Session, setAction } from '../session.js';
+import { setAction } from '../session.js';
 
 export function addRemovalsCommand(program: Command, parts: ProgramParts): void {
   const command = program
@@ -26,7 +27,7 @@ backups already keeps a ledger of removals; this list adds the removals since
 the last backup.`;
 
 async function listRemovals(session: Session, admin: AdminClient): Promise<ExitCode> {
-  const { removalLines } = await import('../../tools/backup/removals-file.js');
+  const { removalLines } = await import('../../tools/backup/removals/removals-file.js');
   for await (const line of removalLines(admin, session.callOptions)) await session.out.line(line);
   return EXIT.ok;
 }

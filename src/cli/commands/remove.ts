@@ -5,9 +5,10 @@ import type { RemoveResult } from '../../client/types.js';
 import { RingfoldError } from '../../core/errors.js';
 import { counted, printable } from '../../lib/printable.js';
 import { parseRevision } from '../../tools/input/arguments.js';
-import { EXIT, type ExitCode } from '../exit-codes.js';
+import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
+import type { Session } from '../../tools/terminal/session.js';
 import type { ProgramParts } from '../program-parts.js';
-import { type Session, setAction } from '../session.js';
+import { setAction } from '../session.js';
 
 interface RemoveCommandOptions {
   aggregate?: string;

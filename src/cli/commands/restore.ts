@@ -1,14 +1,15 @@
 import { rm } from 'node:fs/promises';
 import { type Command, Option } from 'commander';
 import { counted, printable } from '../../lib/printable.js';
-import type { RestoredTotals } from '../../tools/backup/history-writer.js';
-import type { Backup } from '../../tools/backup/manifest.js';
-import type { ClusterRestoreOptions } from '../../tools/backup/restore-cluster.js';
-import { restoreTarget } from '../../tools/backup/restore-target.js';
+import type { Backup } from '../../tools/backup/format/manifest.js';
+import type { RestoredTotals } from '../../tools/backup/restore/history-writer.js';
+import type { ClusterRestoreOptions } from '../../tools/backup/restore/restore-cluster.js';
+import { restoreTarget } from '../../tools/backup/restore/restore-target.js';
 import { parseTime } from '../../tools/input/arguments.js';
-import { EXIT, type ExitCode } from '../exit-codes.js';
+import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
+import type { Session } from '../../tools/terminal/session.js';
 import type { ProgramParts } from '../program-parts.js';
-import { type Session, setAction } from '../session.js';
+import { setAction } from '../session.js';
 import { parseRate, stopsRequestsWhenInterrupted } from './backup.js';
 
 interface RestoreCommandOptions extends ClusterRestoreOptions {
@@ -57,8 +58,8 @@ async function restore(
   options: RestoreCommandOptions,
   directory: string,
 ): Promise<ExitCode> {
-  const { openChain } = await import('../../tools/backup/repository.js');
-  const { isStreamed, spoolBackup } = await import('../../tools/backup/spool.js');
+  const { openChain } = await import('../../tools/backup/repository/repository.js');
+  const { isStreamed, spoolBackup } = await import('../../tools/backup/files/spool.js');
   if (!(await isStreamed(directory))) return await restoreChain(session, options, await openChain(directory));
   const spool = await spoolBackup(directory, session);
   try {
@@ -79,7 +80,7 @@ async function restoreChain(
   chain: readonly Backup[],
 ): Promise<ExitCode> {
   if (options.customer !== undefined) return await restoreOne(session, options, chain, options.customer);
-  const { restoreCluster } = await import('../../tools/backup/restore-cluster.js');
+  const { restoreCluster } = await import('../../tools/backup/restore/restore-cluster.js');
   await restoreCluster(session, options, chain);
   return EXIT.ok;
 }
@@ -90,11 +91,11 @@ async function restoreOne(
   chain: readonly Backup[],
   customerId: string,
 ): Promise<ExitCode> {
-  const { restoreCustomer } = await import('../../tools/backup/restore-customer.js');
-  const { checkReaches } = await import('../../tools/backup/check-until.js');
+  const { restoreCustomer } = await import('../../tools/backup/restore/restore-customer.js');
+  const { checkReaches } = await import('../../tools/backup/restore/check-until.js');
   const { callOptions, settings, notes, out } = session;
   if (until !== undefined) checkReaches(chain, until.getTime());
-  const { removalNote } = await import('../../tools/backup/removals-to-apply.js');
+  const { removalNote } = await import('../../tools/backup/removals/removals-to-apply.js');
   const removal = isStreamed ? undefined : await removalNote(chain, customerId, session.stopped);
   const totals = await session.withClient((client) =>
     restoreCustomer({

@@ -3,13 +3,14 @@ import { type Command, Option } from 'commander';
 import { CONFIG_FILE_ENVIRONMENT, CONFIG_OPTIONS, type ConfigOption, loadConfig } from '../../config.js';
 import { printable } from '../../lib/printable.js';
 import { collect } from '../../tools/input/arguments.js';
+import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
+import type { Session } from '../../tools/terminal/session.js';
+import type { InputStream } from '../../tools/terminal/terminal.js';
 import { DEFAULT_CONTROL } from '../control-session.js';
-import { EXIT, type ExitCode } from '../exit-codes.js';
 import { nodeJson, nodeText, placeForAnother } from '../output/node-banner.js';
 import { ringfoldWords } from '../output/ringfold-words.js';
 import type { ProgramParts, RunningNode } from '../program-parts.js';
-import { type Session, setAction } from '../session.js';
-import type { InputStream } from '../terminal.js';
+import { setAction } from '../session.js';
 
 export function addStartCommand(program: Command, parts: ProgramParts): void {
   const command = program

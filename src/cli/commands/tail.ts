@@ -10,16 +10,17 @@ import { RingfoldError } from '../../core/errors.js';
 import { printable } from '../../lib/printable.js';
 import { collect, parseCount, parseDeadline, parseRetries } from '../../tools/input/arguments.js';
 import { AcknowledgedOutput } from '../../tools/tail/acknowledged-output.js';
+import { CheckpointFile } from '../../tools/tail/checkpoint-file.js';
 import { CheckpointSaver } from '../../tools/tail/checkpoint-saver.js';
 import { consumeByCommand } from '../../tools/tail/command-consumer.js';
 import { CommandRuns } from '../../tools/tail/command-runs.js';
 import type { Delivery } from '../../tools/tail/delivery.js';
 import { jsonLineOf, nameOf, textLineOf } from '../../tools/tail/item-line.js';
 import { PrintedOutput } from '../../tools/tail/printed-output.js';
-import { EXIT, type ExitCode } from '../exit-codes.js';
-import { CheckpointFile } from '../output/checkpoint-file.js';
+import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
+import type { Session } from '../../tools/terminal/session.js';
 import type { ProgramParts } from '../program-parts.js';
-import { type Session, setAction } from '../session.js';
+import { setAction } from '../session.js';
 
 interface TailCommandOptions {
   fromBeginning?: boolean;

@@ -1,10 +1,11 @@
 import type { Command } from 'commander';
 import { printable } from '../../lib/printable.js';
 import { parsePartition } from '../../tools/input/arguments.js';
+import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
+import type { Session } from '../../tools/terminal/session.js';
 import { addControlOption, type ControlOptions, withAdmin } from '../control-session.js';
-import { EXIT, type ExitCode } from '../exit-codes.js';
 import type { ProgramParts } from '../program-parts.js';
-import { type Session, setAction } from '../session.js';
+import { setAction } from '../session.js';
 import { findMember } from '../status/find-member.js';
 
 export function addTransferLeaderCommand(program: Command, parts: ProgramParts): void {

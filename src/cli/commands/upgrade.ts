@@ -3,11 +3,12 @@ import type { AdminClient, UpgradeOptions, UpgradeView } from '../../client/admi
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVEL } from '../../core/feature-levels.js';
 import { counted, printable } from '../../lib/printable.js';
+import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
+import type { Session } from '../../tools/terminal/session.js';
 import { addControlOption, type ControlOptions, withAdmin } from '../control-session.js';
-import { EXIT, type ExitCode } from '../exit-codes.js';
 import { type Column, renderTable } from '../output/table.js';
 import type { ProgramParts } from '../program-parts.js';
-import { type Session, setAction } from '../session.js';
+import { setAction } from '../session.js';
 
 interface UpgradeCommandOptions extends ControlOptions {
   check?: boolean;

@@ -7,11 +7,12 @@ import { printable } from '../../lib/printable.js';
 import { shorten } from '../../lib/shorten.js';
 import { parseExpectedVersion } from '../../tools/input/arguments.js';
 import { readJsonArgument } from '../../tools/input/json-argument.js';
-import { EXIT, type ExitCode } from '../exit-codes.js';
+import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
+import type { Session } from '../../tools/terminal/session.js';
 import { prettyJson } from '../output/pretty-json.js';
 import { renderTable } from '../output/table.js';
 import type { ProgramParts } from '../program-parts.js';
-import { type Session, setAction } from '../session.js';
+import { setAction } from '../session.js';
 
 interface ValuesCommandOptions {
   set?: string;

@@ -6,12 +6,13 @@ import { printable } from '../../lib/printable.js';
 import { shorten } from '../../lib/shorten.js';
 import { similarName } from '../../lib/similar-name.js';
 import { parseRevision } from '../../tools/input/arguments.js';
-import { EXIT, type ExitCode } from '../exit-codes.js';
-import { eventJson } from '../output/event-json.js';
+import { eventJson } from '../../tools/terminal/event-json.js';
+import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
+import type { Session } from '../../tools/terminal/session.js';
 import { EventTable } from '../output/event-table.js';
 import { prettyJson } from '../output/pretty-json.js';
 import type { ProgramParts } from '../program-parts.js';
-import { type Session, setAction } from '../session.js';
+import { setAction } from '../session.js';
 import { absence, lookupJson } from './get.js';
 
 interface WhyCommandOptions extends Pick<GetOptions, 'atRevision'> {

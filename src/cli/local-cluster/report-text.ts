@@ -1,9 +1,9 @@
 import type { Colors } from 'picocolors/types.js';
 import { printable } from '../../lib/printable.js';
-import { EXIT } from '../exit-codes.js';
+import { EXIT } from '../../tools/terminal/exit-codes.js';
+import type { Session } from '../../tools/terminal/session.js';
 import { shellCommand, shellWord } from '../output/shell-command.js';
 import { type Column, renderTable } from '../output/table.js';
-import type { Session } from '../session.js';
 import { isDegraded } from '../status/findings.js';
 import { statusText } from '../status/status-text.js';
 import type { ClusterReport } from './cluster-report.js';

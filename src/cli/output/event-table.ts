@@ -2,7 +2,7 @@ import type { Colors } from 'picocolors/types.js';
 import type { RecordedEvent } from '../../client/types.js';
 import { printable } from '../../lib/printable.js';
 import { UNDATED_AT_MS, UNDATED_TEXT } from '../../lib/undated.js';
-import type { LineWriter } from './line-writer.js';
+import type { LineWriter } from '../../tools/terminal/line-writer.js';
 import { type Column, renderTable } from './table.js';
 
 /** So many rows are laid out together: a stream of any length is listed in bounded memory. */

@@ -1,9 +1,9 @@
 import type { Config } from '../../config.js';
 import { formatHostPort, type HostPort, isLoopback, PORT_MAX, parseHostPort } from '../../lib/host-port.js';
 import { printable } from '../../lib/printable.js';
+import type { Session } from '../../tools/terminal/session.js';
 import { DEFAULT_CONTROL } from '../control-session.js';
 import type { ProgramParts, RunningNode } from '../program-parts.js';
-import type { Session } from '../session.js';
 import { DEFAULT_ADDRESS } from '../settings.js';
 import { ringfoldWords } from './ringfold-words.js';
 import { shellCommand, shellWord } from './shell-command.js';

@@ -1,4 +1,4 @@
-import type { Terminal } from '../terminal.js';
+import type { Terminal } from '../../tools/terminal/terminal.js';
 
 /**
  * How `ringfold` is called in another terminal, for commands that are shown to be tried. Whoever came by `npm start` or

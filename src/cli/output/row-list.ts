@@ -1,6 +1,6 @@
 import { csvLine } from '../../lib/csv-line.js';
 import { printable } from '../../lib/printable.js';
-import type { Session } from '../session.js';
+import type { Session } from '../../tools/terminal/session.js';
 import { type Column, renderTable } from './table.js';
 
 /** So many rows are laid out together: a list of any length is printed in bounded memory. */

@@ -1,10 +1,10 @@
 import { resolve } from 'node:path';
-import { EXIT, type ExitCode } from '../../cli/exit-codes.js';
-import type { Session } from '../../cli/session.js';
 import type { Client } from '../../client/types.js';
 import { RingfoldError } from '../../core/errors.js';
 import { printable } from '../../lib/printable.js';
 import { openInput } from '../input/input-source.js';
+import { EXIT, type ExitCode } from '../terminal/exit-codes.js';
+import type { Session } from '../terminal/session.js';
 import { AppendSender } from './append-sender.js';
 import { AppendWriter } from './append-writer.js';
 import { BATCH_DEADLINE_MS } from './batch-deadline.js';

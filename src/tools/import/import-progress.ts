@@ -1,6 +1,6 @@
-import { startProgress } from '../../cli/output/progress.js';
-import type { Session } from '../../cli/session.js';
 import type { InputSource } from '../input/input-source.js';
+import { startProgress } from '../terminal/progress.js';
+import type { Session } from '../terminal/session.js';
 import type { FileNotes } from './file-notes.js';
 import { progressNote } from './import-summary.js';
 import type { ImportTally } from './import-tally.js';

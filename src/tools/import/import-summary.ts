@@ -1,6 +1,6 @@
 import type { Colors } from 'picocolors/types.js';
-import type { Session } from '../../cli/session.js';
 import { counted, printable } from '../../lib/printable.js';
+import type { Session } from '../terminal/session.js';
 import type { ImportTally } from './import-tally.js';
 
 /** Beside the progress bar. */

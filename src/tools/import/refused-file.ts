@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { basename, dirname, extname, join } from 'node:path';
-import { AtomicFile } from '../../cli/output/atomic-file.js';
+import { AtomicFile } from '../atomic-file.js';
 import type { FileNotes } from './file-notes.js';
 import type { SourceRecord } from './imported-append.js';
 

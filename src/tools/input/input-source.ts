@@ -1,8 +1,8 @@
 import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { addAbortSignal, type Readable } from 'node:stream';
-import type { InputStream } from '../../cli/terminal.js';
 import { RingfoldError } from '../../core/errors.js';
+import type { InputStream } from '../terminal/terminal.js';
 import { fileError } from './text-file.js';
 
 /** Bytes to read from the beginning to the end. */

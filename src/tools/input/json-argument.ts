@@ -1,8 +1,8 @@
-import type { InputStream } from '../../cli/terminal.js';
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
 import { InexactJsonError, parseExactJson } from '../../lib/exact-json.js';
 import { shorten } from '../../lib/shorten.js';
+import type { InputStream } from '../terminal/terminal.js';
 import { readAll } from './stdin.js';
 import { readTextFile } from './text-file.js';
 

@@ -1,5 +1,5 @@
-import type { InputStream } from '../../cli/terminal.js';
 import { RingfoldError } from '../../core/errors.js';
+import type { InputStream } from '../terminal/terminal.js';
 
 /** All of the input as text, up to a bound. @throws REQUEST_TOO_LARGE, INVALID_ARGUMENT when it is not UTF-8 */
 export async function readAll(

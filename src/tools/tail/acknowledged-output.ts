@@ -1,10 +1,10 @@
 import type { Readable } from 'node:stream';
-import type { Session } from '../../cli/session.js';
 import { RingfoldError } from '../../core/errors.js';
 import { counted } from '../../lib/printable.js';
 import { shorten } from '../../lib/shorten.js';
 import { WakeUp } from '../../lib/wake-up.js';
 import { LineReader } from '../input/line-reader.js';
+import type { Session } from '../terminal/session.js';
 import type { Delivery, TailItem } from './delivery.js';
 
 /** @limit command Unacknowledged lines of `tail --ack`. `tail` waits for acknowledgements. */

@@ -1,5 +1,5 @@
-import type { CheckpointFile } from '../../cli/output/checkpoint-file.js';
 import type { Subscription } from '../../client/types.js';
+import type { CheckpointFile } from './checkpoint-file.js';
 import type { Delivery } from './delivery.js';
 
 /** How much may come again after a crash, against one fsync each time. */

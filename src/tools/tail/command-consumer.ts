@@ -1,8 +1,8 @@
-import { eventJson } from '../../cli/output/event-json.js';
-import type { Session } from '../../cli/session.js';
 import type { ConsumeOptions } from '../../client/consume-types.js';
 import { RingfoldError } from '../../core/errors.js';
 import { printable } from '../../lib/printable.js';
+import { eventJson } from '../terminal/event-json.js';
+import type { Session } from '../terminal/session.js';
 import { eventName } from './item-line.js';
 import { runCommand } from './run-command.js';
 

@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import type { Session } from '../../cli/session.js';
 import { counted, printable } from '../../lib/printable.js';
 import { WakeUp } from '../../lib/wake-up.js';
+import type { Session } from '../terminal/session.js';
 import type { Delivery, TailItem } from './delivery.js';
 import { runCommand } from './run-command.js';
 

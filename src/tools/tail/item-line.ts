@@ -1,8 +1,8 @@
 import type { Colors } from 'picocolors/types.js';
-import { eventJson } from '../../cli/output/event-json.js';
 import type { RecordedEvent, StreamRemoval } from '../../client/types.js';
 import { printable } from '../../lib/printable.js';
 import { shorten } from '../../lib/shorten.js';
+import { eventJson } from '../terminal/event-json.js';
 import type { TailItem } from './delivery.js';
 
 /** For people. @param columnsMax of the window; undefined when nothing is to be cut */

@@ -1,8 +1,8 @@
 import { fstatSync, fsync } from 'node:fs';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import type { Session } from '../../cli/session.js';
-import type { OutputStream } from '../../cli/terminal.js';
+import type { Session } from '../terminal/session.js';
+import type { OutputStream } from '../terminal/terminal.js';
 import type { Delivery, TailItem } from './delivery.js';
 import { PipeReader } from './pipe-reader.js';
 

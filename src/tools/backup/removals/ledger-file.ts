@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import { z } from 'zod';
 import { RingfoldError } from '../../../core/errors.js';
 import { LineReader } from '../../input/line-reader.js';
-import { createFile, join, kindOf, openFile } from '../files.js';
+import { createFile, join, kindOf, openFile } from '../files/files.js';
 import { LINE_BYTES_MAX, REMOVED_CUSTOMER, type RemovedCustomer } from './removal.js';
 import type { Kept, Scratch } from './scratch.js';
 

@@ -1,12 +1,12 @@
 /** The ledgers of a repository: what each cluster has removed, and which backups that concerns. See ADR 37. */
 
-import { isDraft } from '../../../cli/output/atomic-file.js';
 import { RingfoldError } from '../../../core/errors.js';
-import { faultOf } from '../check-chain.js';
-import { deleteFile, join, kindOf, list, nameOf, parentOf } from '../files.js';
-import { withLock } from '../lock.js';
-import type { Backup } from '../manifest.js';
-import { type Repository, readRepository } from '../repository.js';
+import { isDraft } from '../../atomic-file.js';
+import { deleteFile, join, kindOf, list, nameOf, parentOf } from '../files/files.js';
+import { withLock } from '../files/lock.js';
+import type { Backup } from '../format/manifest.js';
+import { faultOf } from '../repository/check-chain.js';
+import { type Repository, readRepository } from '../repository/repository.js';
 import {
   clusterOfLedger,
   type Ledger,

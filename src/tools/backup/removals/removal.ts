@@ -2,7 +2,7 @@
 import { z } from 'zod';
 import type { CustomerHistory } from '../../../core/customer-store.js';
 import { hexText } from '../../../lib/bytes.js';
-import type { Backup } from '../manifest.js';
+import type { Backup } from '../format/manifest.js';
 
 /** @limit backup Size of a line in a ledger or a list of removals. The file is refused. */
 export const LINE_BYTES_MAX = 16 * 1024 * 1024;

@@ -3,9 +3,9 @@ import type { CustomerHistory } from '../../../core/customer-store.js';
 import { RingfoldError } from '../../../core/errors.js';
 import { removedValueVersion, UNKNOWN_TYPE } from '../../../core/stream/records.js';
 import type { BackupRow } from '../../../partition/backup/backup-rows.js';
-import { digestOfRow } from '../customer-heads.js';
-import { type Backup, type BackupPart, HISTORY_FORMAT } from '../manifest.js';
-import { readPart, readRows } from '../read-part.js';
+import { type Backup, type BackupPart, HISTORY_FORMAT } from '../format/manifest.js';
+import { readPart, readRows } from '../format/read-part.js';
+import { digestOfRow } from '../merge/customer-heads.js';
 import { type RemovedCustomer, type RemovedCustomers, removedCustomersOf, union } from './removal.js';
 import type { Kept, Scratch } from './scratch.js';
 

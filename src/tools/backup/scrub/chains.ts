@@ -1,5 +1,5 @@
-import type { Backup } from '../manifest.js';
-import { chainIn, type Repository, startOf } from '../repository.js';
+import type { Backup } from '../format/manifest.js';
+import { chainIn, type Repository, startOf } from '../repository/repository.js';
 
 /** How the backups of a repository continue each other. */
 export class Chains {

@@ -1,11 +1,12 @@
 /** Files that no manifest names. They may hold removed customers, and nothing can be restored from them. */
-import { checkFiles } from '../check-chain.js';
-import { deleteDrafts, deleteEmptyDirectory, deleteFile, join, list, openFile } from '../files.js';
-import { isLockFile, type Lock } from '../lock.js';
-import { type Backup, isPartFile, MANIFEST_FILE } from '../manifest.js';
-import { HEADER_BYTES } from '../records.js';
+
+import { deleteDrafts, deleteEmptyDirectory, deleteFile, join, list, openFile } from '../files/files.js';
+import { isLockFile, type Lock } from '../files/lock.js';
+import { type Backup, isPartFile, MANIFEST_FILE } from '../format/manifest.js';
+import { HEADER_BYTES } from '../format/records.js';
 import { clusterOfLedger } from '../removals/ledger-file.js';
-import { readBackup } from '../repository.js';
+import { checkFiles } from '../repository/check-chain.js';
+import { readBackup } from '../repository/repository.js';
 
 /** Runs `work` while no other process writes, continues or deletes the backup in a directory. */
 export type WithWriteLock = <Result>(

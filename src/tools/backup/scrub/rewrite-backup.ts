@@ -1,10 +1,16 @@
 import type { Digests } from '../../../partition/backup/row-digest.js';
-import { createFile, join, writeText } from '../files.js';
-import type { Lock } from '../lock.js';
-import { type Backup, type BackupPart, MANIFEST_FILE, manifestText, nextPartFile } from '../manifest.js';
-import { type PartContent, PartWriter } from '../part-writer.js';
+import { createFile, join, writeText } from '../files/files.js';
+import type { Lock } from '../files/lock.js';
+import {
+  type Backup,
+  type BackupPart,
+  MANIFEST_FILE,
+  manifestText,
+  nextPartFile,
+} from '../format/manifest.js';
+import { type PartContent, PartWriter } from '../format/part-writer.js';
 import { checkNotStopped } from '../removals/tombstones.js';
-import { contentsOf } from '../verify-backup.js';
+import { contentsOf } from '../verify/verify-backup.js';
 import { deleteLeftovers } from './leftovers.js';
 
 /** The new contents of a part. */

@@ -1,8 +1,8 @@
-import { EXIT, type ExitCode, exitCodeOf } from '../../../cli/exit-codes.js';
-import type { Session } from '../../../cli/session.js';
 import { momentText } from '../../../lib/moment.js';
 import { counted } from '../../../lib/printable.js';
-import { keepsOldVersions } from '../files.js';
+import { EXIT, type ExitCode, exitCodeOf } from '../../terminal/exit-codes.js';
+import type { Session } from '../../terminal/session.js';
+import { keepsOldVersions } from '../files/files.js';
 import type { Erased } from './rewrite-backup.js';
 import { noRepository, type ScrubReport, scrubRepository } from './scrub-repository.js';
 

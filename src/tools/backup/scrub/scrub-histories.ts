@@ -2,9 +2,9 @@
 import { encodeHistories } from '../../../client/calls/encoded-histories.js';
 import type { CustomerHistory } from '../../../core/customer-store.js';
 import { hexText } from '../../../lib/bytes.js';
-import type { Backup, BackupPart } from '../manifest.js';
-import type { PartContent } from '../part-writer.js';
-import { readPart } from '../read-part.js';
+import type { Backup, BackupPart } from '../format/manifest.js';
+import type { PartContent } from '../format/part-writer.js';
+import { readPart } from '../format/read-part.js';
 import {
   affectedInHistories,
   takesEvent,

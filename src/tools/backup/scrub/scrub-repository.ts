@@ -1,14 +1,14 @@
 /** Erases removed customers from the backups of a repository. ADR 37 explains why every step is safe against a crash. */
 import { createHash } from 'node:crypto';
 import { RingfoldError } from '../../../core/errors.js';
-import { absolute, kindOf, list, nameOf, parentOf, resolve } from '../files.js';
-import { type Lock, withLock } from '../lock.js';
-import { type Backup, HISTORY_FORMAT, isPartFile, manifestText } from '../manifest.js';
-import { damaged } from '../records.js';
+import { absolute, kindOf, list, nameOf, parentOf, resolve } from '../files/files.js';
+import { type Lock, withLock } from '../files/lock.js';
+import { type Backup, HISTORY_FORMAT, isPartFile, manifestText } from '../format/manifest.js';
+import { damaged } from '../format/records.js';
 import { Ledgers } from '../removals/ledgers.js';
 import { newerThan, type Removal, type RemovedCustomer, select } from '../removals/removal.js';
 import { type Kept, type Scratch, withScratch } from '../removals/scratch.js';
-import { openBackup, readBackup, readRepository } from '../repository.js';
+import { openBackup, readBackup, readRepository } from '../repository/repository.js';
 import { Chains } from './chains.js';
 import {
   deleteLeftovers,

@@ -12,12 +12,12 @@ import {
   subtractDigests,
   sumDigests,
 } from '../../../partition/backup/row-digest.js';
-import { HashRowCursor } from '../hash-row-cursor.js';
-import type { Backup, BackupPart } from '../manifest.js';
-import { partOf } from '../merged-histories.js';
-import { mergedRows } from '../merged-rows.js';
-import type { PartContent } from '../part-writer.js';
-import { readCheckpoints, readRows } from '../read-part.js';
+import type { Backup, BackupPart } from '../format/manifest.js';
+import type { PartContent } from '../format/part-writer.js';
+import { readCheckpoints, readRows } from '../format/read-part.js';
+import { HashRowCursor } from '../merge/hash-row-cursor.js';
+import { partOf } from '../merge/merged-histories.js';
+import { mergedRows } from '../merge/merged-rows.js';
 import { affectedInRows } from '../removals/affected-customers.js';
 import {
   countOf,
@@ -32,7 +32,7 @@ import {
 import { indexRemovals } from '../removals/removal-index.js';
 import type { Kept, Scratch } from '../removals/scratch.js';
 import { checkNotStopped, removalsOfRow } from '../removals/tombstones.js';
-import { countRow } from '../verify-backup.js';
+import { countRow } from '../verify/verify-backup.js';
 import type { BackupChanges, PartChange } from './rewrite-backup.js';
 
 type Pages = AsyncIterable<readonly BackupRow[]>;

@@ -1,6 +1,6 @@
-import type { Session } from '../../../cli/session.js';
 import type { CallOptions, Client } from '../../../client/types.js';
 import { type ErrorCode, RingfoldError } from '../../../core/errors.js';
+import type { Session } from '../../terminal/session.js';
 import type { ImportStore } from '../import-store.js';
 import { DryRunStore } from './dry-run-store.js';
 import { EMPTY_STORE } from './empty-store.js';

@@ -1,0 +1,266 @@
+/**
+ * Locks between processes that share a directory or a prefix. A process writes a lock file with a name of its own, and
+ * then lists the directory: of two rivals, at least one sees the other. That needs no atomic operation of the store, only
+ * a listing that shows finished writes. The holder rewrites its file regularly, so the lock of a killed process expires.
+ */
+import { randomUUID } from 'node:crypto';
+import { readFileSync, readlinkSync } from 'node:fs';
+import { hostname } from 'node:os';
+import { z } from 'zod';
+import { RingfoldError } from '../../../core/errors.js';
+import { momentText } from '../../../lib/moment.js';
+import { pause } from '../pause.js';
+import { deleteFile, join, kindOf, list, readText, writeText } from './files.js';
+
+/** Each kind of lock, and the kinds in the same directory that exclude it. */
+const EXCLUDED_BY = {
+  /** In a repository: for rewriting or deleting its backups, and for a round of `--every`. */
+  repository: ['repository'],
+  /** In a repository: for updating a ledger. */
+  ledger: ['ledger'],
+  /** In a backup's directory: for making or deleting that backup. */
+  write: ['write', 'base'],
+  /** In a backup's directory: for continuing that backup. */
+  base: ['write'],
+} as const;
+
+export type LockKind = keyof typeof EXCLUDED_BY;
+
+export interface LockRequest {
+  /** It must exist. */
+  directory: string;
+  kind: LockKind;
+  /** For the messages of other processes, such as `ringfold backup scrub`. */
+  command: string;
+  signal: AbortSignal;
+  /** If given, a running holder is waited for and not refused. Called once, with a sentence that names the holder. */
+  onWait?: (message: string) => unknown;
+}
+
+const RENEWAL_MS = 10_000;
+/** @limit backup Age of a lock left by a killed process on another machine. The lock expires. */
+const LOCK_EXPIRY_MS = 60_000;
+/** The holder gives up earlier than its rivals take over, which leaves time for a request that is under way. */
+const TRUSTED_MS = 45_000;
+const POLL_MS_MIN = 25;
+const POLL_MS_MAX = 2000;
+/** A process that waits for a lock gets it if it is free for this long. */
+export const HANDOVER_MS = 2 * POLL_MS_MAX;
+/** Two processes that arrive together both step back. A rival that is still there after so many attempts holds the lock. */
+const ATTEMPTS_MIN = 4;
+
+const LOCK_FILE = /^\.lock-([a-z]+)-[0-9a-f-]{36}$/;
+
+const HOLDER = z.object({
+  command: z.string(),
+  host: z.string(),
+  pid: z.int().positive(),
+  /** Equal for processes that see the same process ids. */
+  pidSpace: z.string(),
+  since: z.string(),
+});
+
+type Holder = z.infer<typeof HOLDER>;
+
+interface Rival {
+  name: string;
+  modifiedAtMs: number;
+  holder: Holder | undefined;
+}
+
+/** Also true for the draft of a lock file. */
+export function isLockFile(name: string, kind?: LockKind): boolean {
+  return name.startsWith(`.lock-${kind ?? ''}`);
+}
+
+/** Runs `work` under a lock. @throws DATA_DIRECTORY_IN_USE if another process holds it and there is no `onWait` */
+export async function withLock<Result>(
+  request: LockRequest,
+  work: (lock: Lock) => Promise<Result>,
+): Promise<Result> {
+  const lock = await Lock.take(request);
+  try {
+    return await work(lock);
+  } finally {
+    await lock.release();
+  }
+}
+
+export class Lock {
+  /** The name of its file. */
+  readonly name: string;
+  readonly #request: LockRequest;
+  readonly #file: string;
+  readonly #text: string;
+  #renewedAtMs = 0;
+  #renewal: Promise<void> | undefined;
+  #timer: NodeJS.Timeout | undefined;
+
+  private constructor(request: LockRequest) {
+    this.#request = request;
+    this.name = `.lock-${request.kind}-${randomUUID()}`;
+    this.#file = join(request.directory, this.name);
+    const holder: Holder = {
+      ...{ command: request.command, host: hostname(), pid: process.pid },
+      ...{ pidSpace: pidSpace(), since: momentText(Date.now()) },
+    };
+    this.#text = `${JSON.stringify(holder)}\n`;
+  }
+
+  /** The caller releases it. @throws as `withLock` */
+  static async take(request: LockRequest): Promise<Lock> {
+    const lock = new Lock(request);
+    try {
+      await lock.#acquire();
+    } catch (thrown) {
+      await lock.release();
+      throw thrown;
+    }
+    lock.#timer = setInterval(() => lock.#renew(), RENEWAL_MS).unref();
+    return lock;
+  }
+
+  /** Call it before each step that would harm another holder. @throws DATA_DIRECTORY_IN_USE if the lock is lost */
+  async check(): Promise<void> {
+    if ((await readText(this.#file)) !== undefined && this.#isFresh()) return;
+    const { directory } = this.#request;
+    if ((await kindOf(directory)) === undefined)
+      throw new RingfoldError('INVALID_ARGUMENT', `${directory}: there is no such directory any more`);
+    throw inUse(
+      directory,
+      `${directory}: the lock of this command was deleted or has expired, so another process may be ` +
+        'writing there. Run the command again',
+    );
+  }
+
+  /** Never throws: a lock file that stays behind expires. */
+  async release(): Promise<void> {
+    clearInterval(this.#timer);
+    await this.#renewal;
+    if (this.#renewedAtMs > 0) await deleteFile(this.#file).catch(() => undefined);
+  }
+
+  async #acquire(): Promise<void> {
+    const { directory, signal, onWait } = this.#request;
+    const firstSeen = new Map<string, number>();
+    let hasReported = false;
+    for (let attempt = 1; ; attempt++) {
+      await this.#write();
+      const rival = await this.#findRival();
+      if (rival === undefined) return;
+      await deleteFile(this.#file);
+      if (!firstSeen.has(rival.name)) firstSeen.set(rival.name, rival.modifiedAtMs);
+      // Only a renewal shows that a process on another machine still runs.
+      const isRunning = isHere(rival.holder) || firstSeen.get(rival.name) !== rival.modifiedAtMs;
+      if (attempt >= ATTEMPTS_MIN) {
+        const message = `${directory} is in use by ${holderText(rival.holder)}`;
+        if (onWait === undefined && isRunning) throw inUse(directory, `${message}. Wait until it has ended`);
+        if (!hasReported) await onWait?.(`${message}: waiting for it`);
+        hasReported = true;
+      }
+      const delayMs = Math.min(POLL_MS_MAX, POLL_MS_MIN * 2 ** attempt) * Math.random();
+      await pause(delayMs, signal, `stopped while waiting for the lock of ${directory}`);
+    }
+  }
+
+  /** Deletes the lock files that have expired. */
+  async #findRival(): Promise<Rival | undefined> {
+    const { directory, kind } = this.#request;
+    const files = (await list(directory)).filter((entry) => entry.kind === 'file');
+    // Both times come from the store, so the clocks of the machines do not matter.
+    const nowMs = files.find(({ name }) => name === this.name)?.modifiedAtMs;
+    if (nowMs === undefined)
+      throw new RingfoldError(
+        'STORAGE_FAILED',
+        `${directory} does not list a file that was just written there. Backups need a store with consistent listings`,
+        { details: { backup: directory } },
+      );
+    const excluding: readonly string[] = EXCLUDED_BY[kind];
+    for (const { name, modifiedAtMs } of files) {
+      if (name === this.name || !excluding.includes(LOCK_FILE.exec(name)?.[1] ?? '')) continue;
+      const file = join(directory, name);
+      if (nowMs - modifiedAtMs <= LOCK_EXPIRY_MS) {
+        const text = await readText(file).catch((thrown) => unlessRefused(thrown, ''));
+        if (text === undefined) continue;
+        const holder = parseHolder(text);
+        if (holder === undefined || !isHere(holder) || isAlive(holder.pid))
+          return { name, modifiedAtMs, holder };
+      }
+      await deleteFile(file).catch((thrown) => unlessRefused(thrown, undefined));
+    }
+    return undefined;
+  }
+
+  async #write(): Promise<void> {
+    const startedAtMs = Date.now();
+    await writeText(this.#file, this.#text);
+    this.#renewedAtMs = startedAtMs;
+  }
+
+  #renew(): void {
+    this.#renewal ??= this.#tryRenewal().finally(() => {
+      this.#renewal = undefined;
+    });
+  }
+
+  async #tryRenewal(): Promise<void> {
+    const startedAtMs = Date.now();
+    try {
+      await this.check();
+      await writeText(this.#file, this.#text);
+      // A write that took too long may have brought back a lock that a rival had already taken over.
+      if (this.#isFresh()) this.#renewedAtMs = startedAtMs;
+    } catch {
+      // The next renewal tries again, and `check` reports a lock that has expired.
+    }
+  }
+
+  #isFresh(): boolean {
+    return Date.now() - this.#renewedAtMs < TRUSTED_MS;
+  }
+}
+
+function inUse(directory: string, message: string): RingfoldError {
+  return new RingfoldError('DATA_DIRECTORY_IN_USE', message, { details: { backup: directory } });
+}
+
+/** The lock file of another user may be unreadable, and credentials may lack the right to delete. It expires all the same. */
+function unlessRefused<Result>(thrown: unknown, result: Result): Result {
+  const { code } = RingfoldError.from(thrown);
+  if (code === 'INVALID_ARGUMENT' || code === 'PERMISSION_DENIED') return result;
+  throw thrown;
+}
+
+function parseHolder(text: string): Holder | undefined {
+  try {
+    return HOLDER.parse(JSON.parse(text));
+  } catch {
+    return undefined;
+  }
+}
+
+function holderText(holder: Holder | undefined): string {
+  if (holder === undefined) return 'another process';
+  return `\`${holder.command}\` (process ${holder.pid} on ${holder.host}, since ${holder.since})`;
+}
+
+function isHere(holder: Holder | undefined): boolean {
+  return holder?.pidSpace === pidSpace();
+}
+
+/** Containers can share a host name and still have process ids of their own. */
+function pidSpace(): string {
+  try {
+    return `${readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim()} ${readlinkSync('/proc/self/ns/pid')}`;
+  } catch {
+    return hostname();
+  }
+}
+
+function isAlive(pid: number): boolean {
+  try {
+    return process.kill(pid, 0);
+  } catch (thrown) {
+    return (thrown as NodeJS.ErrnoException).code !== 'ESRCH';
+  }
+}

@@ -1,0 +1,24 @@
+import { RingfoldError } from '../../../../core/errors.js';
+import { join } from '../locations.js';
+
+/** Named as the requests of S3 name them. */
+export interface S3Address {
+  Bucket: string;
+  /** Empty for the bucket itself. */
+  Key: string;
+}
+
+/** Wider than the rule of AWS, because older buckets and other stores have capitals and underscores. */
+const BUCKET_NAME = /^[a-z0-9][\w.-]*$/i;
+
+/** @throws INVALID_ARGUMENT */
+export function addressOf(location: string): S3Address {
+  const [, , Bucket = '', ...segments] = join(location).split('/');
+  if (BUCKET_NAME.test(Bucket)) return { Bucket, Key: segments.join('/') };
+  // The location is not repeated, because it may contain a secret.
+  throw new RingfoldError(
+    'INVALID_ARGUMENT',
+    'a location in S3 is written s3://bucket/prefix. Put the server in AWS_ENDPOINT_URL, and the credentials in ' +
+      'AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY',
+  );
+}

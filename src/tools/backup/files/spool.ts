@@ -1,0 +1,80 @@
+import { mkdtemp, open, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { RingfoldError } from '../../../core/errors.js';
+import { openInput } from '../../input/input-source.js';
+import { fileError } from '../../input/text-file.js';
+import type { Session } from '../../terminal/session.js';
+import { MANIFEST_FILE, parseManifest, partFile } from '../format/manifest.js';
+import { type ByteSource, damaged, encodeRecord, readRecord } from '../format/records.js';
+import { isInS3, kindOf, openFile } from './files.js';
+import { PipeSource } from './pipe-source.js';
+
+/** Whether a path names what `backup -` has written, and not the directory of a backup. */
+export async function isStreamed(path: string): Promise<boolean> {
+  return path === '-' || (await kindOf(path)) === 'file';
+}
+
+/**
+ * Puts a backup from a pipe into a directory, as if it had been made there. Only its end tells that it is whole, and nothing
+ * may be restored before that.
+ *
+ * @param path a file, or `-` for stdin
+ * @returns the directory, for the caller to remove
+ * @throws STORAGE_DAMAGED when it is damaged or was cut short; then nothing is left
+ */
+export async function spoolBackup(path: string, { terminal, stopped }: Session): Promise<string> {
+  if (!isInS3(path)) {
+    const { name, input } = await openInput(path, terminal.stdin, stopped);
+    return await spool(new PipeSource(name, input), stopped);
+  }
+  const source = await openFile(path);
+  try {
+    return await spool(source, stopped);
+  } finally {
+    await source.close();
+  }
+}
+
+async function spool(source: ByteSource, stopped: AbortSignal): Promise<string> {
+  const directory = await mkdtemp(join(tmpdir(), 'ringfold-restore-')).catch((thrown) => {
+    throw fileError(tmpdir(), thrown);
+  });
+  try {
+    await spoolInto(directory, source);
+    return directory;
+  } catch (thrown) {
+    await rm(directory, { recursive: true, force: true });
+    if (stopped.aborted)
+      throw new RingfoldError('CANCELLED', 'stopped while reading the backup', { cause: thrown });
+    throw fileError(directory, thrown);
+  }
+}
+
+async function spoolInto(directory: string, source: ByteSource): Promise<void> {
+  for (;;) {
+    const first = await readRecord(source);
+    if (first?.kind === 'forget') continue;
+    if (first?.kind === 'manifest') {
+      const text = first.payload.toString();
+      parseManifest(text, source.name);
+      return await writeFile(join(directory, MANIFEST_FILE), text);
+    }
+    if (first?.kind !== 'begin') throw damaged(source.name, 'is incomplete: it ends before its manifest');
+    const { start } = JSON.parse(first.payload.toString());
+    const file = await open(join(directory, partFile(start)), 'w', 0o600);
+    try {
+      for (let record = first; ; ) {
+        await file.write(encodeRecord(record.kind, record.payload));
+        if (record.kind === 'end') break;
+        const next = await readRecord(source);
+        if (next === undefined) throw damaged(source.name, 'is incomplete: it ends before its manifest');
+        // What was written of it is written over by the next attempt.
+        if (next.kind === 'forget') break;
+        record = next;
+      }
+    } finally {
+      await file.close();
+    }
+  }
+}

@@ -1,0 +1,137 @@
+import { crc32 } from 'node:zlib';
+import { z } from 'zod';
+import { RingfoldError } from '../../../core/errors.js';
+import { HASH_SPACE_SIZE } from '../../../core/hash.js';
+import { ACCOUNT, count, MARKS, MODEL, ORIGIN } from './cluster-schemas.js';
+import { damaged } from './records.js';
+
+/** Format 1 holds customers' histories, and format 2 the rows of the store. */
+export const HISTORY_FORMAT = 1;
+export const ROW_FORMAT = 2;
+export const MANIFEST_FILE = 'manifest.json';
+
+const time = z.iso.datetime();
+
+/** The snapshot of one partition. */
+const PART = z.object({
+  /** Its number when the backup was made; only the range tells which customers these are. */
+  partition: count,
+  /** Half-open range of customer hashes. */
+  ...{ start: count, end: count },
+  /** The moment, as a position of the partition's log, and by the clock. */
+  ...{ index: count, mark: count, takenAt: time },
+  file: z.string().regex(/^[\w.-]+$/),
+  ...{ sizeBytes: count, events: count, values: count, removals: count },
+  /** Only what was new since this index of the earlier backup. */
+  sinceIndex: count.optional(),
+  /** Format 2: every live row at the moment, also in an incremental part. */
+  digests: z.record(z.string(), z.object({ rows: count, checksum: count })).optional(),
+  /** Format 2: where the records of views and consumers begin in the file. */
+  keepersOffset: count.optional(),
+  /** Format 2: as in `PartSummary`, but only the recent marks. */
+  marks: MARKS.optional(),
+  restoredAtIndex: count.optional(),
+  indexBase: count.optional(),
+  versionsUntil: count.optional(),
+  firstEventAt: time.optional(),
+});
+
+const MANIFEST = z.object({
+  format: z.literal([HISTORY_FORMAT, ROW_FORMAT]),
+  id: z.string(),
+  clusterId: z.string(),
+  ...{ startedAt: time, finishedAt: time },
+  /** The backup that this one continues. */
+  since: z.object({ id: z.string(), directory: z.string() }).optional(),
+  /** Format 2: as in `BackupMoment`. Accounts have the hashes of their tokens. */
+  foundedPartitionCount: count.optional(),
+  model: MODEL.optional(),
+  accounts: z.array(ACCOUNT).readonly().optional(),
+  origins: z.array(ORIGIN).readonly().optional(),
+  /** In the order of their ranges, which cover all hashes. */
+  parts: z.array(PART).min(1),
+});
+
+export type BackupPart = z.infer<typeof PART>;
+export type Manifest = z.infer<typeof MANIFEST>;
+
+/** A backup that is complete. */
+export interface Backup {
+  readonly directory: string;
+  readonly manifest: Manifest;
+}
+
+export function manifestText(manifest: Manifest): string {
+  const text = JSON.stringify(manifest, undefined, 2);
+  return `${text.slice(0, -2)},\n  "checksum": "${checksumOf(manifest)}"\n}\n`;
+}
+
+/** @param name for messages @throws INVALID_ARGUMENT when it is of a later version, STORAGE_DAMAGED */
+export function parseManifest(text: string, name: string): Manifest {
+  let value: { format?: unknown; checksum?: unknown } | null;
+  try {
+    value = JSON.parse(text);
+  } catch {
+    throw damaged(name);
+  }
+  const { checksum, ...manifest } = value ?? {};
+  if (typeof manifest.format === 'number' && manifest.format > ROW_FORMAT) {
+    throw new RingfoldError(
+      'INVALID_ARGUMENT',
+      `${name} is of format ${manifest.format}, and this version of Ringfold knows formats up to ${ROW_FORMAT}: ` +
+        'use the version that made the backup',
+    );
+  }
+  const parsed = MANIFEST.safeParse(manifest);
+  if (
+    !parsed.success ||
+    checksum !== checksumOf(manifest) ||
+    !coversAll(parsed.data.parts) ||
+    lacksFields(parsed.data)
+  )
+    throw damaged(name);
+  return parsed.data;
+}
+
+function checksumOf(manifest: object): string {
+  return crc32(JSON.stringify(manifest)).toString(16).padStart(8, '0');
+}
+
+/** A manifest of format 2 without its accounts, for example, would restore a cluster that is open to all. */
+function lacksFields({ format, foundedPartitionCount, model, accounts, origins, parts }: Manifest): boolean {
+  if (format !== ROW_FORMAT) return false;
+  const ofParts = parts.flatMap((part) => [
+    part.digests,
+    part.keepersOffset,
+    part.marks,
+    part.restoredAtIndex,
+    part.indexBase,
+    part.versionsUntil,
+  ]);
+  return [foundedPartitionCount, model, accounts, origins, ...ofParts].includes(undefined);
+}
+
+function coversAll(parts: readonly BackupPart[]): boolean {
+  const ends = parts.map(({ end }) => end);
+  return parts.every(({ start }, at) => start === (ends[at - 1] ?? 0)) && ends.at(-1) === HASH_SPACE_SIZE;
+}
+
+/** The name of a part's file, and of one that is being written. */
+export function isPartFile(name: string): boolean {
+  return /^range-[0-9a-f]{8}(\.\d+)?\.backup(\.\d+\.draft)?$/.test(name);
+}
+
+export function partFile(start: number): string {
+  return `range-${start.toString(16).padStart(8, '0')}.backup`;
+}
+
+/** The name under which a scrub rewrites a part. A reader with an earlier manifest never finds other rows under its names. */
+export function nextPartFile({ start, file }: BackupPart): string {
+  const generation = Number(/\.(\d+)\.backup$/.exec(file)?.[1] ?? 0) + 1;
+  return partFile(start).replace('.', `.${generation}.`);
+}
+
+/** Only a scrub gives a part another name. */
+export function isScrubbed({ manifest }: Backup): boolean {
+  return manifest.parts.some(({ start, file }) => file !== partFile(start));
+}

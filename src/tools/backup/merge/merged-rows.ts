@@ -1,0 +1,168 @@
+import { decodeAppendRecord, encodeAppendRecord } from '../../../codec/rows.js';
+import type { CustomerHistory } from '../../../core/customer-store.js';
+import { hexText, latin1Text } from '../../../lib/bytes.js';
+import { type BackupRow, backupRow } from '../../../partition/backup/backup-rows.js';
+import type { Backup } from '../format/manifest.js';
+import { type HashWindow, readRows } from '../format/read-part.js';
+import {
+  type CustomerHeads,
+  decodeHeads,
+  digestKey,
+  encodeHeads,
+  type HashHeads,
+  NO_HEADS,
+} from './customer-heads.js';
+import { HashRowCursor, takeAppendIds } from './hash-row-cursor.js';
+import {
+  HashCursor,
+  isWithin,
+  type MergeOptions,
+  partOf,
+  valuesBackupAt,
+  within,
+} from './merged-histories.js';
+import { type Generation, RowsUntil } from './rows-until.js';
+import { headsWithout } from './without-removed.js';
+
+/** Rows are passed on in pages of about this many, or this size. */
+const PAGE_ROWS = 1024;
+const PAGE_BYTES = 256 * 1024;
+
+export interface RowMergeOptions extends MergeOptions {
+  /** Reads in place of a backup's files. It must give all rows of a hash, or none. */
+  rowsOf?: (backup: Backup, window: HashWindow | undefined) => AsyncIterable<readonly BackupRow[]>;
+}
+
+/**
+ * The rows that a chain of backups stands for, in the order of their hashes. Within a hash, the commits of a stream are in
+ * their order. They follow the customer's row, unless there is an `untilMs`.
+ */
+export async function* mergedRows(options: RowMergeOptions): AsyncGenerator<readonly BackupRow[]> {
+  const { chain, removals, window, untilMs, rowsOf = rowsInFiles } = options;
+  if (chain.length === 1 && removals === undefined && untilMs === undefined)
+    return yield* rowsOf(chain[0]!, window);
+  const cursors = chain.map((backup) => new HashRowCursor(rowsOf(backup, window)));
+  const later = removals && new HashCursor(within(window, removals));
+  try {
+    for (const cursor of cursors) await cursor.load();
+    let [page, sizeBytes]: [BackupRow[], number] = [[], 0];
+    for (;;) {
+      const removedHash = (await later?.hash()) ?? Number.POSITIVE_INFINITY;
+      const hash = Math.min(removedHash, ...cursors.map((cursor) => cursor.hash));
+      if (hash === Number.POSITIVE_INFINITY) break;
+      const removed: CustomerHistory[] = [];
+      if (hash === removedHash) for await (const history of later!.restOf(hash)) removed.push(history);
+      for await (const rows of rowsOfHash(hash, cursors, removed, options)) {
+        for (const row of rows) {
+          page.push(row);
+          sizeBytes += row.value.length;
+        }
+        if (page.length < PAGE_ROWS && sizeBytes < PAGE_BYTES) continue;
+        yield page;
+        [page, sizeBytes] = [[], 0];
+      }
+    }
+    if (page.length > 0) yield page;
+  } finally {
+    await Promise.all([...cursors.map((cursor) => cursor.close()), later?.close()]);
+  }
+}
+
+async function* rowsInFiles(
+  backup: Backup,
+  window: HashWindow | undefined,
+): AsyncGenerator<readonly BackupRow[]> {
+  for (const part of backup.manifest.parts) {
+    if (window !== undefined && (part.end <= window.first || part.start > window.last)) continue;
+    for await (const rows of readRows(backup, part, window))
+      yield rows.filter(({ hash }) => isWithin(window, hash));
+  }
+}
+
+async function* rowsOfHash(
+  hash: number,
+  cursors: readonly HashRowCursor[],
+  removed: readonly CustomerHistory[],
+  { chain, untilMs }: MergeOptions,
+): AsyncGenerator<readonly BackupRow[]> {
+  const holders = cursors.filter((cursor) => cursor.hash === hash);
+  const headRows: BackupRow[][] = [];
+  for (const cursor of cursors) headRows.push(cursor.hash === hash ? await cursor.takeHeads(hash) : []);
+
+  const isUntouched = holders.length === 1 && removed.length === 0 && untilMs === undefined;
+  // Later parts repeat a customer's values and the append ids of index 0. Without them, one part says all.
+  if (isUntouched && !headRows.flat().some(({ kind }) => kind === 'value')) {
+    yield headRows.flat();
+    while (holders[0]!.hash === hash) yield await holders[0]!.takePage(hash);
+    return;
+  }
+
+  const generations: Generation[] = [];
+  for (const [at, rows] of headRows.entries()) {
+    const heads = continued(generations.at(-1)?.heads ?? new Map(), decodeHeads(rows));
+    generations.push({ heads, index: partOf(chain[at]!, hash).index });
+  }
+  const { heads: last, index } = generations.at(-1)!;
+  const heads = headsWithout(last, removed, index);
+  const until =
+    untilMs === undefined
+      ? undefined
+      : new RowsUntil(heads, generations, valuesBackupAt(chain, untilMs), untilMs);
+  const { rows, live } = encodeHeads(hash, heads);
+  if (until === undefined) yield rows;
+
+  const isKept = (row: BackupRow) => until?.keeps(row) ?? live.isLive(row);
+  const isCommit = (row: BackupRow | undefined) => row?.kind === 'commit';
+  for (const cursor of holders)
+    while (cursor.hash === hash && isCommit(cursor.next))
+      yield (await cursor.takePage(hash, isCommit)).filter(isKept);
+
+  const removedAppends = removedAppendRows(hash, removed);
+  // Every part repeats the append ids of index 0.
+  const isCurrent = (row: BackupRow, cursor: HashRowCursor) =>
+    cursor === cursors.at(-1) || decodeAppendRecord(row.value).index > 0;
+  while (holders.some((cursor) => cursor.hash === hash)) {
+    const kept = (await takeAppendIds(holders, hash, isCurrent)).filter(isKept);
+    if (removedAppends.size > 0) for (const { key } of kept) removedAppends.delete(latin1Text(key));
+    yield kept;
+  }
+  if (until !== undefined) yield encodeHeads(hash, until.heads).rows;
+  yield [...removedAppends.values()];
+}
+
+/**
+ * An incremental part has a customer's row if anything of the customer has changed, or if it has values. So a customer
+ * that is missing has no values any more, and a tombstone without the row means that nothing is left.
+ */
+function continued(before: HashHeads, changes: HashHeads): HashHeads {
+  const heads = new Map<string, CustomerHeads>();
+  for (const [digest, customer] of before) {
+    const { record } = customer;
+    heads.set(digest, { ...customer, record: record && { ...record, values: [] } });
+  }
+  for (const [digest, change] of changes) {
+    const { key, tombstone, cuts, values } = before.get(digest) ?? NO_HEADS;
+    heads.set(digest, {
+      key: change.key ?? key,
+      record: change.record,
+      // A customer's row comes with its tombstone. An earlier one is then from a scrub that this backup has missed.
+      tombstone: change.record === undefined ? (change.tombstone ?? tombstone) : change.tombstone,
+      cuts: new Map([...cuts, ...change.cuts]),
+      values: new Map([...values, ...change.values]),
+    });
+  }
+  return heads;
+}
+
+/** The append ids that outlive later removals, by their keys. A late retry must not bring a removed customer back. */
+function removedAppendRows(hash: number, removed: readonly CustomerHistory[]): Map<string, BackupRow> {
+  const rows = new Map<string, BackupRow>();
+  for (const { customerDigest, removedAppends } of removed) {
+    for (const { appendId, firstRevision, lastRevision, requestDigest } of removedAppends) {
+      const key = Buffer.concat([digestKey(hash, hexText(customerDigest)), appendId]);
+      const value = encodeAppendRecord({ firstRevision, lastRevision, requestDigest, index: 0 });
+      rows.set(latin1Text(key), backupRow('appendId', key, value));
+    }
+  }
+  return rows;
+}

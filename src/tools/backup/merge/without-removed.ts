@@ -1,0 +1,65 @@
+/** Applies removals that happened after a backup to its rows. A removal always takes a whole stream. */
+import type { CustomerHistory, StreamRemoval } from '../../../core/customer-store.js';
+import { headOf, removedValueVersion, type Tombstone } from '../../../core/stream/records.js';
+import { hexText } from '../../../lib/bytes.js';
+import { type CustomerHeads, type HashHeads, NO_HEADS } from './customer-heads.js';
+
+/** @param index the moment of the heads: they already reflect every removal up to it */
+export function headsWithout(
+  heads: HashHeads,
+  removed: readonly CustomerHistory[],
+  index: number,
+): HashHeads {
+  const left = new Map(heads);
+  for (const { customerDigest, removals, removedValueVersion: version = 0 } of removed) {
+    const digest = hexText(customerDigest);
+    let customer = left.get(digest) ?? NO_HEADS;
+    for (const removal of removals) customer = withoutStream(customer, removal);
+    if (version > removedValueVersion(customer.tombstone))
+      customer = withoutValues(customer, version, index + 1);
+    left.set(digest, customer);
+  }
+  return left;
+}
+
+function withoutStream(customer: CustomerHeads, removal: StreamRemoval): CustomerHeads {
+  const { record, tombstone = { streams: [] } } = customer;
+  const { aggregateType, lastRecordedAtMs, audit } = removal;
+  const isOther = (stream: { aggregateType: string }) => stream.aggregateType !== aggregateType;
+  const known = tombstone.streams.find((stream) => !isOther(stream));
+  const head = headOf(record, aggregateType);
+  // The backup knows the removal, or the stream began after it.
+  if (
+    removal.lastRevision <= (known?.lastRevision ?? -1) ||
+    removal.lastRevision < (head?.firstRevision ?? 0)
+  )
+    return customer;
+  const lastRevision = Math.max(removal.lastRevision, head?.lastRevision ?? 0);
+  // Index 0: no subscriber's position has passed this removal.
+  const removedStream = { aggregateType, lastRevision, lastRecordedAtMs, index: 0, ...(audit && { audit }) };
+  return withTombstone(
+    { ...customer, record: record && { ...record, streams: record.streams.filter(isOther) } },
+    {
+      ...tombstone,
+      streams: [...tombstone.streams.filter(isOther), removedStream],
+      ...(tombstone.cuts && { cuts: tombstone.cuts.filter(isOther) }),
+    },
+  );
+}
+
+function withoutValues(
+  customer: CustomerHeads,
+  customerRemovedVersion: number,
+  customerRemovedIndex: number,
+): CustomerHeads {
+  const { record, tombstone } = customer;
+  return withTombstone(
+    { ...customer, record: record && { ...record, values: [] } },
+    { streams: [], ...tombstone, customerRemovedIndex, customerRemovedVersion },
+  );
+}
+
+function withTombstone(customer: CustomerHeads, tombstone: Tombstone): CustomerHeads {
+  const { record } = customer;
+  return { ...customer, tombstone, record: record && { ...record, hasTombstone: true } };
+}

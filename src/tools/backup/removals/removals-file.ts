@@ -1,0 +1,175 @@
+/**
+ * The list that `ringfold removals` writes: lines of an export, in the order of their hashes. The first line also has a
+ * field `begin` and the last one a field `end`, so that a program that reads removals line by line meets no other line
+ * unless the list is empty. Lists of earlier releases have neither field.
+ */
+import { createHash } from 'node:crypto';
+import { createReadStream } from 'node:fs';
+import { z } from 'zod';
+import type { AdminClient } from '../../../client/admin-types.js';
+import { decodeHistories } from '../../../client/calls/encoded-histories.js';
+import type { CallOptions } from '../../../client/types.js';
+import type { CustomerHistory } from '../../../core/customer-store.js';
+import { RingfoldError } from '../../../core/errors.js';
+import { HASH_SPACE_SIZE } from '../../../core/hash.js';
+import { linesOf, parseHistoryLine } from '../../histories/history-lines.js';
+import { LineReader, type Line as TextLine } from '../../input/line-reader.js';
+import { fileError } from '../../input/text-file.js';
+import { beforeNextAttempt } from '../pause.js';
+import { LINE_BYTES_MAX } from './removal.js';
+import type { Scratch } from './scratch.js';
+
+/** A partition may be split or lose its node meanwhile. */
+const ATTEMPTS_MAX = 5;
+
+const LINE = z.strictObject({
+  removed: z.unknown().optional(),
+  begin: z.object({ clusterId: z.string() }).optional(),
+  end: z.object({ count: z.int().min(0), checksum: z.string() }).optional(),
+});
+
+type Line = z.infer<typeof LINE>;
+
+/** The list of a cluster's removals. It gets its end mark only if all of it was read from the same cluster. */
+export async function* removalLines(admin: AdminClient, callOptions: CallOptions): AsyncGenerator<string> {
+  const { clusterId } = await admin.listPartitions(callOptions);
+  const checksum = createHash('sha256');
+  let count = 0;
+  let line: Line = { begin: { clusterId } };
+  for await (const text of unmarkedLines(admin, clusterId, callOptions)) {
+    if (count++ > 0) {
+      yield JSON.stringify(line);
+      line = {};
+    }
+    line = { ...JSON.parse(text), ...line };
+    checksum.update(JSON.stringify(line.removed));
+  }
+  yield JSON.stringify({ ...line, end: { count, checksum: checksum.digest('hex') } });
+}
+
+/** After an answer broke off, some lines may come twice. */
+async function* unmarkedLines(
+  admin: AdminClient,
+  clusterId: string,
+  callOptions: CallOptions,
+): AsyncGenerator<string> {
+  let reached = 0;
+  for (let [start, attempt] = [0, 1]; ; ) {
+    try {
+      const { partitions, clusterId: now } = await admin.listPartitions(callOptions);
+      if (now !== clusterId)
+        throw new RingfoldError(
+          'INVALID_ARGUMENT',
+          'another cluster answers at this address now, so the list is incomplete. Check the address',
+        );
+      if (start === HASH_SPACE_SIZE) return;
+      const { partition } = partitions.find((row) => row.start <= start && start < row.end)!;
+      let end = start;
+      for await (const { moment, histories } of admin.snapshot({
+        ...{ ...callOptions, partition, removalsOnly: true },
+      })) {
+        // A partition that was split since ends earlier.
+        if (moment !== undefined) end = moment.end;
+        for (const history of decodeHistories(histories)) {
+          if (history.customerHash < reached) continue;
+          reached = history.customerHash;
+          yield* linesOf(history);
+        }
+      }
+      [start, attempt] = [end, 1];
+    } catch (error) {
+      if (!RingfoldError.from(error).retryable || attempt++ === ATTEMPTS_MAX) throw error;
+      await beforeNextAttempt(callOptions);
+    }
+  }
+}
+
+export interface RemovalsFile {
+  /** Undefined for a list of an earlier release, which has no marks. */
+  readonly clusterId: string | undefined;
+  readonly checksum: string;
+  /** Reads a copy, so the file may change meanwhile. */
+  read(): AsyncGenerator<CustomerHistory>;
+}
+
+/** @throws INVALID_ARGUMENT if the file is empty, cut short, changed, or no such list */
+export async function openRemovalsFile(path: string, scratch: Scratch): Promise<RemovalsFile> {
+  const check = new ListCheck(path);
+  const checked = async function* () {
+    for await (const lines of new LineReader(createReadStream(path), LINE_BYTES_MAX))
+      yield* lines.flatMap((line) => check.add(line) ?? []);
+  };
+  const lines = await scratch.keep(checked()).catch((thrown: unknown) => {
+    throw fileError(path, thrown);
+  });
+  return {
+    ...check.finish(),
+    async *read() {
+      for await (const line of lines) yield parseHistoryLine(line)!;
+    },
+  };
+}
+
+class ListCheck {
+  readonly #path: string;
+  readonly #checksum = createHash('sha256');
+  #count = 0;
+  #lastHash = 0;
+  #begin: Line['begin'];
+  #end: Line['end'];
+
+  constructor(path: string) {
+    this.#path = path;
+  }
+
+  /** Returns the line's removal without the marks, if it has one. */
+  add({ text, number, terminated }: TextLine): string | undefined {
+    if (text.trim() === '') return undefined;
+    const invalid = (reason = 'it is no removal as `ringfold removals` writes them') =>
+      new RingfoldError('INVALID_ARGUMENT', `${this.#path}, line ${number}: ${reason}`);
+    const disorder = () => invalid('it is not in order; use the file as `ringfold removals` wrote it');
+    const line = parseLine(text);
+    if (line === undefined && !terminated && text.startsWith('{'))
+      throw this.#incomplete(`was cut short in line ${number}`);
+    if (line === undefined || Object.keys(line).length === 0) throw invalid();
+    const hasBegun = this.#begin !== undefined || this.#count > 0;
+    if (this.#end !== undefined || (line.begin !== undefined && hasBegun)) throw disorder();
+    this.#begin ??= line.begin;
+    this.#end = line.end;
+    if (line.removed === undefined) return undefined;
+    const unmarked = JSON.stringify({ removed: line.removed });
+    const history = parseHistoryLine(unmarked);
+    if (history === undefined) throw invalid();
+    if (history.customerHash < this.#lastHash) throw disorder();
+    this.#lastHash = history.customerHash;
+    this.#checksum.update(JSON.stringify(line.removed));
+    this.#count++;
+    return unmarked;
+  }
+
+  finish(): Omit<RemovalsFile, 'read'> {
+    const [begin, end, checksum] = [this.#begin, this.#end, this.#checksum.digest('hex')];
+    if (begin === undefined && this.#count === 0)
+      throw this.#incomplete('is empty, as it is after `ringfold removals` has failed');
+    if (begin !== undefined && end === undefined) throw this.#incomplete('was cut short: it has no end mark');
+    if (end !== undefined && (begin === undefined || end.count !== this.#count || end.checksum !== checksum))
+      throw this.#incomplete('was changed: its lines do not match its end mark');
+    return { clusterId: begin?.clusterId, checksum };
+  }
+
+  #incomplete(what: string): RingfoldError {
+    return new RingfoldError(
+      'INVALID_ARGUMENT',
+      `${this.#path} ${what}. Removed customers would come back. Use a complete list, or leave out --removals to apply ` +
+        'only the removals that the backups know',
+    );
+  }
+}
+
+function parseLine(text: string): Line | undefined {
+  try {
+    return LINE.parse(JSON.parse(text));
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,244 @@
+import { createHash } from 'node:crypto';
+import { customerDigest } from '../../../client/customer-digest.js';
+import type { CustomerHistory } from '../../../core/customer-store.js';
+import { RingfoldError } from '../../../core/errors.js';
+import { customerHash } from '../../../core/hash.js';
+import { momentText } from '../../../lib/moment.js';
+import { counted } from '../../../lib/printable.js';
+import type { IsRemoved } from '../../../partition/backup/checkpoints-section.js';
+import { list, parentOf } from '../files/files.js';
+import { type Backup, isPartFile } from '../format/manifest.js';
+import { faultOf } from '../repository/check-chain.js';
+import { affectedCustomers } from './affected-customers.js';
+import { Ledgers, momentOf, repositoryOf } from './ledgers.js';
+import {
+  countOf,
+  HashLookup,
+  historiesOfRemoved,
+  historyOf,
+  newerThan,
+  type RemovedCustomer,
+  type RemovedCustomers,
+  removedCustomersOf,
+  union,
+  without,
+} from './removal.js';
+import { indexRemovals } from './removal-index.js';
+import { openRemovalsFile, type RemovalsFile } from './removals-file.js';
+import { type Kept, Scratch, withScratch } from './scratch.js';
+import { removalsInChain } from './tombstones.js';
+
+export interface RemovalsRequest {
+  /** The oldest first. */
+  chain: readonly Backup[];
+  /** `--removals` */
+  file?: string | undefined;
+  ignoreLedger?: boolean | undefined;
+  /** The backup came through a pipe, so it has no repository. */
+  isStreamed?: boolean | undefined;
+  signal: AbortSignal;
+}
+
+export interface RemovalsToApply {
+  /** In the order of hashes, from the beginning each time. Undefined: there are none. */
+  readonly read: (() => AsyncIterable<CustomerHistory>) | undefined;
+  /** For the rows of views and consumers: true for a removal that the backup does not know. */
+  readonly isRemoved: IsRemoved;
+  /** Equal for the same removals, also after a scrub. Null: there are none. */
+  readonly digest: string | null;
+  /** Sentences to print before the restore begins. */
+  readonly lines: readonly string[];
+  close(): Promise<void>;
+}
+
+interface Context {
+  readonly chain: readonly Backup[];
+  readonly scratch: Scratch;
+  readonly signal: AbortSignal;
+  readonly lines: string[];
+}
+
+/**
+ * Returns what a restore must leave out: the removals of the ledger, of newer backups that the ledger lacks, and of
+ * `--removals`. Nothing is written to the repository.
+ * @throws STORAGE_DAMAGED for a damaged ledger, INVALID_ARGUMENT for a file that cannot be trusted
+ */
+export async function removalsToApply(request: RemovalsRequest): Promise<RemovalsToApply> {
+  const scratch = new Scratch();
+  try {
+    const context = { chain: request.chain, scratch, signal: request.signal, lines: [] };
+    return { ...(await gather(request, context)), lines: context.lines, close: () => scratch.close() };
+  } catch (thrown) {
+    await scratch.close();
+    throw thrown;
+  }
+}
+
+async function gather(
+  { file: path, ignoreLedger = false, isStreamed = false }: RemovalsRequest,
+  context: Context,
+): Promise<Pick<RemovalsToApply, 'read' | 'isRemoved' | 'digest'>> {
+  const { chain, scratch, signal, lines } = context;
+  const file = path === undefined ? undefined : await openRemovalsFile(path, scratch);
+  if (file !== undefined) checkCluster(path!, file, chain.at(-1)!);
+  const listed = await scratch.keep(file === undefined ? [] : removedCustomersOf(file.read(), 0));
+  const none = await scratch.keep<RemovedCustomer>([]);
+  const later = isStreamed ? none : await removalsAfter(context, ignoreLedger);
+  if (ignoreLedger)
+    lines.push(await broughtBackText(chain, await scratch.keep(without(later, listed)), signal));
+  const applied = ignoreLedger ? none : later;
+  if (file === undefined && applied.isEmpty) return { read: undefined, isRemoved: () => false, digest: null };
+
+  const known = await removalsInChain(chain, scratch, signal);
+  if (file !== undefined && file.clusterId === undefined)
+    lines.push(await checkUnmarked(path!, listed, known));
+  if (!applied.isEmpty)
+    lines.push(
+      `The repository knows later removals of ${counted(await countOf(applied), 'customer')}. That data stays ` +
+        'removed, unless you restore with --ignore-ledger.',
+    );
+  const digest = createHash('sha256').update(file?.checksum ?? '');
+  for await (const customer of applied) digest.update(JSON.stringify(historyOf(customer)));
+  return {
+    read: () =>
+      file === undefined ? historiesOfRemoved(applied) : byHash(file.read(), historiesOfRemoved(applied)),
+    isRemoved: await indexRemovals(without(union(applied, listed), known), scratch),
+    digest: digest.digest('hex'),
+  };
+}
+
+/**
+ * Says what `restore --customer` undoes. Returns undefined if the repository knows no removal after the backup.
+ * `isScrubbed`: the backup no longer has the removed data.
+ */
+export async function removalNote(
+  chain: readonly Backup[],
+  customerId: string,
+  signal: AbortSignal,
+): Promise<{ text: string; isScrubbed: boolean } | undefined> {
+  const digest = customerDigest(customerId);
+  const ownOf = async (customers: RemovedCustomers) =>
+    (await new HashLookup(customers).at(customerHash('', customerId))).find((one) => one.digest === digest);
+  const found = await withScratch(async (scratch) => {
+    const later = await removalsAfter({ chain, scratch, signal, lines: [] }, true);
+    const own = await ownOf(later);
+    if (own === undefined) return undefined;
+    // Only a scrub puts a later removal into a backup.
+    const left = await ownOf(without(later, await removalsInChain(chain, scratch, signal)));
+    return { ...own, isScrubbed: left === undefined };
+  });
+  if (found === undefined) return undefined;
+  const { streams, values, isScrubbed } = found;
+  const aggregates = [...new Set(streams.map(({ aggregate }) => aggregate))];
+  const what = values.length > 0 ? customerId : `The ${aggregates.join(' and ')} events of ${customerId}`;
+  const last = streams.toSorted((one, other) => one.removedAtMs - other.removedAtMs).at(-1);
+  const when =
+    last?.audit === undefined
+      ? `before ${momentText((last ?? values.at(-1)!).removedAtMs)}`
+      : `by ${last.audit.actor} at ${momentText(last.audit.atMs)}`;
+  return {
+    text: `${what} ${values.length > 0 ? 'was' : 'were'} removed after this backup, ${when}.`,
+    isScrubbed,
+  };
+}
+
+/** @param isForInformation a damaged ledger is then reported, and not refused */
+async function removalsAfter(context: Context, isForInformation: boolean): Promise<Kept<RemovedCustomer>> {
+  const { chain, scratch, signal, lines } = context;
+  const backup = chain.at(-1)!;
+  const { clusterId } = backup.manifest;
+  const repository = parentOf(backup.directory);
+  const backups = await backupsBeside(backup, lines);
+  if (backups === undefined) return await scratch.keep([]);
+  const ledgers = new Ledgers({
+    repository,
+    backups,
+    scratch,
+    signal,
+    onWarning: (message) => lines.push(message),
+  });
+  const tolerated = (thrown: unknown) => {
+    if (!isForInformation) throw thrown;
+    lines.push(`Not counted: ${faultOf(thrown)}.`);
+  };
+  const stored = (await ledgers.read(clusterId).catch(tolerated)) ?? (await ledgers.empty(clusterId));
+  const newer = ledgers
+    .backupsOf(clusterId)
+    .filter((one) => momentOf(one) > momentOf(backup) && !stored.backupIds.includes(one.manifest.id));
+  // The chain comes first, so that a removal that it knows does not count as a later one.
+  const ledger = newer.length === 0 ? stored : await ledgers.completed(stored, [...chain, ...newer]);
+  const all = (await ledgers.reaching(ledger).catch(tolerated)) ?? ledger.customers;
+  return await scratch.keep(newerThan(backup, all));
+}
+
+async function backupsBeside(backup: Backup, lines: string[]): Promise<readonly Backup[] | undefined> {
+  const repository = await repositoryOf(backup);
+  if (repository instanceof RingfoldError) {
+    lines.push(
+      'Warning: customers that were removed after this backup come back unless --removals lists them, because the ' +
+        `directory above it cannot be read: ${repository.message}`,
+    );
+    return undefined;
+  }
+  const { backups, unreadable } = repository;
+  for (const { directory, error } of unreadable) {
+    const entries = await list(directory).catch(() => []);
+    if (entries.some(({ name }) => isPartFile(name)))
+      lines.push(`${faultOf(error)}. Removals that only ${directory} knows are missing.`);
+  }
+  return backups;
+}
+
+async function broughtBackText(
+  chain: readonly Backup[],
+  ignored: Kept<RemovedCustomer>,
+  signal: AbortSignal,
+): Promise<string> {
+  const count = await countOf(affectedCustomers(chain, ignored, signal));
+  if (count === 0) return '--ignore-ledger changes nothing: this backup has no data that the ledger removes.';
+  return `--ignore-ledger brings back the data of ${counted(count, 'removed customer')}.`;
+}
+
+function checkCluster(path: string, { clusterId }: RemovalsFile, { manifest }: Backup): void {
+  if (clusterId === undefined || clusterId === manifest.clusterId) return;
+  throw new RingfoldError(
+    'INVALID_ARGUMENT',
+    `${path} lists the removals of another cluster (${clusterId}) than the backup's (${manifest.clusterId}). Use ` +
+      "a list of the backup's cluster. If the other cluster was restored from it, put the backup's cluster id into the " +
+      'first line of the file',
+  );
+}
+
+/** A complete list of an earlier release cannot be told from one that was cut at the end of a line. Returns the warning. */
+async function checkUnmarked(
+  path: string,
+  listed: RemovedCustomers,
+  known: RemovedCustomers,
+): Promise<string> {
+  const missing = await countOf(without(known, listed));
+  if (missing > 0)
+    throw new RingfoldError(
+      'INVALID_ARGUMENT',
+      `${path} has no end mark, and lacks ${counted(missing, 'removed customer')} that the backup knows: it was cut ` +
+        'short, or is older than the backup. Use a complete list, or leave out --removals to apply only the removals ' +
+        'that the backups know',
+    );
+  return (
+    `Warning: ${path} has no end mark, since an earlier release wrote it. Check that it is complete: if it was cut ` +
+    `short, removed customers come back. It lists ${counted(await countOf(listed), 'customer')}.`
+  );
+}
+
+/** Within a hash, the histories of `first` come first. */
+async function* byHash(
+  first: AsyncIterable<CustomerHistory>,
+  second: AsyncIterator<CustomerHistory>,
+): AsyncGenerator<CustomerHistory> {
+  let next = await second.next();
+  for await (const history of first) {
+    for (; !next.done && next.value.customerHash < history.customerHash; next = await second.next())
+      yield next.value;
+    yield history;
+  }
+  for (; !next.done; next = await second.next()) yield next.value;
+}

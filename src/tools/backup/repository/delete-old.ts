@@ -1,0 +1,151 @@
+/** What `backup --every` deletes from a repository. In any doubt it deletes nothing. */
+import { RingfoldError } from '../../../core/errors.js';
+import { deleteDrafts, deleteEmptyDirectory, deleteFile, join, list } from '../files/files.js';
+import { isLockFile, Lock } from '../files/lock.js';
+import { type Backup, MANIFEST_FILE } from '../format/manifest.js';
+import { checkChain, faultOf } from './check-chain.js';
+import { isRegular, regularTimeMs } from './regular-name.js';
+import { chainIn, type Repository, readBackup, startOf, subdirectoriesOf } from './repository.js';
+
+export interface DeletionContext {
+  /** Read under the lock. */
+  repository: Repository;
+  /** The lock of the repository. */
+  lock: Lock;
+  signal: AbortSignal;
+  /** Says why something stays. */
+  note: (line: string) => Promise<void>;
+  /** Gets the ids of the backups that turn out not to be restorable. */
+  unrestorable: Set<string>;
+}
+
+/** A program that copies a backup into the repository takes no lock, and needs less time than this. */
+const UNFINISHED_MS_MIN = 24 * 60 * 60 * 1000;
+
+/**
+ * Deletes the regular backups from before a time that no other backup needs. Each cluster keeps its newest chain that
+ * can be restored, and all later backups.
+ */
+export async function deleteOld(context: DeletionContext, beforeMs: number): Promise<void> {
+  const { backups, unreadable } = context.repository;
+  const regular = backups.filter(({ directory }) => isRegular(directory));
+  for (const clusterId of new Set(regular.map(({ manifest }) => manifest.clusterId))) {
+    const own = regular.filter(({ manifest }) => manifest.clusterId === clusterId);
+    const unneededBefore = (kept: Backup) =>
+      unneeded(
+        backups,
+        own.slice(0, own.indexOf(kept)).filter((backup) => startOf(backup) < beforeMs),
+      );
+    if (unneededBefore(own.at(-1)!).length === 0) continue;
+    const [doubt] = unreadable;
+    if (doubt !== undefined)
+      return await context.note(
+        `old backups stay, because ${doubt.directory} may need them: ${faultOf(doubt.error)}. Mend it, or move it away`,
+      );
+    const kept = await newestRestorable(context, own);
+    if (kept !== undefined) await deleteInOrder(context, unneededBefore(kept));
+  }
+}
+
+/** Returns the candidates that no other backup continues, each before its base: after a crash, all chains are whole. */
+function unneeded(backups: readonly Backup[], candidates: readonly Backup[]): Backup[] {
+  const remaining = new Set(backups);
+  const order: Backup[] = [];
+  for (;;) {
+    const bases = new Set([...remaining].map(({ manifest }) => manifest.since?.id));
+    const ends = candidates.filter((backup) => remaining.has(backup) && !bases.has(backup.manifest.id));
+    if (ends.length === 0) return order;
+    for (const backup of ends) remaining.delete(backup);
+    order.push(...ends);
+  }
+}
+
+/** Reads every byte of the chain, which is affordable because it happens about once for each full backup. */
+async function newestRestorable(
+  { repository, signal, note, unrestorable }: DeletionContext,
+  backups: readonly Backup[],
+): Promise<Backup | undefined> {
+  const checked = new Map<string, Promise<void>>();
+  const check = (backup: Backup) => {
+    if (!checked.has(backup.directory)) checked.set(backup.directory, checkChain([backup], signal));
+    return checked.get(backup.directory);
+  };
+  for (const backup of backups.toReversed()) {
+    try {
+      for (const member of await chainIn(repository, backup)) await check(member);
+      return backup;
+    } catch (thrown) {
+      const fault = faultOf(thrown);
+      unrestorable.add(backup.manifest.id);
+      if (backup === backups.at(-1))
+        await note(`older backups stay, because ${backup.directory} cannot be restored: ${fault}`);
+    }
+  }
+  return undefined;
+}
+
+async function deleteInOrder(context: DeletionContext, backups: readonly Backup[]): Promise<void> {
+  const needed = new Set<string | undefined>();
+  for (const { directory, manifest } of backups) {
+    const isDeleted =
+      !needed.has(manifest.id) &&
+      (await deleteUnlessUsed(context, directory, () => hasNewSuccessor(context.repository, manifest.id)));
+    if (!isDeleted) needed.add(manifest.since?.id);
+  }
+}
+
+/** Another process may have continued the backup since the repository was read. */
+async function hasNewSuccessor({ location, backups }: Repository, id: string): Promise<boolean> {
+  const known = new Set(backups.map(({ directory }) => directory));
+  for (const directory of await subdirectoriesOf(location))
+    if (!known.has(directory) && (await readBackup(directory))?.manifest.since?.id === id) return true;
+  return false;
+}
+
+/** Deletes what killed processes have left. */
+export async function deleteUnfinished(context: DeletionContext): Promise<void> {
+  const beforeMs = Date.now() - UNFINISHED_MS_MIN;
+  const isActive = async (directory: string) =>
+    (await list(directory)).some(
+      (entry) =>
+        entry.kind === 'directory' ||
+        entry.name === MANIFEST_FILE ||
+        (entry.modifiedAtMs >= beforeMs && !isLockFile(entry.name)),
+    );
+  for (const directory of context.repository.others) {
+    if (!isRegular(directory) || regularTimeMs(directory) >= beforeMs || (await isActive(directory)))
+      continue;
+    await deleteUnlessUsed(context, directory, () => isActive(directory));
+  }
+}
+
+/** @param isNeeded is asked once the directory is locked @returns whether it was deleted */
+async function deleteUnlessUsed(
+  { lock: repositoryLock, signal, note }: DeletionContext,
+  directory: string,
+  isNeeded: () => Promise<boolean>,
+): Promise<boolean> {
+  if (signal.aborted) throw new RingfoldError('CANCELLED', 'stopped while deleting old backups');
+  let lock: Lock;
+  try {
+    lock = await Lock.take({ directory, kind: 'write', command: 'ringfold backup --keep', signal });
+  } catch (thrown) {
+    const error = RingfoldError.from(thrown);
+    if (error.code !== 'DATA_DIRECTORY_IN_USE') throw error;
+    await note(`${directory} stays for now, because another process is using it`);
+    return false;
+  }
+  try {
+    if (await isNeeded()) return false;
+    await repositoryLock.check();
+    // What is left if this breaks off is no backup any more.
+    await deleteFile(join(directory, MANIFEST_FILE));
+    await deleteDrafts(directory);
+    for (const { kind, name } of await list(directory))
+      if (kind === 'file' && name !== lock.name) await deleteFile(join(directory, name));
+  } finally {
+    await lock.release();
+  }
+  await deleteEmptyDirectory(directory);
+  return true;
+}

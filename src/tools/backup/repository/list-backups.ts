@@ -1,0 +1,94 @@
+import { RingfoldError } from '../../../core/errors.js';
+import { isInS3, kindOf, list, nameOf, resolve } from '../files/files.js';
+import { isLockFile } from '../files/lock.js';
+import { type Backup, isPartFile, MANIFEST_FILE } from '../format/manifest.js';
+import { type BackupContents, contentsOf } from '../verify/verify-backup.js';
+import { checkFiles, faultOf } from './check-chain.js';
+import { chainIn, openBackup, openChain, readRepository } from './repository.js';
+
+/** A line of `backup list --json`. A backup without a readable manifest has only directory, state and problem. */
+export interface ListedBackup extends Partial<BackupContents> {
+  directory: string;
+  /**
+   * `whole`: its files and those of its chain are there, with their sizes. `broken`: its own are, but a backup that it
+   * continues is missing or damaged.
+   */
+  state: 'whole' | 'broken' | 'damaged' | 'unreadable' | 'unfinished';
+  problem?: string;
+  id?: string;
+  clusterId?: string;
+  startedAt?: string;
+  incremental?: boolean;
+  /** The name of the backup that it continues. */
+  continues?: string;
+}
+
+/** Lists a repository, the oldest backup first, or one backup. It reads manifests and listings only. */
+export async function listBackups(location: string): Promise<ListedBackup[]> {
+  const kind = await kindOf(location);
+  // A prefix without objects is an empty repository.
+  if (kind === 'file' || (kind === undefined && !isInS3(location)))
+    throw new RingfoldError('INVALID_ARGUMENT', `${location}: there is no such directory`);
+  const describe = describer();
+  const names = (await list(location)).map(({ name }) => name);
+  if (names.includes(MANIFEST_FILE)) {
+    const backup = await openBackup(location);
+    return [await describe(backup, () => openChain(backup))];
+  }
+  if (names.some(isPartFile)) return [unfinished(location)];
+  const repository = await readRepository(location);
+  const listed: ListedBackup[] = [];
+  for (const backup of repository.backups)
+    listed.push(await describe(backup, () => chainIn(repository, backup)));
+  for (const { directory, error } of repository.unreadable)
+    listed.push({
+      directory,
+      state: error.code === 'STORAGE_DAMAGED' ? 'damaged' : 'unreadable',
+      problem: faultOf(error),
+    });
+  for (const directory of repository.others)
+    if ((await list(directory)).some(({ name }) => isPartFile(name) || isLockFile(name, 'write')))
+      listed.push(unfinished(directory));
+  return listed;
+}
+
+function unfinished(directory: string): ListedBackup {
+  return {
+    directory,
+    state: 'unfinished',
+    problem: `${directory} has no ${MANIFEST_FILE}: it is still running, or broke off`,
+  };
+}
+
+/** The returned function lists the files of each backup once, however many chains it is in. */
+function describer(): (
+  backup: Backup,
+  openItsChain: () => Promise<readonly Backup[]>,
+) => Promise<ListedBackup> {
+  const checked = new Map<string, Promise<void>>();
+  const check = (backup: Backup) => {
+    if (!checked.has(backup.directory)) checked.set(backup.directory, checkFiles(backup));
+    return checked.get(backup.directory);
+  };
+  return async (backup, openItsChain) => {
+    const { directory, manifest } = backup;
+    const { id, clusterId, startedAt, since } = manifest;
+    const listed: ListedBackup = {
+      ...{ directory, state: 'damaged', id, clusterId, startedAt, incremental: since !== undefined },
+      ...(since !== undefined && { continues: nameOf(resolve(directory, since.directory)) }),
+      ...contentsOf(backup),
+    };
+    try {
+      await check(backup);
+      listed.state = 'broken';
+      const chain = await openItsChain();
+      // It may have been renamed.
+      if (since !== undefined) listed.continues = nameOf(chain.at(-2)!.directory);
+      for (const member of chain) await check(member);
+      listed.state = 'whole';
+    } catch (thrown) {
+      listed.problem = faultOf(thrown);
+    }
+    return listed;
+  };
+}

@@ -1,0 +1,138 @@
+import type { CallOptions } from '../../../client/types.js';
+import type { CustomerHistory } from '../../../core/customer-store.js';
+import { RingfoldError } from '../../../core/errors.js';
+import { compareBytes } from '../../../lib/bytes.js';
+import { beforeNextAttempt } from '../pause.js';
+import type { RestoreTarget } from './restore-target.js';
+
+/** So many write at a time. */
+export const WRITER_COUNT = 8;
+/** Together they leave room in the mailbox of a partition, should it be the only one. */
+const BATCH_APPENDS_MAX = 100;
+/** Of a request; a single append may be larger. */
+const BATCH_BYTES_MAX = 512 * 1024;
+/** About what an event takes besides its data. */
+const EVENT_BYTES = 150;
+const REMOVED_APPEND_BYTES = 50;
+/** The client itself tries again for as long as a call may take; then the nodes are given a rest. */
+const ATTEMPTS_MAX = 10;
+
+export interface RestoredTotals {
+  events: number;
+  /** Were there before. */
+  repeatedEvents: number;
+  /** Others were in their place, so that they have later revisions. */
+  movedEvents: number;
+  /** Left out, because they were removed there. */
+  removedEvents: number;
+  values: number;
+  repeatedValues: number;
+  removedValues: number;
+  removals: number;
+}
+
+export function noTotals(): RestoredTotals {
+  return {
+    ...{ events: 0, repeatedEvents: 0, movedEvents: 0, removedEvents: 0 },
+    ...{ values: 0, repeatedValues: 0, removedValues: 0, removals: 0 },
+  };
+}
+
+/** Restores histories in their order, one request after the other. */
+export class HistoryWriter {
+  readonly #client: RestoreTarget;
+  readonly #callOptions: CallOptions;
+  readonly #totals: RestoredTotals;
+  #histories: CustomerHistory[] = [];
+  #sizeBytes = 0;
+  #appends = 0;
+  /** Of the last events in the batch. */
+  #eventsHash: number | undefined;
+
+  /** @param totals to add to */
+  constructor(client: RestoreTarget, callOptions: CallOptions, totals: RestoredTotals) {
+    this.#client = client;
+    this.#callOptions = callOptions;
+    this.#totals = totals;
+  }
+
+  /** Returns whether all that came before it is stored. @throws what a history was refused with */
+  async add(history: CustomerHistory): Promise<boolean> {
+    const [first, ...rest] = inChunks(history) as [CustomerHistory, ...CustomerHistory[]];
+    const isStored = await this.#addChunk(first);
+    for (const chunk of rest) await this.#addChunk(chunk);
+    return isStored;
+  }
+
+  async #addChunk(history: CustomerHistory): Promise<boolean> {
+    const { customerHash, events, removedAppends } = history;
+    const [sizeBytes, appends] = [sizeBytesOf(history), appendsIn(history)];
+    const isFull =
+      this.#appends + appends > BATCH_APPENDS_MAX || this.#sizeBytes + sizeBytes > BATCH_BYTES_MAX;
+    // The histories of one request are stored side by side. An append id that says that its events were removed must come
+    // after these events, if a backup has both.
+    const isNext = removedAppends.length > 0 && customerHash === this.#eventsHash;
+    const isStored = isFull || isNext;
+    if (isStored) await this.flush();
+    this.#histories.push(history);
+    this.#sizeBytes += sizeBytes;
+    this.#appends += appends;
+    if (events.length > 0) this.#eventsHash = customerHash;
+    return isStored;
+  }
+
+  /** Resolves when all that was added is stored. @throws what some of it was refused with */
+  async flush(): Promise<void> {
+    let histories: readonly CustomerHistory[] = this.#histories;
+    this.#histories = [];
+    [this.#sizeBytes, this.#appends, this.#eventsHash] = [0, 0, undefined];
+    for (let attempt = 1; histories.length > 0; attempt++) {
+      const outcomes = await this.#client.restore(histories, this.#callOptions);
+      for (const outcome of outcomes) {
+        if (outcome instanceof RingfoldError) continue;
+        for (const name of Object.keys(this.#totals) as (keyof RestoredTotals)[])
+          this.#totals[name] += outcome[name];
+      }
+      const failures = outcomes.filter((outcome) => outcome instanceof RingfoldError);
+      const failure = failures.find(({ retryable }) => !retryable || attempt === ATTEMPTS_MAX);
+      if (failure !== undefined) throw failure;
+      histories = histories.filter((_, at) => outcomes[at] instanceof RingfoldError);
+      if (histories.length > 0) await beforeNextAttempt(this.#callOptions);
+    }
+  }
+}
+
+/** A history of many appends, in several that go on one after the other. */
+function inChunks(history: CustomerHistory): CustomerHistory[] {
+  const chunks: CustomerHistory[] = [];
+  let start = 0;
+  let appends = 0;
+  for (const [at, { appendId }] of history.events.entries()) {
+    if (at > 0 && compareBytes(appendId, history.events[at - 1]!.appendId) === 0) continue;
+    if (++appends % BATCH_APPENDS_MAX !== 0 || at === 0) continue;
+    chunks.push({ ...history, events: history.events.slice(start, at) });
+    start = at;
+  }
+  return [...chunks, start === 0 ? history : { ...history, events: history.events.slice(start) }];
+}
+
+function appendsIn({ events, values = [] }: CustomerHistory): number {
+  let count = values.length;
+  for (const [at, { appendId }] of events.entries())
+    if (at === 0 || compareBytes(appendId, events[at - 1]!.appendId) !== 0) count++;
+  // Removals take an entry as well.
+  return Math.max(1, count);
+}
+
+function sizeBytesOf({
+  events,
+  values = [],
+  removals,
+  removedAppends,
+  knownAppends = [],
+}: CustomerHistory): number {
+  let sizeBytes = (removals.length + removedAppends.length + knownAppends.length) * REMOVED_APPEND_BYTES;
+  for (const { data, metadata } of events) sizeBytes += EVENT_BYTES + data.length + metadata.length;
+  for (const { value } of values) sizeBytes += EVENT_BYTES + value.length;
+  return sizeBytes;
+}

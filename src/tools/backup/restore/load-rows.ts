@@ -1,0 +1,101 @@
+import type { CallOptions, Client, CustomerHistory } from '../../../client/types.js';
+import { decodeCustomerRecord, decodeTombstone } from '../../../codec/rows.js';
+import type { RestoreAnswer, RestoreStep } from '../../../core/backup-restore.js';
+import { indexBaseAfter, type Origin } from '../../../core/cluster/origin.js';
+import { HASH_SPACE_SIZE } from '../../../core/hash.js';
+import { type BackupRow, packedSizeBytes } from '../../../partition/backup/backup-rows.js';
+import { RowDigest } from '../../../partition/backup/row-digest.js';
+import type { ByteRate } from '../byte-rate.js';
+import type { Backup, Manifest } from '../format/manifest.js';
+import { mergedRows } from '../merge/merged-rows.js';
+import { checkDigests } from '../verify/verify-backup.js';
+import { noTotals, type RestoredTotals } from './history-writer.js';
+import type { CheckpointsRestore } from './restore-checkpoints.js';
+import { RowSender } from './row-sender.js';
+
+export interface LoadOptions {
+  client: Pick<Client, 'restoreBackup'>;
+  /** The oldest first; of format 2. */
+  chain: readonly Backup[];
+  restoreId: string;
+  keepers: CheckpointsRestore;
+  /** What is to stay out, from its beginning each time. */
+  removals?: (() => AsyncIterable<CustomerHistory>) | undefined;
+  untilMs?: number | undefined;
+  /** The caller has compared the digests. It must do so if rows are left out. */
+  isVerified?: boolean;
+  rate?: ByteRate;
+  callOptions: CallOptions;
+  /** @param share of the customers that are done, from 0 to 1 */
+  onProgress?: (share: number, events: number) => void;
+}
+
+/** Long enough for the election of a leader, and for a disk that stalls. */
+const STEP_DEADLINE_MS = 30_000;
+
+/**
+ * Closes an empty cluster and fills it with the rows of a backup. It stays closed until the step `finish`.
+ * @throws STORAGE_DAMAGED when the rows differ from the manifest's digests; any error with which the cluster refuses a step
+ */
+export async function loadRows(options: LoadOptions): Promise<RestoredTotals> {
+  const { chain, restoreId, removals, untilMs, rate, callOptions, onProgress } = options;
+  const { manifest } = chain.at(-1)!;
+  const source = originOf(manifest, untilMs);
+  const versionsUntil = Math.max(...manifest.parts.map((part) => part.versionsUntil ?? 0));
+  const bases = { indexBase: indexBaseAfter(source), versionsUntil };
+  const { partitions } = await takeStep(options, { kind: 'begin', restoreId, ...bases });
+
+  const sender = new RowSender(partitions, async (hash, rows) => {
+    await takeStep(options, { kind: 'rows', restoreId, hash, rows, sourceIndexBase: source.indexBase });
+  });
+  const totals = noTotals();
+  const digest = options.isVerified ? undefined : new RowDigest();
+  for await (const rows of mergedRows({ chain, removals: removals?.(), untilMs })) {
+    let sizeBytes = 0;
+    for (const row of rows) {
+      digest?.add(row);
+      count(row, totals);
+      sizeBytes += packedSizeBytes(row);
+    }
+    await rate?.take(sizeBytes, callOptions.signal);
+    await sender.add(rows);
+    if (rows.length > 0) onProgress?.(rows[0]!.hash / HASH_SPACE_SIZE, totals.events);
+  }
+  await sender.flush();
+  if (digest !== undefined)
+    checkDigests(chain.at(-1)!, digest.value, '. The cluster stays closed: start a new one');
+  await options.keepers.run({
+    ranges: partitions,
+    async send(hash, content) {
+      await rate?.take(content.length, callOptions.signal);
+      await takeStep(options, { kind: 'keepers', restoreId, hash, content });
+    },
+  });
+  return totals;
+}
+
+export function takeStep(
+  { client, callOptions }: Pick<LoadOptions, 'client' | 'callOptions'>,
+  step: RestoreStep,
+): Promise<RestoreAnswer> {
+  return client.restoreBackup(step, { deadlineMs: STEP_DEADLINE_MS, ...callOptions });
+}
+
+/** The cluster that was backed up, as the restored one remembers it. The node that finishes adds the time of the restore. */
+export function originOf(manifest: Manifest, untilMs: number | undefined): Origin {
+  const { clusterId, foundedPartitionCount = 0, startedAt, parts } = manifest;
+  return {
+    ...{ clusterId, foundedPartitionCount, takenAtMs: Date.parse(startedAt), restoredAtMs: 0 },
+    ...(untilMs !== undefined && { untilMs }),
+    indexBase: Math.max(...parts.map(({ indexBase = 0 }) => indexBase)),
+    parts: parts.map(({ restoredAtIndex = 0, marks = [], ...part }) => ({ ...part, restoredAtIndex, marks })),
+  };
+}
+
+function count({ kind, value }: BackupRow, totals: RestoredTotals): void {
+  if (kind === 'value') totals.values++;
+  else if (kind === 'tombstone') totals.removals += decodeTombstone(value).streams.length;
+  else if (kind === 'customer')
+    for (const { firstRevision, lastRevision } of decodeCustomerRecord(value).streams)
+      totals.events += lastRevision - firstRevision + 1;
+}

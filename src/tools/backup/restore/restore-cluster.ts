@@ -1,0 +1,150 @@
+import type { Client } from '../../../client/types.js';
+import type { FinishedRestore } from '../../../core/cluster/record.js';
+import { momentText } from '../../../lib/moment.js';
+import { counted, printable } from '../../../lib/printable.js';
+import type { IsRemoved } from '../../../partition/backup/checkpoints-section.js';
+import { startProgress } from '../../terminal/progress.js';
+import type { Session } from '../../terminal/session.js';
+import { ByteRate } from '../byte-rate.js';
+import { absolute, parentOf } from '../files/files.js';
+import { type Backup, isScrubbed, ROW_FORMAT } from '../format/manifest.js';
+import { checkPart } from '../format/read-part.js';
+import { removalsToApply } from '../removals/removals-to-apply.js';
+import { verifyRemainingRows } from '../verify/verify-backup.js';
+import { checkUntil, untilNotes } from './check-until.js';
+import { noTotals, type RestoredTotals } from './history-writer.js';
+import { type RestoreOptions, restoreHistories } from './restore-histories.js';
+import { RestoreProgress } from './restore-progress.js';
+import { restoreRows } from './restore-rows.js';
+import { restoreTarget } from './restore-target.js';
+
+export interface ClusterRestoreOptions {
+  until?: Date;
+  removals?: string;
+  ignoreLedger?: boolean;
+  /** The backup came through a pipe or as a single file. */
+  isStreamed?: boolean;
+  rate?: number;
+}
+
+interface Selection extends Pick<RestoreOptions, 'chain' | 'untilMs' | 'removals' | 'rate'> {
+  readonly removalsDigest: string | null;
+  readonly isRemoved: IsRemoved;
+  readonly isVerified: boolean;
+}
+
+interface Restored {
+  /** Undefined: an earlier run had finished the restore. */
+  readonly totals: RestoredTotals | undefined;
+  /** Undefined for a backup of format 1. */
+  readonly finished?: FinishedRestore;
+}
+
+const FORMAT_1_NOTE =
+  'This backup is of format 1. It has no accounts, so a cluster without its own is open to all until you run ' +
+  '`ringfold access grant`. It has no consumers either: they begin anew, without states and timers, and old ' +
+  'checkpoints are refused. Indexes and totals are rebuilt without the events that retention or a removal has taken. ' +
+  'Retries of earlier value writes are not recognised, and an old append id with other events counts as a repeat.';
+
+/** Restores a whole backup into a new cluster, and reports it. Every check comes before the first write. */
+export async function restoreCluster(
+  session: Session,
+  { until, removals: file, ignoreLedger, isStreamed, rate = Number.POSITIVE_INFINITY }: ClusterRestoreOptions,
+  chain: readonly Backup[],
+): Promise<void> {
+  const startMs = performance.now();
+  const untilMs = until?.getTime();
+  if (untilMs !== undefined) await checkUntil(chain, untilMs);
+  for (const backup of chain) for (const part of backup.manifest.parts) await checkPart(backup, part);
+  const removals = await removalsToApply({ chain, file, ignoreLedger, isStreamed, signal: session.stopped });
+  try {
+    const isVerified = mustVerifyFirst(chain, removals.read !== undefined || untilMs !== undefined);
+    if (isVerified) await verifyRemainingRows({ chain, removals: removals.read?.() }, session.stopped);
+    const lines = [...(untilMs === undefined ? [] : untilNotes(chain, untilMs)), ...removals.lines];
+    for (const line of lines) await session.notes.prose(printable(line));
+    const { read, isRemoved, digest: removalsDigest } = removals;
+    const selection = {
+      chain,
+      untilMs,
+      removals: read,
+      isRemoved,
+      removalsDigest,
+      isVerified,
+      rate: new ByteRate(rate),
+    };
+    const restored = await session.withClient((client) => restoreWithProgress(session, client, selection));
+    await report(session, chain.at(-1)!, restored, performance.now() - startMs);
+  } finally {
+    await removals.close();
+  }
+}
+
+/** Other restores compare the digests while they send the rows. A scrub cannot see a backup outside its repository. */
+function mustVerifyFirst(chain: readonly Backup[], leavesRowsOut: boolean): boolean {
+  const last = chain.at(-1)!;
+  const repositoryOf = ({ directory }: Backup) => absolute(parentOf(directory));
+  const isScrubbedElsewhere = (base: Backup) => isScrubbed(base) && repositoryOf(base) !== repositoryOf(last);
+  return last.manifest.format === ROW_FORMAT && (leavesRowsOut || chain.some(isScrubbedElsewhere));
+}
+
+async function restoreWithProgress(session: Session, client: Client, what: Selection): Promise<Restored> {
+  const { callOptions, notes } = session;
+  const { directory, manifest } = what.chain.at(-1)!;
+  // A bar that began at once would run into the notes.
+  let progress: ReturnType<typeof startProgress> | undefined;
+  const onProgress = (share: number, events: number) => {
+    progress ??= startProgress(session, 'restore', 100);
+    progress.update(100 * share, counted(events, 'event'));
+  };
+  const onNote = (note: string) => notes.prose(printable(note));
+  try {
+    const options = { ...what, callOptions, onProgress };
+    if (manifest.format === ROW_FORMAT) return await restoreRows({ ...options, client, onNote });
+    const selection = { untilMs: what.untilMs ?? null, removalsDigest: what.removalsDigest };
+    const totals = await restoreHistories({
+      ...options,
+      client: restoreTarget(client, session),
+      progress: new RestoreProgress(directory, await client.clusterId(callOptions), selection),
+      onResume: () => onNote('continuing the restore that broke off'),
+      onNoProgressFile: ({ message }) => onNote(`If this restore breaks off, it cannot continue: ${message}`),
+    });
+    return { totals };
+  } finally {
+    progress?.stop();
+  }
+}
+
+async function report(
+  { settings, out, notes }: Session,
+  { directory, manifest }: Backup,
+  { totals, finished }: Restored,
+  durationMs: number,
+): Promise<void> {
+  const accountCount = manifest.accounts?.length ?? 0;
+  const accounts = accountCount === 0 ? 'none' : finished?.hasTakenAccounts ? 'restored' : 'kept';
+  const address = printable(settings.address);
+  if (settings.json) {
+    const result = { directory, ...(totals ?? noTotals()), accounts, wasComplete: totals === undefined };
+    await out.line(JSON.stringify({ ...result, durationMs: Math.round(durationMs) }));
+  } else if (totals === undefined) {
+    const time = momentText(finished!.atMs);
+    await out.line(
+      `the restore of this backup to ${address} was already complete (${time}); nothing was changed`,
+    );
+  } else {
+    const events = counted(totals.events + totals.repeatedEvents, 'event');
+    const values = counted(totals.values + totals.repeatedValues, 'value');
+    await out.line(`${events} and ${values} restored to ${address} (${(durationMs / 1000).toFixed(1)} s)`);
+  }
+  const inBackup = `The backup has ${counted(accountCount, 'account')}`;
+  if (finished === undefined) await notes.prose(FORMAT_1_NOTE);
+  else if (accounts === 'kept')
+    await notes.prose(
+      `${inBackup}, but the cluster keeps its own. The old cluster's tokens do not apply here.`,
+    );
+  else if (accounts === 'restored')
+    await notes.prose(
+      `${inBackup}, which the cluster has taken: the old cluster's tokens now apply, as they were at the backup. Set ` +
+        'RINGFOLD_TOKEN to one of them, and check `ringfold access list` for accounts that you have revoked since.',
+    );
+}

@@ -1,0 +1,157 @@
+import type { CallOptions } from '../../../client/types.js';
+import type { CustomerHistory, RecordedEvent } from '../../../core/customer-store.js';
+import { RingfoldError } from '../../../core/errors.js';
+import { FEATURE_LEVELS } from '../../../core/feature-levels.js';
+import { customerHash } from '../../../core/hash.js';
+import { latin1Text } from '../../../lib/bytes.js';
+import { counted } from '../../../lib/printable.js';
+import { uuidBytes, uuidText } from '../../../lib/uuid.js';
+import { followingId } from '../../import/append-ids.js';
+import { type Backup, ROW_FORMAT } from '../format/manifest.js';
+import { CustomerInRows } from '../merge/customer-in-rows.js';
+import { mergedHistories } from '../merge/merged-histories.js';
+import { HistoryWriter, noTotals, type RestoredTotals } from './history-writer.js';
+import type { RestoreTarget } from './restore-target.js';
+
+export interface RestoreCustomerOptions {
+  client: RestoreTarget;
+  chain: readonly Backup[];
+  customerId: string;
+  untilMs: number | undefined;
+  callOptions: CallOptions;
+}
+
+/**
+ * Brings one customer back into a cluster that is in use. What is there stays: events are added if they are missing, under later
+ * revisions when the old ones were removed, and values if there is none of their name. The ledger of removals is
+ * not applied: undoing a removal is what this is for.
+ *
+ * @returns undefined when the backup does not have the customer
+ * @throws INVALID_ARGUMENT when missing events would come after newer ones: states would then end with the old events
+ */
+export async function restoreCustomer(options: RestoreCustomerOptions): Promise<RestoredTotals | undefined> {
+  const { client, customerId, callOptions } = options;
+  const present = await presentAppends(client, customerId, callOptions);
+  const missing = new Set<string>();
+  /** Of the last event of each stream that the cluster has. What the backup has before it is there, or was not retained. */
+  const knownRevisions = new Map<string, number>();
+  const newer = new Map(present.counts);
+  let isThere = false;
+  for await (const { events, values = [] } of historiesOf(options)) {
+    isThere ||= events.length + values.length > 0;
+    for (const event of events) {
+      const { aggregateType, revision } = event;
+      const found = present.find(event);
+      if (found === 'missing') {
+        missing.add(aggregateType);
+        continue;
+      }
+      missing.delete(aggregateType);
+      knownRevisions.set(aggregateType, revision);
+      if (found === 'there') newer.set(aggregateType, newer.get(aggregateType)! - 1);
+    }
+  }
+  if (!isThere) return undefined;
+  for (const aggregateType of missing) {
+    const count = newer.get(aggregateType) ?? 0;
+    if (count > 0) throw wouldComeAfter(customerId, aggregateType, count);
+  }
+  const totals = noTotals();
+  const writer = new HistoryWriter(client, callOptions, totals);
+  for await (const history of historiesOf(options)) {
+    const events = history.events
+      .filter(({ aggregateType, revision }) => revision > (knownRevisions.get(aggregateType) ?? -1))
+      .map((event) => ({ ...event, appendId: present.idOf(event) }));
+    totals.repeatedEvents += history.events.length - events.length;
+    if (events.length > 0) await writer.add({ ...history, events });
+  }
+  await writer.flush();
+  const keepsVersions = (await client.featureLevel(callOptions)) >= FEATURE_LEVELS.keptVersions;
+  // Before the upgrade, values get new versions. An older node takes a removed one only if it seems newer than the removal.
+  const version = Date.now();
+  for await (const { values = [], ...history } of historiesOf(options)) {
+    if (values.length === 0) continue;
+    const revived = keepsVersions ? values : values.map((value) => ({ ...value, version }));
+    await writer.add({ ...history, values: revived, revivesValues: true });
+  }
+  await writer.flush();
+  for await (const history of rowsOf(options)?.appendIds() ?? []) await writer.add(history);
+  await writer.flush();
+  return totals;
+}
+
+/** Undefined for a backup of format 1. */
+function rowsOf({ chain, customerId, untilMs }: RestoreCustomerOptions): CustomerInRows | undefined {
+  return chain[0]!.manifest.format === ROW_FORMAT
+    ? new CustomerInRows(chain, customerId, untilMs)
+    : undefined;
+}
+
+/** What was removed before the backup is of no interest here: the cluster knows it. */
+async function* historiesOf(options: RestoreCustomerOptions): AsyncGenerator<CustomerHistory> {
+  const rows = rowsOf(options);
+  if (rows !== undefined) return yield* rows.histories();
+  const { chain, customerId, untilMs } = options;
+  const hash = customerHash('', customerId);
+  for await (const history of mergedHistories({ chain, untilMs, window: { first: hash, last: hash } })) {
+    const isRemoval = history.removals.length + history.removedAppends.length > 0;
+    if (history.customerId === customerId && !isRemoval) yield history;
+  }
+}
+
+interface PresentAppends {
+  /** Events by aggregate. */
+  counts: ReadonlyMap<string, number>;
+  /** `cut`: it was not retained, but is in the state of its stream. */
+  find(event: RecordedEvent): 'there' | 'cut' | 'missing';
+  /** The id under which the event of a backup is there, or can come back if its own was removed. */
+  idOf(event: RecordedEvent): Uint8Array;
+}
+
+async function presentAppends(
+  client: RestoreTarget,
+  customerId: string,
+  callOptions: CallOptions,
+): Promise<PresentAppends> {
+  const streams = new Map<string, Set<string>>();
+  const counts = new Map<string, number>();
+  const truncatedStreams = new Set<string>();
+  /** First revisions by append id, and last ones by aggregate. */
+  const goneAppends = new Map<string, number>();
+  const removals = new Map<string, number>();
+  for await (const history of client.histories({ ...callOptions, customerId })) {
+    for (const { appendId, firstRevision } of history.removedAppends)
+      goneAppends.set(latin1Text(appendId), firstRevision);
+    for (const { aggregateType, lastRevision } of history.removals) removals.set(aggregateType, lastRevision);
+    for (const { aggregateType, appendId, stateBefore } of history.events) {
+      if (stateBefore !== undefined) truncatedStreams.add(aggregateType);
+      const ids = streams.get(aggregateType) ?? new Set();
+      streams.set(aggregateType, ids.add(latin1Text(appendId)));
+      counts.set(aggregateType, (counts.get(aggregateType) ?? 0) + 1);
+    }
+  }
+  // What is gone from such a stream since its last removal was not retained.
+  const isCut = (id: Uint8Array, aggregateType: string) =>
+    truncatedStreams.has(aggregateType) &&
+    (goneAppends.get(latin1Text(id)) ?? -1) > (removals.get(aggregateType) ?? -1);
+  const idOf = ({ appendId, aggregateType }: RecordedEvent) => {
+    let id = appendId;
+    for (let number = 1; goneAppends.has(latin1Text(id)) && !isCut(id, aggregateType); number++)
+      id = uuidBytes(followingId(uuidText(appendId), 'restored', number))!;
+    return id;
+  };
+  const find = (event: RecordedEvent) => {
+    const id = idOf(event);
+    if (streams.get(event.aggregateType)?.has(latin1Text(id))) return 'there';
+    return isCut(id, event.aggregateType) ? 'cut' : 'missing';
+  };
+  return { counts, find, idOf };
+}
+
+function wouldComeAfter(customerId: string, aggregateType: string, newer: number): RingfoldError {
+  return new RingfoldError(
+    'INVALID_ARGUMENT',
+    `${customerId} has ${counted(newer, 'event')} of ${aggregateType} that the backup does not have, and restored events would ` +
+      'come after them. To replace what is there, remove the customer first: `ringfold remove`',
+  );
+}

@@ -1,0 +1,61 @@
+import type { AdminClient } from '../../../client/admin-types.js';
+import { counted } from '../../../lib/printable.js';
+import { sizeText } from '../../../lib/size.js';
+import { startProgress } from '../../terminal/progress.js';
+import type { Session } from '../../terminal/session.js';
+import type { ByteRate } from '../byte-rate.js';
+import type { Backup } from '../format/manifest.js';
+import { recordRemovals } from '../removals/ledgers.js';
+import { sinceOf } from '../repository/repository.js';
+import { contentsOf } from '../verify/verify-backup.js';
+import { DirectoryTarget, PipeTarget } from './backup-target.js';
+import { recordBackup } from './record-backup.js';
+import { takeBackup } from './take-backup.js';
+
+export interface BackUpOptions {
+  session: Session;
+  admin: AdminClient;
+  /** Or `-` for stdout. */
+  directory: string;
+  /** Only what is new since then. */
+  base: Backup | undefined;
+  rate: ByteRate;
+  /** The parent directory was named as a repository. */
+  isInRepository?: boolean;
+}
+
+/** Makes one backup and says so. When it fails nothing is left of it. */
+export async function backUpOnce(options: BackUpOptions): Promise<Backup> {
+  const { session, admin, directory, base, rate, isInRepository = false } = options;
+  const { terminal, settings, callOptions } = session;
+  const isPipe = directory === '-';
+  const target = isPipe
+    ? new PipeTarget(terminal.stdout, terminal.outputFailed)
+    : await DirectoryTarget.create(directory, { signal: session.stopped, base });
+  const progress = startProgress(session, 'backup', 100);
+  const startMs = performance.now();
+  try {
+    const manifest = await takeBackup({
+      ...{ admin, target, rate, callOptions },
+      since: base && { base, reference: sinceOf(base, directory) },
+      onProgress: (share, events) => progress.update(100 * share, counted(events, 'event')),
+      onNote: (text) => session.notes.line(text),
+    });
+    progress.stop();
+    const backup = { directory, manifest };
+    const { events, values, removals, sizeBytes } = contentsOf(backup);
+    const durationMs = Math.round(performance.now() - startMs);
+    const text = settings.json
+      ? JSON.stringify({ directory, id: manifest.id, events, values, removals, sizeBytes, durationMs })
+      : `${counted(events, 'event')} and ${counted(values, 'value')} backed up to ${isPipe ? 'stdout' : directory} ` +
+        `(${sizeText(sizeBytes)}, ${(durationMs / 1000).toFixed(1)} s)`;
+    const onWarning = (message: string) => session.notes.line(message);
+    if (!isPipe) await recordRemovals(backup, { isInRepository, signal: session.stopped, onWarning });
+    await recordBackup(session, admin, backup);
+    await (isPipe ? session.notes : session.out).line(text);
+    return backup;
+  } finally {
+    progress.stop();
+    await target.discard();
+  }
+}
