@@ -2,7 +2,7 @@ import { RingfoldError } from '../core/errors.js';
 import { parseMoment } from '../lib/moment.js';
 import { shorten } from '../lib/shorten.js';
 import { similarName } from '../lib/similar-name.js';
-import type { RevisionInput } from './types.js';
+import type { RevisionInput } from './call-types.js';
 
 const SHOWN_LENGTH_MAX = 100;
 

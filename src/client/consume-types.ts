@@ -1,4 +1,4 @@
-import type { AppendItem, CallOptions, RecordedEvent } from './types.js';
+import type { AppendItem, CallOptions, RecordedEvent } from './call-types.js';
 import type { ValueChange } from './value-types.js';
 
 /** Events for the processes of one name, each for one of them. */

@@ -14,13 +14,7 @@ export {
 } from '../core/model/index.js';
 export type * from './access-types.js';
 export type * from './admin-types.js';
-export type {
-  AggregateClient,
-  TypedConsumeOptions,
-  TypedDecide,
-  TypedEvent,
-  TypedRecordedEvent,
-} from './aggregate-client.js';
+export type * from './aggregate-types.js';
 export { connect } from './connect.js';
 export { connectAdmin } from './connect-admin.js';
 export type * from './consume-types.js';

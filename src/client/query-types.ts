@@ -1,6 +1,6 @@
 import type { CustomerState } from '../core/model/customer-state.js';
 import type { Key } from '../core/model/derived.js';
-import type { CallOptions, LookupOutcome } from './types.js';
+import type { CallOptions, LookupOutcome } from './call-types.js';
 
 /** A part of all keys, in their order: numbers, then texts, then lists. `{}` is all of them. */
 export interface KeyRange {

@@ -1,4 +1,4 @@
-import type { AppendItem, CallOptions, GetOptions, RevisionInput } from './types.js';
+import type { AppendItem, CallOptions, GetOptions, RevisionInput } from './call-types.js';
 
 /** State of customers that needs no history: a cart, when they were last seen, a flag. */
 export interface Values {

@@ -14,16 +14,10 @@ function allSourceFiles(): SourceFile[] {
     }));
 }
 
-/** Left to be untied. */
-const KNOWN_CIRCLES = [
-  /^client\/(aggregate-client|check-arguments|types|consume-types|value-types|query-types)\.ts /,
-];
-
 describe('imports', () => {
   it('form no circle between files', () => {
     const files = allSourceFiles();
-    const isKnown = (circle: string) => KNOWN_CIRCLES.some((pattern) => pattern.test(circle));
-    expect(circularImports(files).filter((circle) => !isKnown(circle))).toEqual([]);
+    expect(circularImports(files)).toEqual([]);
   });
 
   it('are told where they form one', () => {

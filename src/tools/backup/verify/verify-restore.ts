@@ -1,5 +1,5 @@
 import type { AdminClient } from '../../../client/admin-types.js';
-import type { CallOptions } from '../../../client/types.js';
+import type { CallOptions, Client } from '../../../client/types.js';
 import { counted } from '../../../lib/printable.js';
 import {
   addCheckpointsRecord,
