@@ -1,4 +1,5 @@
 import type { Mutant, RevertedFix } from './mutant.js';
+import { ORDERED_NODE } from './ordered-node.js';
 import { CONSUMER_BUGS } from './planted/consumers.js';
 import type { PlantedBug } from './planted/planted-bug.js';
 import { RAFT_BUGS } from './planted/raft.js';
@@ -29,7 +30,12 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
 
 export const REVERTED_FIXES: readonly RevertedFix[] = [...REVERTED_REPLICA_FIXES, ...REVERTED_STORY_FIXES];
 
-export const MUTANTS: readonly Mutant[] = [...PLANTED_BUGS, ...REVERTED_FIXES, ...TIMING_CHANGES];
+export const MUTANTS: readonly Mutant[] = [
+  ...PLANTED_BUGS,
+  ...REVERTED_FIXES,
+  ...TIMING_CHANGES,
+  ORDERED_NODE,
+];
 
 /**
  * Returns the mutants of a list such as the value of RINGFOLD_MUTANTS: names with semicolons between them.

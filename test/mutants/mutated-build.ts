@@ -22,7 +22,6 @@ export async function buildMutated(entries: readonly string[], mutants: readonly
     external: (id) => !/^(\.|src\/|test\/)/.test(id) && !isAbsolute(id),
     resolve: { extensionAlias: { '.js': ['.ts', '.js'] } },
     plugins: [applyMutants(process.cwd(), mutants)],
-    // Removing unused code would take a third of the build's time.
     treeshake: false,
   });
   await build.write({ dir: directory });

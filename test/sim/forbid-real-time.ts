@@ -2,8 +2,8 @@
 let allow: (() => void) | undefined;
 
 /**
- * Real time and chance throw until the function that comes back is called. What Node.js and the test runner took for
- * themselves before is not touched.
+ * Makes real timers, clocks and random numbers throw until the returned function is called. References that Node.js
+ * and the test runner took earlier keep working.
  */
 export function forbidRealTime(): () => void {
   allow = replaceAll();
@@ -14,9 +14,9 @@ export function forbidRealTime(): () => void {
 }
 
 /**
- * For a turn that Node.js gets: what it reads then, such as a message of the test runner's, comes by way of
+ * Lifts the ban while the event loop gets a turn. Input such as a message of the test runner arrives through
  * process.nextTick, and would be lost.
- * @returns what forbids again, if anything was
+ * @returns a function that restores the ban, if there was one
  */
 export function allowForNow(): () => void {
   allow?.();
@@ -29,14 +29,16 @@ function replaceAll(): () => void {
   const restore: (() => void)[] = [];
   const forbid = (holder: object, holderName: string, names: readonly string[]): void => {
     for (const name of names) {
-      const descriptor = Object.getOwnPropertyDescriptor(holder, name)!;
+      const descriptor = Object.getOwnPropertyDescriptor(holder, name);
       const value = () => {
         throw new Error(
           `${holderName}${name} is not for simulated code: take time and chance from the ports`,
         );
       };
       Object.defineProperty(holder, name, { value, configurable: true, writable: true });
-      restore.push(() => void Object.defineProperty(holder, name, descriptor));
+      restore.push(() =>
+        descriptor ? Object.defineProperty(holder, name, descriptor) : Reflect.deleteProperty(holder, name),
+      );
     }
   };
   forbid(globalThis, '', ['setTimeout', 'setInterval', 'setImmediate']);
@@ -44,7 +46,7 @@ function replaceAll(): () => void {
   forbid(process, 'process.', ['nextTick']);
   forbid(Math, 'Math.', ['random']);
   forbid(Date, 'Date.', ['now']);
-  forbid(Object.getPrototypeOf(performance), 'performance.', ['now']);
+  forbid(performance, 'performance.', ['now']);
   return () => {
     for (const one of restore) one();
   };

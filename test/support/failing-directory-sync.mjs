@@ -1,13 +1,17 @@
 // Preloaded with --import: fsync of a directory fails with the code in DIRECTORY_SYNC_ERROR. On Windows that is EPERM.
-import { open } from 'node:fs/promises';
+import files from 'node:fs/promises';
+import { syncBuiltinESMExports } from 'node:module';
 
-const handle = await open('.', 'r');
-const prototype = Object.getPrototypeOf(handle);
-await handle.close();
-const { sync } = prototype;
 const code = process.env.DIRECTORY_SYNC_ERROR;
-prototype.sync = async function () {
-  if ((await this.stat()).isDirectory())
-    throw Object.assign(new Error(`${code}: fsync`), { code, syscall: 'fsync' });
-  await sync.call(this);
+const { open } = files;
+
+async function failingSync() {
+  throw Object.assign(new Error(`${code}: fsync`), { code, syscall: 'fsync' });
+}
+
+files.open = async (...args) => {
+  const handle = await open(...args);
+  if ((await handle.stat()).isDirectory()) handle.sync = failingSync;
+  return handle;
 };
+syncBuiltinESMExports();

@@ -1,14 +1,23 @@
-import { ChildProcess } from 'node:child_process';
-import { afterEach, expect, it, vi } from 'vitest';
-import { runCommand } from '../../src/tools/tail/run-command.js';
+import { execFileSync } from 'node:child_process';
+import { expect, it } from 'vitest';
+import { buildMutated } from '../mutants/mutated-build.js';
 
-afterEach(() => void vi.restoreAllMocks());
+const PROGRAM = `
+  import { openSync } from 'node:fs';
+  import { runCommand } from './run-command.js';
+  const { stdout } = process;
+  try {
+    for (;;) openSync('/dev/null');
+  } catch {}
+  stdout.write(await runCommand('true', ['{}']));`;
 
 it('reports a command that cannot start because too many files are open', async () => {
   // Node.js then makes no pipes, and emits the error a tick later.
-  const prototype = ChildProcess.prototype as unknown as { spawn(): void };
-  vi.spyOn(prototype, 'spawn').mockImplementation(function (this: ChildProcess) {
-    process.nextTick(() => this.emit('error', new Error('EMFILE')));
+  const cwd = await buildMutated(['src/tools/tail/run-command.ts'], []);
+  const node = [process.execPath, '--input-type=module', '--eval', PROGRAM];
+  const output = execFileSync('sh', ['-c', 'ulimit -n 64 && exec "$@"', 'sh', ...node], {
+    cwd,
+    encoding: 'utf8',
   });
-  expect(await runCommand('true', ['{}'])).toBe('could not be started (EMFILE)');
+  expect(output).toMatch(/^could not be started \(.*EMFILE\)$/);
 });

@@ -5,7 +5,7 @@ import { startAnew } from './disk-faults.js';
 import { aFollower, type Fault, type Scene } from './fault.js';
 
 /** The moments around a batch: filled but not written, and durable but nobody told. */
-const MOMENTS = ['not on disk', 'on disk and not told'] as const;
+const MOMENTS = ['not on disk', 'on disk and not reported'] as const;
 const COUNT_MAX = 20;
 
 type Choose = (scene: Scene) => Promise<LocalNode>;

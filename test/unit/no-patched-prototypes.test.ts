@@ -1,0 +1,59 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { join, sep } from 'node:path';
+import { expect, it } from 'vitest';
+import { tokensOf } from '../support/source-tokens.js';
+
+const TEST_DIRECTORY = join(import.meta.dirname, '..');
+const WORDS = ['prototype', 'getPrototypeOf', 'setPrototypeOf'];
+
+/** It makes the errors of an old release's client instances of today's error class, and changes no class of ours. */
+const EXEMPT = 'support/releases.ts';
+
+/** These files still patch a prototype. The list may only shrink. */
+const TO_BE_MENDED: readonly string[] = [
+  'cluster/in-process-backup-moment.test.ts',
+  'cluster/in-process-leaders.test.ts',
+  'cluster/in-process-split-voters.test.ts',
+  'cluster/restored-effects.test.ts',
+  'cluster/slow-searches.test.ts',
+  'e2e/grpc-access.test.ts',
+  'e2e/grpc-consumers.test.ts',
+  'e2e/imported-events.test.ts',
+  'e2e/restored-consumers.test.ts',
+  'sim/patch-method.ts',
+  'sim/ringfold-subject.ts',
+  'support/consumed-node.ts',
+  'unit/consumer-timer-order.test.ts',
+  'unit/consumers.test.ts',
+  'unit/node-derived.test.ts',
+];
+
+/** Returns the lines that reach for a prototype, other than to make an object of it. */
+function linesWithPrototypes(source: string): number[] {
+  if (!WORDS.some((word) => source.includes(word))) return [];
+  const tokens = tokensOf(source);
+  const isCreated = (at: number) => tokens[at - 4]?.text === 'create';
+  return tokens
+    .filter(({ kind, text }, at) => kind === 'word' && WORDS.includes(text) && !isCreated(at))
+    .map(({ line }) => line);
+}
+
+it('no test patches a prototype', () => {
+  const places = readdirSync(TEST_DIRECTORY, { recursive: true, encoding: 'utf8' })
+    .map((path) => path.split(sep).join('/'))
+    .filter((path) => /\.(ts|m?js)$/.test(path) && path !== EXEMPT && !TO_BE_MENDED.includes(path))
+    .flatMap((path) => {
+      const source = readFileSync(join(TEST_DIRECTORY, path), 'utf8');
+      return linesWithPrototypes(source).map((line) => `test/${path}:${line}`);
+    });
+  expect(places, 'use a port, a public call or a patch in test/mutants instead').toEqual([]);
+});
+
+it.each([
+  ["vi.spyOn(Feed.prototype, 'next')", [1]],
+  ['const { prototype } = Feed;', [1]],
+  ['\nObject.getPrototypeOf(feed).next = next;', [2]],
+  ["Object.create(Date.prototype); it('has no prototype'); // Feed.prototype", []],
+])('the check finds prototypes in %j on the lines %j', (source, lines) => {
+  expect(linesWithPrototypes(source)).toEqual(lines);
+});
