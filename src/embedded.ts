@@ -29,7 +29,8 @@ import type { ClusterAdmin } from './core/cluster-admin.js';
 import type { CallContext, CustomerStore } from './core/customer-store.js';
 import type { RingfoldError } from './core/errors.js';
 import type { Model, Stage } from './core/model/index.js';
-import { type NodeParts, RingfoldNode } from './engines/raft/node.js';
+import { RaftEngine } from './engines/raft/raft-engine.js';
+import type { RaftParts } from './engines/raft/raft-parts.js';
 import {
   type HttpPorts,
   type HttpServices,
@@ -46,6 +47,7 @@ import { MemoryBudget } from './server/memory-budget.js';
 import { type MetricsServer, startMetricsServer } from './server/metrics-server.js';
 import { guardedServices } from './service/access/guarded-services.js';
 import { MeteredCustomerStore } from './service/metered-customer-store.js';
+import { type NodeParts, RingfoldNode } from './service/node.js';
 import { NODE_METRIC_DEFINITIONS } from './service/node-metrics.js';
 import { routeUpdates } from './service/routing/route-updates.js';
 import { SOFTWARE_VERSION } from './software-version.js';
@@ -177,7 +179,7 @@ async function serve(
   };
   const system = { clock: systemClock, random: systemRandom, logger };
   const advertised = (bound: string) => advertisedAddress(config, bound);
-  const parts: NodeParts = {
+  const parts: NodeParts & RaftParts = {
     ...opened,
     ...system,
     model,
@@ -206,8 +208,9 @@ async function serve(
     makeRing: makeHashringRing,
     onFatal: (error) => void onFatal(error).catch(() => undefined),
   };
-  const node = await RingfoldNode.open(parts, config);
-  await node.refuseTwin().catch(async (error: unknown) => {
+  const engine = await RaftEngine.create(parts, config);
+  const node = await RingfoldNode.open(engine, parts, config);
+  await engine.refuseTwin().catch(async (error: unknown) => {
     await node.close();
     throw error;
   });
@@ -243,15 +246,15 @@ async function serve(
     metricsAddress: running.metrics.address,
     httpUrl: running.http.data?.url,
     controlHttpUrl: running.http.control?.url,
-    peerAddress: node.peerAddress,
-    gossipAddress: node.gossipAddress,
+    peerAddress: engine.peerAddress,
+    gossipAddress: engine.gossipAddress,
     nodeId: node.nodeId,
     get clusterId() {
-      return node.founding.clusterId;
+      return node.clusterId;
     },
     dataDirectory: config.ephemeral ? undefined : config.dataDir,
     get partitionCount() {
-      return node.founding.partitionCount || config.partitions;
+      return engine.founding.partitionCount || config.partitions;
     },
     store: running.store,
     admin: node.admin,
@@ -313,7 +316,7 @@ async function startServers(
       ...common,
       routes,
       watches: node.watches,
-      clusterId: () => node.founding.clusterId,
+      clusterId: () => node.clusterId,
       listen: config.listen,
     });
     started.push(data);

@@ -13,3 +13,29 @@ export interface Clock {
 }
 
 export type Cancel = () => void;
+
+/** Resolves after `delayMs`, or as soon as `signal` is aborted. Never rejects: check the signal afterwards. */
+export function sleep(clock: Clock, delayMs: number, signal?: AbortSignal): Promise<void> {
+  if (signal?.aborted) return Promise.resolve();
+  return new Promise((resolve) => {
+    const wake = () => {
+      cancel();
+      signal?.removeEventListener('abort', wake);
+      resolve();
+    };
+    const cancel = clock.schedule(delayMs, wake);
+    signal?.addEventListener('abort', wake);
+  });
+}
+
+/** Settles as `work` does, or resolves with undefined after `timeoutMs`. The work is not cancelled. */
+export function within<Result>(
+  clock: Clock,
+  timeoutMs: number,
+  work: Promise<Result>,
+): Promise<Result | undefined> {
+  return new Promise((resolve, reject) => {
+    const cancel = clock.schedule(timeoutMs, () => resolve(undefined));
+    work.finally(cancel).then(resolve, reject);
+  });
+}

@@ -30,6 +30,9 @@ export interface PartitionLog<Entry, Outcome> {
   whenApplied(index: number): Promise<void> | undefined;
 }
 
+/** How long a caller should wait when too many entries are waiting: there is room again after a few batches. */
+export const RETRY_WHEN_FULL_MS = 20;
+
 export interface ProposeOptions {
   /** On the monotonic clock. */
   deadlineMs: number;

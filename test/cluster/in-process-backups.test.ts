@@ -3,8 +3,8 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { BackupMoment, OpenPart } from '../../src/core/backup-admin.js';
 import type { TakeRequest } from '../../src/core/consumers.js';
-import type { RingfoldNode } from '../../src/engines/raft/node.js';
 import { streamOf } from '../../src/partition/backup/backup-rows.js';
+import type { RingfoldNode } from '../../src/service/node.js';
 import { openBackup } from '../../src/tools/backup/repository/repository.js';
 import { collect } from '../support/collect.js';
 import { run } from '../support/command-line.js';
@@ -14,6 +14,7 @@ import { ManualClock } from '../support/manual-clock.js';
 import { MemoryCluster, type MemoryNode } from '../support/memory-cluster.js';
 import { backupAdminOf, checkedRowsOf, runBackup } from '../support/node-backups.js';
 import { anyCall, openTestNode, type TestNodeOptions } from '../support/open-node.js';
+import { raftOf } from '../support/raft-node.js';
 import { anAppend, anOrder, aRemove } from '../support/store-requests.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 import { waitUntil } from '../support/wait-until.js';
@@ -222,7 +223,9 @@ describe('a backup of three nodes', () => {
   /** The cluster would do the same, but slowly. */
   async function spreadLeaders(): Promise<void> {
     await cluster.settled();
-    const { admin, placement } = cluster.nodes[0]!.node;
+    const { node } = cluster.nodes[0]!;
+    const { admin } = node;
+    const { placement } = raftOf(node);
     const transfer = ([first]: readonly string[], partition: number) =>
       admin.transferLeader(partition, first!, anyCall).then(
         () => true,

@@ -1,10 +1,11 @@
 import { expect, it } from 'vitest';
 import { MemoryStore } from '../../src/adapters/memory/memory-store.js';
+import { groupOf } from '../../src/engines/raft/groups.js';
 import { StoreError } from '../../src/ports/key-value-store.js';
-import { groupOf } from '../../src/service/partition-directory.js';
 import { MemoryCluster, type MemoryNode } from '../support/memory-cluster.js';
 import { anyCall } from '../support/open-node.js';
 import { patiently } from '../support/patiently.js';
+import { raftOf } from '../support/raft-node.js';
 import { anAppend, anOrder, appendIdOf, eventsOf, orderIdsOf } from '../support/store-requests.js';
 import { waitUntil } from '../support/wait-until.js';
 
@@ -36,7 +37,7 @@ it('reads that fail on most replicas of a partition stop it only until the disks
   await append('ada', 1);
   const leader = cluster.leaderOf(0)!;
   const hurt = cluster.nodes.filter((member) => member !== leader);
-  const logOf = ({ node }: MemoryNode) => node.groups.replicas.get(groupOf(0))!.log!;
+  const logOf = ({ node }: MemoryNode) => raftOf(node).groups.replicas.get(groupOf(0))!.log!;
   const idsBefore = hurt.map((member) => logOf(member).raft.replicaId);
   const setUnreadable = (isUnreadable: boolean) => {
     for (const { store } of hurt) Object.assign(store, { isUnreadable });

@@ -4,11 +4,12 @@ import { MemoryStore } from '../../src/adapters/memory/memory-store.js';
 import { encodeFounding } from '../../src/codec/rows.js';
 import { FEATURE_LEVEL } from '../../src/core/feature-levels.js';
 import { createModel, customer, defineIndex } from '../../src/core/model/index.js';
+import { CLUSTER_GROUP } from '../../src/engines/raft/groups.js';
 import { FOUNDING_KEY } from '../../src/partition/rows/keys.js';
-import { CLUSTER_GROUP } from '../../src/service/partition-directory.js';
 import { MemoryCluster, type MemoryNode } from '../support/memory-cluster.js';
 import { anyCall } from '../support/open-node.js';
 import { patiently } from '../support/patiently.js';
+import { raftOf } from '../support/raft-node.js';
 import { aWrite } from '../support/store-requests.js';
 
 const byEmail = defineIndex({
@@ -40,7 +41,7 @@ async function clusterOfFirstLevel(): Promise<MemoryCluster> {
   return await MemoryCluster.start({ nodes: 3, model, makeStore: () => stores.pop() ?? new MemoryStore() });
 }
 
-const clusterLogOf = ({ node }: MemoryNode) => node.groups.replicas.get(CLUSTER_GROUP)!.log!;
+const clusterLogOf = ({ node }: MemoryNode) => raftOf(node).groups.replicas.get(CLUSTER_GROUP)!.log!;
 
 it('every node asks for an upgrade that is missing, and none for one that is done', async () => {
   await using cluster = await clusterOfFirstLevel();

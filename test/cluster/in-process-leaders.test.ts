@@ -1,11 +1,12 @@
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { RingfoldError } from '../../src/core/errors.js';
+import { groupOf } from '../../src/engines/raft/groups.js';
 import { Snapshots } from '../../src/engines/raft/replica/snapshots.js';
-import { groupOf } from '../../src/service/partition-directory.js';
 import { CrashStore } from '../support/crash-store.js';
 import { MemoryCluster, type MemoryNode } from '../support/memory-cluster.js';
 import { anyCall } from '../support/open-node.js';
 import { patiently } from '../support/patiently.js';
+import { raftOf } from '../support/raft-node.js';
 import { anAppend, anOrder, appendIdOf, eventsOf, orderIdsOf } from '../support/store-requests.js';
 import { waitUntil } from '../support/wait-until.js';
 
@@ -33,8 +34,8 @@ describe('a leader that cannot go on hands over without an election timeout', ()
     await cluster.replicasAgree();
     const partition = cluster.partitionOf('ada');
     const { node } = cluster.leaderOf(partition)!;
-    node.groups.replicas
-      .get(groupOf(partition))!
+    raftOf(node)
+      .groups.replicas.get(groupOf(partition))!
       .quarantine(new RingfoldError('STORAGE_DAMAGED', 'a bad row'));
     expect(await patiently(() => node.store.append(append, anyCall))).toMatchObject({ firstRevision: 0 });
   });
@@ -77,7 +78,7 @@ describe('a node is not ready while stopping another one would cost the majority
     const late = cluster.running.find((member) => member !== leader)!;
     // The leader promotes a replica before that replica hears of it.
     await waitUntil(
-      () => late.node.groups.replicas.get(groupOf(0))?.log?.raft.isVoter === true,
+      () => raftOf(late.node).groups.replicas.get(groupOf(0))?.log?.raft.isVoter === true,
       'the node votes',
     );
     await cluster.stop(late);
@@ -97,7 +98,7 @@ describe('a node is not ready while stopping another one would cost the majority
   it('when it has lost its disk, and its old id is still a voter', async () => {
     await using cluster = await MemoryCluster.start({ nodes: 3, settings: { partitions: 3 } });
     const lost = cluster.nodes[2]!;
-    const { peerAddress } = lost.node;
+    const { peerAddress } = raftOf(lost.node);
     await cluster.crash(lost);
     const { node } = await cluster.add({}, peerAddress);
     const advice = `run \`ringfold drain ${lost.id}\``;

@@ -1,11 +1,12 @@
 import { describe, expect, it } from 'vitest';
 import { customerHash } from '../../src/core/hash.js';
+import { groupOf } from '../../src/engines/raft/groups.js';
 import { customerAddress } from '../../src/partition/rows/keys.js';
-import { groupOf } from '../../src/service/partition-directory.js';
 import { MemoryCluster, type MemoryNode } from '../support/memory-cluster.js';
 import { anyCall } from '../support/open-node.js';
 import { OrderWriter } from '../support/order-writer.js';
 import { patiently } from '../support/patiently.js';
+import { raftOf } from '../support/raft-node.js';
 import { ALL_KEYS, drain } from '../support/rows.js';
 import { aGet, aRemove } from '../support/store-requests.js';
 import { waitUntil } from '../support/wait-until.js';
@@ -35,13 +36,13 @@ async function untilRemoved({ node }: MemoryNode, nodeId: string): Promise<void>
 
 /** All rows of slots that no replica of the node is in. */
 async function strayRows({ node, store }: MemoryNode): Promise<number> {
-  const used = new Set([0, ...[...node.groups.replicas.all()].map(({ slot }) => slot)]);
+  const used = new Set([0, ...[...raftOf(node).groups.replicas.all()].map(({ slot }) => slot)]);
   const rows = await drain(store.scan(ALL_KEYS));
   return rows.filter(({ key }) => !used.has(Buffer.from(key).readUInt32BE(2))).length;
 }
 
 function replicaOf({ node }: MemoryNode, partition: number) {
-  return node.groups.replicas.get(groupOf(partition));
+  return raftOf(node).groups.replicas.get(groupOf(partition));
 }
 
 /** Rows of the only partition: they are those of the first appends, however many, and nothing else. */
@@ -108,7 +109,7 @@ describe('a cluster', () => {
     await writer.write(cluster.nodes[0]!, 60);
     await cluster.restart(away);
     await cluster.replicasAgree();
-    expect(away.node.groups.snapshots.bytesReceived).toBeGreaterThan(0);
+    expect(raftOf(away.node).groups.snapshots.bytesReceived).toBeGreaterThan(0);
     expect(await writer.whyLost(away)).toBeUndefined();
     await waitUntil(async () => (await strayRows(away)) === 0, 'the old slots are cleared');
     await cluster.replicasAgree();
@@ -200,7 +201,7 @@ describe('a cluster', () => {
     const terms = () =>
       cluster.nodes
         .slice(0, 3)
-        .flatMap(({ node }) => [...node.groups.replicas.all()].map(({ log }) => log!.raft.term));
+        .flatMap(({ node }) => [...raftOf(node).groups.replicas.all()].map(({ log }) => log!.raft.term));
     const termMax = Math.max(...terms());
     await cluster.restart(gone);
     await writer.write(cluster.nodes[1]!, 24);
@@ -228,7 +229,7 @@ describe('a cluster', () => {
     const leaders = [0, 1, 2, 3].map((partition) => cluster.leaderOf(partition));
     for (const leader of leaders) expect([undefined, founder]).not.toContain(leader);
     const others = cluster.nodes.filter((one) => one !== founder);
-    const elections = () => others.map(({ node }) => node.groups.elections);
+    const elections = () => others.map(({ node }) => raftOf(node).groups.elections);
     const before = elections();
     await cluster.stop(founder);
     await new OrderWriter(CUSTOMERS).write(cluster.nodes[1]!, CUSTOMERS);

@@ -1,18 +1,19 @@
 import { describe, expect, it } from 'vitest';
+import { CLUSTER_GROUP, groupOf } from '../../src/engines/raft/groups.js';
 import type { SlotKeys } from '../../src/partition/rows/keys.js';
 import type { ByteRange } from '../../src/ports/key-value-store.js';
-import { CLUSTER_GROUP, groupOf } from '../../src/service/partition-directory.js';
 import { HurtStore } from '../support/hurt-store.js';
 import { MemoryCluster, type MemoryNode } from '../support/memory-cluster.js';
 import { OrderWriter } from '../support/order-writer.js';
 import { patiently } from '../support/patiently.js';
+import { raftOf } from '../support/raft-node.js';
 import { waitUntil } from '../support/wait-until.js';
 
 const CUSTOMERS = 12;
 const WITHIN_MS = 20_000;
 
 function replicaOf({ node }: MemoryNode, group: number) {
-  return node.groups.replicas.get(group);
+  return raftOf(node).groups.replicas.get(group);
 }
 
 const DAMAGES: [string, number, (keys: SlotKeys) => Buffer][] = [
@@ -117,7 +118,7 @@ describe('the last node that is left of a cluster', () => {
     const { report } = await hurt.accept();
     expect(report).toMatchObject({ healthy: true, lost: {}, isNewCluster: true });
     await hurt.use(async (node) => {
-      expect(node.founding.clusterId).not.toBe(last.node.founding.clusterId);
+      expect(node.clusterId).not.toBe(last.node.clusterId);
       expect(node.record?.members.map(({ nodeId }) => nodeId)).toEqual([node.nodeId]);
       last.node = node;
       expect(await writer.whyLost(last)).toBeUndefined();

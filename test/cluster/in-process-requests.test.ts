@@ -2,12 +2,13 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { systemClock } from '../../src/adapters/system-clock.js';
 import { decodeSessionToken } from '../../src/codec/session-token.js';
 import { RingfoldError } from '../../src/core/errors.js';
+import { groupOf } from '../../src/engines/raft/groups.js';
 import { appendBatch, batchGet } from '../../src/server/customer-store-service.js';
 import { OpenCalls } from '../../src/server/open-calls.js';
-import { groupOf } from '../../src/service/partition-directory.js';
 import { MemoryCluster, type MemoryNode } from '../support/memory-cluster.js';
 import { anyCall, silentLogger } from '../support/open-node.js';
 import { patiently } from '../support/patiently.js';
+import { raftOf } from '../support/raft-node.js';
 import { aGet, anAppend, anOrder, appendIdOf, aRemove, eventsOf } from '../support/store-requests.js';
 import { waitUntil } from '../support/wait-until.js';
 
@@ -83,7 +84,8 @@ describe('requests to any node of a cluster', () => {
       for (const customer of customers) {
         const before = reader.node.proxiedRequests;
         expect(await get(reader, customer, { consistency: 'eventual' })).toMatchObject({ status: 'found' });
-        const isHere = reader.node.groups.replicas.get(groupOf(cluster.partitionOf(customer))) !== undefined;
+        const isHere =
+          raftOf(reader.node).groups.replicas.get(groupOf(cluster.partitionOf(customer))) !== undefined;
         expect(reader.node.proxiedRequests - before).toBe(isHere ? 0 : 1);
       }
     }
@@ -178,13 +180,14 @@ describe('requests to a cluster in trouble', () => {
     const old = cluster.leaderOf(0)!;
     const others = cluster.nodes.filter((one) => one !== old);
     await old.node.store.append(anAppend('ada', [anOrder('1')]), anyCall);
-    const leads = ({ node }: MemoryNode) => node.groups.replicas.get(groupOf(0))!.log!.raft.role === 'leader';
+    const leads = ({ node }: MemoryNode) =>
+      raftOf(node).groups.replicas.get(groupOf(0))!.log!.raft.role === 'leader';
     cluster.isolate(old);
     // Its timers rest, so that it goes on taking itself for the leader.
     old.clock.stall();
     await waitUntil(() => others.some(leads), 'the others have a leader');
     await patiently(() => others.find(leads)!.node.store.append(anAppend('ada', [anOrder('2')]), anyCall));
-    expect(old.node.groups.replicas.get(groupOf(0))!.log!.raft.role).toBe('leader');
+    expect(raftOf(old.node).groups.replicas.get(groupOf(0))!.log!.raft.role).toBe('leader');
     const reads = Array.from({ length: 20 }, () => thrownBy(() => get(old, 'ada')));
     old.clock.goOn();
     expect((await Promise.all(reads)).map(({ code }) => code)).toEqual(Array(20).fill('UNAVAILABLE'));
@@ -212,8 +215,8 @@ describe('requests to a cluster in trouble', () => {
       [one, other],
       [other, one],
     ] as const) {
-      const news = member.node.groups.table.get(groupOf(0))!;
-      member.node.groups.table.update({ ...news, term: 1_000_000, leaderNodeId: taken.id });
+      const news = raftOf(member.node).groups.table.get(groupOf(0))!;
+      raftOf(member.node).groups.table.update({ ...news, term: 1_000_000, leaderNodeId: taken.id });
     }
     const requests: (() => unknown)[] = [
       () => one.node.store.append(anAppend('ada', [anOrder('1')]), anyCall),

@@ -1,6 +1,6 @@
 import { expect, it } from 'vitest';
 import { decodeHistories } from '../../src/client/calls/encoded-histories.js';
-import type { RingfoldNode } from '../../src/engines/raft/node.js';
+import type { RingfoldNode } from '../../src/service/node.js';
 import { MemoryCluster } from '../support/memory-cluster.js';
 import { anyCall } from '../support/open-node.js';
 import { patiently } from '../support/patiently.js';

@@ -1,12 +1,12 @@
 import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
 import { customerHash } from '../../src/core/hash.js';
-import type { NodeSettings } from '../../src/engines/raft/node.js';
+import { groupOf } from '../../src/engines/raft/groups.js';
 import { PartitionSplitter } from '../../src/engines/raft/split/partition-splitter.js';
-import { groupOf } from '../../src/service/partition-directory.js';
 import { patchMethod } from '../sim/patch-method.js';
 import { MemoryCluster, type MemoryNode } from '../support/memory-cluster.js';
 import { anyCall } from '../support/open-node.js';
 import { patiently } from '../support/patiently.js';
+import { type RaftNodeSettings, raftOf } from '../support/raft-node.js';
 import { anAppend, anOrder, appendIdOf, eventsOf, orderIdsOf } from '../support/store-requests.js';
 import { waitUntil } from '../support/wait-until.js';
 
@@ -17,7 +17,7 @@ const LEAVER = Array.from({ length: 20 }, (_, at) => `c${at}`).find((id) => cust
 let cluster: MemoryCluster;
 afterEach(() => cluster[Symbol.asyncDispose]());
 
-async function start(settings: Partial<NodeSettings> = {}): Promise<MemoryNode[]> {
+async function start(settings: Partial<RaftNodeSettings> = {}): Promise<MemoryNode[]> {
   cluster = await MemoryCluster.start({ nodes: 3, settings: { partitions: 1, ...settings } });
   const leader = cluster.leaderOf(0)!;
   return [leader, ...cluster.running.filter((member) => member !== leader)];
@@ -28,7 +28,8 @@ function order({ node }: MemoryNode, number: number) {
   return patiently(() => node.store.append(append, anyCall));
 }
 
-const logOf = ({ node }: MemoryNode, partition: number) => node.groups.replicas.get(groupOf(partition))?.log;
+const logOf = ({ node }: MemoryNode, partition: number) =>
+  raftOf(node).groups.replicas.get(groupOf(partition))?.log;
 const beginSplit = ({ node }: MemoryNode) =>
   patiently(() => node.admin.splitPartition({ partition: 0, atHash: undefined }));
 const isSplit = ({ node }: MemoryNode) =>

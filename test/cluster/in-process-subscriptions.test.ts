@@ -5,6 +5,7 @@ import { MemoryCluster, type MemoryNode } from '../support/memory-cluster.js';
 import { anyCall } from '../support/open-node.js';
 import { OrderWriter } from '../support/order-writer.js';
 import { patiently } from '../support/patiently.js';
+import { raftOf } from '../support/raft-node.js';
 import { aSubscription, orderIdOf } from '../support/store-requests.js';
 import { waitUntil } from '../support/wait-until.js';
 
@@ -180,7 +181,7 @@ describe('a subscription in a cluster that is well', () => {
         start: { kind: 'checkpoint', checkpoint: encodeCheckpoint({ clusterId, cursors: new Map(cursors) }) },
       });
     expect(await refusal(checkpointOf('another', []))).toBe('INVALID_CHECKPOINT');
-    const { clusterId } = node.founding;
+    const { clusterId } = raftOf(node).founding;
     for (let partition = 0; partition < PARTITIONS; partition++) {
       const late = checkpointOf(clusterId, [
         [partition, encodeCursor({ fromIndex: 1_000_000, sentEvents: 0 })],

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
-import type { NodeWiring } from '../../src/engines/raft/node-wiring.js';
+import type { CustomerStore } from '../../src/core/customer-store.js';
+import type { Ticker } from '../../src/ports/ticker.js';
 import { MemoryCluster } from '../support/memory-cluster.js';
 import { anyCall } from '../support/open-node.js';
 import { aGet, anAppend, anOrder } from '../support/store-requests.js';
@@ -9,15 +10,16 @@ const APPENDS = 20;
 
 it('each replica applies and shows what was appended, although no tick comes to look after forgotten work', async () => {
   await using cluster = await MemoryCluster.start({ nodes: 3 });
-  const wirings = cluster.nodes.map(({ node }) => Reflect.get(node, 'wiring') as NodeWiring);
-  for (const { tickers } of wirings) for (const ticker of tickers) ticker.stop();
+  for (const { node } of cluster.nodes)
+    for (const ticker of Reflect.get(node.engine, 'tickers') as Ticker[]) ticker.stop();
+  const localStores = cluster.nodes.map(({ node }) => Reflect.get(node, 'localStore') as CustomerStore);
   const appendAndLook = async (customerId: string) => {
     const { store } = cluster.leaderOf(cluster.partitionOf(customerId))!.node;
     for (let at = 0; at < APPENDS; at++) {
       const append = anAppend(customerId, [anOrder(`${at}`)]);
       const { sessionToken, lastRevision: revision } = await store.append(append, anyCall);
       const get = aGet(customerId, { consistency: 'session', sessionToken });
-      const found = await Promise.all(wirings.map(({ localStore }) => localStore.get(get, anyCall)));
+      const found = await Promise.all(localStores.map((localStore) => localStore.get(get, anyCall)));
       for (const one of found) expect(one).toMatchObject({ revision });
     }
     // For this one nobody waits.

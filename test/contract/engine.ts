@@ -2,7 +2,7 @@
  * The tests in this directory hold for every engine. They use public calls only, and get their nodes here.
  * RINGFOLD_TEST_ENGINE chooses the engine.
  */
-import type { RingfoldNode } from '../../src/engines/raft/node.js';
+import type { RingfoldNode } from '../../src/service/node.js';
 import type { Database, EngineUnderTest, NodeOptions as OpenOptions } from './engines/engine-under-test.js';
 import { raftEngine } from './engines/raft.js';
 

@@ -3,8 +3,8 @@ import { systemClock } from '../../src/adapters/system-clock.js';
 import type { RecordedEvent } from '../../src/core/customer-store.js';
 import { LIMITS } from '../../src/core/limits.js';
 import { customer, customerModel, defineAggregate, type Model, z } from '../../src/core/model/index.js';
-import type { RingfoldNode } from '../../src/engines/raft/node.js';
 import { utf8Text } from '../../src/lib/bytes.js';
+import type { RingfoldNode } from '../../src/service/node.js';
 import { anyCall } from '../support/open-node.js';
 import {
   aGet,

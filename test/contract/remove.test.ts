@@ -1,6 +1,6 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { customerModel, defineAggregate, z } from '../../src/core/model/index.js';
-import type { RingfoldNode } from '../../src/engines/raft/node.js';
+import type { RingfoldNode } from '../../src/service/node.js';
 import { anyCall } from '../support/open-node.js';
 import {
   anAppend,

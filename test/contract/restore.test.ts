@@ -2,8 +2,8 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { CustomerHistory, RecordedEvent } from '../../src/core/customer-store.js';
 import { customerHash } from '../../src/core/hash.js';
 import { customerModel, defineAggregate, z } from '../../src/core/model/index.js';
-import type { RingfoldNode } from '../../src/engines/raft/node.js';
 import { hexText, NO_BYTES } from '../../src/lib/bytes.js';
+import type { RingfoldNode } from '../../src/service/node.js';
 import { aRemoval, aStoredEvent, aHistory as historyOf } from '../support/histories.js';
 import { anyCall } from '../support/open-node.js';
 import {

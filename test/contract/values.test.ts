@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { systemClock } from '../../src/adapters/system-clock.js';
 import { LIMITS } from '../../src/core/limits.js';
 import { builtInModel } from '../../src/core/model/built-in-model.js';
-import type { RingfoldNode } from '../../src/engines/raft/node.js';
+import type { RingfoldNode } from '../../src/service/node.js';
 import { anyCall } from '../support/open-node.js';
 import {
   anAppend,

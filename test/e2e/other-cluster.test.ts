@@ -3,9 +3,10 @@ import { systemClock } from '../../src/adapters/system-clock.js';
 import { connect } from '../../src/client/index.js';
 import { HASH_SPACE_SIZE } from '../../src/core/hash.js';
 import type { RouteUpdate } from '../../src/core/routes.js';
-import type { RingfoldNode } from '../../src/engines/raft/node.js';
 import { type GrpcServer, startGrpcServer } from '../../src/server/grpc-server.js';
+import type { RingfoldNode } from '../../src/service/node.js';
 import { openTestNode, silentLogger } from '../support/open-node.js';
+import { raftOf } from '../support/raft-node.js';
 import { waitUntil } from '../support/wait-until.js';
 
 /** As `localhost:7400` may be: where a node says that the owner is, a client finds another cluster. */
@@ -13,7 +14,7 @@ it('a client writes nothing to another cluster that it finds at a node’s addre
   const own = await openTestNode();
   const foreign = await openTestNode();
   const other = await serve(foreign, () => []);
-  const { founding } = own;
+  const { founding } = raftOf(own);
   const owner = { nodeId: founding.nodeId, address: other.address, zone: '' };
   const partitions = [
     {
@@ -47,7 +48,7 @@ it('a client writes nothing to another cluster that it finds at a node’s addre
 async function serve(node: RingfoldNode, updates: () => RouteUpdate[]): Promise<GrpcServer> {
   const server = await startGrpcServer({
     store: node.store,
-    clusterId: () => node.founding.clusterId,
+    clusterId: () => node.clusterId,
     async *routes({ signal }) {
       yield* updates();
       await new Promise<void>((resolve) => signal?.addEventListener('abort', () => resolve()));

@@ -1,7 +1,7 @@
 import { afterAll, describe, expect, it } from 'vitest';
 import type { AppendResult } from '../../src/core/customer-store.js';
-import type { RingfoldNode } from '../../src/engines/raft/node.js';
 import { Prng } from '../../src/lib/prng.js';
+import type { RingfoldNode } from '../../src/service/node.js';
 import { CrashStore } from '../support/crash-store.js';
 import { anyCall, openTestNode } from '../support/open-node.js';
 import { anAppend, anOrder, appendIdOf, eventsOf, orderIdsOf } from '../support/store-requests.js';

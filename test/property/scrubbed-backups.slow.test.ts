@@ -8,9 +8,9 @@ import { decodeCommit, decodeFoldedState, decodeStoredValue } from '../../src/co
 import { ANONYMOUS } from '../../src/core/access/gate.js';
 import type { CustomerHistory } from '../../src/core/customer-store.js';
 import { createModel, defineAggregate, z } from '../../src/core/model/index.js';
-import type { RingfoldNode } from '../../src/engines/raft/node.js';
 import { hexText, utf8Text } from '../../src/lib/bytes.js';
 import { streamOf } from '../../src/partition/backup/backup-rows.js';
+import type { RingfoldNode } from '../../src/service/node.js';
 import { diskStore } from '../../src/tools/backup/files/disk-store.js';
 import { isLockFile } from '../../src/tools/backup/files/lock.js';
 import { HISTORY_FORMAT, ROW_FORMAT } from '../../src/tools/backup/format/manifest.js';

@@ -9,8 +9,8 @@ import type {
   SubscriptionStep,
 } from '../../src/core/customer-store.js';
 import { customerModel, defineAggregate, z } from '../../src/core/model/index.js';
-import type { RingfoldNode } from '../../src/engines/raft/node.js';
 import { Prng } from '../../src/lib/prng.js';
+import type { RingfoldNode } from '../../src/service/node.js';
 import { anyCall, openTestNode } from '../support/open-node.js';
 import { ShortPagesStore } from '../support/short-pages.js';
 import { anAppend, anEvent, aRemove, aSubscription } from '../support/store-requests.js';
@@ -60,7 +60,7 @@ class Copy {
 async function follow(node: RingfoldNode, checkpoint: string | undefined, count: number, copy: Copy) {
   const start: SubscribeRequest['start'] =
     checkpoint === undefined ? { kind: 'beginning' } : { kind: 'checkpoint', checkpoint };
-  let before = checkpoint ?? encodeCheckpoint({ clusterId: node.founding.clusterId, cursors: new Map() });
+  let before = checkpoint ?? encodeCheckpoint({ clusterId: node.clusterId, cursors: new Map() });
   let left = count;
   for await (const step of node.store.subscribe(aSubscription({ start, removals: true }), anyCall)) {
     expect(step.tellsRemovals).toBe(true);

@@ -2,8 +2,8 @@ import { describe, expect, it } from 'vitest';
 import { MemoryStore } from '../../src/adapters/memory/memory-store.js';
 import { decodeCheckpoint, encodeCheckpoint } from '../../src/codec/checkpoint.js';
 import type { SubscribedEvent, SubscribeRequest } from '../../src/core/customer-store.js';
-import type { RingfoldNode } from '../../src/engines/raft/node.js';
 import { Prng } from '../../src/lib/prng.js';
+import type { RingfoldNode } from '../../src/service/node.js';
 import { anyCall, openTestNode } from '../support/open-node.js';
 import { ShortPagesStore } from '../support/short-pages.js';
 import { anAppend, anOrder, aRead, aRemove, aSubscription, orderIdOf } from '../support/store-requests.js';
@@ -24,7 +24,7 @@ async function take(node: RingfoldNode, checkpoint: string | undefined, count: n
   let before = checkpoint;
   for await (const step of node.store.subscribe(aSubscription({ start }), anyCall)) {
     // Without a checkpoint before the first step there is nothing whose part could be replaced.
-    before ??= encodeCheckpoint({ clusterId: node.founding.clusterId, cursors: new Map() });
+    before ??= encodeCheckpoint({ clusterId: node.clusterId, cursors: new Map() });
     for (const event of step.events) {
       taken.push(event);
       at = checkpointAfter(before, event);
@@ -166,9 +166,9 @@ describe('a subscription', () => {
   it('refuses garbage, and checkpoints of another store or of a later time of this one', async () => {
     const node = await openTestNode();
     const other = await openTestNode();
-    const foreign = encodeCheckpoint({ clusterId: other.founding.clusterId, cursors: new Map() });
+    const foreign = encodeCheckpoint({ clusterId: other.clusterId, cursors: new Map() });
     const late = encodeCheckpoint({
-      clusterId: node.founding.clusterId,
+      clusterId: node.clusterId,
       cursors: new Map([[0, Buffer.from([8, 99])]]),
     });
     for (const checkpoint of ['garbage', foreign, late]) {

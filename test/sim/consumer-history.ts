@@ -1,6 +1,6 @@
 import type { LogEntry } from '../../src/core/stream/log-entry.js';
+import { groupOf } from '../../src/engines/raft/groups.js';
 import { consumerOf } from '../../src/partition/consumers/consumer-checkpoints.js';
-import { groupOf } from '../../src/service/partition-directory.js';
 
 /** An event that a handler has succeeded for, or a timer that was called. */
 export type Turn =

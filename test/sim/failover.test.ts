@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { Prng } from '../../src/lib/prng.js';
+import { raftOf } from '../support/raft-node.js';
 import { Checkers } from './checkers/checkers.js';
 import { AMPLE_TUNING } from './growth.js';
 import { whyNotSettled } from './growth-state.js';
@@ -43,7 +44,7 @@ function cluster(time: SimTime): SimMachine[] {
 
 function ledBy(machine: SimMachine): number[] {
   const { node } = machine.node as RingfoldSimNode;
-  return [...node!.groups.replicas.all()]
+  return [...raftOf(node!).groups.replicas.all()]
     .filter(({ log }) => log?.raft.role === 'leader' && log.raft.hasCommittedInTerm)
     .map(({ group }) => group);
 }

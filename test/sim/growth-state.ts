@@ -1,7 +1,8 @@
 import { encodeClusterRecord } from '../../src/codec/cluster-record.js';
 import type { Configuration } from '../../src/core/raft/types.js';
-import type { RingfoldNode } from '../../src/engines/raft/node.js';
 import type { Replica } from '../../src/engines/raft/replica/replica.js';
+import type { RingfoldNode } from '../../src/service/node.js';
+import { raftOf } from '../support/raft-node.js';
 import type { RingfoldSimNode } from './ringfold-sim-node.js';
 
 /** A group as the replicas that there are show it. */
@@ -55,12 +56,13 @@ function whyRecordsDiffer(nodes: readonly RingfoldNode[]): string | undefined {
 
 /** Each computes it by itself. */
 function whyPlacementsDiffer(nodes: readonly RingfoldNode[]): string | undefined {
-  const placements = new Set(nodes.map(({ placement }) => JSON.stringify(placement.current)));
+  const placements = new Set(nodes.map((node) => JSON.stringify(raftOf(node).placement.current)));
   return placements.size === 1 ? undefined : `there are ${placements.size} placements`;
 }
 
 function whyMisplaced(nodes: readonly RingfoldNode[]): string | undefined {
-  const { record, placement } = nodes[0]!;
+  const { record } = nodes[0]!;
+  const { placement } = raftOf(nodes[0]!);
   const groups = replicasOf(nodes);
   for (const [group, replicas] of groups) {
     const wanted = placement.wantedOf(group)!;
@@ -87,7 +89,7 @@ function textOf(voters: readonly string[], learners: readonly string[]): string 
 /** Those that are there and well, by group. */
 function replicasOf(nodes: readonly RingfoldNode[]): Map<number, PlacedReplica[]> {
   const found = new Map<number, PlacedReplica[]>();
-  for (const { nodeId, groups } of nodes) {
+  for (const { nodeId, groups } of nodes.map(raftOf)) {
     for (const replica of groups.replicas.all()) {
       if (replica.log === undefined || replica.log.stopped !== undefined) continue;
       const others = found.get(replica.group) ?? [];

@@ -1,4 +1,5 @@
 import { Prng } from '../../src/lib/prng.js';
+import { raftOf } from '../support/raft-node.js';
 import { checkAppendsKept } from './checkers/appends-kept.js';
 import { Checkers } from './checkers/checkers.js';
 import { checkQuorums } from './checkers/quorums.js';
@@ -98,7 +99,7 @@ class Growth {
     for (const size of this.options.sizes) {
       this.startUpTo(size);
       await this.settle();
-      this.expected.grownTo(size, this.nodes[0]!.node!.placement.current);
+      this.expected.grownTo(size, raftOf(this.nodes[0]!.node!).placement.current);
       if (size === this.options.sizes[0]) for (const client of this.clients) client.start();
     }
     for (const client of this.clients) client.stop();

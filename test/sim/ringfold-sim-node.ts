@@ -8,16 +8,16 @@ import { RingfoldError } from '../../src/core/errors.js';
 import { customerHash } from '../../src/core/hash.js';
 import type { KeyRange } from '../../src/core/key-range.js';
 import { createModel, customerModel, defineAggregate, type Model, z } from '../../src/core/model/index.js';
-import { RingfoldNode } from '../../src/engines/raft/node.js';
-import type { NodeParts } from '../../src/engines/raft/node-parts.js';
+import { groupOf } from '../../src/engines/raft/groups.js';
 import { utf8Text } from '../../src/lib/bytes.js';
 import type { Prng } from '../../src/lib/prng.js';
 import { FOUNDING_KEY } from '../../src/partition/rows/keys.js';
 import type { Random } from '../../src/ports/random.js';
 import type { Storage } from '../../src/ports/storage.js';
 import type { Consumers } from '../../src/service/consumers/consumers.js';
-import { groupOf } from '../../src/service/partition-directory.js';
+import type { RingfoldNode } from '../../src/service/node.js';
 import { testSettings } from '../support/open-node.js';
+import { openRaftNode, type RaftNodeParts, raftOf } from '../support/raft-node.js';
 import { type FinalStreams, REMOVED } from './history.js';
 import { appendOf, foundOf, getOf, readOf, type StreamTags, tagsOf } from './ringfold-requests.js';
 import { simValues } from './ringfold-sim-values.js';
@@ -64,7 +64,7 @@ export class RingfoldSimNode implements SimNode {
       this.options;
     const storage = await this.openStorage();
     await this.giveIdentity(storage);
-    const node = await RingfoldNode.open(this.parts(storage), {
+    const node = await openRaftNode(this.parts(storage), {
       ...testSettings,
       partitions,
       replicationFactor,
@@ -142,7 +142,7 @@ export class RingfoldSimNode implements SimNode {
   status(): readonly GroupStatus[] {
     const { node } = this;
     if (node === undefined) return [];
-    return [...node.groups.replicas.all()].flatMap(({ group, log }) => {
+    return [...raftOf(node).groups.replicas.all()].flatMap(({ group, log }) => {
       if (log === undefined || log.stopped !== undefined) return [];
       const { raft } = log;
       const { replicas } = raft.configuration;
@@ -201,7 +201,7 @@ export class RingfoldSimNode implements SimNode {
 
   /** Leaders change; configurations do by themselves, since all but one node join. */
   disturb(random: Prng, group?: number): boolean {
-    const led = [...(this.node?.groups.replicas.all() ?? [])].filter(
+    const led = [...(this.node === undefined ? [] : raftOf(this.node).groups.replicas.all())].filter(
       (replica) => replica.group === (group ?? replica.group) && replica.log?.raft.role === 'leader',
     );
     if (led.length === 0) return false;
@@ -216,7 +216,8 @@ export class RingfoldSimNode implements SimNode {
 
   /** All nodes are members, and the group is where it should be: until then it is not over. */
   private isPlaced(group: number): boolean {
-    const { groups, record, placement } = this.node!;
+    const { record } = this.node!;
+    const { groups, placement } = raftOf(this.node!);
     const active = record?.members.filter(({ status }) => status === 'active') ?? [];
     const activeIds = active.map(({ nodeId }) => nodeId);
     if (!isSameSet(activeIds, this.ports.currentIds) || record!.splits.length > 0) return false;
@@ -262,7 +263,7 @@ export class RingfoldSimNode implements SimNode {
     await storage.commit(batch);
   }
 
-  private parts(storage: Storage): NodeParts {
+  private parts(storage: Storage): RaftNodeParts {
     const { ports } = this;
     return {
       storage,

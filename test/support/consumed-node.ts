@@ -12,8 +12,8 @@ import type {
 import type { AppendRequest } from '../../src/core/customer-store.js';
 import type { RingfoldError } from '../../src/core/errors.js';
 import { ClusterLevel } from '../../src/engines/raft/cluster/cluster-level.js';
-import { RingfoldNode } from '../../src/engines/raft/node.js';
 import type { Consumers } from '../../src/service/consumers/consumers.js';
+import { RingfoldNode } from '../../src/service/node.js';
 import { anyCall, openTestNode, type TestNodeOptions } from './open-node.js';
 import { anAppend, anOrder } from './store-requests.js';
 import { waitUntil } from './wait-until.js';

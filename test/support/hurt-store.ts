@@ -8,11 +8,11 @@ import { customerHash } from '../../src/core/hash.js';
 import { equalKeyRanges, findKeyRange } from '../../src/core/key-range.js';
 import type { Model } from '../../src/core/model/model.js';
 import type { RecoveryReport } from '../../src/core/recovery-report.js';
-import type { RingfoldNode } from '../../src/engines/raft/node.js';
 import { recoverStore } from '../../src/engines/raft/recovery/recover-store.js';
 import { RecoveryLog } from '../../src/engines/raft/recovery/recovery-log.js';
 import { type CustomerAddress, customerAddress, SlotKeys } from '../../src/partition/rows/keys.js';
 import type { KeyValueStore, Row } from '../../src/ports/key-value-store.js';
+import type { RingfoldNode } from '../../src/service/node.js';
 import { openTestNode, silentLogger, testSettings } from './open-node.js';
 import { ALL_KEYS, drain } from './rows.js';
 

@@ -8,14 +8,15 @@ import { votersOf } from '../../src/core/cluster/placement.js';
 import type { RingfoldError } from '../../src/core/errors.js';
 import { customerHash } from '../../src/core/hash.js';
 import { customerModel, type Model } from '../../src/core/model/index.js';
-import { type NodeParts, type NodeSettings, RingfoldNode } from '../../src/engines/raft/node.js';
+import { groupOf } from '../../src/engines/raft/groups.js';
 import { SNAPSHOT_KINDS } from '../../src/engines/raft/replica/snapshot-rows.js';
 import type { KeyValueStore } from '../../src/ports/key-value-store.js';
 import type { Storage } from '../../src/ports/storage.js';
-import { groupOf } from '../../src/service/partition-directory.js';
+import type { RingfoldNode } from '../../src/service/node.js';
 import { MemoryGossip } from './memory-membership.js';
 import { type MemoryPeerNetwork, memoryPeerNetwork } from './memory-peers.js';
 import { testSettings } from './open-node.js';
+import { openRaftNode, type RaftNodeParts, type RaftNodeSettings, raftOf } from './raft-node.js';
 import { RecordingLogger } from './recording-logger.js';
 import { StallableClock } from './stallable-clock.js';
 import { waitUntil } from './wait-until.js';
@@ -24,7 +25,7 @@ const UNMERGED_BYTES_MAX = 1024 * 1024;
 const SETTLED_WITHIN_MS = 20_000;
 
 /** Fast enough for tests, slow enough for a busy machine. */
-const clusterSettings: NodeSettings = {
+const clusterSettings: RaftNodeSettings = {
   ...testSettings,
   heartbeatMs: 20,
   electionTimeoutMs: 100,
@@ -44,7 +45,7 @@ export class MemoryNode {
   readonly logger: RecordingLogger;
   /** Of the present run of its process. */
   clock: StallableClock;
-  readonly settings: Partial<NodeSettings>;
+  readonly settings: Partial<RaftNodeSettings>;
   node: RingfoldNode;
   /** The rows, below the node. */
   storage: Storage;
@@ -52,7 +53,7 @@ export class MemoryNode {
   /** What it ended with by itself, when the cluster had removed it. */
   removedBy: RingfoldError | undefined;
 
-  constructor(store: KeyValueStore, settings: Partial<NodeSettings>, opened: OpenedNode) {
+  constructor(store: KeyValueStore, settings: Partial<RaftNodeSettings>, opened: OpenedNode) {
     this.logger = opened.logger;
     this.clock = opened.clock;
     this.store = store;
@@ -68,7 +69,7 @@ export class MemoryNode {
 
 export interface MemoryClusterOptions {
   nodes: number;
-  settings?: Partial<NodeSettings>;
+  settings?: Partial<RaftNodeSettings>;
   model?: Model;
   makeStore?: () => KeyValueStore;
 }
@@ -80,7 +81,7 @@ export class MemoryCluster implements AsyncDisposable {
   readonly nodes: MemoryNode[] = [];
   /** What ended a node that should not have ended. */
   readonly fatal: RingfoldError[] = [];
-  private readonly settings: Partial<NodeSettings>;
+  private readonly settings: Partial<RaftNodeSettings>;
   private readonly model: Model;
   private readonly makeStore: () => KeyValueStore;
   /** Nobody listens there: addresses only have to look like ones. */
@@ -101,7 +102,7 @@ export class MemoryCluster implements AsyncDisposable {
   }
 
   /** Starts one more node: the first founds, the others join. */
-  async add(settings: Partial<NodeSettings> = {}, peerAddress?: string): Promise<MemoryNode> {
+  async add(settings: Partial<RaftNodeSettings> = {}, peerAddress?: string): Promise<MemoryNode> {
     const store = this.makeStore();
     const own = { ...this.settings, ...settings };
     const opened = await this.open(store, own, new RecordingLogger(), peerAddress);
@@ -159,17 +160,19 @@ export class MemoryCluster implements AsyncDisposable {
   /** Who really leads: not what somebody has heard. */
   leaderOf(partition: number): MemoryNode | undefined {
     const leads = ({ node }: MemoryNode) => {
-      const log = node.groups.replicas.get(groupOf(partition))?.log;
+      const log = raftOf(node).groups.replicas.get(groupOf(partition))?.log;
       return log !== undefined && log.stopped === undefined && log.raft.role === 'leader';
     };
     const leaders = this.running.filter(leads);
-    const termOf = ({ node }: MemoryNode) => node.groups.replicas.get(groupOf(partition))!.log!.raft.term;
+    const termOf = ({ node }: MemoryNode) =>
+      raftOf(node).groups.replicas.get(groupOf(partition))!.log!.raft.term;
     return leaders.sort((a, b) => termOf(b) - termOf(a))[0];
   }
 
   /** Nodes with a replica of the partition, as its leader's configuration says. */
   holdersOf(partition: number): string[] {
-    const raft = this.leaderOf(partition)?.node.groups.replicas.get(groupOf(partition))?.log?.raft;
+    const leader = this.leaderOf(partition);
+    const raft = leader && raftOf(leader.node).groups.replicas.get(groupOf(partition))?.log?.raft;
     return (raft?.configuration.replicas ?? []).map(({ nodeId }) => nodeId);
   }
 
@@ -196,8 +199,8 @@ export class MemoryCluster implements AsyncDisposable {
     for (let partition = 0; partition < count; partition++) {
       const leader = this.leaderOf(partition);
       if (leader === undefined) return `partition ${partition} has no leader`;
-      const { raft } = leader.node.groups.replicas.get(groupOf(partition))!.log!;
-      const wanted = votersOf(leader.node.placement.current[partition] ?? []);
+      const { raft } = raftOf(leader.node).groups.replicas.get(groupOf(partition))!.log!;
+      const wanted = votersOf(raftOf(leader.node).placement.current[partition] ?? []);
       for (const role of ['voter', 'learner'] as const) {
         const there = raft.configuration.replicas.filter((one) => one.role === role);
         const placed = there.map(({ nodeId }) => nodeId).sort();
@@ -206,9 +209,9 @@ export class MemoryCluster implements AsyncDisposable {
           return `partition ${partition} has ${role}s on ${placed}, should have them on ${should}`;
       }
       for (const { node, id } of running) {
-        const own = node.groups.replicas.get(groupOf(partition))?.log?.raft;
+        const own = raftOf(node).groups.replicas.get(groupOf(partition))?.log?.raft;
         if (own?.leader === 0) return `the replica of partition ${partition} on ${id} knows no leader`;
-        if (node.groups.table.leaderNodeId(groupOf(partition)) !== leader.id)
+        if (raftOf(node).groups.table.leaderNodeId(groupOf(partition)) !== leader.id)
           return `${id} does not know that ${leader.id} leads partition ${partition}`;
       }
     }
@@ -222,7 +225,7 @@ export class MemoryCluster implements AsyncDisposable {
       const leader = this.leaderOf(partition);
       if (leader === undefined) return `partition ${partition} has no leader`;
       // What it has answered for may not be in its rows yet.
-      const { raft } = leader.node.groups.replicas.get(groupOf(partition))!.log!;
+      const { raft } = raftOf(leader.node).groups.replicas.get(groupOf(partition))!.log!;
       if (raft.applied < raft.lastIndex)
         return `the leader of partition ${partition} has still to apply some`;
       const expected = await this.replicatedRows(leader, groupOf(partition));
@@ -252,7 +255,7 @@ export class MemoryCluster implements AsyncDisposable {
 
   /** What a group's replica on the node holds that is replicated, without its slot. Empty: it has none. */
   async replicatedRows(member: MemoryNode, group: number): Promise<string> {
-    const replica = member.node.groups.replicas.get(group);
+    const replica = raftOf(member.node).groups.replicas.get(group);
     if (replica === undefined) return '';
     const rows: string[] = [];
     for (const kind of SNAPSHOT_KINDS) {
@@ -283,7 +286,7 @@ export class MemoryCluster implements AsyncDisposable {
 
   private async open(
     store: KeyValueStore,
-    own: Partial<NodeSettings>,
+    own: Partial<RaftNodeSettings>,
     logger: RecordingLogger,
     peerAddress?: string,
   ) {
@@ -295,7 +298,7 @@ export class MemoryCluster implements AsyncDisposable {
     const storage = await openStorage();
     const clock = new StallableClock(systemClock);
     const join = this.nodes.length > 0 ? ['anybody'] : [];
-    const parts: NodeParts = {
+    const parts: RaftNodeParts = {
       storage,
       reopen: openStorage,
       hasRoom: async () => true,
@@ -315,7 +318,7 @@ export class MemoryCluster implements AsyncDisposable {
         else void this.endRemoved(error);
       },
     };
-    const node = await RingfoldNode.open(parts, { ...clusterSettings, join, ...own });
+    const node = await openRaftNode(parts, { ...clusterSettings, join, ...own });
     return { node, storage, logger, clock };
   }
 

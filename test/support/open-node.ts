@@ -8,16 +8,17 @@ import type { CallContext } from '../../src/core/customer-store.js';
 import type { RingfoldError } from '../../src/core/errors.js';
 import { customerModel } from '../../src/core/model/index.js';
 import type { Model } from '../../src/core/model/model.js';
-import { type NodeParts, type NodeSettings, RingfoldNode } from '../../src/engines/raft/node.js';
 import type { Clock } from '../../src/ports/clock.js';
 import type { KeyValueStore } from '../../src/ports/key-value-store.js';
 import type { Logger } from '../../src/ports/logger.js';
 import type { Storage } from '../../src/ports/storage.js';
+import type { RingfoldNode } from '../../src/service/node.js';
 import { nobody, nobodyKnown } from './nobody.js';
+import { openRaftNode, type RaftNodeParts, type RaftNodeSettings } from './raft-node.js';
 
 const UNMERGED_BYTES_MAX = 1024 * 1024;
 
-export const testSettings: NodeSettings = {
+export const testSettings: RaftNodeSettings = {
   partitions: 4,
   replicationFactor: 3,
   zone: '',
@@ -47,7 +48,7 @@ export const anyCall: CallContext = { principal: 'test', deadlineMs: Number.POSI
 
 export interface TestNodeOptions {
   store?: KeyValueStore;
-  settings?: Partial<NodeSettings>;
+  settings?: Partial<RaftNodeSettings>;
   model?: Model;
   clock?: Clock;
   logger?: Logger;
@@ -55,7 +56,7 @@ export interface TestNodeOptions {
   hasRoom?: () => Promise<boolean>;
   reopen?: () => Promise<Storage>;
   /** Replaces any other part, such as the peers of a node that is not alone. */
-  parts?: Partial<NodeParts>;
+  parts?: Partial<RaftNodeParts>;
 }
 
 /** A node on a store in memory, or on the given one. */
@@ -88,5 +89,5 @@ export async function openTestNode(options: TestNodeOptions = {}): Promise<Ringf
       }),
     ...options.parts,
   };
-  return await RingfoldNode.open(parts, { ...testSettings, ...options.settings });
+  return await openRaftNode(parts, { ...testSettings, ...options.settings });
 }

@@ -1,7 +1,6 @@
 import type { Account } from '../../src/core/access/account.js';
 import type { RestoreAnswer, RestoreStep } from '../../src/core/backup-restore.js';
 import { RingfoldError } from '../../src/core/errors.js';
-import type { RingfoldNode } from '../../src/engines/raft/node.js';
 import { groupBy } from '../../src/lib/group-by.js';
 import {
   BACKUP_ROW_KINDS,
@@ -11,6 +10,7 @@ import {
   packRows,
 } from '../../src/partition/backup/backup-rows.js';
 import { RowCursor } from '../../src/partition/rows/row-cursor.js';
+import type { RingfoldNode } from '../../src/service/node.js';
 import type { MemoryNode } from './memory-cluster.js';
 import { anyCall } from './open-node.js';
 import { waitUntil } from './wait-until.js';

@@ -2,6 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { PrometheusMetrics } from '../../src/adapters/prometheus-metrics.js';
 import type { ReplicaStatus } from '../../src/core/cluster-admin.js';
 import { commitMeter } from '../../src/engines/raft/commit/commit-meter.js';
+import { type RaftNumbers, reportRaft } from '../../src/engines/raft/report-raft.js';
 import { FoldCache, type SlotFoldCache } from '../../src/partition/read/fold-cache.js';
 import type { GossipHealth, GossipMember } from '../../src/ports/membership.js';
 import { MeteredCustomerStore } from '../../src/service/metered-customer-store.js';
@@ -32,11 +33,14 @@ const MAIL = {
   parkedCount: 98,
 };
 
+type Numbers = NodeNumbers & RaftNumbers;
+
 /** Each differs from all others. */
-const NUMBERS: NodeNumbers = {
+const NUMBERS: Numbers = {
   node: { nodeId: 'n1', clusterId: 'c1', softwareVersion: '1.2.3' },
   isReady: true,
-  cluster: { members: [{ nodeId: 'n1', status: 'active' }], partitions: 9, leaderlessPartitions: 4 },
+  cluster: { members: [{ nodeId: 'n1', status: 'active', health: 'alive' }], partitions: 9 },
+  leaderlessPartitions: 4,
   isStoreStopped: true,
   storeFreeBytes: 91,
   backupAgeMs: 1500,
@@ -57,8 +61,9 @@ const NUMBERS: NodeNumbers = {
   watches: { count: 81, ended: 82 },
 };
 
-function scraped(numbers: Partial<NodeNumbers> = {}, metrics = open()): Promise<string> {
+function scraped(numbers: Partial<Numbers> = {}, metrics = open()): Promise<string> {
   metrics.onScrape((report) => reportNode(report, { ...NUMBERS, ...numbers }));
+  metrics.onScrape((report) => reportRaft(report, { ...NUMBERS, ...numbers }));
   return metrics.text();
 }
 
@@ -146,15 +151,14 @@ describe('the numbers of a node', () => {
   });
 
   it('count a member as down when it is stopped, has failed or is unknown to gossip, until it is removed', async () => {
-    const healths = ['alive', 'suspect', 'failed', 'left'] as const;
-    const gossipMembers = healths.map((health) => ({ ...gossiped(health), nodeId: health }));
+    const healths = ['alive', 'suspect', 'failed', 'left', 'unknown'] as const;
     const members = [
-      ...['n1', ...healths, 'unknown'].map((nodeId) => ({ nodeId, status: 'active' as const })),
-      { nodeId: 'drained', status: 'removed' as const },
+      ...healths.map((health) => ({ nodeId: health, status: 'active' as const, health })),
+      { nodeId: 'drained', status: 'removed', health: 'left' } as const,
     ];
-    const text = await scraped({ gossipMembers, cluster: { ...NUMBERS.cluster!, members } });
+    const text = await scraped({ cluster: { ...NUMBERS.cluster!, members } });
     const values = members.map(({ nodeId }) => sampleOf(text, 'ringfold_member_up', { member: nodeId }));
-    expect(values).toEqual([1, 1, 1, 0, 0, 0, undefined]);
+    expect(values).toEqual([1, 1, 0, 0, 0, undefined]);
   });
 
   it('tell of each replica, and of roles that none has', async () => {

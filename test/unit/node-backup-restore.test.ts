@@ -6,15 +6,15 @@ import { decodeCommit, encodeCommit } from '../../src/codec/rows.js';
 import { type Account, rightLists } from '../../src/core/access/account.js';
 import { ANONYMOUS } from '../../src/core/access/gate.js';
 import type { CustomerStore } from '../../src/core/customer-store.js';
-import type { NodeSettings } from '../../src/engines/raft/node.js';
+import { CLUSTER_GROUP, groupOf } from '../../src/engines/raft/groups.js';
 import { hexText, NO_BYTES, utf8Bytes } from '../../src/lib/bytes.js';
 import { timedUuid } from '../../src/lib/uuid.js';
 import { type BackupRow, packRows } from '../../src/partition/backup/backup-rows.js';
 import { RESTORED_ROWS_MAX } from '../../src/partition/restore/restored-rows.js';
-import { CLUSTER_GROUP, groupOf } from '../../src/service/partition-directory.js';
 import { collect } from '../support/collect.js';
 import { MemoryCluster, type MemoryNode } from '../support/memory-cluster.js';
 import { anyCall } from '../support/open-node.js';
+import { type RaftNodeSettings, raftOf } from '../support/raft-node.js';
 import { backupRowsOf, RestoreSteps } from '../support/restored-rows.js';
 import {
   aGet,
@@ -45,7 +45,7 @@ const CLOSED = { code: 'UNAVAILABLE', message: expect.stringContaining('is being
 let rows: BackupRow[];
 const clusters: MemoryCluster[] = [];
 
-async function start(nodes: number, settings: Partial<NodeSettings> = {}) {
+async function start(nodes: number, settings: Partial<RaftNodeSettings> = {}) {
   const cluster = await MemoryCluster.start({ nodes, settings: { partitions: 3, ...settings } });
   clusters.push(cluster);
   const member = cluster.nodes[0]!;
@@ -289,7 +289,8 @@ describe('rows that no backup has', () => {
 
 describe('a restore into three nodes', () => {
   const leadsNothing = (cluster: MemoryCluster, member: MemoryNode) =>
-    member.node.groups.replicas.get(CLUSTER_GROUP)?.isLeader !== true && cluster.leaderOf(0) !== member;
+    raftOf(member.node).groups.replicas.get(CLUSTER_GROUP)?.isLeader !== true &&
+    cluster.leaderOf(0) !== member;
 
   it.each([
     ['its log', 1024 * 1024],
@@ -318,7 +319,7 @@ describe('a restore into three nodes', () => {
   it('is not readable at a node that has not yet learned of the accounts', async () => {
     const { cluster } = await start(3, { partitions: 1 });
     const lagging = cluster.nodes.find((member) => leadsNothing(cluster, member))!;
-    const { replicas } = lagging.node.groups;
+    const { replicas } = raftOf(lagging.node).groups;
     const deaf = vi.spyOn(replicas.get(CLUSTER_GROUP)!.log!, 'step').mockImplementation(() => undefined);
     await new RestoreSteps(cluster.leaderOf(0)!.node).all(rows, [OPERATOR]);
     await waitUntil(() => lagging.node.partitions[0]!.restoration.published.phase === 'open', 'the log');

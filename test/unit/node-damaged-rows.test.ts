@@ -3,11 +3,12 @@ import { storedValue } from '../../src/adapters/checked-storage/row-checksum.js'
 import { encodeConfiguration, encodeEntryRow } from '../../src/codec/replica-rows.js';
 import { decodeApplied, decodeFounding } from '../../src/codec/rows.js';
 import { RingfoldError } from '../../src/core/errors.js';
-import type { RingfoldNode } from '../../src/engines/raft/node.js';
+import { CLUSTER_GROUP } from '../../src/engines/raft/groups.js';
 import { FOUNDING_KEY, replicaKey, SLOTS_KEY, SlotKeys } from '../../src/partition/rows/keys.js';
-import { CLUSTER_GROUP } from '../../src/service/partition-directory.js';
+import type { RingfoldNode } from '../../src/service/node.js';
 import { HurtStore, keysOf } from '../support/hurt-store.js';
 import { anyCall, openTestNode, testSettings } from '../support/open-node.js';
+import { raftOf } from '../support/raft-node.js';
 import { anAppend, anOrder, stateOf } from '../support/store-requests.js';
 
 const CUSTOMERS = ['ada', 'bob', 'cleo', 'dora', 'eve', 'finn', 'gus', 'hal', 'ida', 'jo'];
@@ -115,7 +116,7 @@ describe('a node whose groups have replicas elsewhere', () => {
     }
   });
 
-  const replicaOf = (node: RingfoldNode, group: number) => node.groups.replicas.get(group)!;
+  const replicaOf = (node: RingfoldNode, group: number) => raftOf(node).groups.replicas.get(group)!;
 
   it.each([
     ["the cluster's record", async () => clusterKeys.record()],

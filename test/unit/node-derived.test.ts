@@ -17,13 +17,14 @@ import {
   z,
 } from '../../src/core/model/index.js';
 import { selectKeys } from '../../src/core/model/ordered-key.js';
-import type { RingfoldNode } from '../../src/engines/raft/node.js';
+import { groupOf } from '../../src/engines/raft/groups.js';
 import type { PartitionMachine } from '../../src/engines/raft/replica/partition-machine.js';
 import { utf8Text } from '../../src/lib/bytes.js';
 import { Feed } from '../../src/partition/feed/feed.js';
 import { SlotFoldCache } from '../../src/partition/read/fold-cache.js';
-import { groupOf } from '../../src/service/partition-directory.js';
+import type { RingfoldNode } from '../../src/service/node.js';
 import { anyCall, openTestNode } from '../support/open-node.js';
+import { raftOf } from '../support/raft-node.js';
 import { drain } from '../support/rows.js';
 import { anAppend, anEvent, anOrder, aRemove } from '../support/store-requests.js';
 
@@ -123,7 +124,7 @@ describe('an index', () => {
 
   it('has a backlog when enough events wait to fill a step, until they are counted', async () => {
     node = await openTestNode({ store, model, settings: { partitions: 1 } });
-    const { derived } = (node.groups.replicas.get(groupOf(0))!.subject as PartitionMachine).partition;
+    const { derived } = (raftOf(node).groups.replicas.get(groupOf(0))!.subject as PartitionMachine).partition;
     await find('by-email');
     await register('ada', 'ada@example.com');
     expect(derived.hasBacklog).toBe(false);
@@ -289,7 +290,7 @@ it('an index that another leader has dropped meanwhile is counted again', async 
   expect(await find('by-email')).toEqual(['ada']);
   const partition = node.partitions[0]!;
   const { appliedIndex: derivedAtIndex } = partition;
-  const log = node.groups.replicas.get(groupOf(0))!.log!;
+  const log = raftOf(node).groups.replicas.get(groupOf(0))!.log!;
   const newer = { id: 'index/by-email/2', counter: 0, aggregateType: 'customer', isByCustomer: false };
   const outcome = await log.propose(
     {

@@ -2,7 +2,7 @@ import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { MemoryStore } from '../../src/adapters/memory/memory-store.js';
 import { customerHash, HASH_SPACE_SIZE } from '../../src/core/hash.js';
 import { createModel, customer, defineIndex } from '../../src/core/model/index.js';
-import type { RingfoldNode } from '../../src/engines/raft/node.js';
+import { groupOf } from '../../src/engines/raft/groups.js';
 import type { Partition } from '../../src/partition/partition.js';
 import { customerAddress, ROW_KINDS, type RowKind, replicaKey } from '../../src/partition/rows/keys.js';
 import {
@@ -11,7 +11,7 @@ import {
   type ScanOptions,
   StoreError,
 } from '../../src/ports/key-value-store.js';
-import { groupOf } from '../../src/service/partition-directory.js';
+import type { RingfoldNode } from '../../src/service/node.js';
 import { ConsumedNode } from '../support/consumed-node.js';
 import { aHistory } from '../support/histories.js';
 import { anyCall, openTestNode } from '../support/open-node.js';

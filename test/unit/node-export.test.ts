@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { ExportChunk, ExportRequest } from '../../src/core/customer-store.js';
 import { RingfoldError } from '../../src/core/errors.js';
-import type { RingfoldNode } from '../../src/engines/raft/node.js';
 import { NO_BYTES } from '../../src/lib/bytes.js';
+import type { RingfoldNode } from '../../src/service/node.js';
 import { anyCall, openTestNode } from '../support/open-node.js';
 import { anAppend, anOrder } from '../support/store-requests.js';
 

@@ -1,12 +1,13 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import type { RingfoldError } from '../../src/core/errors.js';
-import type { RingfoldNode } from '../../src/engines/raft/node.js';
+import { groupOf } from '../../src/engines/raft/groups.js';
 import { type KeyValueStore, StoreError } from '../../src/ports/key-value-store.js';
-import { groupOf } from '../../src/service/partition-directory.js';
+import type { RingfoldNode } from '../../src/service/node.js';
 import { CrashStore } from '../support/crash-store.js';
 import { keysOf } from '../support/hurt-store.js';
 import { anyCall, openTestNode } from '../support/open-node.js';
 import { patiently } from '../support/patiently.js';
+import { raftOf } from '../support/raft-node.js';
 import { anAppend, anOrder, appendIdOf, eventsOf, orderIdsOf } from '../support/store-requests.js';
 import { waitUntil } from '../support/wait-until.js';
 
@@ -25,7 +26,8 @@ const append = (id: number, customerId = 'ada') =>
     anyCall,
   );
 const ordersOf = async (customerId: string) => orderIdsOf(await eventsOf(node.store, customerId));
-const logOf = (customerId: string) => node.groups.replicas.get(groupOf(keysOf(customerId).partition))!.log!;
+const logOf = (customerId: string) =>
+  raftOf(node).groups.replicas.get(groupOf(keysOf(customerId).partition))!.log!;
 
 async function restart(): Promise<void> {
   await node.close();

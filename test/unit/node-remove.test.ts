@@ -6,9 +6,10 @@ import { MemoryStore } from '../../src/adapters/memory/memory-store.js';
 import { encodeCursor } from '../../src/codec/checkpoint.js';
 import { customerModel, defineAggregate, z } from '../../src/core/model/index.js';
 import { encodeKey } from '../../src/core/model/ordered-key.js';
-import type { RingfoldNode } from '../../src/engines/raft/node.js';
-import { groupOf } from '../../src/service/partition-directory.js';
+import { groupOf } from '../../src/engines/raft/groups.js';
+import type { RingfoldNode } from '../../src/service/node.js';
 import { anyCall, openTestNode } from '../support/open-node.js';
+import { raftOf } from '../support/raft-node.js';
 import { anAppend, anOrder, aRead, aRemove, eventsOf, stateOf } from '../support/store-requests.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 
@@ -138,14 +139,16 @@ describe('clearing what was removed', () => {
         isByCustomer: false,
       };
       const customers = [{ customerId: 'ada', keys: [encodeKey('Paris')], areAdded: false }];
-      await node.groups.replicas.get(groupOf(partition.number))!.log!.propose(
-        {
-          ...{ kind: 'set', space: '', customerId: '', actor: '', stampedAtMs: 0, dropped: [] },
-          ...{ cursor: encodeCursor({ fromIndex: derivedAtIndex, sentEvents: 0 }), derivedAtIndex },
-          keepers: [{ ...changed, fingerprint: '', customers, totals: [] }],
-        },
-        anyCall,
-      );
+      await raftOf(node)
+        .groups.replicas.get(groupOf(partition.number))!
+        .log!.propose(
+          {
+            ...{ kind: 'set', space: '', customerId: '', actor: '', stampedAtMs: 0, dropped: [] },
+            ...{ cursor: encodeCursor({ fromIndex: derivedAtIndex, sentEvents: 0 }), derivedAtIndex },
+            keepers: [{ ...changed, fingerprint: '', customers, totals: [] }],
+          },
+          anyCall,
+        );
       expect(await partition.erase()).toBe(1);
       expect(await partition.erase()).toBe(0);
     });

@@ -2,9 +2,9 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { encodeRange, encodeSplitCopy } from '../../src/codec/replica-rows.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import type { Configuration, Message } from '../../src/core/raft/types.js';
+import { groupOf } from '../../src/engines/raft/groups.js';
 import { READ_AGAIN_MS, READ_TRIES_MAX } from '../../src/engines/raft/replica/failed-reads.js';
 import { replicaKey, SlotKeys } from '../../src/partition/rows/keys.js';
-import { groupOf } from '../../src/service/partition-directory.js';
 import { GROUP, ReplicasAlone } from '../support/replicas-alone.js';
 import { waitUntil } from '../support/wait-until.js';
 

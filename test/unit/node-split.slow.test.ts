@@ -5,11 +5,11 @@ import type { SubscribeRequest, SubscriptionStep } from '../../src/core/customer
 import { RingfoldError } from '../../src/core/errors.js';
 import { customerHash, HASH_SPACE_SIZE } from '../../src/core/hash.js';
 import { createModel, customer, defineIndex, defineProjection } from '../../src/core/model/index.js';
-import type { RingfoldNode } from '../../src/engines/raft/node.js';
 import { NO_BYTES, utf8Text } from '../../src/lib/bytes.js';
 import type { Partition } from '../../src/partition/partition.js';
 import { SlotKeys } from '../../src/partition/rows/keys.js';
 import { HASHED_KINDS } from '../../src/partition/rows/row-kinds.js';
+import type { RingfoldNode } from '../../src/service/node.js';
 import { anyCall, openTestNode } from '../support/open-node.js';
 import { drain } from '../support/rows.js';
 import {

@@ -1,16 +1,10 @@
-import { describe, expect, it } from 'vitest';
+import { beforeAll, describe, expect, it } from 'vitest';
 import { encodePeerRequest, type PeerRequest } from '../../src/codec/peer-request.js';
-import { RingfoldError } from '../../src/core/errors.js';
-import type { ClusterProposals } from '../../src/engines/raft/cluster/cluster-proposals.js';
-import { PeerService } from '../../src/engines/raft/peer-service.js';
-import type { PeerCallContext } from '../../src/ports/peer-transport.js';
-import { CustomerCalls } from '../../src/service/routing/customer-calls.js';
+import type { PeerCallContext, PeerHandlers } from '../../src/ports/peer-transport.js';
 import { collect } from '../support/collect.js';
-import { FakeCustomerStore } from '../support/fake-customer-store.js';
-import { ManualClock } from '../support/manual-clock.js';
 import { nobody } from '../support/nobody.js';
+import { openTestNode } from '../support/open-node.js';
 
-const ABSENT = new RingfoldError('UNAVAILABLE', 'for a test');
 const context: PeerCallContext = {
   fromNodeId: 'b',
   deadlineMs: Number.POSITIVE_INFINITY,
@@ -18,39 +12,15 @@ const context: PeerCallContext = {
   isCancelled: false,
 };
 
-const service = new PeerService({
-  identity: () => ({
-    nodeId: 'a',
-    clusterId: '',
-    isBootstrapping: false,
-    askerIsRemoved: false,
-    gossipAddress: '',
-    model: [],
-  }),
-  featureLevel: () => 2,
-  queries: undefined as never,
-  consumers: undefined as never,
-  backups: undefined as never,
-  restores: undefined as never,
-  checkPassedOn: () => undefined,
-  description: () => {
-    throw ABSENT;
-  },
-  proposals: {} as ClusterProposals,
-  customerCalls: new CustomerCalls(nobody, new FakeCustomerStore(), new ManualClock()),
-  onFrame: () => undefined,
-  onDisconnected: () => undefined,
-  partitionSnapshot: () => {
-    throw ABSENT;
-  },
-  // biome-ignore lint/correctness/useYield: it has nothing
-  snapshotOf: async function* () {
-    throw ABSENT;
-  },
-  splitCopyAnswer: (question) => question,
-  transferLeader: async () => {
-    throw ABSENT;
-  },
+let service: PeerHandlers;
+
+beforeAll(async () => {
+  const start = async (handlers: PeerHandlers) => {
+    service = handlers;
+  };
+  const node = await openTestNode({ parts: { peers: () => ({ ...nobody, start }) } });
+  await node.start({ client: '', control: '' });
+  return () => node.close();
 });
 
 function customerCall(method: string, request: Uint8Array = new Uint8Array(0)): PeerRequest {
@@ -93,9 +63,9 @@ describe('a request of another node that cannot be served', () => {
   });
 
   it('is told what it failed with', async () => {
-    const transfer = encodePeerRequest({ kind: 'transfer', group: 1, toNodeId: 'b' });
-    await expect(service.onCall(transfer, context)).rejects.toBe(ABSENT);
-    const snapshot = encodePeerRequest({ kind: 'snapshot', group: 1 });
-    await expect(collect(service.onStream(snapshot, context))).rejects.toBe(ABSENT);
+    const transfer = encodePeerRequest({ kind: 'transfer', group: 99, toNodeId: 'b' });
+    await expect(service.onCall(transfer, context)).rejects.toMatchObject({ code: 'NOT_OWNER' });
+    const snapshot = encodePeerRequest({ kind: 'snapshot', group: 99 });
+    await expect(collect(service.onStream(snapshot, context))).rejects.toMatchObject({ code: 'UNAVAILABLE' });
   });
 });

@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { createModel, customer, defineIndex, defineProjection } from '../../src/core/model/index.js';
-import type { RingfoldNode } from '../../src/engines/raft/node.js';
 import { utf8Text } from '../../src/lib/bytes.js';
 import { kindsWhere } from '../../src/partition/rows/row-kinds.js';
+import type { RingfoldNode } from '../../src/service/node.js';
 import { HurtStore, keysOf, verdictOf } from '../support/hurt-store.js';
 import { anyCall } from '../support/open-node.js';
 import { anAppend, anEvent } from '../support/store-requests.js';

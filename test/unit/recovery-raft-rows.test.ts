@@ -8,6 +8,7 @@ import {
   encodeReplicaState,
 } from '../../src/codec/replica-rows.js';
 import { decodeApplied, decodeFounding } from '../../src/codec/rows.js';
+import { CLUSTER_GROUP } from '../../src/engines/raft/groups.js';
 import {
   FOUNDING_KEY,
   kindAndSlotOf,
@@ -17,7 +18,6 @@ import {
   SlotKeys,
 } from '../../src/partition/rows/keys.js';
 import { SLOT_KINDS } from '../../src/partition/rows/row-kinds.js';
-import { CLUSTER_GROUP } from '../../src/service/partition-directory.js';
 import { HurtStore, keysOf, verdictOf } from '../support/hurt-store.js';
 import { moveReplica, placeOf } from '../support/moved-replica.js';
 import { anyCall, testSettings } from '../support/open-node.js';

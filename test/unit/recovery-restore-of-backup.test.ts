@@ -1,12 +1,13 @@
 import { join } from 'node:path';
 import { beforeAll, expect, it } from 'vitest';
-import type { RingfoldNode } from '../../src/engines/raft/node.js';
+import { CLUSTER_GROUP } from '../../src/engines/raft/groups.js';
 import type { BackupRow } from '../../src/partition/backup/backup-rows.js';
-import { CLUSTER_GROUP } from '../../src/service/partition-directory.js';
+import type { RingfoldNode } from '../../src/service/node.js';
 import { HurtStore, keysOf, verdictOf } from '../support/hurt-store.js';
 import { MemoryCluster } from '../support/memory-cluster.js';
 import { checkedRowsOf, runBackup } from '../support/node-backups.js';
 import { anyCall } from '../support/open-node.js';
+import { raftOf } from '../support/raft-node.js';
 import { backupRowsOf, RestoreSteps } from '../support/restored-rows.js';
 import { anAppend, anOrder, appendIdOf, aWrite, eventsOf, orderIdsOf } from '../support/store-requests.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
@@ -48,7 +49,7 @@ it('keeps a restored store open when the record of its cluster is lost', async (
   let record!: Buffer;
   await hurt.use(async (node) => {
     await new RestoreSteps(node).all(rows);
-    record = node.groups.replicas.get(CLUSTER_GROUP)!.keys.record();
+    record = raftOf(node).groups.replicas.get(CLUSTER_GROUP)!.keys.record();
   });
   await hurt.damage(record);
   await hurt.accept();

@@ -6,7 +6,7 @@ import { encodeEntryRow, encodeRange, encodeSplitCopy } from '../../src/codec/re
 import { decodeApplied } from '../../src/codec/rows.js';
 import { HASH_SPACE_SIZE } from '../../src/core/hash.js';
 import type { KeyRange } from '../../src/core/key-range.js';
-import type { RingfoldNode } from '../../src/engines/raft/node.js';
+import { groupOf } from '../../src/engines/raft/groups.js';
 import {
   FOUNDING_KEY,
   kindAndSlotOf,
@@ -15,7 +15,7 @@ import {
   SlotKeys,
 } from '../../src/partition/rows/keys.js';
 import type { Row } from '../../src/ports/key-value-store.js';
-import { groupOf } from '../../src/service/partition-directory.js';
+import type { RingfoldNode } from '../../src/service/node.js';
 import { HurtStore, verdictOf } from '../support/hurt-store.js';
 import { placeOf } from '../support/moved-replica.js';
 import { anyCall, testSettings } from '../support/open-node.js';

@@ -3,7 +3,7 @@ import { systemClock } from '../../src/adapters/system-clock.js';
 import type { GetRequest } from '../../src/core/customer-store.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import type { StateWatch } from '../../src/core/state-watch.js';
-import type { RingfoldNode } from '../../src/engines/raft/node.js';
+import type { RingfoldNode } from '../../src/service/node.js';
 import {
   CONFIRM_EPOCHS_MAX,
   CONFIRMS_AT_ONCE_MAX,

@@ -4,16 +4,14 @@ import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { Model } from '../../core/model/model.js';
-import type { ClusterLevel } from '../../engines/raft/cluster/cluster-level.js';
-import type { ClusterProposals } from '../../engines/raft/cluster/cluster-proposals.js';
 import type { Clock } from '../../ports/clock.js';
+import type { Catalog } from '../../ports/engine.js';
 import type { Logger } from '../../ports/logger.js';
 import type { AccountGate } from './account-gate.js';
 
 export interface NodeAccountsOptions {
   gate: AccountGate;
-  proposals: ClusterProposals;
-  level: Pick<ClusterLevel, 'require'>;
+  catalog: Catalog;
   model: Model;
   clock: Clock;
   logger: Logger;
@@ -35,10 +33,10 @@ export class NodeAccounts implements AccessAdmin {
   }
 
   async changeAccess(change: AccessChange, { principal: by }: CallContext): Promise<readonly Account[]> {
-    const { gate, proposals, level, clock, logger } = this.options;
-    await level.require(FEATURE_LEVELS.accounts, 'keep accounts');
+    const { gate, catalog, clock, logger } = this.options;
+    await catalog.requireLevel(FEATURE_LEVELS.accounts, 'keep accounts');
     if (change.kind === 'grant') this.checkKnown(change.rights);
-    const index = await proposals.agreeOn({
+    const index = await catalog.propose({
       kind: 'change_access',
       change,
       by,

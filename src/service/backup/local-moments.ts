@@ -2,23 +2,16 @@ import type { BackupStep } from '../../codec/backup-step.js';
 import type { BackupItem, OpenPart, ReadBackupRequest } from '../../core/backup-admin.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import { type MomentEnvironment, PartitionMoment } from '../../partition/backup/partition-moment.js';
+import { PartitionMoment } from '../../partition/backup/partition-moment.js';
+import type { LocalPartitions } from '../../partition/local-partitions.js';
 import type { Partition } from '../../partition/partition.js';
-import type { BackgroundWrites } from '../../ports/background-writes.js';
-import type { Cancel } from '../../ports/clock.js';
-import type { PartitionLog } from '../../ports/partition-log.js';
+import type { Cancel, Clock } from '../../ports/clock.js';
+import type { Engine, Tenure } from '../../ports/engine.js';
 
-interface LeadingLog extends Pick<PartitionLog<never, unknown>, 'readBarrier'> {
-  readonly raft: { readonly term: number };
-}
-
-export interface LocalMomentsOptions extends MomentEnvironment {
-  writes: BackgroundWrites;
-  ownNodeId: string;
-  /** @throws NOT_OWNER when it has no replica here */
-  partition: (number: number) => Partition;
-  /** Undefined unless this node leads the partition. */
-  leadingLog: (partition: number) => LeadingLog | undefined;
+export interface LocalMomentsOptions {
+  engine: Engine;
+  partitions: LocalPartitions;
+  clock: Clock;
   stopping: AbortSignal;
 }
 
@@ -35,8 +28,7 @@ const RETRY_AFTER_MS = 1000;
 
 interface HeldPartition {
   partition: Partition;
-  log: LeadingLog;
-  term: number;
+  tenure: Tenure;
   hold: ReturnType<Partition['consumers']['holdOutboxes']>;
 }
 
@@ -119,25 +111,26 @@ export class LocalMoments {
     this.moments.set(momentId, moment);
     this.keep(momentId);
     for (const number of partitions) {
-      const partition = this.options.partition(number);
+      const partition = this.options.partitions.partition(number);
       checkReadable(partition, digestsOnly);
-      const log = this.options.leadingLog(number);
-      if (log === undefined) throw disturbed(number);
+      const tenure = this.options.engine.ownership.tenureOf(number);
+      if (tenure === undefined) throw disturbed(number);
       const hold = partition.consumers.holdOutboxes(HOLD_MS_MAX);
-      moment.held.push({ partition, log, term: log.raft.term, hold });
+      moment.held.push({ partition, tenure, hold });
     }
   }
 
   private async open(momentId: string): Promise<OpenPart[]> {
     const { held, parts } = this.get(momentId);
-    const { storage, writes, ownNodeId: nodeId } = this.options;
+    const { storage, writes, nodeId } = this.options.engine;
+    const { clock } = this.options;
     await Promise.all(held.map(({ hold }) => hold.positionsSaved));
-    await Promise.all(held.map(async ({ log }) => log.readBarrier()));
+    await Promise.all(held.map(async ({ tenure }) => tenure.readBarrier()));
     const openScans = () => {
       this.get(momentId);
       for (const { partition } of held)
         if (!parts.has(partition.number))
-          parts.set(partition.number, new PartitionMoment(partition, this.options));
+          parts.set(partition.number, new PartitionMoment(partition, { storage, clock }));
     };
     // Between two batches, all scans see the store at the same applied index. A full disk takes no more batches.
     if (storage.state === 'stopped') openScans();
@@ -148,12 +141,11 @@ export class LocalMoments {
   /** A new leader, or a partition that was split off, has not held its effects. */
   private async release(momentId: string): Promise<void> {
     const moment = this.get(momentId);
-    await Promise.all(moment.held.map(async ({ log }) => log.readBarrier()));
+    await Promise.all(moment.held.map(async ({ tenure }) => tenure.readBarrier()));
     this.get(momentId);
-    for (const { partition, log, term, hold } of moment.held) {
+    for (const { partition, tenure, hold } of moment.held) {
       checkReadable(partition, moment.digestsOnly);
-      const hasLed = this.options.leadingLog(partition.number) === log && log.raft.term === term;
-      if (!hasLed || !hold.isUnbroken) throw disturbed(partition.number);
+      if (!tenure.isUnbroken || !hold.isUnbroken) throw disturbed(partition.number);
     }
     for (const { hold } of moment.held.splice(0)) hold.release();
   }
@@ -180,7 +172,7 @@ export class LocalMoments {
     if (this.options.stopping.aborted) throw nodeIsStopping();
     throw new RingfoldError(
       'UNAVAILABLE',
-      `node ${this.options.ownNodeId} no longer has the moment of this backup: the node was restarted, ` +
+      `node ${this.options.engine.nodeId} no longer has the moment of this backup: the node was restarted, ` +
         `or the backup was silent for ${SILENCE_MS_MAX / 1000} s`,
     );
   }

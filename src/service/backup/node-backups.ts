@@ -6,7 +6,6 @@ import {
   encodeOpenParts,
 } from '../../codec/backup-step.js';
 import { CLUSTER_ADMIN_SERVICE } from '../../codec/cluster-admin-service.js';
-import { encodePeerRequest } from '../../codec/peer-request.js';
 import type {
   BackupAdmin,
   BackupItem,
@@ -23,30 +22,23 @@ import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { HASH_SPACE_SIZE } from '../../core/hash.js';
 import type { ModelSummary } from '../../core/model/model-summary.js';
-import type { PartitionMap } from '../../core/partition-map.js';
 import { asBuffer, hexText } from '../../lib/bytes.js';
 import type { Clock } from '../../ports/clock.js';
-import type { PeerTransport } from '../../ports/peer-transport.js';
+import type { Engine } from '../../ports/engine.js';
 import type { Random } from '../../ports/random.js';
 import type { LocalMoments } from './local-moments.js';
 
 export interface NodeBackupsOptions {
-  ownNodeId: string;
+  engine: Engine;
+  moments: LocalMoments;
   model: ModelSummary;
   clock: Clock;
   random: Random;
-  peers: PeerTransport;
-  moments: LocalMoments;
-  record: () => ClusterRecord | undefined;
-  map: () => PartitionMap;
-  leaderOf: (partition: number) => string | undefined;
-  /** As `ClusterLevel.require`. */
-  requireLevel: (level: number, what: string) => Promise<void>;
 }
 
-/** The calls between nodes. */
-export const BACKUP_STEP_QUESTION = 'BackupStep';
-export const BACKUP_PART_QUESTION = 'ReadBackup';
+/** The names of the calls between nodes. */
+const STEP_METHOD = 'BackupStep';
+const PART_METHOD = 'ReadBackup';
 
 /** @limit backup Time for a node to answer while a backup is starting. The attempt fails with `UNAVAILABLE`. */
 const STEP_MS_MAX = 4000;
@@ -57,13 +49,18 @@ export class NodeBackups implements BackupAdmin {
 
   constructor(options: NodeBackupsOptions) {
     this.options = options;
+    const { engine, moments } = options;
+    engine.peers.handle(STEP_METHOD, async (step) =>
+      encodeOpenParts(await moments.step(decodeBackupStep(step))),
+    );
+    engine.peers.handleStream(PART_METHOD, (request, _, context) => this.servePart(request, context));
   }
 
   async begin(request: BeginBackupRequest, context: CallContext): Promise<BackupMoment> {
     const { clusterId, fromHash, digestsOnly } = request;
-    const { model, random, requireLevel } = this.options;
+    const { model, random, engine } = this.options;
     this.recordOf(clusterId);
-    await requireLevel(FEATURE_LEVELS.rowBackups, 'back up rows');
+    await engine.catalog.requireLevel(FEATURE_LEVELS.rowBackups, 'back up rows');
     const momentId = hexText(random.uuid());
     const led = this.partitionsByLeader(fromHash);
     try {
@@ -80,21 +77,21 @@ export class NodeBackups implements BackupAdmin {
   }
 
   async *read(request: ReadBackupRequest, context: CallContext): AsyncIterable<BackupItem> {
-    const { ownNodeId, moments, peers } = this.options;
+    const { engine, moments } = this.options;
     const { clusterId, nodeId } = request;
     const { members } = this.recordOf(clusterId);
-    if (nodeId === ownNodeId) return yield* moments.read(request, context);
+    if (nodeId === engine.nodeId) return yield* moments.read(request, context);
     if (!members.some((member) => member.nodeId === nodeId))
       throw new RingfoldError('INVALID_ARGUMENT', `cluster ${clusterId} has no node ${nodeId}`);
     const { readBackup } = CLUSTER_ADMIN_SERVICE;
     const { principal, deadlineMs, signal } = context;
-    const question = encodePeerRequest({
-      kind: 'customer_call',
-      method: BACKUP_PART_QUESTION,
-      request: readBackup.requestSerialize(request),
-      principal,
-    });
-    for await (const item of peers.stream({ nodeId }, question, { deadlineMs, signal, isBulk: true }))
+    const options = { principal, deadlineMs, signal, isBulk: true };
+    for await (const item of engine.peers.stream(
+      nodeId,
+      PART_METHOD,
+      readBackup.requestSerialize(request),
+      options,
+    ))
       yield readBackup.responseDeserialize(item);
   }
 
@@ -106,13 +103,8 @@ export class NodeBackups implements BackupAdmin {
     return this.notify('end', moment, principal);
   }
 
-  /** Answers the node that directs a backup. */
-  async serveStep(bytes: Uint8Array): Promise<Uint8Array> {
-    return encodeOpenParts(await this.options.moments.step(decodeBackupStep(bytes)));
-  }
-
   /** Sends a part to the node that passes it on. */
-  async *servePart(
+  private async *servePart(
     bytes: Uint8Array,
     context: Pick<CallContext, 'signal' | 'deadlineMs'>,
   ): AsyncIterable<Uint8Array> {
@@ -124,7 +116,7 @@ export class NodeBackups implements BackupAdmin {
   }
 
   private recordOf(clusterId: string): ClusterRecord {
-    const record = this.options.record();
+    const record = this.options.engine.catalog.record;
     if (record === undefined)
       throw new RingfoldError('UNAVAILABLE', 'the node does not belong to a cluster yet; it is joining');
     if (record.clusterId !== clusterId) throw clusterChanged(clusterId, record.clusterId);
@@ -132,11 +124,12 @@ export class NodeBackups implements BackupAdmin {
   }
 
   private partitionsByLeader(fromHash: number): Map<string, number[]> {
-    const { inOrder: partitions, ranges } = this.options.map();
+    const { ownership } = this.options.engine;
+    const { inOrder: partitions, ranges } = ownership.map;
     const led = new Map<string, number[]>();
     for (const partition of partitions) {
       if (ranges[partition]!.end <= fromHash) continue;
-      const nodeId = this.options.leaderOf(partition);
+      const nodeId = ownership.ownerOf(partition);
       if (nodeId === undefined)
         throw new RingfoldError('UNAVAILABLE', `partition ${partition} has no leader at the moment`);
       if (!led.has(nodeId)) led.set(nodeId, []);
@@ -167,24 +160,19 @@ export class NodeBackups implements BackupAdmin {
 
   private async notify(step: 'keep' | 'end', moment: OpenMoment, principal: string): Promise<void> {
     const { momentId, nodeIds } = moment;
-    const members = this.options.record()?.members ?? [];
+    const members = this.options.engine.catalog.record?.members ?? [];
     const asked = members.filter(({ nodeId }) => nodeIds.includes(nodeId));
     await Promise.allSettled(asked.map(({ nodeId }) => this.ask(nodeId, { step, momentId }, principal)));
   }
 
   private async ask(nodeId: string, step: BackupStep, principal: string): Promise<readonly OpenPart[]> {
-    const { ownNodeId, moments, peers, clock } = this.options;
-    if (nodeId === ownNodeId) return await moments.step(step);
-    const request = encodeBackupStep(step);
-    const question = encodePeerRequest({
-      kind: 'customer_call',
-      method: BACKUP_STEP_QUESTION,
-      request,
-      principal,
-    });
+    const { engine, moments, clock } = this.options;
+    if (nodeId === engine.nodeId) return await moments.step(step);
     try {
       const deadlineMs = clock.monotonicMs() + STEP_MS_MAX;
-      return decodeOpenParts(await peers.call({ nodeId }, question, { deadlineMs }));
+      return decodeOpenParts(
+        await engine.peers.call(nodeId, STEP_METHOD, encodeBackupStep(step), { principal, deadlineMs }),
+      );
     } catch (thrown) {
       if (RingfoldError.from(thrown).code !== 'DEADLINE_EXCEEDED') throw thrown;
       throw new RingfoldError('UNAVAILABLE', `node ${nodeId} did not answer within ${STEP_MS_MAX} ms`);

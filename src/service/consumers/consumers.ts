@@ -15,11 +15,11 @@ import type {
 import type { CallContext, CustomerStore } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
-import type { ClusterLevel } from '../../engines/raft/cluster/cluster-level.js';
 import { checkAlike } from '../../partition/consumers/consumer-checkpoints.js';
 import { checkFeatureLevel } from '../../partition/history/restore-history.js';
 import type { Partition } from '../../partition/partition.js';
 import type { Clock } from '../../ports/clock.js';
+import type { Catalog } from '../../ports/engine.js';
 import type { Logger } from '../../ports/logger.js';
 import { ConsumerGroup } from './consumer-group.js';
 
@@ -31,7 +31,7 @@ export interface ConsumersOptions {
   leaderIds: () => readonly (string | undefined)[];
   clock: Clock;
   logger: Logger;
-  level: Pick<ClusterLevel, 'known' | 'confirmRefusal'>;
+  catalog: Pick<Catalog, 'featureLevel' | 'confirmRefusal'>;
   /** The node knows its cluster: before that, not what that has agreed to use. */
   isMember: () => boolean;
   hasAccounts: () => boolean;
@@ -74,12 +74,12 @@ export class Consumers implements EventConsumers {
     try {
       return await this.takeHere(request, context);
     } catch (error) {
-      throw await this.options.level.confirmRefusal(error);
+      throw await this.options.catalog.confirmRefusal(error);
     }
   }
 
   private async takeHere(request: TakeRequest, context: CallContext): Promise<readonly Delivery[]> {
-    checkFeatureLevel(this.options.level.known, FEATURE_LEVELS.consumers, 'keep consumers');
+    checkFeatureLevel(this.options.catalog.featureLevel, FEATURE_LEVELS.consumers, 'keep consumers');
     const known = this.groups.get(request.consumer.name);
     if (request.isLeaving) {
       known?.leave(request.sessionId);
@@ -204,7 +204,11 @@ export class Consumers implements EventConsumers {
       throw new RingfoldError('UNAVAILABLE', `the consumer '${name}' is being forgotten`);
     const recorded = this.recorded().get(name);
     if (settings.skipsImported)
-      checkFeatureLevel(this.options.level.known, FEATURE_LEVELS.importedEvents, 'leave out imported events');
+      checkFeatureLevel(
+        this.options.catalog.featureLevel,
+        FEATURE_LEVELS.importedEvents,
+        'leave out imported events',
+      );
     // A recorded filter was checked before: if this node's model lacks a part of it, the model is at fault.
     const [partition] = this.options.partitions();
     if (recorded === undefined || !covers(recorded, settings)) partition?.consumers.checkFilter(settings);
@@ -213,7 +217,7 @@ export class Consumers implements EventConsumers {
   }
 
   private get canChangeFilters(): boolean {
-    return this.options.level.known >= FEATURE_LEVELS.consumerFilters;
+    return this.options.catalog.featureLevel >= FEATURE_LEVELS.consumerFilters;
   }
 
   /** Only what is recorded says which process is wrong: the first one to call a node need not be right. */
@@ -288,9 +292,7 @@ export class Consumers implements EventConsumers {
   }
 }
 
-export function isConsumerMethod(name: string): boolean {
-  return Object.hasOwn(METHODS, name);
-}
+export const CONSUMER_METHODS = Object.keys(METHODS);
 
 function checkUnused(consumer: string, processes: number): void {
   if (processes === 0) return;

@@ -11,12 +11,12 @@ import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
 import type { Model } from '../../core/model/model.js';
 import type { IncomingEvent, Stage } from '../../core/model/stage.js';
-import { RETRY_WHEN_FULL_MS } from '../../engines/raft/replica/proposals.js';
 import { NO_BYTES } from '../../lib/bytes.js';
 import type { CustomerWrites } from '../../partition/write/customer-writes.js';
 import { type Arrival, IncomingWrite, meetsStages } from '../../partition/write/incoming-write.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Logger } from '../../ports/logger.js';
+import { RETRY_WHEN_FULL_MS } from '../../ports/partition-log.js';
 import { CustomerOrder, type Turn } from './customer-order.js';
 import { StageRunner } from './stage-runner.js';
 

@@ -7,23 +7,21 @@ import type {
   RestoredPartition,
   RestoreStep,
 } from '../../core/backup-restore.js';
-import type { FinishedRestore } from '../../core/cluster/record.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { HASH_SPACE_SIZE } from '../../core/hash.js';
 import type { Model } from '../../core/model/model.js';
 import { summaryOf } from '../../core/model/model-summary.js';
-import type { PartitionMap } from '../../core/partition-map.js';
-import type { ClusterLevel } from '../../engines/raft/cluster/cluster-level.js';
-import type { ClusterProposals } from '../../engines/raft/cluster/cluster-proposals.js';
 import { Semaphore } from '../../lib/semaphore.js';
 import { encodedViewsOf } from '../../partition/backup/checkpoints-plan.js';
-import type { Partition } from '../../partition/partition.js';
+import type { LocalPartitions } from '../../partition/local-partitions.js';
 import { notBegun } from '../../partition/restore/apply-restoration.js';
 import { checkTruncationVersion, RESTORED_NUMBER_MAX } from '../../partition/restore/restored-rows.js';
 import type { Clock } from '../../ports/clock.js';
+import type { Engine } from '../../ports/engine.js';
 import type { Logger } from '../../ports/logger.js';
+import type { AccountGate } from '../access/account-gate.js';
 import type { RestoreRouting } from './restore-routing.js';
 
 export interface NodeRestoresOptions {
@@ -31,13 +29,9 @@ export interface NodeRestoresOptions {
   clock: Clock;
   logger: Logger;
   routing: RestoreRouting;
-  level: Pick<ClusterLevel, 'require'>;
-  proposals: Pick<ClusterProposals, 'propose'>;
-  map: () => PartitionMap;
-  /** As this node knows it. */
-  finished: () => FinishedRestore | undefined;
-  /** The partitions that this node leads. */
-  led: () => readonly Partition[];
+  engine: Engine;
+  partitions: LocalPartitions;
+  gate: AccountGate;
 }
 
 /** Partitions that are asked at a time. */
@@ -58,16 +52,16 @@ export class NodeRestores implements BackupRestores {
   }
 
   isFinished(restoreId: string): boolean {
-    return this.options.finished()?.restoreId === restoreId;
+    return this.options.gate.restore?.restoreId === restoreId;
   }
 
   async restoreBackup(step: RestoreStep, context: CallContext): Promise<RestoreAnswer> {
-    const { level, routing, map } = this.options;
+    const { engine, routing } = this.options;
     checkStep(step);
-    if (map().isEmpty)
+    if (engine.ownership.map.isEmpty)
       throw new RingfoldError('UNAVAILABLE', 'the node does not belong to a cluster yet; it is joining');
     if (this.isFinished(step.restoreId)) return await this.open(step.restoreId, context);
-    await level.require(FEATURE_LEVELS.rowBackups, 'restore a backup of this format');
+    await engine.catalog.requireLevel(FEATURE_LEVELS.rowBackups, 'restore a backup of this format');
     switch (step.kind) {
       case 'check':
         return await this.check(step, context);
@@ -85,11 +79,12 @@ export class NodeRestores implements BackupRestores {
 
   /** To be called now and then: the command, or the node that it asked, may have died right after the finish. */
   openFinished(): void {
-    const { finished, led, clock } = this.options;
-    const restoreId = finished()?.restoreId;
+    const { gate, partitions, engine, clock } = this.options;
+    const restoreId = gate.restore?.restoreId;
     if (restoreId === undefined) return;
     const context = { principal: '', deadlineMs: clock.monotonicMs() + OPEN_DEADLINE_MS };
-    for (const partition of led()) {
+    for (const partition of partitions.all()) {
+      if (!engine.ownership.owns(partition.number)) continue;
       const { latest } = partition.restoration;
       if (latest.phase !== 'filling' || latest.restoreId !== restoreId) continue;
       // The next call tries again.
@@ -142,21 +137,21 @@ export class NodeRestores implements BackupRestores {
   }
 
   private async finish(step: StepOf<'finish'>, context: CallContext): Promise<RestoreAnswer> {
-    const { proposals, clock, logger } = this.options;
+    const { engine, clock, logger } = this.options;
     const { restoreId, accounts } = step;
     // Accounts come in at this port only together with a restore, which only an empty cluster takes.
     const partitions = await this.atAll('inspect', restoreId, context);
     if (partitions.some(({ restoredAtIndex }) => restoredAtIndex === 0)) throw notBegun();
     const atMs = Math.floor(clock.nowMs());
     const origins = step.origins.map((origin, at) => (at === 0 ? { ...origin, restoredAtMs: atMs } : origin));
-    await proposals.propose({ kind: 'finish_restore', restoreId, atMs, accounts, origins });
+    await engine.catalog.propose({ kind: 'finish_restore', restoreId, atMs, accounts, origins });
     logger.info({ restoreId, by: context.principal }, 'a backup was restored');
     return await this.open(restoreId, context);
   }
 
   private async open(restoreId: string, context: CallContext): Promise<RestoreAnswer> {
     const partitions = await this.atAll('open', restoreId, context);
-    if (this.isFinished(restoreId)) return { ...answerOf(partitions), finished: this.options.finished() };
+    if (this.isFinished(restoreId)) return { ...answerOf(partitions), finished: this.options.gate.restore };
     throw notYet('this node has not yet learned that the restore is finished');
   }
 
@@ -166,10 +161,10 @@ export class NodeRestores implements BackupRestores {
     restoreId: string,
     context: CallContext,
   ): Promise<RestoredPartition[]> {
-    const { map, routing } = this.options;
+    const { engine, routing } = this.options;
     const step = typeof what === 'string' ? { kind: what } : { kind: 'begin_partition' as const, ...what };
     const turns = new Semaphore(ASKED_AT_ONCE_MAX);
-    const { inOrder, ranges } = map();
+    const { inOrder, ranges } = engine.ownership.map;
     const answers = await Promise.allSettled(
       inOrder.map((number) =>
         turns.run(() => routing.atLeader({ ...step, restoreId, hash: ranges[number]!.start }, context)),

@@ -1,4 +1,3 @@
-import { encodePeerRequest } from '../../codec/peer-request.js';
 import {
   decodeRestoreAnswer,
   decodeRestoreStep,
@@ -8,26 +7,21 @@ import {
 import type { PartitionRestoreStep, RestoredPartition } from '../../core/backup-restore.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
-import { RETRY_WHEN_FULL_MS } from '../../engines/raft/replica/proposals.js';
-import type { PeerTransport } from '../../ports/peer-transport.js';
+import type { Peers } from '../../ports/engine.js';
+import { RETRY_WHEN_FULL_MS } from '../../ports/partition-log.js';
 import type { PartitionDirectory } from '../partition-directory.js';
+import type { OwnerWatch } from '../routing/owner-watch.js';
+import type { Routes } from '../routing/routes.js';
 
 export interface RestoreRoutingOptions {
   directory: PartitionDirectory;
-  peers: PeerTransport;
-  /** The node that leads the partition with this hash, as far as is known, unless it is this one. */
-  ownerOf: (hash: number) => string | undefined;
-  /** Gives the call up when that node no longer leads. */
-  watched: <Result>(
-    nodeId: string,
-    hash: number,
-    context: CallContext,
-    ask: (context: CallContext) => Promise<Result>,
-  ) => Promise<Result>;
+  peers: Peers;
+  routes: Routes;
+  ownerWatch: OwnerWatch;
 }
 
-/** The method of a call between nodes: one partition's share of a restore. */
-export const RESTORE_QUESTION = 'RestorePartition';
+/** The call between nodes that carries one partition's share of a restore. */
+const RESTORE_METHOD = 'RestorePartition';
 
 /** @limit backup Restored rows waiting to be stored, per node. `ringfold restore` waits, then sends the rows again. */
 const RESTORED_BYTES_MAX = 8 * 1024 * 1024;
@@ -42,27 +36,30 @@ export class RestoreRouting {
 
   constructor(options: RestoreRoutingOptions) {
     this.options = options;
+    options.peers.handle(RESTORE_METHOD, (request, _, peer) =>
+      this.serve(request, { ...peer, principal: '' }),
+    );
   }
 
   async atLeader(step: PartitionRestoreStep, context: CallContext): Promise<RestoredPartition> {
-    const { ownerOf, watched, peers } = this.options;
+    const { routes, ownerWatch, peers } = this.options;
     try {
       return await this.here(step, context);
     } catch (thrown) {
-      const nodeId = NOT_SERVED_HERE.has(RingfoldError.from(thrown).code) ? ownerOf(step.hash) : undefined;
+      const nodeId = NOT_SERVED_HERE.has(RingfoldError.from(thrown).code)
+        ? routes.ownerOf(step.hash)
+        : undefined;
       if (nodeId === undefined) throw thrown;
       // Rights were checked here, and the caller may have no account by the time that the partition opens.
-      const call = { method: RESTORE_QUESTION, request: encodeRestoreStep(step), principal: '' };
-      const request = encodePeerRequest({ kind: 'customer_call', ...call });
-      const answer = await watched(nodeId, step.hash, context, ({ deadlineMs, signal }) =>
-        peers.call({ nodeId }, request, { deadlineMs, signal }),
+      const answer = await ownerWatch.answer(nodeId, step.hash, context, ({ deadlineMs, signal }) =>
+        peers.call(nodeId, RESTORE_METHOD, encodeRestoreStep(step), { principal: '', deadlineMs, signal }),
       );
       return decodeRestoreAnswer(answer).partitions[0]!;
     }
   }
 
   /** Answers another node's call. */
-  async serve(request: Uint8Array, context: CallContext): Promise<Uint8Array> {
+  private async serve(request: Uint8Array, context: CallContext): Promise<Uint8Array> {
     const step = decodeRestoreStep(request);
     if (!('hash' in step)) throw new RingfoldError('INVALID_ARGUMENT', 'the step names no partition');
     return encodeRestoreAnswer({

@@ -1,4 +1,3 @@
-import { encodePeerRequest } from '../../codec/peer-request.js';
 import { CUSTOMER_STORE_SERVICE } from '../../codec/service.js';
 import type {
   AppendRequest,
@@ -26,7 +25,8 @@ import type {
 } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { Clock } from '../../ports/clock.js';
-import type { PeerCallContext, PeerTransport } from '../../ports/peer-transport.js';
+import type { Peers } from '../../ports/engine.js';
+import type { PeerCallContext } from '../../ports/peer-transport.js';
 import { PeerRoom } from './peer-room.js';
 
 const { append, get, write, getValues, read, remove, subscribe, explain, restore } = CUSTOMER_STORE_SERVICE;
@@ -42,15 +42,21 @@ export interface CustomerCall {
 
 /** Calls of the customer store that are for another node: sent there, and served when they come from there. */
 export class CustomerCalls {
-  private readonly peers: PeerTransport;
+  private readonly peers: Peers;
   /** Serves what comes without passing it on again: that is the guard against loops. */
   private readonly local: CustomerStore;
   private readonly room: PeerRoom;
 
-  constructor(peers: PeerTransport, local: CustomerStore, clock: Clock) {
+  constructor(peers: Peers, local: CustomerStore, clock: Clock) {
     this.room = new PeerRoom((task) => clock.defer(task));
     this.peers = peers;
     this.local = local;
+    for (const method of ['Append', 'Get', 'Write', 'GetValues', 'Remove', 'Explain', 'Restore'])
+      peers.handle(method, (request, principal, peer) => this.serve({ method, request, principal }, peer));
+    for (const method of ['Read', 'Subscribe', 'Export'])
+      peers.handleStream(method, (request, principal, peer) =>
+        this.serveStream({ method, request, principal }, peer),
+      );
   }
 
   // ---- to another node
@@ -179,8 +185,7 @@ export class CustomerCalls {
     request: Uint8Array,
     { principal, deadlineMs, signal }: CallContext,
   ): Promise<Uint8Array> {
-    const encoded = encodePeerRequest({ kind: 'customer_call', method, request, principal });
-    return this.peers.call({ nodeId }, encoded, { deadlineMs, signal });
+    return this.peers.call(nodeId, method, request, { principal, deadlineMs, signal });
   }
 
   private stream(
@@ -189,8 +194,7 @@ export class CustomerCalls {
     request: Uint8Array,
     { principal, deadlineMs, signal }: CallContext,
   ): AsyncIterable<Uint8Array> {
-    const encoded = encodePeerRequest({ kind: 'customer_call', method, request, principal });
-    return this.peers.stream({ nodeId }, encoded, { deadlineMs, signal });
+    return this.peers.stream(nodeId, method, request, { principal, deadlineMs, signal });
   }
 }
 

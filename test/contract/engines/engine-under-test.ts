@@ -1,4 +1,4 @@
-import type { RingfoldNode } from '../../../src/engines/raft/node.js';
+import type { RingfoldNode } from '../../../src/service/node.js';
 import type { TestNodeOptions } from '../../support/open-node.js';
 
 export type NodeOptions = Pick<TestNodeOptions, 'model' | 'clock' | 'logger' | 'settings'>;

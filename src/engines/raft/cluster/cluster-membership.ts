@@ -6,9 +6,10 @@ import { RingfoldError } from '../../../core/errors.js';
 import { FEATURE_LEVEL } from '../../../core/feature-levels.js';
 import type { ModelSummary } from '../../../core/model/model-summary.js';
 import type { BackgroundWrites } from '../../../ports/background-writes.js';
+import type { ServiceAddresses } from '../../../ports/engine.js';
 import type { Membership } from '../../../ports/membership.js';
 import type { PeerTarget, PeerTransport } from '../../../ports/peer-transport.js';
-import type { NodeParts, NodeSettings, ServiceAddresses } from '../node-parts.js';
+import type { RaftParts, RaftSettings } from '../raft-parts.js';
 import type { ClusterProposals } from './cluster-proposals.js';
 import { FEATURE_LEVEL_MIN, joinCluster, leaveCluster, nodeRemoved, softwareTooOld } from './identity.js';
 import { Joining } from './joining.js';
@@ -17,8 +18,8 @@ import { ModelWatch } from './model-watch.js';
 import { RemovalCheck } from './removal-check.js';
 
 export interface ClusterMembershipOptions {
-  parts: NodeParts;
-  settings: NodeSettings;
+  parts: RaftParts;
+  settings: RaftSettings;
   identity: Founding;
   model: ModelSummary;
   writes: BackgroundWrites;

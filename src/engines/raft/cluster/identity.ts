@@ -27,8 +27,8 @@ import type { BackgroundWrites } from '../../../ports/background-writes.js';
 import type { Clock } from '../../../ports/clock.js';
 import type { Random } from '../../../ports/random.js';
 import type { ByteRange, RowBatch, Storage } from '../../../ports/storage.js';
-import { CLUSTER_GROUP } from '../../../service/partition-directory.js';
-import type { NodeParts, NodeSettings } from '../node-parts.js';
+import { CLUSTER_GROUP } from '../groups.js';
+import type { RaftParts, RaftSettings } from '../raft-parts.js';
 import { refusalToStart } from '../replica/essential-rows.js';
 
 /** What every released version knows; in force while the cluster's record is not known. */
@@ -56,7 +56,7 @@ const ALL_BUT_OWN_ROWS: ByteRange = {
  * Whose node the store is: as it says, or as a new one that waits for others, or that has founded a cluster.
  * @throws NODE_REMOVED, STORAGE_DAMAGED, STORAGE_FULL, STORAGE_FAILED
  */
-export async function identityAtStart(parts: NodeParts, settings: NodeSettings): Promise<Founding> {
+export async function identityAtStart(parts: RaftParts, settings: RaftSettings): Promise<Founding> {
   const { partitions, join } = settings;
   let identity = readIdentity(parts.storage);
   if (identity?.isRemoved) throw nodeRemoved(identity);

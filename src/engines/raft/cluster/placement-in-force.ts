@@ -7,7 +7,7 @@ import {
 } from '../../../core/cluster/placement.js';
 import type { ClusterRecord } from '../../../core/cluster/record.js';
 import type { MakeRing } from '../../../ports/ring.js';
-import { CLUSTER_GROUP, partitionOf } from '../../../service/partition-directory.js';
+import { CLUSTER_GROUP, partitionOf } from '../groups.js';
 
 interface Placed {
   readonly record: ClusterRecord;

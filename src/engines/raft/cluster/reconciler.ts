@@ -5,7 +5,7 @@ import type { MemberHealth } from '../../../core/cluster-admin.js';
 import type { ReplicaId } from '../../../core/raft/types.js';
 import type { Clock } from '../../../ports/clock.js';
 import type { Logger } from '../../../ports/logger.js';
-import { CLUSTER_GROUP } from '../../../service/partition-directory.js';
+import { CLUSTER_GROUP } from '../groups.js';
 import type { Replica } from '../replica/replica.js';
 import type { Replicas } from '../replica/replicas.js';
 

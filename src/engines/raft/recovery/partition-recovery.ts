@@ -15,7 +15,7 @@ import { removedValueVersion } from '../../../core/stream/records.js';
 import { NO_BYTES } from '../../../lib/bytes.js';
 import { customerAddress, parseStreamKey, SlotKeys } from '../../../partition/rows/keys.js';
 import { cellOf, HASHED_KINDS, kindsWhere, type RowKind } from '../../../partition/rows/row-kinds.js';
-import { partitionOf } from '../../../service/partition-directory.js';
+import { partitionOf } from '../groups.js';
 import { CheckpointRecovery } from './checkpoint-recovery.js';
 import { type CustomerEvidence, customersOf } from './customer-evidence.js';
 import { describeCustomer } from './describe-customer.js';

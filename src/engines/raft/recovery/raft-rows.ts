@@ -25,8 +25,8 @@ import {
 import { SLOT_KINDS } from '../../../partition/rows/row-kinds.js';
 import type { FoundRow } from '../../../ports/recoverable-storage.js';
 import type { ByteRange } from '../../../ports/storage.js';
-import { CLUSTER_GROUP, partitionOf } from '../../../service/partition-directory.js';
 import { foundingRecord } from '../cluster/identity.js';
+import { CLUSTER_GROUP, partitionOf } from '../groups.js';
 import { finishedRestoreOf } from './found-restore.js';
 import { type Reading, type Recovery, understood } from './recovery.js';
 import type { FoundReplica, StoreLayout } from './store-layout.js';

@@ -7,7 +7,7 @@ import { shorten } from '../../../lib/shorten.js';
 import { uuidText } from '../../../lib/uuid.js';
 import { FOUNDING_KEY } from '../../../partition/rows/keys.js';
 import type { Random } from '../../../ports/random.js';
-import { CLUSTER_GROUP } from '../../../service/partition-directory.js';
+import { CLUSTER_GROUP } from '../groups.js';
 import { finishedRestoreOf, restorationOf } from './found-restore.js';
 import { PartitionRecovery } from './partition-recovery.js';
 import { checkRaftRows, mendRaftRows, type Standing } from './raft-rows.js';

@@ -30,7 +30,7 @@ import {
 import { cellOf, SLOT_KINDS } from '../../../partition/rows/row-kinds.js';
 import type { FoundRow } from '../../../ports/recoverable-storage.js';
 import type { ByteRange } from '../../../ports/storage.js';
-import { CLUSTER_GROUP, groupOf, partitionOf } from '../../../service/partition-directory.js';
+import { CLUSTER_GROUP, groupOf, partitionOf } from '../groups.js';
 import { dividedHashes, type KnownRange } from './partition-ranges.js';
 import { type Reading, type Recovery, understood } from './recovery.js';
 

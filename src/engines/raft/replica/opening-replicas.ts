@@ -1,6 +1,6 @@
 import { RingfoldError } from '../../../core/errors.js';
 import type { Cancel, Clock } from '../../../ports/clock.js';
-import { CLUSTER_GROUP } from '../../../service/partition-directory.js';
+import { CLUSTER_GROUP } from '../groups.js';
 import { READ_AGAIN_MS, READ_TRIES_MAX } from './failed-reads.js';
 import type { Replicas } from './replicas.js';
 

@@ -1,5 +1,5 @@
 import type { LeaderUpdate } from '../../../core/raft/frame.js';
-import { CLUSTER_GROUP } from '../../../service/partition-directory.js';
+import { CLUSTER_GROUP } from '../groups.js';
 
 /**
  * Who leads which group, as far as this node has heard: from its own replicas, and from what leaders tell. It may be

@@ -2,6 +2,7 @@ import { RingfoldError } from '../../../core/errors.js';
 import { Queue } from '../../../lib/queue.js';
 import type { Clock } from '../../../ports/clock.js';
 import type { ProposeOptions } from '../../../ports/partition-log.js';
+import { RETRY_WHEN_FULL_MS } from '../../../ports/partition-log.js';
 import type { Command } from './command.js';
 
 export interface Proposal<Value, Outcome> {
@@ -16,9 +17,6 @@ interface Placed<Value, Outcome> {
   term: number;
   proposal: Proposal<Value, Outcome>;
 }
-
-/** How long a caller should wait when the mailbox is full: some batches later there is room. */
-export const RETRY_WHEN_FULL_MS = 20;
 
 /** A group's mailbox, and the callers who wait for what is in the log. */
 export class Proposals<Value, Outcome> {

@@ -8,7 +8,7 @@ import { SlotKeys } from '../../../partition/rows/keys.js';
 import type { BackgroundWrites } from '../../../ports/background-writes.js';
 import type { Logger } from '../../../ports/logger.js';
 import type { RowBatch } from '../../../ports/storage.js';
-import { CLUSTER_GROUP, groupOf } from '../../../service/partition-directory.js';
+import { CLUSTER_GROUP, groupOf } from '../groups.js';
 import type { Command } from './command.js';
 import { FailedReads } from './failed-reads.js';
 import { type AnyMachine, Replica, type ReplicaHost } from './replica.js';

@@ -16,7 +16,7 @@ import type { HistoryMark } from '../../../core/stream/history-marks.js';
 import type { SplitEntry } from '../../../core/stream/log-entry.js';
 import { replicaKey, SlotKeys } from '../../../partition/rows/keys.js';
 import type { RowBatch, Storage } from '../../../ports/storage.js';
-import { groupOf } from '../../../service/partition-directory.js';
+import { groupOf } from '../groups.js';
 import type { Replica } from './replica.js';
 import type { AnyLog } from './replicated-log.js';
 

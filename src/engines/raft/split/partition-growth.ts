@@ -10,7 +10,7 @@ import { kindsWhere } from '../../../partition/rows/row-kinds.js';
 import type { Logger } from '../../../ports/logger.js';
 import type { Membership } from '../../../ports/membership.js';
 import type { Storage } from '../../../ports/storage.js';
-import { groupOf } from '../../../service/partition-directory.js';
+import { groupOf } from '../groups.js';
 import type { PartitionTable } from '../replica/partition-table.js';
 
 export interface PartitionGrowthOptions {

@@ -12,7 +12,7 @@ import type { Clock } from '../../../ports/clock.js';
 import type { Logger } from '../../../ports/logger.js';
 import type { PeerTransport } from '../../../ports/peer-transport.js';
 import type { RowBatch, Storage } from '../../../ports/storage.js';
-import { groupOf, partitionOf } from '../../../service/partition-directory.js';
+import { groupOf, partitionOf } from '../groups.js';
 import { Bandwidth } from '../replica/bandwidth.js';
 import type { Replica } from '../replica/replica.js';
 import type { Replicas } from '../replica/replicas.js';

@@ -1,7 +1,6 @@
 import type { RingfoldError } from '../../core/errors.js';
 import type { Model } from '../../core/model/model.js';
 import type { Clock } from '../../ports/clock.js';
-import type { Digest } from '../../ports/digest.js';
 import type { Logger } from '../../ports/logger.js';
 import type { Membership } from '../../ports/membership.js';
 import type { PeerTransport } from '../../ports/peer-transport.js';
@@ -10,24 +9,18 @@ import type { MakeRing } from '../../ports/ring.js';
 import type { Storage } from '../../ports/storage.js';
 import type { ReplicaObserver } from './replica/replica-observer.js';
 
-/** What a node can be told; src/config.ts has meanings, defaults and ranges. */
-export interface NodeSettings {
+/** The settings of the Raft engine. src/config.ts has their meanings, defaults and ranges. */
+export interface RaftSettings {
   partitions: number;
   replicationFactor: number;
   zone: string;
   /** Gossip addresses of nodes whose cluster this one is to join. Empty: a new node founds a cluster of its own. */
   join: readonly string[];
   bootstrap: boolean;
-  foldCacheBytes: number;
-  customerCacheBytes: number;
   mailboxRequestsMax: number;
-  appendBytesMax: number;
   batchBytesMax: number;
-  tailBytesPerPartition: number;
   logTailBytesPerPartition: number;
-  scanConcurrency: number;
   eraseWithinMs: number;
-  deriveIntervalMs: number;
   heartbeatMs: number;
   electionTimeoutMs: number;
   replaceAfterMs: number;
@@ -36,8 +29,8 @@ export interface NodeSettings {
   splitSizeBytes: number;
 }
 
-/** What a node is made of. */
-export interface NodeParts {
+/** What the Raft engine is made of. */
+export interface RaftParts {
   storage: Storage;
   /** Opens the store again after `storage` was closed. */
   reopen: () => Promise<Storage>;
@@ -46,13 +39,9 @@ export interface NodeParts {
   freeBytes?: () => number;
   /** Keeps out software that does not know this feature level. Absent where nothing outlives the process. */
   keepOlderSoftwareOut?: (featureLevel: number) => Promise<void>;
-  /** How data ports that other machines can reach are protected. Absent: there are none. */
-  publicPorts?: { hasTls: boolean; needsCertificates: boolean };
   model: Model;
   clock: Clock;
   random: Random;
-  digest: Digest;
-  softwareVersion: string;
   logger: Logger;
   /** Made once the node knows who it is. */
   peers: (self: NodeSelf) => PeerTransport;
@@ -74,10 +63,4 @@ export interface NodeSelf {
   /** Empty while it belongs to no cluster. */
   readonly clusterId: () => string;
   readonly zone: string;
-}
-
-/** Where others find this node's services, `host:port` each. */
-export interface ServiceAddresses {
-  client: string;
-  control: string;
 }

@@ -1,4 +1,4 @@
-import type { Cancel, Clock } from '../../../ports/clock.js';
+import type { Cancel, Clock } from './clock.js';
 
 /**
  * Calls `onTick` at a steady pace, at most once a turn of the event loop: after a stall no time is made up for, and

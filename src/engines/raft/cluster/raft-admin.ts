@@ -1,0 +1,235 @@
+import { encodePeerRequest } from '../../../codec/peer-request.js';
+import type {
+  MemberView,
+  MoveRequest,
+  PartitionView,
+  ReplicaStatus,
+  SplitRequest,
+  SplitView,
+  UpgradeRequest,
+  UpgradeView,
+} from '../../../core/cluster-admin.js';
+import type { CallContext } from '../../../core/customer-store.js';
+import { RingfoldError } from '../../../core/errors.js';
+import { FEATURE_LEVEL } from '../../../core/feature-levels.js';
+import { checkStillWanted } from '../../../ports/call-checks.js';
+import { type Clock, sleep } from '../../../ports/clock.js';
+import type { Catalog, EngineAdmin, Ownership } from '../../../ports/engine.js';
+import type { Membership } from '../../../ports/membership.js';
+import type { PeerTransport } from '../../../ports/peer-transport.js';
+import { CLUSTER_GROUP, groupOf, partitionOf } from '../groups.js';
+import type { GroupRuntime } from '../replica/group-runtime.js';
+import { PartitionMachine } from '../replica/partition-machine.js';
+import type { Replica } from '../replica/replica.js';
+import type { ClusterLevel } from './cluster-level.js';
+import type { PartitionCommands } from './partition-commands.js';
+import type { PlacementInForce } from './placement-in-force.js';
+import type { Reconciler } from './reconciler.js';
+import { softwareLevels } from './software-levels.js';
+
+export interface RaftAdminOptions {
+  nodeId: string;
+  clock: Clock;
+  catalog: Catalog;
+  ownership: Ownership;
+  groups: GroupRuntime;
+  gossip: Membership;
+  transport: PeerTransport;
+  placement: PlacementInForce;
+  reconciler: Reconciler;
+  commands: PartitionCommands;
+  level: ClusterLevel;
+  stopping: AbortSignal;
+}
+
+const TRANSFER_POLL_MS = 20;
+/**
+ * A transfer either completes within an election timeout or has to be requested again.
+ * @limit cluster Time to transfer a leader. `UNAVAILABLE`. Try again.
+ */
+const TRANSFER_MS_MAX = 5000;
+
+/** The operator's calls on replicas and leaders. */
+export class RaftAdmin implements EngineAdmin {
+  private readonly options: RaftAdminOptions;
+
+  constructor(options: RaftAdminOptions) {
+    this.options = options;
+  }
+
+  get movesInProgress(): number {
+    return this.options.reconciler.movesInProgress;
+  }
+
+  localCopies(): ReplicaStatus[] {
+    return [...this.options.groups.replicas.all()]
+      .filter(({ group }) => group !== CLUSTER_GROUP)
+      .map(statusOf);
+  }
+
+  members(): MemberView[] {
+    const { nodeId: ownNodeId, groups, catalog, ownership } = this.options;
+    const gossip = new Map(this.options.gossip.members().map((one) => [one.nodeId, one.health]));
+    const leaders = new Map<string, number>();
+    const replicas = new Map<string, number>();
+    const count = (counts: Map<string, number>, nodeId: string) =>
+      counts.set(nodeId, (counts.get(nodeId) ?? 0) + 1);
+    for (const partition of ownership.map.ranges.keys()) {
+      const update = groups.table.get(groupOf(partition));
+      if (update === undefined) continue;
+      count(leaders, update.leaderNodeId);
+      for (const { nodeId } of update.configuration.replicas) count(replicas, nodeId);
+    }
+    return (catalog.record?.members ?? []).map(({ nodeId, addresses, zone, status, featureLevelMax }) => ({
+      nodeId,
+      addresses,
+      zone,
+      status,
+      health: nodeId === ownNodeId ? 'alive' : (gossip.get(nodeId) ?? 'unknown'),
+      leaders: leaders.get(nodeId) ?? 0,
+      replicas: replicas.get(nodeId) ?? 0,
+      featureLevelMax,
+    }));
+  }
+
+  partitions(): PartitionView[] {
+    const { groups, placement, ownership } = this.options;
+    const placed = placement.current;
+    return ownership.map.ranges.flatMap(({ start, end }, partition) => {
+      if (start === end) return [];
+      const update = groups.table.get(groupOf(partition));
+      return {
+        partition,
+        start,
+        end,
+        leaderNodeId: update?.leaderNodeId || undefined,
+        term: update?.term ?? 0,
+        configurationIndex: update?.configurationIndex ?? 0,
+        replicas: (update?.configuration.replicas ?? []).map(({ nodeId, id, role }) => ({
+          nodeId,
+          replicaId: id,
+          role,
+        })),
+        placement: placed[partition] ?? [],
+      };
+    });
+  }
+
+  async transferLeader(partition: number, toNodeId: string, context: CallContext): Promise<void> {
+    const { clock } = this.options;
+    const group = groupOf(partition);
+    const endsAtMs = clock.monotonicMs() + TRANSFER_MS_MAX;
+    try {
+      await this.transfer(group, toNodeId, {
+        ...context,
+        deadlineMs: Math.min(context.deadlineMs, endsAtMs),
+      });
+    } catch (thrown) {
+      const error = RingfoldError.from(thrown);
+      if (error.code !== 'DEADLINE_EXCEEDED' || context.deadlineMs <= endsAtMs) throw error;
+      const message = `node ${toNodeId} did not become the leader within ${TRANSFER_MS_MAX} ms; try again`;
+      throw new RingfoldError('UNAVAILABLE', message);
+    }
+  }
+
+  async drain(nodeId: string): Promise<void> {
+    await this.options.catalog.propose({ kind: 'drain', nodeId });
+  }
+
+  async undrain(nodeId: string): Promise<void> {
+    await this.options.catalog.propose({ kind: 'undrain', nodeId });
+  }
+
+  async upgrade({ checkOnly }: UpgradeRequest, context: CallContext): Promise<UpgradeView> {
+    const { catalog, level, nodeId: ownNodeId, clock, transport } = this.options;
+    const { featureLevel, members } = catalog.record!;
+    const present = members.filter(({ status }) => status === 'active' || status === 'draining');
+    const levels = await softwareLevels(present, { ownNodeId, clock, peers: transport }, context);
+    const inTheWay = this.members().flatMap((member) => {
+      const featureLevelMax = levels.get(member.nodeId) ?? FEATURE_LEVEL;
+      return featureLevelMax < FEATURE_LEVEL ? [{ ...member, featureLevelMax }] : [];
+    });
+    const view = { featureLevel, featureLevelMax: FEATURE_LEVEL, inTheWay };
+    if (checkOnly || inTheWay.length > 0 || featureLevel >= FEATURE_LEVEL) return view;
+    for (const member of present) {
+      const featureLevelMax = levels.get(member.nodeId) ?? member.featureLevelMax;
+      // The record decides, and a node that has just started may not have updated it yet.
+      if (featureLevelMax > member.featureLevelMax)
+        await catalog.propose({ kind: 'update_member', member: { ...member, featureLevelMax } });
+    }
+    await catalog.propose({ kind: 'raise_feature_level', featureLevel: FEATURE_LEVEL });
+    await level.awaitSpread(FEATURE_LEVEL);
+    return { ...view, featureLevel: FEATURE_LEVEL };
+  }
+
+  async splitPartition({ partition, atHash }: SplitRequest): Promise<SplitView> {
+    return await this.options.commands.split(partition, atHash);
+  }
+
+  async movePartition({ partition, fromNodeId, toNodeId }: MoveRequest): Promise<void> {
+    const placed = this.options.placement.current[partition] ?? [];
+    const refuse = (message: string) => new RingfoldError('INVALID_ARGUMENT', message);
+    if (!placed.includes(fromNodeId)) {
+      const holders = placed.join(' and ');
+      throw refuse(`node ${fromNodeId} has no replica of partition ${partition}: it is on ${holders}`);
+    }
+    if (placed.includes(toNodeId))
+      throw refuse(
+        `node ${toNodeId} has a replica of partition ${partition} already: choose a node without one, or add a node`,
+      );
+    await this.options.commands.move({ partition, fromNodeId, toNodeId });
+  }
+
+  private async transfer(group: number, toNodeId: string, context: CallContext): Promise<void> {
+    const { groups, nodeId, transport, commands, clock, stopping } = this.options;
+    const leader = groups.table.leaderNodeId(group);
+    if (leader === toNodeId) return;
+    if (leader === undefined)
+      throw new RingfoldError('UNAVAILABLE', 'the partition has no leader at the moment');
+    if (leader === nodeId) await commands.transferLeader(group, toNodeId);
+    else {
+      const request = encodePeerRequest({ kind: 'transfer', group, toNodeId });
+      await transport.call({ nodeId: leader }, request, context);
+    }
+    while (groups.table.leaderNodeId(group) !== toNodeId) {
+      checkStillWanted(context, clock, stopping);
+      await sleep(clock, TRANSFER_POLL_MS);
+    }
+  }
+}
+
+/** How a replica is doing, for status and metrics. */
+export function statusOf({ group, replicaId, log, subject }: Replica): ReplicaStatus {
+  const partition = partitionOf(group);
+  const stopped = subject.quarantine ?? log?.stopped;
+  const { sizeBytes, operations } =
+    subject instanceof PartitionMachine ? subject.partition : { sizeBytes: 0, operations: 0 };
+  if (log === undefined || stopped !== undefined) {
+    const problem = stopped?.message ?? 'it could not be opened';
+    const indexes = { term: 0, commitIndex: 0, appliedIndex: 0, lagEntries: 0 };
+    return { partition, replicaId, role: 'quarantined', ...indexes, problem, sizeBytes, operations };
+  }
+  const { raft } = log;
+  const matched = raft.progress().map(({ matchIndex }) => matchIndex);
+  return {
+    partition,
+    replicaId,
+    role: roleOf(log),
+    term: raft.term,
+    commitIndex: raft.commit,
+    appliedIndex: log.appliedIndex,
+    lagEntries: matched.length === 0 ? 0 : Math.max(0, raft.lastIndex - Math.min(...matched)),
+    problem: '',
+    sizeBytes,
+    operations,
+    ...(subject instanceof PartitionMachine &&
+      subject.partition.restoration.isClosed && { isBeingRestored: true }),
+  };
+}
+
+function roleOf({ raft }: NonNullable<Replica['log']>): ReplicaStatus['role'] {
+  if (raft.role === 'leader') return 'leader';
+  if (raft.role !== 'follower') return 'candidate';
+  const own = raft.configuration.replicas.find(({ id }) => id === raft.replicaId);
+  return own?.role === 'voter' ? 'follower' : 'learner';
+}

@@ -1,0 +1,118 @@
+import type { ClusterRecord, PartitionSplit } from '../../../core/cluster/record.js';
+import type { RingfoldError } from '../../../core/errors.js';
+import { PartitionMap } from '../../../core/partition-map.js';
+import type { LeaderUpdate } from '../../../core/raft/frame.js';
+import type { Cancel } from '../../../ports/clock.js';
+import type { Ownership, Tenure } from '../../../ports/engine.js';
+import type { Membership } from '../../../ports/membership.js';
+import { groupOf } from '../groups.js';
+import type { GroupRuntime } from '../replica/group-runtime.js';
+import type { Replica } from '../replica/replica.js';
+import type { PlacementInForce } from './placement-in-force.js';
+
+export interface RaftOwnershipOptions {
+  nodeId: string;
+  groups: GroupRuntime;
+  gossip: Membership;
+  placement: PlacementInForce;
+}
+
+/** The owner of a partition is the leader of its Raft group. */
+export class RaftOwnership implements Ownership {
+  map = new PartitionMap([]);
+  private readonly options: RaftOwnershipOptions;
+  /** Splits that are done here, and not yet in the record. */
+  private readonly splits = new Set<PartitionSplit>();
+
+  constructor(options: RaftOwnershipOptions) {
+    this.options = options;
+  }
+
+  learn({ partitions, foundedPartitionCount }: ClusterRecord): void {
+    this.map = new PartitionMap(partitions, foundedPartitionCount);
+    for (const split of [...this.splits]) this.recordSplit(split);
+  }
+
+  /** The partition was split here. */
+  recordSplit(split: PartitionSplit): void {
+    const { child, atHash } = split;
+    const { start, end } = this.map.ranges[child] ?? { start: atHash, end: atHash };
+    this.splits.delete(split);
+    if (start !== end) return;
+    this.splits.add(split);
+    this.map = this.map.split(split);
+  }
+
+  ownerOf(partition: number): string | undefined {
+    return this.options.groups.table.leaderNodeId(groupOf(partition));
+  }
+
+  owns(partition: number): boolean {
+    return this.replicaOf(partition)?.isLeader === true;
+  }
+
+  tenureOf(partition: number): Tenure | undefined {
+    // A log that a full disk has stopped still answers reads, if it has no other voter.
+    const leadingLog = () => {
+      const log = this.replicaOf(partition)?.log;
+      return log?.raft.role === 'leader' ? log : undefined;
+    };
+    const log = leadingLog();
+    if (log === undefined) return undefined;
+    const { term } = log.raft;
+    return {
+      readBarrier: () => log.readBarrier(),
+      get isUnbroken() {
+        return leadingLog() === log && log.raft.term === term;
+      },
+    };
+  }
+
+  /** A voter here comes first, then the nodes with the newest rows. */
+  readersOf(partition: number): string[] {
+    const { groups, nodeId: ownNodeId, gossip } = this.options;
+    const own = this.replicaOf(partition);
+    const health = new Map(gossip.members().map((one) => [one.nodeId, one.health]));
+    const isWell = (nodeId: string) => !['failed', 'left'].includes(health.get(nodeId) ?? '');
+    const others = newestFirst(groups.table.get(groupOf(partition))).filter(
+      (nodeId) => nodeId !== ownNodeId && isWell(nodeId),
+    );
+    if (own === undefined) return others;
+    return isVoting(own) ? [ownNodeId, ...others] : [...others, ownNodeId];
+  }
+
+  hasOtherCopies(partition: number): boolean {
+    const { groups, placement } = this.options;
+    // A node that has just started has heard from no leader.
+    const replicas =
+      groups.table.get(groupOf(partition))?.configuration.replicas ?? placement.current[partition] ?? [];
+    return replicas.length > 1;
+  }
+
+  notOwner(partition: number): RingfoldError {
+    return this.options.groups.notOwner(groupOf(partition));
+  }
+
+  follow(listener: () => void): Cancel {
+    return this.options.groups.table.follow(listener);
+  }
+
+  private replicaOf(partition: number): Replica | undefined {
+    return this.options.groups.replicas.get(groupOf(partition));
+  }
+}
+
+/** The leader's node, then the other voters', then the learners'. */
+function newestFirst(update: LeaderUpdate | undefined): string[] {
+  if (update === undefined) return [];
+  const replicas = [...update.configuration.replicas].sort(
+    (a, b) => Number(b.role === 'voter') - Number(a.role === 'voter'),
+  );
+  const nodeIds = [update.leaderNodeId, ...replicas.map(({ nodeId }) => nodeId)];
+  return [...new Set(nodeIds)].filter((nodeId) => nodeId !== '');
+}
+
+function isVoting({ log, replicaId }: Replica): boolean {
+  if (log === undefined || log.stopped !== undefined) return false;
+  return log.raft.configuration.replicas.some(({ id, role }) => id === replicaId && role === 'voter');
+}

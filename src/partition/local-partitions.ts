@@ -1,0 +1,172 @@
+import { encodeCursor } from '../codec/checkpoint.js';
+import { decodeQuarantine, encodeQuarantine } from '../codec/rows.js';
+import { encodeSessionToken } from '../codec/session-token.js';
+import { RingfoldError } from '../core/errors.js';
+import { customerHash } from '../core/hash.js';
+import { isSameRange, type KeyRange } from '../core/key-range.js';
+import type { PartitionMap } from '../core/partition-map.js';
+import type { MarkedPosition } from '../core/stream/history-marks.js';
+import type { Engine } from '../ports/engine.js';
+import type { Logger } from '../ports/logger.js';
+import { Partition, type PartitionEnvironment, type PartitionSplits } from './partition.js';
+
+/** The share of a partition's environment that comes from the node, not from the engine. */
+export type NodeEnvironment = Omit<
+  PartitionEnvironment,
+  'storage' | 'writes' | 'sessionToken' | 'encodeCursor' | 'featureLevel' | 'splits' | 'onDamage'
+>;
+
+/** A session token names a partition's log. A partition that starts anew gets another generation. */
+const FIRST_GENERATION = 1;
+
+/** The partitions that have a copy on this node. The engine creates and replaces them; the node serves from them. */
+export class LocalPartitions {
+  /** When the backup was taken that the cluster was restored from. */
+  backupTakenAtMs: number | undefined;
+  private readonly engine: Engine;
+  private readonly environment: NodeEnvironment;
+  private readonly logger: Logger;
+  private readonly partitions = new Map<number, Partition>();
+
+  constructor(engine: Engine, environment: NodeEnvironment, logger: Logger) {
+    this.engine = engine;
+    this.environment = environment;
+    this.logger = logger;
+    engine.catalog.follow(({ origins }) => {
+      this.backupTakenAtMs = origins?.[0]?.takenAtMs;
+    });
+  }
+
+  get clusterId(): string {
+    return this.engine.catalog.clusterId;
+  }
+
+  get map(): PartitionMap {
+    return this.engine.ownership.map;
+  }
+
+  // ---- for the node
+
+  /** @throws NOT_OWNER when it has no copy here */
+  partition(number: number): Partition {
+    const partition = this.partitions.get(number);
+    if (partition === undefined) throw this.engine.ownership.notOwner(number);
+    return partition;
+  }
+
+  /** Undefined when the customer's partition has no copy here. */
+  ofCustomer(customerId: string): Partition | undefined {
+    const { map } = this;
+    return map.isEmpty ? undefined : this.partitions.get(map.numberOf(customerHash('', customerId)));
+  }
+
+  /** In order of their numbers. */
+  all(): Partition[] {
+    return [...this.partitions.values()].sort((a, b) => a.number - b.number);
+  }
+
+  /** Leaves out the partitions that a restore has closed. */
+  served(): Partition[] {
+    return this.all().filter(({ restoration }) => !restoration.isClosed);
+  }
+
+  /** The served partitions that this node owns. */
+  owned(): Partition[] {
+    return this.served().filter(({ number }) => this.engine.ownership.owns(number));
+  }
+
+  // ---- for the engine
+
+  /**
+   * Makes a copy of the partition from the rows in `slot`. It serves once it has a log and is `set`. The map must be known.
+   * @param stopLog called when the copy is found damaged: it must apply no more entries
+   */
+  create(
+    number: number,
+    slot: number,
+    splits: PartitionSplits,
+    stopLog: (error: RingfoldError) => void,
+  ): Partition {
+    const { storage, writes, catalog } = this.engine;
+    const foundedRange = this.map.foundedRange(number);
+    // Its rows may hold another range. A copy without rows is still to receive them.
+    const range = foundedRange ?? this.map.ranges[number] ?? { start: 0, end: 0 };
+    const partition: Partition = new Partition(number, { range, foundedRange }, slot, {
+      ...this.environment,
+      ...{ storage, writes, splits, encodeCursor },
+      sessionToken: (range, position) => this.sessionToken(range, position),
+      featureLevel: () => catalog.featureLevel,
+      onDamage: (_, error) => {
+        // A late reader of a replaced copy: its slot is being cleared, so nothing is damaged.
+        if (this.partitions.get(number) !== partition) return;
+        this.saveQuarantine(partition, error);
+        stopLog(error);
+        partition.machine.wakeFeeds();
+      },
+    });
+    this.quarantineIfMarked(partition);
+    this.load(partition);
+    return partition;
+  }
+
+  /** Serves the partition from this copy; undefined when there is none any more. */
+  set(number: number, partition: Partition | undefined): void {
+    if (partition === undefined) this.partitions.delete(number);
+    else this.partitions.set(number, partition);
+  }
+
+  /** Call when the storage was reopened after a failure: cached rows may never have been stored. */
+  clearCaches(): void {
+    this.environment.foldCache.clear();
+    this.environment.customerCache.clear();
+  }
+
+  private sessionToken(range: KeyRange, { index, mark }: MarkedPosition): string {
+    const { map, clusterId } = this;
+    const partition = map.foundedNumberOf(range.start);
+    const isAsFounded = isSameRange(range, map.foundedRange(partition));
+    return encodeSessionToken({
+      clusterId,
+      partition,
+      generation: FIRST_GENERATION,
+      index,
+      mark,
+      range: isAsFounded ? undefined : range,
+    });
+  }
+
+  private load(partition: Partition): void {
+    try {
+      partition.splitting.load();
+      partition.restoration.load();
+    } catch (error) {
+      if (partition.reportDamage(error).code !== 'STORAGE_DAMAGED') throw error;
+    }
+  }
+
+  private quarantineIfMarked(partition: Partition): void {
+    let row: Uint8Array | undefined;
+    try {
+      row = this.engine.storage.getSync(partition.keys.quarantine());
+    } catch (error) {
+      if (partition.reportDamage(error).code !== 'STORAGE_DAMAGED') throw error;
+    }
+    if (row === undefined) return;
+    const { reason } = decodeQuarantine(row);
+    partition.quarantineFor(reason);
+    this.logger.error({ partition: partition.number }, `partition not served: ${reason}`);
+  }
+
+  /** The row keeps the partition from serving after a restart. */
+  private saveQuarantine({ number, keys }: Partition, error: RingfoldError): void {
+    const { logger } = this;
+    logger.error({ partition: number, ...error.details }, `partition no longer served: ${error.message}`);
+    const row = encodeQuarantine({ reason: error.message, sinceMs: this.environment.clock.nowMs() });
+    this.engine.writes
+      .write((batch) => batch.put(keys.quarantine(), row))
+      .catch((failure: unknown) => {
+        const reason = RingfoldError.from(failure).message;
+        logger.warn({ reason }, 'the quarantine could not be written down');
+      });
+  }
+}

@@ -1,0 +1,166 @@
+import type { ClusterCommand } from '../core/cluster/commands.js';
+import type { ClusterRecord } from '../core/cluster/record.js';
+import type {
+  ClusterAdmin,
+  MemberView,
+  MoveRequest,
+  PartitionView,
+  ReplicaStatus,
+  SplitRequest,
+  SplitView,
+} from '../core/cluster-admin.js';
+import type { RingfoldError } from '../core/errors.js';
+import type { PartitionMap } from '../core/partition-map.js';
+import type { BackgroundWrites } from './background-writes.js';
+import type { Cancel } from './clock.js';
+import type { Metrics } from './metrics.js';
+import type { PeerCallContext, PeerCallOptions } from './peer-transport.js';
+import type { Storage } from './storage.js';
+
+/**
+ * The seam between a node and what makes its data durable. An engine gives each partition storage and a
+ * `PartitionLog`, says which node owns which partition, keeps the catalog, and carries calls between nodes.
+ * Everything else exists once, above it. Code that needs only one part takes only that part.
+ */
+export interface Engine<Partitions = never> {
+  readonly nodeId: string;
+  readonly catalog: Catalog;
+  readonly ownership: Ownership;
+  readonly peers: Peers;
+  /** The rows of the partitions on this node. Only the engine commits to it. */
+  readonly storage: Storage;
+  readonly writes: BackgroundWrites;
+  readonly admin: EngineAdmin;
+  /** Why the engine cannot do its share of the cluster's work. Empty when it can. */
+  readonly unreadyReasons: readonly string[];
+  /**
+   * Opens the partitions that are stored for this node. From now on the engine creates and replaces the entries of
+   * `partitions`, and attaches a log to each. After a failure the engine has stopped.
+   * @throws INVALID_MODEL, STORAGE_DAMAGED, STORAGE_FULL, STORAGE_FAILED
+   */
+  open(partitions: Partitions): Promise<void>;
+  /** Joins the other nodes and starts the engine's timers. @throws ADDRESS_IN_USE, INVALID_CONFIGURATION */
+  start(addresses: ServiceAddresses): Promise<void>;
+  /** Passes this node's partitions to other nodes, as far as it can in time, so that nobody waits for a failover. */
+  handOver(withinMs: number): Promise<void>;
+  /** Finishes the write in progress, answers its callers, and releases the storage. Idempotent. */
+  close(): Promise<void>;
+  /** Counts from now on, and reports the engine's own metrics at each scrape. */
+  meter(metrics: Metrics): void;
+}
+
+/** Where this node's services are reached, each as `host:port`. */
+export interface ServiceAddresses {
+  client: string;
+  control: string;
+}
+
+/** What the whole cluster has agreed on. This node's copy may lag. */
+export interface Catalog {
+  /** Empty while the node belongs to no cluster. */
+  readonly clusterId: string;
+  /** Members, accounts, origins and the last restore. Undefined while the node has no copy. */
+  readonly record: ClusterRecord | undefined;
+  /** The highest level that this node has seen. It never falls, even while the record is missing. */
+  readonly featureLevel: number;
+  /** Calls `listener` with each new record, before any partition is opened by it. */
+  follow(listener: (record: ClusterRecord) => void): Cancel;
+  /**
+   * Resolves with the index of a record that has the change, once the cluster has agreed on it.
+   * @throws the error that the record refuses the command with; UNAVAILABLE
+   */
+  propose(command: ClusterCommand): Promise<number>;
+  /**
+   * @param what the cluster cannot do below that level, for the message
+   * @throws INVALID_ARGUMENT if the cluster lacks the level, UNAVAILABLE if this node may only lag
+   */
+  requireLevel(featureLevel: number, what: string): Promise<void>;
+  /** Returns the error to report: `error`, or UNAVAILABLE in place of a refusal for a level that the cluster may have. */
+  confirmRefusal(error: unknown): Promise<unknown>;
+}
+
+/**
+ * Which node serves which partition, as far as this node knows. Answers may be stale: a node that is asked for a
+ * partition that it does not own refuses with NOT_OWNER.
+ */
+export interface Ownership {
+  /** Includes splits that are done here and not yet in the record. Empty while the node belongs to no cluster. */
+  readonly map: PartitionMap;
+  /** The node that takes the partition's writes. It may be this one. Undefined if none is known. */
+  ownerOf(partition: number): string | undefined;
+  /** Whether this node takes the partition's writes, and so does its background work. */
+  owns(partition: number): boolean;
+  /**
+   * Undefined unless this node is the owner. Unlike `owns`, it also covers an owner that only answers reads because its
+   * disk is full.
+   */
+  tenureOf(partition: number): Tenure | undefined;
+  /** The nodes that can serve stale reads and feeds of the partition, best first. Failed nodes are left out. */
+  readersOf(partition: number): string[];
+  /** Whether another node has, or should have, a copy that can stand in for a damaged one. */
+  hasOtherCopies(partition: number): boolean;
+  /** The NOT_OWNER error for a request that this node cannot serve. It names the owner if that is known. */
+  notOwner(partition: number): RingfoldError;
+  /** Calls `listener` after the map, an owner or the copies of a partition have changed. */
+  follow(listener: () => void): Cancel;
+}
+
+/** One period in which this node owns a partition. */
+export interface Tenure {
+  /** False for ever once another node may have owned the partition. */
+  readonly isUnbroken: boolean;
+  /** As `PartitionLog.readBarrier`. */
+  readBarrier(): Promise<void> | undefined;
+}
+
+/** The other nodes of the cluster, and calls to and from them. Each method name has one handler on a node. */
+export interface Peers {
+  otherNodeIds(): string[];
+  /** The verdict of a failure detector. It may be wrong. */
+  seemsFailed(nodeId: string): boolean;
+  /** When a message last came from the node, on the monotonic clock. The failure detector's probes do not count. */
+  lastHeardMs(nodeId: string): number | undefined;
+  /** Calls `listener` after the members or their health may have changed. */
+  follow(listener: () => void): Cancel;
+  /** @throws as `PeerTransport.call`; INVALID_ARGUMENT if the other node's software does not know the method */
+  call(nodeId: string, method: string, request: Uint8Array, options: NodeCallOptions): Promise<Uint8Array>;
+  /** As `call`, with many answers. Ending the iteration cancels the call. */
+  stream(
+    nodeId: string,
+    method: string,
+    request: Uint8Array,
+    options: NodeCallOptions,
+  ): AsyncIterable<Uint8Array>;
+  handle(method: string, handler: PeerHandler<Uint8Array | Promise<Uint8Array>>): void;
+  handleStream(method: string, handler: PeerHandler<AsyncIterable<Uint8Array>>): void;
+  /** Runs `check` before each incoming call, and again before a single answer is sent. It refuses by throwing. */
+  checkCallers(check: (principal: string) => void): void;
+}
+
+export interface NodeCallOptions extends PeerCallOptions {
+  /** The caller that this node has admitted. Empty for the cluster's own work. */
+  principal: string;
+}
+
+export type PeerHandler<Answer> = (
+  request: Uint8Array,
+  principal: string,
+  context: PeerCallContext,
+) => Answer;
+
+/**
+ * The operator's calls that depend on the engine. The node has checked that it belongs to a cluster and that the
+ * partition exists. An engine refuses a call that it has no use for with INVALID_ARGUMENT.
+ */
+export interface EngineAdmin extends Pick<ClusterAdmin, 'transferLeader' | 'upgrade'> {
+  splitPartition(request: SplitRequest): Promise<SplitView>;
+  movePartition(request: MoveRequest): Promise<void>;
+  drain(nodeId: string): Promise<void>;
+  undrain(nodeId: string): Promise<void>;
+  members(): MemberView[];
+  /** Without the partitions that are still to be split off. */
+  partitions(): PartitionView[];
+  /** The copies of partitions on this node. */
+  localCopies(): ReplicaStatus[];
+  readonly movesInProgress: number;
+}

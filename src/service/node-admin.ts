@@ -1,0 +1,328 @@
+import { CLUSTER_ADMIN_SERVICE } from '../codec/cluster-admin-service.js';
+import type { BackupAdmin } from '../core/backup-admin.js';
+import type { ClusterRecord } from '../core/cluster/record.js';
+import type {
+  ClusterAdmin,
+  ClusterView,
+  LastBackup,
+  MemberEvent,
+  MemberView,
+  MoveRequest,
+  NodeView,
+  RecordBackupRequest,
+  SnapshotPiece,
+  SnapshotRequest,
+  SplitRequest,
+  SplitView,
+  TopologyUpdate,
+  UpgradeRequest,
+  UpgradeView,
+} from '../core/cluster-admin.js';
+import type { CallContext } from '../core/customer-store.js';
+import { RingfoldError } from '../core/errors.js';
+import { FEATURE_LEVELS } from '../core/feature-levels.js';
+import type { ModelSummary } from '../core/model/model-summary.js';
+import { WakeUp } from '../lib/wake-up.js';
+import type { LocalPartitions } from '../partition/local-partitions.js';
+import { checkStillWanted } from '../ports/call-checks.js';
+import type { Clock } from '../ports/clock.js';
+import type { Engine } from '../ports/engine.js';
+
+export interface NodeAdminOptions {
+  engine: Engine;
+  partitions: LocalPartitions;
+  backups: BackupAdmin;
+  views: ViewStatus;
+  consumers: { readonly progress: NodeView['consumers'] };
+  softwareVersion: string;
+  model: ModelSummary;
+  /** Undefined when the data ports listen on loopback. */
+  publicPorts: { hasTls: boolean; needsCertificates: boolean } | undefined;
+  clock: Clock;
+  stopping: AbortSignal;
+}
+
+/** The state of the indexes and projections. */
+export interface ViewStatus {
+  status(): NodeView['derived'];
+  /** Resolves when `status` has the current count of duplicate keys, or counting takes too long. */
+  refresh(): Promise<void>;
+}
+
+/** Nodes pass the operator's calls to each other under these names. */
+const DESCRIBE_METHOD = 'DescribeNode';
+const SNAPSHOT_METHOD = 'Snapshot';
+/** @limit control Partition snapshots that a node serves at a time. `RESOURCE_EXHAUSTED`. */
+const SNAPSHOTS_AT_ONCE_MAX = 4;
+const SNAPSHOT_RETRY_AFTER_MS = 1000;
+
+/** What this node tells operators and clients about the cluster, and the changes that operators ask for. */
+export class NodeAdmin implements ClusterAdmin {
+  readonly backups: BackupAdmin;
+  private readonly options: NodeAdminOptions;
+  private readonly engine: Engine;
+  /** Grows with every change of what this node knows. */
+  private version = 0;
+  private readonly watchers = new Set<() => void>();
+  private openSnapshots = 0;
+
+  constructor(options: NodeAdminOptions) {
+    this.options = options;
+    this.engine = options.engine;
+    this.backups = options.backups;
+    const changed = () => {
+      this.version++;
+      for (const ring of this.watchers) ring();
+    };
+    const { catalog, ownership, peers } = options.engine;
+    ownership.follow(changed);
+    peers.follow(changed);
+    catalog.follow(changed);
+    peers.handle(DESCRIBE_METHOD, async () =>
+      CLUSTER_ADMIN_SERVICE.describeNode.responseSerialize(await this.describeAfresh()),
+    );
+    peers.handleStream(SNAPSHOT_METHOD, (request, _, context) => this.serveSnapshot(request, context));
+  }
+
+  async describeCluster(): Promise<ClusterView> {
+    const { nodeId } = this.engine;
+    const { clusterId, replicationFactor, featureLevel } = this.record();
+    const { version, lastBackup } = this;
+    return {
+      clusterId,
+      nodeId,
+      version,
+      replicationFactor,
+      featureLevel,
+      members: this.engine.admin.members(),
+      partitions: this.engine.admin.partitions(),
+      ...(lastBackup && { lastBackup }),
+    };
+  }
+
+  get lastBackup(): LastBackup | undefined {
+    const backup = this.engine.catalog.record?.lastBackup;
+    return (
+      backup && { ...backup, ageMs: Math.max(0, Math.floor(this.options.clock.nowMs()) - backup.takenAtMs) }
+    );
+  }
+
+  async recordBackup({ clusterId, backup }: RecordBackupRequest): Promise<void> {
+    const { clock } = this.options;
+    const { catalog } = this.engine;
+    const ownId = this.record().clusterId;
+    if (clusterId !== ownId)
+      throw new RingfoldError('INVALID_ARGUMENT', `this is cluster ${ownId}, not the one that was backed up`);
+    await catalog.requireLevel(FEATURE_LEVELS.rowBackups, 'remember its backups');
+    // A time in the future would keep the age at 0, and an alert silent.
+    const takenAtMs = Math.min(backup.takenAtMs, Math.floor(clock.nowMs()));
+    await catalog.propose({ kind: 'record_backup', backup: { ...backup, takenAtMs } });
+  }
+
+  async describeNode(context: CallContext, otherNodeId?: string): Promise<NodeView> {
+    const { nodeId: ownNodeId, peers } = this.engine;
+    if (otherNodeId === undefined || otherNodeId === ownNodeId) return await this.describeAfresh();
+    const { clusterId, members } = this.record();
+    if (!members.some(({ nodeId }) => nodeId === otherNodeId))
+      throw new RingfoldError('INVALID_ARGUMENT', `cluster ${clusterId} has no node ${otherNodeId}`);
+    const { requestSerialize, responseDeserialize } = CLUSTER_ADMIN_SERVICE.describeNode;
+    return responseDeserialize(await peers.call(otherNodeId, DESCRIBE_METHOD, requestSerialize({}), context));
+  }
+
+  private async describeAfresh(): Promise<NodeView> {
+    await this.options.views.refresh();
+    return this.describeThisNode();
+  }
+
+  describeThisNode(): NodeView {
+    const { softwareVersion, model, views, consumers } = this.options;
+    const { nodeId, catalog, admin } = this.engine;
+    return {
+      nodeId,
+      clusterId: catalog.record?.clusterId ?? '',
+      softwareVersion,
+      replicas: admin.localCopies(),
+      movesInProgress: admin.movesInProgress,
+      model,
+      derived: views.status(),
+      consumers: consumers.progress,
+      ...this.exposure(),
+    };
+  }
+
+  private exposure(): Pick<NodeView, 'portsLack'> {
+    const { publicPorts } = this.options;
+    if (publicPorts === undefined) return {};
+    const isOpen = !publicPorts.needsCertificates && this.engine.catalog.record?.accounts.length === 0;
+    return { portsLack: [...(isOpen ? ['access control'] : []), ...(publicPorts.hasTls ? [] : ['TLS'])] };
+  }
+
+  async *watchTopology(context: CallContext): AsyncIterable<TopologyUpdate> {
+    let known = new Map<string, string>();
+    for await (const version of this.versions(context)) {
+      const { clusterId } = this.record();
+      const isComplete = known.size === 0;
+      const now = new Map<string, string>();
+      const isNew = (key: string, value: object) => {
+        const text = JSON.stringify(value);
+        now.set(key, text);
+        return known.get(key) !== text;
+      };
+      const members = this.engine.admin.members().filter((member) => isNew(`m ${member.nodeId}`, member));
+      const partitions = this.engine.admin.partitions().filter((row) => isNew(`p ${row.partition}`, row));
+      known = now;
+      if (isComplete || members.length > 0 || partitions.length > 0)
+        yield { clusterId, version, isComplete, members, partitions };
+    }
+  }
+
+  async *watchMembers(context: CallContext): AsyncIterable<MemberEvent> {
+    const known = new Map<string, MemberEvent['kind']>();
+    for await (const _ of this.versions(context)) {
+      for (const member of this.engine.admin.members()) {
+        const kind = eventFor(member, known.get(member.nodeId));
+        if (kind === undefined) continue;
+        known.set(member.nodeId, kind);
+        yield { kind, member };
+      }
+    }
+  }
+
+  async transferLeader(partition: number, toNodeId: string, context: CallContext): Promise<void> {
+    this.checkPartition(partition);
+    await this.engine.admin.transferLeader(partition, toNodeId, context);
+  }
+
+  drain(nodeId: string): Promise<void> {
+    return this.engine.admin.drain(nodeId);
+  }
+
+  undrain(nodeId: string): Promise<void> {
+    return this.engine.admin.undrain(nodeId);
+  }
+
+  async upgrade(request: UpgradeRequest, context: CallContext): Promise<UpgradeView> {
+    this.record();
+    return await this.engine.admin.upgrade(request, context);
+  }
+
+  async splitPartition(request: SplitRequest): Promise<SplitView> {
+    this.checkPartition(request.partition);
+    return await this.engine.admin.splitPartition(request);
+  }
+
+  async movePartition(request: MoveRequest): Promise<void> {
+    this.checkPartition(request.partition);
+    await this.engine.admin.movePartition(request);
+  }
+
+  async *snapshot(request: SnapshotRequest, context: CallContext): AsyncIterable<SnapshotPiece> {
+    const { partition } = request;
+    this.checkPartition(partition);
+    const { ownership, nodeId, peers } = this.engine;
+    let hasBegun = false;
+    try {
+      for await (const chunk of this.snapshotHere(request, context)) {
+        hasBegun = true;
+        yield chunk;
+      }
+      return;
+    } catch (thrown) {
+      const error = RingfoldError.from(thrown);
+      const leader = ownership.ownerOf(partition);
+      const isElsewhere = error.code === 'NOT_OWNER' || error.code === 'STORAGE_DAMAGED';
+      if (hasBegun || !isElsewhere || leader === undefined || leader === nodeId) throw error;
+      const { snapshot } = CLUSTER_ADMIN_SERVICE;
+      const { principal, deadlineMs, signal } = context;
+      const options = { principal, deadlineMs, signal, isBulk: true };
+      for await (const chunk of peers.stream(
+        leader,
+        SNAPSHOT_METHOD,
+        snapshot.requestSerialize(request),
+        options,
+      ))
+        yield snapshot.responseDeserialize(chunk);
+    }
+  }
+
+  /** For another node, which passes it on. */
+  private async *serveSnapshot(bytes: Uint8Array, context: Pick<CallContext, 'signal' | 'deadlineMs'>) {
+    const { snapshot } = CLUSTER_ADMIN_SERVICE;
+    const request = snapshot.requestDeserialize(Buffer.from(bytes));
+    if (request instanceof RingfoldError) throw request;
+    for await (const chunk of this.snapshotHere(request, context)) yield snapshot.responseSerialize(chunk);
+  }
+
+  private async *snapshotHere(
+    request: SnapshotRequest,
+    context: Pick<CallContext, 'signal' | 'deadlineMs'>,
+  ): AsyncIterable<SnapshotPiece> {
+    if (this.openSnapshots >= SNAPSHOTS_AT_ONCE_MAX) {
+      const message = `a node gives at most ${SNAPSHOTS_AT_ONCE_MAX} snapshots at a time; wait until one has ended`;
+      throw new RingfoldError('RESOURCE_EXHAUSTED', message, { retryAfterMs: SNAPSHOT_RETRY_AFTER_MS });
+    }
+    this.openSnapshots++;
+    try {
+      for await (const chunk of this.options.partitions.partition(request.partition).snapshot(request)) {
+        checkStillWanted(context, this.options.clock, this.options.stopping);
+        yield chunk;
+      }
+    } finally {
+      this.openSnapshots--;
+    }
+  }
+
+  private checkPartition(partition: number): void {
+    this.record();
+    const count = this.engine.ownership.map.ranges.length;
+    if (partition >= 0 && partition < count) return;
+    throw new RingfoldError(
+      'INVALID_ARGUMENT',
+      `there is no partition ${partition}; this cluster has 0 to ${count - 1}`,
+    );
+  }
+
+  private record(): ClusterRecord {
+    const record = this.engine.catalog.record;
+    if (record !== undefined) return record;
+    throw new RingfoldError('UNAVAILABLE', 'the node does not belong to a cluster yet; it is joining');
+  }
+
+  /** The version now, then each later one, until the caller goes or the node stops. */
+  private async *versions(context: CallContext): AsyncGenerator<number> {
+    const wakeUp = new WakeUp();
+    const ring = () => wakeUp.ring();
+    const { clock, stopping } = this.options;
+    this.watchers.add(ring);
+    context.signal?.addEventListener('abort', ring);
+    stopping.addEventListener('abort', ring);
+    const delayMs = context.deadlineMs - clock.monotonicMs();
+    const cancel = Number.isFinite(delayMs) ? clock.schedule(Math.max(0, delayMs), ring) : () => undefined;
+    try {
+      for (;;) {
+        wakeUp.reset();
+        if (context.signal?.aborted) return;
+        checkStillWanted(context, this.options.clock, this.options.stopping);
+        yield this.version;
+        await wakeUp.rung();
+      }
+    } finally {
+      cancel();
+      this.watchers.delete(ring);
+      context.signal?.removeEventListener('abort', ring);
+      stopping.removeEventListener('abort', ring);
+    }
+  }
+}
+
+function eventFor(
+  { status, health }: MemberView,
+  known: MemberEvent['kind'] | undefined,
+): MemberEvent['kind'] | undefined {
+  const isGone = status === 'removed' || health === 'left';
+  const isFailed = status === 'dead' || health === 'failed';
+  if (known === undefined) return isGone ? undefined : 'joined';
+  if (isGone) return known === 'left' ? undefined : 'left';
+  if (isFailed) return known === 'failed' ? undefined : 'failed';
+  return known === 'failed' || known === 'left' ? 'rejoined' : undefined;
+}

@@ -1,0 +1,412 @@
+import { setMaxListeners } from 'node:events';
+import type { AccessAdmin } from '../core/access/access-admin.js';
+import type { ClusterRecord } from '../core/cluster/record.js';
+import type { CustomerQueries } from '../core/customer-queries.js';
+import type { CustomerStore } from '../core/customer-store.js';
+import { RingfoldError } from '../core/errors.js';
+import { FEATURE_LEVEL, FEATURE_LEVELS } from '../core/feature-levels.js';
+import type { Model } from '../core/model/model.js';
+import { summaryOf } from '../core/model/model-summary.js';
+import type { PartitionMap } from '../core/partition-map.js';
+import { Semaphore } from '../lib/semaphore.js';
+import { LocalPartitions } from '../partition/local-partitions.js';
+import type { Partition } from '../partition/partition.js';
+import { FoldCache } from '../partition/read/fold-cache.js';
+import { ByteBoundedCache } from '../partition/rows/byte-bounded-cache.js';
+import { SharedTimeSlice } from '../partition/views/shared-time-slice.js';
+import type { Clock } from '../ports/clock.js';
+import type { Digest } from '../ports/digest.js';
+import type { Engine, ServiceAddresses } from '../ports/engine.js';
+import type { Logger } from '../ports/logger.js';
+import type { Metrics } from '../ports/metrics.js';
+import type { Random } from '../ports/random.js';
+import { Ticker } from '../ports/ticker.js';
+import { AccountGate } from './access/account-gate.js';
+import { NodeAccounts } from './access/node-accounts.js';
+import { LocalMoments } from './backup/local-moments.js';
+import { NodeBackups } from './backup/node-backups.js';
+import { CONSUMER_METHODS, Consumers } from './consumers/consumers.js';
+import { NodeAdmin } from './node-admin.js';
+import { NodeCustomerStore } from './node-customer-store.js';
+import { ClashCount } from './queries/clash-count.js';
+import { DeriveSchedule } from './queries/derive-schedule.js';
+import { ExpirySweep } from './queries/expiry-sweep.js';
+import { KEY_QUESTION, KeyQueries } from './queries/key-queries.js';
+import { type NodeNumbers, reportNode } from './report-node.js';
+import { NodeRestores } from './restore/node-restores.js';
+import { RestoreRouting } from './restore/restore-routing.js';
+import { CustomerCalls } from './routing/customer-calls.js';
+import { OwnerWatch } from './routing/owner-watch.js';
+import { RoutedCustomerStore } from './routing/routed-customer-store.js';
+import { Routes } from './routing/routes.js';
+import { RoutedSubscription, type RoutedSubscriptionOptions } from './subscribe/routed-subscription.js';
+import { NodeStateWatches } from './watches/state-watches.js';
+
+/** The settings of a node on any engine. src/config.ts has their meanings, defaults and ranges. */
+export interface NodeSettings {
+  foldCacheBytes: number;
+  customerCacheBytes: number;
+  appendBytesMax: number;
+  tailBytesPerPartition: number;
+  scanConcurrency: number;
+  deriveIntervalMs: number;
+}
+
+/** What a node needs besides its engine. */
+export interface NodeParts {
+  model: Model;
+  clock: Clock;
+  random: Random;
+  digest: Digest;
+  logger: Logger;
+  softwareVersion: string;
+  /** How the data ports that other machines can reach are protected. Absent when there are none. */
+  publicPorts?: { hasTls: boolean; needsCertificates: boolean };
+}
+
+const DERIVE_TICK_MS = 50;
+const WATCH_INTERVAL_MS = 500;
+const CONSUMERS_INTERVAL_MS = 200;
+
+/** One node, on any engine: it puts the services together, and starts and stops them. */
+export class RingfoldNode {
+  readonly engine: Engine<LocalPartitions>;
+  readonly local: LocalPartitions;
+  readonly store: CustomerStore;
+  /** Queries across all customers. */
+  readonly queries: CustomerQueries;
+  readonly consumers: Consumers;
+  readonly restores: NodeRestores;
+  readonly admin: NodeAdmin;
+  readonly accounts: AccessAdmin;
+  /** The services above check no rights. The guards in `access` do, and they ask this gate. */
+  readonly gate: AccountGate;
+  readonly watches: NodeStateWatches;
+  readonly foldCache: FoldCache;
+  /** Resolves when the node belongs to a cluster and knows its record. From then on it answers callers. */
+  readonly joined: Promise<void>;
+  proxiedRequests = 0;
+  private readonly parts: NodeParts;
+  private readonly localStore: NodeCustomerStore;
+  private readonly deriveSchedule: DeriveSchedule;
+  private readonly tickers: readonly Ticker[];
+  private readonly stopping = new AbortController();
+  private isHandingOver = false;
+  private isRestorationPending = false;
+
+  /** @throws as `Engine.open` */
+  static async open(
+    engine: Engine<LocalPartitions>,
+    parts: NodeParts,
+    settings: NodeSettings,
+  ): Promise<RingfoldNode> {
+    const node = new RingfoldNode(engine, parts, settings);
+    await engine.open(node.local);
+    return node;
+  }
+
+  private constructor(engine: Engine<LocalPartitions>, parts: NodeParts, settings: NodeSettings) {
+    const { nodeId, catalog, ownership, peers } = engine;
+    const { clock, logger, random, digest } = parts;
+    const model = summaryOf(parts.model);
+    const stopping = this.stopping.signal;
+    // Each subscription listens, which is not a leak.
+    setMaxListeners(0, stopping);
+    this.engine = engine;
+    this.parts = parts;
+
+    this.gate = new AccountGate({ ownNodeId: nodeId, clock, digest });
+    this.accounts = new NodeAccounts({ ...parts, gate: this.gate, catalog });
+    peers.checkCallers((principal) => this.gate.checkPassedOn(principal));
+    this.joined = new Promise((resolve) => {
+      catalog.follow((record) => {
+        this.gate.learn(record);
+        if (this.gate.recordIndex !== undefined) resolve();
+      });
+    });
+
+    this.foldCache = new FoldCache(settings.foldCacheBytes);
+    const local = new LocalPartitions(
+      engine,
+      {
+        ...{ model: parts.model, clock, random, digest },
+        foldCache: this.foldCache,
+        customerCache: new ByteBoundedCache(settings.customerCacheBytes),
+        tailSizeBytesMax: settings.tailBytesPerPartition,
+        turns: new SharedTimeSlice(clock),
+        finishedRestoreId: () => this.gate.restore?.restoreId,
+        onRestoration: () => this.handleRestoration(),
+        onViewProblem: (definition, error) => this.deriveSchedule.recordFailure(definition, error),
+      },
+      logger,
+    );
+    this.local = local;
+    this.watches = new NodeStateWatches({ clock, partitionOf: (customerId) => local.ofCustomer(customerId) });
+
+    // ---- calls on one customer
+
+    this.localStore = new NodeCustomerStore({
+      directory: local,
+      clock,
+      logger,
+      model: parts.model,
+      scans: new Semaphore(settings.scanConcurrency),
+      appendBytesMax: settings.appendBytesMax,
+    });
+    const remote = new CustomerCalls(peers, this.localStore, clock);
+    const routes = new Routes(engine);
+    const ownerWatch = new OwnerWatch({
+      clock,
+      groupOf: (customer) => routes.partitionOf(customer),
+      leaderOf: (partition) => ownership.ownerOf(partition),
+      seemsFailed: (nodeId) => peers.seemsFailed(nodeId),
+      lastHeardMs: (nodeId) => peers.lastHeardMs(nodeId),
+    });
+    ownership.follow(() => ownerWatch.poll());
+    peers.follow(() => ownerWatch.poll());
+    this.store = new RoutedCustomerStore({
+      local: this.localStore,
+      remote,
+      ownerWatch,
+      ownerOf: (customer) => routes.ownerOf(customer),
+      map: () => local.map,
+      hasOtherReplicas: (customer) => ownership.hasOtherCopies(routes.partitionOf(customer)),
+      subscribe: (request, context) =>
+        new RoutedSubscription(request, context, this.subscriptionRoutes(remote)).steps(),
+      hasMoved: async (customerId) => {
+        const partition = local.ofCustomer(customerId);
+        await partition?.splitting.opened;
+        return local.ofCustomer(customerId) !== partition;
+      },
+      confirmRefusal: (error) => catalog.confirmRefusal(error),
+      onProxied: () => {
+        this.proxiedRequests++;
+      },
+    });
+
+    // ---- views and consumers
+
+    const queries = new KeyQueries({
+      model: parts.model,
+      clock,
+      ownNodeId: nodeId,
+      featureLevel: () => catalog.featureLevel,
+      directory: local,
+      leaderOf: (partition) => ownership.ownerOf(partition),
+      hasOtherReplicas: (partition) => ownership.hasOtherCopies(partition),
+      ask: (nodeId, request, context, hash) =>
+        ownerWatch.answer(nodeId, hash, context, (watched) =>
+          peers.call(nodeId, KEY_QUESTION, request, watched),
+        ),
+    });
+    peers.handle(KEY_QUESTION, (request, principal, peer) => queries.serve(request, { ...peer, principal }));
+    const confirmed = async (error: unknown) => Promise.reject(await catalog.confirmRefusal(error));
+    this.queries = {
+      find: (request, context) => queries.find(request, context).catch(confirmed),
+      readProjection: (request, context) => queries.readProjection(request, context).catch(confirmed),
+    };
+    const clashes = new ClashCount({
+      indexes: parts.model.indexes,
+      clock,
+      isCounting: () => !local.map.isEmpty && ownership.owns(local.map.inOrder[0]!),
+      ranges: () => local.map.inOrder.map((number) => local.map.ranges[number]!),
+      page: (...page) => queries.keysOf(...page),
+    });
+    this.deriveSchedule = new DeriveSchedule({
+      partitions: () => local.owned(),
+      isAllowed: () => catalog.featureLevel >= FEATURE_LEVELS.keepers,
+      intervalMs: settings.deriveIntervalMs,
+      sweep: new ExpirySweep({
+        projections: parts.model.projections,
+        partitions: () => local.owned(),
+        page: (...page) => queries.runsOf(...page),
+        clock,
+      }),
+      clock,
+      logger,
+    });
+    this.consumers = new Consumers({
+      ...{ clock, logger, catalog },
+      ownNodeId: nodeId,
+      nodeIds: () => [nodeId, ...peers.otherNodeIds()],
+      leaderIds: () => local.map.inOrder.map((number) => ownership.ownerOf(number)),
+      isMember: () => catalog.record !== undefined,
+      hasAccounts: () => this.gate.accounts.length > 0,
+      partitions: () => local.owned(),
+      store: () => this.store,
+      ask: (...call) => peers.call(...call),
+    });
+    for (const method of CONSUMER_METHODS)
+      peers.handle(method, (request, principal, peer) =>
+        this.consumers.serve(method, request, { ...peer, principal }),
+      );
+    ownership.follow(() => this.consumers.poll());
+
+    // ---- the operator's calls
+
+    const routing = new RestoreRouting({ directory: local, peers, routes, ownerWatch });
+    this.restores = new NodeRestores({ ...parts, engine, routing, partitions: local, gate: this.gate });
+    const moments = new LocalMoments({ engine, partitions: local, clock, stopping });
+    this.admin = new NodeAdmin({
+      ...{ engine, model, clock, stopping },
+      partitions: local,
+      backups: new NodeBackups({ engine, moments, model, clock, random }),
+      views: { status: () => this.deriveSchedule.status(clashes.latest), refresh: () => clashes.refresh() },
+      consumers: this.consumers,
+      softwareVersion: parts.softwareVersion,
+      publicPorts: parts.publicPorts,
+    });
+
+    this.tickers = [
+      new Ticker(clock, DERIVE_TICK_MS, () => this.deriveSchedule.tick()),
+      new Ticker(clock, WATCH_INTERVAL_MS, () => {
+        this.dropOutdated();
+        this.restores.openFinished();
+        this.gate.tick();
+      }),
+      new Ticker(clock, CONSUMERS_INTERVAL_MS, () => this.consumers.poll()),
+    ];
+  }
+
+  // ---- state
+
+  get nodeId(): string {
+    return this.engine.nodeId;
+  }
+
+  /** Empty while the node belongs to no cluster. */
+  get clusterId(): string {
+    return this.engine.catalog.clusterId;
+  }
+
+  get map(): PartitionMap {
+    return this.engine.ownership.map;
+  }
+
+  /** The partitions with a copy here, in order of their numbers. */
+  get partitions(): readonly Partition[] {
+    return this.local.all();
+  }
+
+  /** Undefined until the node has heard of its cluster. */
+  get record(): ClusterRecord | undefined {
+    return this.engine.catalog.record;
+  }
+
+  /** The node is alone, and its cluster does not use all that this software can do. */
+  get isUpgradeWaiting(): boolean {
+    const members = this.record?.members.filter(({ status }) => status !== 'removed');
+    return members?.length === 1 && this.engine.catalog.featureLevel < FEATURE_LEVEL;
+  }
+
+  /** Partitions that do not serve, and why. */
+  get quarantined(): { partition: number; reason: string }[] {
+    return this.partitions.flatMap(({ number, quarantine }) =>
+      quarantine === undefined ? [] : [{ partition: number, reason: quarantine.message }],
+    );
+  }
+
+  /**
+   * Whether the node can do its work, and why not. Load balancers ask this before they send callers, and orchestrators
+   * before they stop the next node: so a node that cannot count towards a majority yet is not ready.
+   */
+  get readiness(): { isReady: boolean; reasons: string[] } {
+    const reasons = this.quarantined.map(({ partition, reason }) => `partition ${partition}: ${reason}`);
+    if (this.isHandingOver) reasons.push('the node is stopping');
+    if (this.record === undefined) reasons.push('the node does not belong to a cluster yet; it is joining');
+    reasons.push(...this.engine.unreadyReasons);
+    return { isReady: reasons.length === 0, reasons };
+  }
+
+  /** Counts from now on, and reports the node's state at each scrape. */
+  meter(metrics: Metrics): void {
+    metrics.onScrape((report) => reportNode(report, this.numbers()));
+    this.engine.meter(metrics);
+  }
+
+  private numbers(): NodeNumbers {
+    const { nodeId, clusterId, record } = this;
+    return {
+      node: { nodeId, clusterId, softwareVersion: this.parts.softwareVersion },
+      isReady: this.readiness.isReady,
+      cluster: record && { members: this.engine.admin.members(), partitions: this.map.inOrder.length },
+      consumers: this.consumers.progress,
+      backupAgeMs: this.admin.lastBackup?.ageMs,
+      intake: this.localStore.intakeNumbers,
+      waitingAppendBytes: this.localStore.waitingAppendBytes,
+      foldCache: this.foldCache,
+      proxiedRequests: this.proxiedRequests,
+      watches: this.watches,
+    };
+  }
+
+  // ---- life cycle
+
+  /** Joins the other nodes and starts background work. @throws ADDRESS_IN_USE, INVALID_CONFIGURATION */
+  async start(addresses: ServiceAddresses): Promise<void> {
+    await this.engine.start(addresses);
+    for (const ticker of this.tickers) ticker.start();
+    this.deriveSchedule.start();
+  }
+
+  /** Call before `close`, so that nobody waits for a failover. The node is not ready from now on. */
+  handOver(withinMs: number): Promise<void> {
+    this.isHandingOver = true;
+    return this.engine.handOver(withinMs);
+  }
+
+  /** Ends background work, then closes the engine. Idempotent. */
+  async close(): Promise<void> {
+    if (this.stopping.signal.aborted) return;
+    this.stopping.abort();
+    this.localStore.close();
+    this.consumers.close();
+    for (const ticker of this.tickers) ticker.stop();
+    await this.deriveSchedule.stop();
+    await this.engine.close();
+  }
+
+  private dropOutdated(): void {
+    for (const partition of this.local.owned()) {
+      partition.expire().catch((thrown: unknown) => {
+        const { code, message } = RingfoldError.from(thrown);
+        const { logger } = this.parts;
+        logger.debug({ partition: partition.number, code }, `values could not be expired yet: ${message}`);
+      });
+      partition.retain().catch((thrown: unknown) => {
+        const { code, message, retryable } = RingfoldError.from(thrown);
+        const { logger } = this.parts;
+        const level = retryable ? 'debug' : 'warn';
+        logger[level]({ partition: partition.number, code }, `a stream could not be cut: ${message}`);
+      });
+    }
+  }
+
+  /** A restore closes and opens all partitions at about the same time, so consumers are looked after once for many. */
+  private handleRestoration(): void {
+    if (this.isRestorationPending) return;
+    this.isRestorationPending = true;
+    this.parts.clock.defer(() => {
+      this.isRestorationPending = false;
+      this.consumers.poll();
+    });
+  }
+
+  private subscriptionRoutes(remote: CustomerCalls): RoutedSubscriptionOptions {
+    const { nodeId, catalog, ownership } = this.engine;
+    return {
+      clock: this.parts.clock,
+      ownNodeId: nodeId,
+      clusterId: () => catalog.clusterId,
+      origins: () => this.record?.origins ?? [],
+      map: () => ownership.map,
+      partition: (number) => this.local.partition(number),
+      leaderOf: (number) => ownership.ownerOf(number),
+      serversOf: (number) => ownership.readersOf(number),
+      followLeaders: (listener) => ownership.follow(listener),
+      local: (request, context) => this.localStore.subscribe(request, context),
+      remote,
+      stopping: this.stopping.signal,
+    };
+  }
+}
