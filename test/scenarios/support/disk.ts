@@ -73,6 +73,16 @@ export class Disk {
     return this.failedReads.add(matches);
   }
 
+  /** Records reads, and lets them pass. */
+  watchReads(matches: (read: Read) => boolean): Read[] {
+    const seen: Read[] = [];
+    this.failedReads.add((read) => {
+      if (matches(read)) seen.push(read);
+      return false;
+    });
+    return seen;
+  }
+
   /** Flips a bit of a stored row, so that its checksum is wrong. */
   damage(key: Uint8Array): void {
     const value = Buffer.from(this.store.valueOf(textOf(key)) ?? []);
