@@ -1,3 +1,132 @@
-import type { RevertedFix } from '../mutant.js';
+import type { Patch, RevertedFix } from '../mutant.js';
 
-export const REVERTED_STORY_FIXES: readonly RevertedFix[] = [];
+const COPY_BEGUN_AFTER_SPLIT: Patch = {
+  file: 'src/engines/raft/split/partition-splitter.ts',
+  find: 'if (!partition.keys.has(atHash)) return slots.abandon(slot);',
+  replace: '',
+};
+
+export const REVERTED_STORY_FIXES: readonly RevertedFix[] = [
+  {
+    name: 'index keys that come after a split stay in the log',
+    scenario: 'test/scenarios/index-keys-after-split.test.ts',
+    patches: [
+      {
+        file: 'src/partition/write/state-machine.ts',
+        find: "this.applied.push({ kind: 'leftover' }); return { kind: 'set', isApplied: false, index };",
+        replace: "return { kind: 'set', isApplied: false, index };",
+      },
+    ],
+  },
+  {
+    name: 'a state is stored after its customer has left with a split',
+    scenario: 'test/scenarios/folded-state-after-split.test.ts',
+    patches: [
+      {
+        file: 'src/partition/read/folded-state-writer.ts',
+        find: 'if (!this.keys.has(address.hash)) return false;',
+        replace: '',
+      },
+    ],
+  },
+  {
+    name: 'a search does not report a damaged row',
+    scenario: 'test/scenarios/damaged-index-row.test.ts',
+    patches: [
+      {
+        file: 'src/partition/partition.ts',
+        find: 'return this.guard.run(() => this.derived.read(query, context));',
+        replace: 'return this.derived.read(query, context);',
+      },
+    ],
+  },
+  {
+    name: "a failed read counts against a consumer's handler",
+    scenario: 'test/scenarios/failed-read-of-consumer.test.ts',
+    patches: [
+      {
+        file: 'src/service/consumers/consumer-group.ts',
+        find: "if (error.code === 'STORAGE_FAILED' || error.code === 'STORAGE_DAMAGED') held.consumption.close(error);",
+        replace: '',
+      },
+    ],
+  },
+  {
+    name: 'a copy is begun for a split that is over',
+    scenario: 'test/scenarios/copy-begun-after-split.test.ts',
+    patches: [COPY_BEGUN_AFTER_SPLIT],
+  },
+  {
+    name: 'an unused copy becomes a replica',
+    scenario: 'test/scenarios/unused-copy-and-snapshot.test.ts',
+    patches: [
+      {
+        file: 'src/engines/raft/replica/split-off.ts',
+        find: 'if (applied.index >= index) return undefined;',
+        replace: '',
+      },
+      // A second defence hides the fault: without this patch, no unused copy is ever completed.
+      COPY_BEGUN_AFTER_SPLIT,
+    ],
+  },
+  {
+    name: 'a stopped replica does not count its last batch as applied',
+    scenario: 'test/scenarios/lone-replica-stops-amid-batch.test.ts',
+    patches: [
+      {
+        file: 'src/engines/raft/replica/replicated-log.ts',
+        find: 'else this.applied.advance(underWay.appliedTo);',
+        replace: '',
+      },
+    ],
+  },
+  {
+    name: 'a switch to a snapshot changes the slots before it reads',
+    scenario: 'test/scenarios/damaged-row-stops-snapshot.test.ts',
+    patches: [
+      {
+        file: 'src/engines/raft/replica/replicas.ts',
+        find: `child = putMissedSplit(batch, storage, replica, subject.keys);
+          slots.switchOn(batch, slot);
+          slots.discard(batch, replica.slot);`,
+        replace: `slots.switchOn(batch, slot);
+          slots.discard(batch, replica.slot);
+          child = putMissedSplit(batch, storage, replica, subject.keys);`,
+      },
+    ],
+  },
+  {
+    name: 'a switch to a snapshot does not report a damaged row',
+    scenario: 'test/scenarios/damaged-row-stops-snapshot.test.ts',
+    patches: [
+      {
+        file: 'src/engines/raft/replica/replicas.ts',
+        find: "if (error.code === 'STORAGE_DAMAGED') replica.quarantine(error);",
+        replace: '',
+      },
+    ],
+  },
+  {
+    name: 'a leader repeats its updates to one node at a time',
+    scenario: 'test/scenarios/missed-leader-update.test.ts',
+    patches: [
+      {
+        file: 'src/engines/raft/cluster/topology-spread.ts',
+        find: 'if (at % 2 === half)',
+        // The old code chose the node at random. Taking them in turn is the best that it could do.
+        replace: 'if (at === this.turn % this.options.peers().length)',
+      },
+    ],
+  },
+  {
+    name: 'a learner without a leader says that an election is under way',
+    scenario: 'test/scenarios/learner-without-leader.test.ts',
+    patches: [
+      {
+        file: 'src/engines/raft/replica/replicated-log.ts',
+        find: 'leader === 0 && isVoter ?',
+        replace: 'leader === 0 ?',
+      },
+    ],
+  },
+];

@@ -1,0 +1,44 @@
+import { expect, test } from 'vitest';
+import { eventsOf, orderIdsOf } from '../support/store-requests.js';
+import { Cluster } from './support/cluster.js';
+import { LEAVING, placeOrders, STAYING } from './support/customers.js';
+import { CHILD_GROUP, leaveBehind, PARTITION_GROUP, SHORT_LOG } from './support/log-entries.js';
+import { splitWhileWaitingForSlot } from './support/split-without-copy.js';
+import type { StoryNode } from './support/story-node.js';
+
+const CUSTOMER = LEAVING[0]!;
+
+test('a snapshot makes no replica of the new partition on a node that has passed the split', async () => {
+  const cluster = new Cluster({ settings: SHORT_LOG });
+  await cluster.start('a', 'b', 'c');
+  const [leader, follower] = (await cluster.placement()) as [StoryNode, StoryNode];
+  await cluster.run(placeOrders(leader, CUSTOMER, 'first'));
+
+  // The follower passes the split without a copy, and hears nothing from the new partition.
+  const fromChild = cluster.network.drop(
+    ({ to, group, message }) => to === follower.id && group === CHILD_GROUP && message !== undefined,
+  );
+  await splitWhileWaitingForSlot(cluster, { leader, follower });
+  expect(follower.disk.placeOf(CHILD_GROUP).slot).toBe(0);
+
+  // The old partition's log grows beyond the end of the new one's. Then the follower needs a snapshot.
+  for (let count = 0; count < 10; count++)
+    await cluster.run(placeOrders(leader, STAYING[0]!, `order-${count}`));
+  const { slot } = follower.disk.placeOf(PARTITION_GROUP);
+  await leaveBehind(cluster, { leader, follower }, STAYING[0]!);
+  await cluster.until(
+    'the follower has a snapshot',
+    () => follower.disk.placeOf(PARTITION_GROUP).slot !== slot,
+  );
+
+  fromChild.end();
+  await cluster.settle();
+  await cluster.run(placeOrders(leader, CUSTOMER, 'second'));
+  expect(cluster.nodes.filter((node) => node.hasLogged('a replica has stopped')).map(({ id }) => id)).toEqual(
+    [],
+  );
+  await cluster.eventually("the follower's replica of the new partition has both orders", async () => {
+    const events = await eventsOf(follower.node.store, CUSTOMER, { consistency: 'eventual' });
+    return orderIdsOf(events).join() === 'first,second';
+  });
+});
