@@ -101,7 +101,7 @@ export class LocalPartitions {
         if (this.partitions.get(number) !== partition) return;
         this.saveQuarantine(partition, error);
         stopLog(error);
-        partition.machine.wakeFeeds();
+        partition.copy.wakeFeeds();
       },
     });
     this.quarantineIfMarked(partition);

@@ -1,5 +1,6 @@
 import type { RingfoldError } from '../core/errors.js';
 import type { HistoryMarks } from '../core/stream/history-marks.js';
+import type { Cancel } from './clock.js';
 import type { RowBatch } from './storage.js';
 
 /**
@@ -28,6 +29,12 @@ export interface PartitionLog<Entry, Outcome> {
   readBarrier(): Promise<void> | undefined;
   /** Resolves when the entry with this index is applied here; undefined when it is. @throws UNAVAILABLE */
   whenApplied(index: number): Promise<void> | undefined;
+  /** A number that stays the same while this replica leads without a break. Undefined while it does not lead. */
+  readonly tenure: number | undefined;
+  /** Why the log takes and applies no more entries. A log that has stopped never goes on. */
+  readonly stopped: RingfoldError | undefined;
+  /** Calls `listener` as soon as `tenure` or `stopped` may have changed. */
+  follow(listener: () => void): Cancel;
 }
 
 /** How long a caller should wait when too many entries are waiting: there is room again after a few batches. */

@@ -33,7 +33,7 @@ import type { MarkedPosition } from '../core/stream/history-marks.js';
 import type { Semaphore } from '../lib/semaphore.js';
 import type { Partition, PlacedRead } from '../partition/partition.js';
 import { withNewestStates } from '../partition/retention/exported-truncations.js';
-import { hasMovedOn } from '../partition/split/splitting.js';
+import { hasMovedOn } from '../partition/split/moved-on.js';
 import { eventsSizeBytes, writeSizeBytes } from '../partition/write/prepare-append.js';
 import type { Clock } from '../ports/clock.js';
 import type { Logger } from '../ports/logger.js';

@@ -9,6 +9,7 @@ import type { Model } from '../core/model/model.js';
 import { summaryOf } from '../core/model/model-summary.js';
 import type { PartitionMap } from '../core/partition-map.js';
 import { Semaphore } from '../lib/semaphore.js';
+import { type JobObserver, JobRunner } from '../partition/jobs.js';
 import { LocalPartitions } from '../partition/local-partitions.js';
 import type { Partition } from '../partition/partition.js';
 import { FoldCache } from '../partition/read/fold-cache.js';
@@ -62,6 +63,7 @@ export interface NodeParts {
   softwareVersion: string;
   /** How the data ports that other machines can reach are protected. Absent when there are none. */
   publicPorts?: { hasTls: boolean; needsCertificates: boolean };
+  jobObserver?: JobObserver;
 }
 
 const DERIVE_TICK_MS = 50;
@@ -89,6 +91,7 @@ export class RingfoldNode {
   private readonly parts: NodeParts;
   private readonly localStore: NodeCustomerStore;
   private readonly deriveSchedule: DeriveSchedule;
+  private readonly jobs: JobRunner;
   private readonly tickers: readonly Ticker[];
   private readonly stopping = new AbortController();
   private isHandingOver = false;
@@ -126,10 +129,12 @@ export class RingfoldNode {
     });
 
     this.foldCache = new FoldCache(settings.foldCacheBytes);
+    this.jobs = new JobRunner(clock, logger, parts.jobObserver);
     const local = new LocalPartitions(
       engine,
       {
         ...{ model: parts.model, clock, random, digest },
+        jobs: this.jobs,
         foldCache: this.foldCache,
         customerCache: new ByteBoundedCache(settings.customerCacheBytes),
         tailSizeBytesMax: settings.tailBytesPerPartition,
@@ -346,6 +351,7 @@ export class RingfoldNode {
   async start(addresses: ServiceAddresses): Promise<void> {
     await this.engine.start(addresses);
     for (const ticker of this.tickers) ticker.start();
+    this.jobs.start();
     this.deriveSchedule.start();
   }
 
@@ -363,6 +369,7 @@ export class RingfoldNode {
     this.consumers.close();
     for (const ticker of this.tickers) ticker.stop();
     await this.deriveSchedule.stop();
+    await this.jobs.stop();
     await this.engine.close();
   }
 

@@ -7,31 +7,29 @@ import { encodeCursor } from '../../src/codec/checkpoint.js';
 import { decodeCustomerKeys, decodePosting } from '../../src/codec/derived-rows.js';
 import { decodeLogEntry, encodeLogEntry } from '../../src/codec/log-entry.js';
 import { decodeCustomerRecord } from '../../src/codec/rows.js';
-import { customerHash } from '../../src/core/hash.js';
+import { customerHash, HASH_SPACE_SIZE } from '../../src/core/hash.js';
 import { decodeKey, encodeKey } from '../../src/core/model/ordered-key.js';
 import type { LogEntry, SetEntry } from '../../src/core/stream/log-entry.js';
 import { headOf } from '../../src/core/stream/records.js';
 import { timedUuid } from '../../src/lib/uuid.js';
+import { PartitionCopy } from '../../src/partition/copy.js';
 import { FoldCache } from '../../src/partition/read/fold-cache.js';
 import { Interests } from '../../src/partition/read/interests.js';
 import { Restoration } from '../../src/partition/restore/restoration.js';
 import { ByteBoundedCache } from '../../src/partition/rows/byte-bounded-cache.js';
-import { CheckpointRows } from '../../src/partition/rows/checkpoint-rows.js';
-import { CustomerRows } from '../../src/partition/rows/customer-rows.js';
-import { DamageGuard } from '../../src/partition/rows/damage-guard.js';
 import {
   customerDigest,
   kindAndSlotOf,
   parseCustomerKey,
   parseDerivedKey,
   ROW_KINDS,
-  SlotKeys,
 } from '../../src/partition/rows/keys.js';
 import { cellOf, kindsWhere } from '../../src/partition/rows/row-kinds.js';
 import { Splitting } from '../../src/partition/split/splitting.js';
 import type { Outcome } from '../../src/partition/write/outcome.js';
 import { PartitionStateMachine } from '../../src/partition/write/state-machine.js';
 import type { Row } from '../../src/ports/storage.js';
+import { ManualClock } from '../support/manual-clock.js';
 import { drain } from '../support/rows.js';
 import { appendIdOf } from '../support/store-requests.js';
 
@@ -288,26 +286,22 @@ async function replicaOf(
   knowsAppendIds = true,
 ): Promise<{ outcomes: Outcome[]; rows: Row[] }> {
   const { storage } = await CheckedStorage.open(new MemoryStore(), { unmergedSizeBytesMax: 1024 * 1024 });
-  const keys = new SlotKeys(1);
-  const rows = new CustomerRows(storage, keys, sha256Digest, new ByteBoundedCache(SMALL_CACHE_BYTES));
-  const keepers = new CheckpointRows(storage, keys);
+  const writes = { write: async () => undefined };
+  const copy = new PartitionCopy(0, { start: 0, end: HASH_SPACE_SIZE }, 1, {
+    ...{ storage, writes, clock: new ManualClock(), digest: sha256Digest, tailSizeBytesMax: 1000 },
+    customerCache: new ByteBoundedCache(SMALL_CACHE_BYTES),
+    finishedRestoreId: () => undefined,
+    onDamage: () => undefined,
+  });
+  const { keys, customers: rows, checkpoints: keepers } = copy;
   const splitting = new Splitting({
-    ...{ storage, keys, keepers, writes: { write: async () => undefined } },
+    ...{ storage, keys, keepers, writes, copy, onOpened: () => undefined },
     ...{ splitOffAt: () => undefined, putReplica: () => false, onNarrowed: () => undefined },
   });
   const machine = new PartitionStateMachine({
     ...{ keepers, splitting, onSplit: () => undefined, onLeftover: () => undefined },
-    ...{
-      keys,
-      rows,
-      foldCache: new FoldCache(1000).of(1),
-      guard: new DamageGuard(
-        0,
-        () => keys.range,
-        () => undefined,
-      ),
-    },
-    ...{ interests: new Interests(), tailSizeBytesMax: 1000, nowMs: () => 0, onRemoval: () => undefined },
+    ...{ keys, rows, copy, foldCache: new FoldCache(1000).of(1) },
+    ...{ interests: new Interests(), onRemoval: () => undefined },
     onExpiry: () => undefined,
     onForgotten: () => undefined,
     restoration: new Restoration({ storage, keys, finishedRestoreId: () => undefined }),

@@ -7,10 +7,11 @@ import { PartitionMap } from '../../src/core/partition-map.js';
 import type { Cursor } from '../../src/core/stream/cursor.js';
 import { NO_BYTES } from '../../src/lib/bytes.js';
 import { stampRow } from '../../src/partition/backup/stamp-row.js';
-import { Feed } from '../../src/partition/feed/feed.js';
+import type { Feed } from '../../src/partition/feed/feed.js';
 import { Tail } from '../../src/partition/feed/tail.js';
 import { customerAddress, SlotKeys } from '../../src/partition/rows/keys.js';
 import type { Storage } from '../../src/ports/storage.js';
+import { type FeedRows, feedOver } from './feed-over.js';
 import { SortedStore } from './sorted-store.js';
 
 interface StoredRow {
@@ -101,19 +102,19 @@ export class FakeRestoredCluster {
 
   async feed(partition: number, cursor: Cursor, removals: boolean): Promise<Feed> {
     const log = this.logs[partition]!;
-    const source = {
+    const storage = await this.storage();
+    const source: FeedRows = {
       partition,
-      storage: await this.storage(),
+      scan: (range, options) => storage.scan(range, options),
       keys: Object.assign(new SlotKeys(0), { range: log.range }),
-      tail: () => log.tail,
-      appliedIndex: () => log.index,
+      tail: log.tail,
+      get appliedIndex() {
+        return log.index;
+      },
       encodeCursor,
-      checkRange: () => undefined,
-      newest: <Event>(event: Event) => event,
-      isTruncated: () => false,
       firstRevisionOf: (customerId: string, type: string) => this.streams.get(`${customerId} ${type}`)?.first,
     };
-    return new Feed(source, { aggregateTypes: new Set(), eventTypes: new Set(), removals }, cursor);
+    return feedOver(source, { aggregateTypes: new Set(), eventTypes: new Set(), removals }, cursor);
   }
 
   private get origin(): Origin {

@@ -1,14 +1,15 @@
 import { describe, expect, it } from 'vitest';
 import { encodeCommit } from '../../src/codec/rows.js';
-import type { RecordedEvent, StreamRemoval } from '../../src/core/customer-store.js';
+import type { StreamRemoval } from '../../src/core/customer-store.js';
 import { customerHash } from '../../src/core/hash.js';
 import type { Cursor } from '../../src/core/stream/cursor.js';
 import { NO_BYTES } from '../../src/lib/bytes.js';
 import { Prng } from '../../src/lib/prng.js';
-import { Feed } from '../../src/partition/feed/feed.js';
+import type { Feed } from '../../src/partition/feed/feed.js';
 import { Tail } from '../../src/partition/feed/tail.js';
 import { customerAddress, SlotKeys } from '../../src/partition/rows/keys.js';
-import type { ByteRange, Row, Storage } from '../../src/ports/storage.js';
+import type { ByteRange, Row } from '../../src/ports/storage.js';
+import { feedOver } from '../support/feed-over.js';
 import { anOrder } from '../support/store-requests.js';
 
 const TAIL_BYTES = 4096;
@@ -19,8 +20,13 @@ const COMMITS = 40_000;
 /** A partition that has forgotten its first ten commits, and whose store has nothing of them left to be scanned. */
 class Source {
   readonly tail = new Tail(TAIL_BYTES, 10);
-  private appliedIndex = 10;
+  readonly keys = new SlotKeys(1);
+  appliedIndex = 10;
   onScan: () => void = () => undefined;
+  readonly scan = () => {
+    this.onScan();
+    return { next: async () => [], close: async () => undefined };
+  };
 
   append(count: number): void {
     for (let i = 0; i < count; i++) {
@@ -39,25 +45,8 @@ class Source {
 
   /** From the beginning. */
   feed(): Feed {
-    const rows = { next: async () => [], close: async () => undefined };
-    const scan = () => {
-      this.onScan();
-      return rows;
-    };
-    const source = {
-      partition: 0,
-      storage: { scan } as unknown as Storage,
-      keys: new SlotKeys(1),
-      tail: () => this.tail,
-      appliedIndex: () => this.appliedIndex,
-      encodeCursor: () => NO_BYTES,
-      newest: (event: RecordedEvent) => event,
-      checkRange: () => undefined,
-      isTruncated: () => false,
-      firstRevisionOf: () => 0,
-    };
     const filter = { aggregateTypes: new Set<string>(), eventTypes: new Set<string>() };
-    return new Feed(source, filter, { fromIndex: 0, sentEvents: 0 });
+    return feedOver(this, filter, { fromIndex: 0, sentEvents: 0 });
   }
 }
 
@@ -108,21 +97,13 @@ it.each([0, 30_000])(
       if (reverse) within.reverse();
       return { next: async (rowsMax: number) => within.splice(0, rowsMax), close: async () => undefined };
     };
-    const source = {
-      ...{ partition: 0, keys, storage: { scan } as unknown as Storage, appliedIndex: () => COMMITS },
-      ...{
-        tail: () => new Tail(TAIL_BYTES, COMMITS),
-        encodeCursor: () => NO_BYTES,
-        firstRevisionOf: () => 0,
-      },
-      ...{ newest: (event: RecordedEvent) => event, checkRange: () => undefined },
-    };
+    const source = { keys, scan, appliedIndex: COMMITS, tail: new Tail(TAIL_BYTES, COMMITS) };
     const filter = { aggregateTypes: new Set<string>(), eventTypes: new Set(['rare']) };
     const found: string[] = [];
     let cursor: Cursor = { fromIndex, sentEvents: 0 };
     // As after a restart before each step.
     for (let steps = 0; steps < 100; steps++) {
-      const feed = new Feed({ ...source, isTruncated: () => false }, filter, cursor);
+      const feed = feedOver(source, filter, cursor);
       if (!feed.isBehind) break;
       const { events } = await feed.step();
       found.push(...events.map(({ event }) => `${event.customerId} ${event.revision}`));

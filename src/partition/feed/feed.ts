@@ -1,11 +1,13 @@
 import { decodeCommit, indexOfCommit } from '../../codec/rows.js';
 import { customerHash } from '../../core/hash.js';
+import type { Model } from '../../core/model/model.js';
 import type { Cursor, ScanCursor } from '../../core/stream/cursor.js';
 import { asBuffer } from '../../lib/bytes.js';
-import type { ByteRange, Row, Storage } from '../../ports/storage.js';
+import { newestShape } from '../read/newest-shape.js';
 import type { PlacedCommit } from '../read/recorded-event.js';
 import { lastRowKey } from '../read/stream-reader.js';
-import { customerAddress, parseStreamKey, type SlotKeys } from '../rows/keys.js';
+import { customerAddress, parseStreamKey } from '../rows/keys.js';
+import type { ByteRange, PartitionScope, Row } from '../scope.js';
 import { type FeedFilter, FeedStep, type FeedStepSource } from './feed-step.js';
 import { PassedBeforeRestore } from './passed-events.js';
 import {
@@ -16,21 +18,16 @@ import {
   removalsOf,
   tombstonesAfter,
 } from './removal-scan.js';
-import { isRemoval, type Tail, type TailCommit, type TailRemoval } from './tail.js';
+import { isRemoval, type TailCommit, type TailRemoval } from './tail.js';
 
-/** What a feed reads from: one partition. */
-export interface FeedSource extends FeedStepSource {
-  storage: Storage;
-  keys: SlotKeys;
-  tail: () => Tail;
-  appliedIndex: () => number;
-  /** @throws UNAVAILABLE when the partition was split since the feed began: the new one has a part of what comes next */
-  checkRange: () => void;
-  /** The first revision of a stream that is not removed; undefined when nothing of it is left. */
-  firstRevisionOf: (customerId: string, aggregateType: string) => number | undefined;
-  /** Whether retention truncates the streams of this aggregate. */
-  isTruncated: (aggregateType: string) => boolean;
-}
+/** What a feed uses of its scope. */
+export type FeedScope = Pick<
+  PartitionScope,
+  'partition' | 'keys' | 'tail' | 'appliedIndex' | 'check' | 'read' | 'scan' | 'page' | 'head'
+>;
+
+/** Makes the bytes that a subscriber gets of a cursor. */
+export type EncodeCursor = (cursor: Cursor) => Uint8Array;
 
 /** Commits taken from the tail, or rows from the store, in one step. */
 const STEP_COMMITS_MAX = 256;
@@ -54,7 +51,9 @@ const PASSED_PAGE_ROWS = 1024;
  * held from the beginning of a scan until the feed has caught up, so that the scan usually ends where the tail begins.
  */
 export class Feed {
-  private readonly source: FeedSource;
+  private readonly scope: FeedScope;
+  private readonly model: Model;
+  private readonly source: FeedStepSource;
   private readonly filter: FeedFilter;
   /** Without the inherited cursors. */
   private position: Cursor;
@@ -70,22 +69,33 @@ export class Feed {
   /** The last index that was applied when the feed began. */
   private readonly beganAtIndex: number;
 
-  constructor(source: FeedSource, filter: FeedFilter, cursor: Cursor) {
+  constructor(
+    scope: FeedScope,
+    model: Model,
+    filter: FeedFilter,
+    cursor: Cursor,
+    encodeCursor: EncodeCursor,
+  ) {
+    scope.check();
     const { inherited, ...own } = cursor;
     const withRemovals = filter.removals === true;
     this.passedBefore =
       inherited &&
       new PassedBeforeRestore(
-        source.keys,
+        scope.keys,
         inherited.map((one) => ({ ...startingAt(one, withRemovals), range: one.range })),
       );
     this.startIndex = cursor.fromIndex;
-    this.source = inherited
-      ? { ...source, encodeCursor: (position) => source.encodeCursor(this.withInherited(position)) }
-      : source;
+    this.scope = scope;
+    this.model = model;
+    this.source = {
+      partition: scope.partition,
+      newest: newestShape(model),
+      encodeCursor: inherited ? (position) => encodeCursor(this.withInherited(position)) : encodeCursor,
+    };
     this.filter = filter;
     this.wantedNames = [...filter.eventTypes].map((name) => Buffer.from(name));
-    this.beganAtIndex = source.appliedIndex();
+    this.beganAtIndex = scope.appliedIndex;
     this.position = startingAt(own, withRemovals);
     this.lastShown = this.position.scan?.last;
   }
@@ -106,25 +116,24 @@ export class Feed {
     );
   }
 
-  /** @throws UNAVAILABLE when the partition was split since */
+  /** @throws why the feed's scope has ended. After a split, the new partition has a part of what comes next. */
   checkRange(): void {
-    this.source.checkRange();
+    this.scope.check();
   }
 
   /** The next step would read the store. */
   get needsScan(): boolean {
-    return this.position.scan !== undefined || this.position.fromIndex < this.source.tail().startIndex;
+    return this.position.scan !== undefined || this.position.fromIndex < this.scope.tail.startIndex;
   }
 
   /** There is something committed that this feed has not passed. */
   get isBehind(): boolean {
-    return this.position.scan !== undefined || this.position.fromIndex < this.source.appliedIndex();
+    return this.position.scan !== undefined || this.position.fromIndex < this.scope.appliedIndex;
   }
 
   /** What comes next, bounded; nothing when there is nothing, or when the filter wants nothing of what was passed. */
   async step(): Promise<FeedStep> {
-    this.checkRange();
-    const step = this.needsScan ? await this.stepScan() : this.stepTail();
+    const step = await this.scope.read(() => (this.needsScan ? this.stepScan() : this.stepTail()));
     // What the tail has is passed on before it is let go, and held no longer: a subscriber may follow it for years.
     if (!this.isBehind) this.close();
     return step;
@@ -144,7 +153,7 @@ export class Feed {
 
   private stepTail(): FeedStep {
     const step = new FeedStep(this.source, this.filter);
-    const entries = this.source.tail().after(this.position.fromIndex, STEP_COMMITS_MAX);
+    const entries = this.scope.tail.after(this.position.fromIndex, STEP_COMMITS_MAX);
     for (let at = 0, end = 1; at < entries.length; at = end++) {
       const entry = entries[at]!;
       let isWhole = true;
@@ -158,7 +167,7 @@ export class Feed {
       if (!isWhole || step.isFull) return step;
     }
     // Indexes of which nothing is left are passed too.
-    if (entries.length < STEP_COMMITS_MAX) this.passUpTo(this.source.appliedIndex());
+    if (entries.length < STEP_COMMITS_MAX) this.passUpTo(this.scope.appliedIndex);
     return step;
   }
 
@@ -167,9 +176,9 @@ export class Feed {
    * read. A live follower still gets every event that the tail has.
    */
   private isCutOff({ customerId, aggregateType, firstRevision, index }: TailCommit): boolean {
-    const { isTruncated, firstRevisionOf } = this.source;
-    if (index > this.beganAtIndex || !isTruncated(aggregateType)) return false;
-    return firstRevision < (firstRevisionOf(customerId, aggregateType) ?? 0);
+    if (index > this.beganAtIndex) return false;
+    if (!this.model.aggregates.some(({ type, retain }) => type === aggregateType && retain)) return false;
+    return firstRevision < (this.firstRevisionOf(customerId, aggregateType) ?? 0);
   }
 
   /** False when it has to wait for the next step. */
@@ -203,7 +212,7 @@ export class Feed {
   private passWrite(commits: readonly TailCommit[], step: FeedStep): void {
     const { index, customerId } = commits[0]!;
     const address = customerAddress('', customerId, customerHash('', customerId));
-    const keyOf = ({ aggregateType }: TailCommit) => this.source.keys.commit(address, aggregateType, 0);
+    const keyOf = ({ aggregateType }: TailCommit) => this.scope.keys.commit(address, aggregateType, 0);
     const sorted = commits.toSorted((one, other) => Buffer.compare(keyOf(one), keyOf(other)));
     const lastRemoval = this.filter.removals ? PAST_ALL_REMOVALS : undefined;
     this.position = after(index);
@@ -229,13 +238,11 @@ export class Feed {
     const scan = this.position.scan ?? this.beginScan();
     if (this.filter.removals && !hasPassedAll(scan)) return await this.scanRemovals(scan);
     const step = new FeedStep(this.source, this.filter);
-    const reading = this.source.storage.scan(await this.scanRange(scan));
+    const reading = this.scope.scan(await this.scanRange(scan));
     try {
       // Most of the past may be of no interest: a step that has found nothing yet goes on for a while.
       for (let passed = 0; step.isEmpty && passed < STEP_PASSED_MAX; ) {
         const rows = await reading.next(passed === 0 ? STEP_COMMITS_MAX : PASSED_PAGE_ROWS);
-        // Where it ends may be the end of a smaller range.
-        this.checkRange();
         // A page may be short for reasons of the store; only an empty one is the end.
         if (rows.length === 0) this.endScan(scan);
         if (rows.length === 0 || !this.passRows(rows, scan.toIndex, step)) break;
@@ -282,7 +289,9 @@ export class Feed {
     const pass = (key: Uint8Array) => {
       this.position = { fromIndex, sentEvents, scan: { toIndex, lastRemoval: key } };
     };
-    const rows = await this.readRows(tombstonesAfter(this.source.keys, lastRemoval));
+    const rows = await this.scope.page(tombstonesAfter(this.scope.keys, lastRemoval), {
+      limit: STEP_COMMITS_MAX,
+    });
     for (const row of rows) {
       for (const scanned of removalsOf(row, lastRemoval)) {
         const { removal, index, key } = scanned;
@@ -299,11 +308,11 @@ export class Feed {
 
   private beginScan(): ScanCursor {
     this.close();
-    this.releaseTail = this.source.tail().hold();
+    this.releaseTail = this.scope.tail.hold();
     this.lastShown = undefined;
     this.lastKey = undefined;
     const { fromIndex, sentEvents } = this.position;
-    const scan = { toIndex: this.source.appliedIndex() };
+    const scan = { toIndex: this.scope.appliedIndex };
     this.position = { fromIndex, sentEvents, scan };
     return scan;
   }
@@ -315,22 +324,14 @@ export class Feed {
     if (this.needsScan) this.close();
   }
 
-  private async readRows(range: ByteRange): Promise<Row[]> {
-    const scan = this.source.storage.scan(range, { limit: STEP_COMMITS_MAX });
-    const rows = await scan.next(STEP_COMMITS_MAX).finally(() => scan.close());
-    // Where it ends may be the end of a smaller range.
-    this.checkRange();
-    return rows;
-  }
-
   private async scanRange({ last }: ScanCursor): Promise<ByteRange> {
-    const { keys, storage } = this.source;
+    const { keys } = this.scope;
     if (this.lastKey !== undefined) return keys.commitsAfter(this.lastKey);
     if (last === undefined) return keys.all('commit');
     // The last event may be in the middle of a commit: find the one that holds it.
     const { customerId, aggregateType, revision } = last;
     const address = customerAddress('', customerId, customerHash('', customerId));
-    const holder = await lastRowKey(storage, keys.commits(address, aggregateType, 0, revision + 1));
+    const holder = await lastRowKey(this.scope, keys.commits(address, aggregateType, 0, revision + 1));
     const start = holder ?? keys.commit(address, aggregateType, revision + 1);
     const all = keys.all('commit');
     // That event may be of the partition that this one was split off from.
@@ -375,7 +376,13 @@ export class Feed {
 
   /** Rows of removed streams stay on disk for a while, but are never sent. */
   private isRemoved(customerId: string, aggregateType: string, revision: number): boolean {
-    return revision < (this.source.firstRevisionOf(customerId, aggregateType) ?? Number.POSITIVE_INFINITY);
+    return revision < (this.firstRevisionOf(customerId, aggregateType) ?? Number.POSITIVE_INFINITY);
+  }
+
+  /** Undefined when nothing of the stream is left. */
+  private firstRevisionOf(customerId: string, aggregateType: string): number | undefined {
+    const address = customerAddress('', customerId, customerHash('', customerId));
+    return this.scope.head(address, aggregateType)?.firstRevision;
   }
 }
 

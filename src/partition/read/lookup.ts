@@ -3,12 +3,11 @@ import type { GetRequest } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
 import { type FoldedState, headOf, type StreamHead } from '../../core/stream/records.js';
-import type { Clock } from '../../ports/clock.js';
-import type { Storage } from '../../ports/storage.js';
+import type { PartitionCopy } from '../copy.js';
 import { inNewestVersion, notRetained, stateBefore } from '../retention/truncated-states.js';
-import type { CustomerRows } from '../rows/customer-rows.js';
-import type { CustomerAddress, SlotKeys } from '../rows/keys.js';
+import type { CustomerAddress } from '../rows/keys.js';
 import { CachedState, type SlotFoldCache } from './fold-cache.js';
+import type { FoldedStateWriter } from './folded-state-writer.js';
 import { type FoldStart, type FoldTarget, StreamFold } from './stream-fold.js';
 
 /** A lookup's answer, before it becomes a GetResult. */
@@ -22,22 +21,16 @@ const COMMITS_PER_TURN = 128;
 /** A lookup starts over when a removal overtakes it; more often than so it gives up. */
 const ATTEMPTS_MAX = 3;
 
-export interface LookupOptions {
-  storage: Storage;
-  keys: SlotKeys;
-  rows: CustomerRows;
-  cache: SlotFoldCache;
-  clock: Clock;
-  /** Called with a current state that took `snapshotEvery` events or more to fold. */
-  worthStoring: (address: CustomerAddress, aggregateType: string, folded: FoldedState) => void;
-}
-
 /** The way of a lookup that the cache cannot answer: folded-state row, then later commits, fold, cache, answer. */
 export class Lookups {
-  private readonly options: LookupOptions;
+  readonly cache: SlotFoldCache;
+  private readonly copy: PartitionCopy;
+  private readonly foldedStates: FoldedStateWriter;
 
-  constructor(options: LookupOptions) {
-    this.options = options;
+  constructor(copy: PartitionCopy, cache: SlotFoldCache, foldedStates: FoldedStateWriter) {
+    this.copy = copy;
+    this.cache = cache;
+    this.foldedStates = foldedStates;
   }
 
   /** @throws REVISION_NOT_REACHED, INVALID_ARGUMENT for what was not retained, FOLD_FAILED, MODEL_OUTDATED, STORAGE_DAMAGED */
@@ -89,7 +82,7 @@ export class Lookups {
   ): Promise<Found> {
     let progress: ReturnType<StreamFold['advance']> = progressSoFar;
     while (progress === 'more') {
-      await new Promise<void>((resolve) => this.options.clock.defer(resolve));
+      await new Promise<void>((resolve) => this.copy.clock.defer(resolve));
       progress = fold.advance(COMMITS_PER_TURN);
     }
     const now = this.head(address, aggregate);
@@ -109,17 +102,17 @@ export class Lookups {
         { details: { actualRevision: head.lastRevision } },
       );
     }
-    if (revision >= head.firstRevision || stateBefore(this.options, address, head) !== undefined)
+    if (revision >= head.firstRevision || stateBefore(this.copy, address, head) !== undefined)
       return undefined;
     return { status: 'removed', revision: head.firstRevision - 1 };
   }
 
   private head(address: CustomerAddress, aggregate: Aggregate): StreamHead | undefined {
-    return headOf(this.options.rows.published(address), aggregate.type);
+    return headOf(this.copy.customers.published(address), aggregate.type);
   }
 
   private absent(address: CustomerAddress, aggregate: Aggregate): Found {
-    const removed = this.options.rows
+    const removed = this.copy.customers
       .tombstone(address)
       ?.streams.find((stream) => stream.aggregateType === aggregate.type);
     return removed === undefined
@@ -143,7 +136,7 @@ export class Lookups {
       state.revision >= head.firstRevision &&
       state.revision <= target.lastRevision &&
       state.recordedAtMs <= target.recordedAtMsMax;
-    const cached = this.options.cache.peek(address.customerId, aggregate.type);
+    const cached = this.cache.peek(address.customerId, aggregate.type);
     const from = isUsable(cached)
       ? cached
       : ([this.storedState(address, aggregate)].find(isUsable) ??
@@ -152,7 +145,7 @@ export class Lookups {
       nextRevision: from === undefined ? head.firstRevision : from.revision + 1,
       from,
     };
-    return new StreamFold(this.options, address, aggregate, start, target);
+    return new StreamFold(this.copy, address, aggregate, start, target);
   }
 
   /** What the first event follows, where those before it were cut off. */
@@ -162,7 +155,7 @@ export class Lookups {
     head: StreamHead,
     { lastRevision, recordedAtMsMax }: FoldTarget,
   ): FoldedState | undefined {
-    const cut = stateBefore(this.options, address, head);
+    const cut = stateBefore(this.copy, address, head);
     if (cut === undefined) return undefined;
     const isReached = cut.revision <= lastRevision && cut.recordedAtMs <= recordedAtMsMax;
     if (isReached) return inNewestVersion(cut, aggregate);
@@ -171,7 +164,7 @@ export class Lookups {
   }
 
   private storedState(address: CustomerAddress, aggregate: Aggregate): FoldedState | undefined {
-    const row = this.options.storage.getSync(this.options.keys.foldedState(address, aggregate.type));
+    const row = this.copy.storage.getSync(this.copy.keys.foldedState(address, aggregate.type));
     return row === undefined ? undefined : decodeFoldedState(row);
   }
 
@@ -204,8 +197,8 @@ export class Lookups {
     // Appends and removals may have been published while a long fold gave others their turn.
     if (head === undefined || head.firstRevision > folded.revision) return;
     const isCurrent = head.lastRevision === folded.revision;
-    this.options.cache.set(address.customerId, aggregate.type, new CachedState(folded, isCurrent));
-    if (events >= aggregate.snapshotEvery) this.options.worthStoring(address, aggregate.type, folded);
+    this.cache.set(address.customerId, aggregate.type, new CachedState(folded, isCurrent));
+    if (events >= aggregate.snapshotEvery) this.foldedStates.offer(address, aggregate.type, folded);
   }
 }
 

@@ -1,29 +1,32 @@
 import type { GetRequest } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
+import type { KeyRange } from '../../core/key-range.js';
 import type { MarkedPosition } from '../../core/stream/history-marks.js';
-import type { PartitionLog } from '../../ports/partition-log.js';
+import type { PartitionCopy } from '../copy.js';
 
-export interface PositionsOptions {
-  /** Undefined before the partition has one. */
-  log: () => Pick<PartitionLog<never, unknown>, 'appliedIndex' | 'marks' | 'readBarrier' | 'whenApplied'>;
-  encodeToken: (position: MarkedPosition) => string;
-}
+/** Encodes a position in the log of the partition that has `range`. */
+export type EncodeSessionToken = (range: KeyRange, position: MarkedPosition) => string;
 
-/** The places in the partition's log that callers remember: given out, and judged when they come back. */
+/** Positions in the partition's log that callers keep as session tokens: issues them, and checks them on return. */
 export class Positions {
-  private readonly options: PositionsOptions;
+  private readonly copy: PartitionCopy;
+  private readonly encode: EncodeSessionToken;
   private last = { index: -1, token: '' };
 
-  constructor(options: PositionsOptions) {
-    this.options = options;
+  constructor(copy: PartitionCopy, encode: EncodeSessionToken) {
+    this.copy = copy;
+    this.encode = encode;
   }
 
-  sessionToken(index: number): string {
-    if (this.last.index !== index) {
-      const mark = this.options.log().marks.at(index);
-      this.last = { index, token: this.options.encodeToken({ index, mark }) };
-    }
+  /** Returns a read's session token. */
+  sessionToken(index = this.copy.log.appliedIndex): string {
+    if (this.last.index !== index) this.last = { index, token: this.tokenOf(this.copy.keys.range, index) };
     return this.last.token;
+  }
+
+  /** Returns a write's session token. If a split has moved the customer since, the token names the earlier range. */
+  writeToken(hash: number, index: number): string {
+    return this.copy.keys.has(hash) ? this.sessionToken(index) : this.tokenOf(this.copy.openedRange, index);
   }
 
   /**
@@ -31,34 +34,37 @@ export class Positions {
    * @throws INVALID_SESSION_TOKEN, at once or later, when the position is of another history; UNAVAILABLE
    */
   reach(position: MarkedPosition): Promise<void> | undefined {
-    if (position.index > this.options.log().appliedIndex) return this.await(position);
+    if (position.index > this.copy.log.appliedIndex) return this.await(position);
     this.check(position);
     return undefined;
   }
 
   /**
-   * Whether the state that a caller holds is one of this history. Without a session token it is taken to be.
+   * Whether the state that a caller holds belongs to this history. A state without a session token is assumed to.
    * @param held the token's position; undefined for a token of another cluster or range
    */
-  isStateOfHere(since: GetRequest['notModifiedSince'], held: MarkedPosition | undefined): boolean {
+  isOfThisHistory(since: GetRequest['notModifiedSince'], held: MarkedPosition | undefined): boolean {
     if (since === undefined) return false;
     if (held === undefined) return !since.sessionToken;
-    return this.options.log().marks.has(held);
+    return this.copy.log.marks.has(held);
+  }
+
+  private tokenOf(range: KeyRange, index: number): string {
+    return this.encode(range, { index, mark: this.copy.log.marks.at(index) });
   }
 
   private async await(position: MarkedPosition): Promise<void> {
-    const log = this.options.log();
+    const log = this.copy.log;
     // Only a leader knows that there is no such index, and that none is on its way.
-    const isLeading = await this.isLeading();
+    const isLeading = await this.catchUpIfLeading();
     if (isLeading && position.index > log.appliedIndex) throw ofAnotherHistory();
     await log.whenApplied(position.index);
     this.check(position);
   }
 
-  /** Has applied all that is committed then. */
-  private async isLeading(): Promise<boolean> {
+  private async catchUpIfLeading(): Promise<boolean> {
     try {
-      await this.options.log().readBarrier();
+      await this.copy.log.readBarrier();
       return true;
     } catch {
       return false;
@@ -66,7 +72,7 @@ export class Positions {
   }
 
   private check(position: MarkedPosition): void {
-    if (!this.options.log().marks.has(position)) throw ofAnotherHistory();
+    if (!this.copy.log.marks.has(position)) throw ofAnotherHistory();
   }
 }
 

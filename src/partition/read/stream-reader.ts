@@ -1,10 +1,11 @@
 import { decodeCommit } from '../../codec/rows.js';
 import type { ReadBatch, ReadRequest, RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import type { StreamHead } from '../../core/stream/records.js';
-import type { ByteRange, Row, Storage } from '../../ports/storage.js';
+import { headOf, type StreamHead } from '../../core/stream/records.js';
+import type { ByteRange, Row } from '../../ports/storage.js';
 import { notRetained, stateBefore } from '../retention/truncated-states.js';
-import { type CustomerAddress, parseStreamKey, type SlotKeys } from '../rows/keys.js';
+import { type CustomerAddress, parseStreamKey } from '../rows/keys.js';
+import type { RowReader } from '../rows/row-reader.js';
 import { messageSizeBytes } from './message-size.js';
 import { recordedEvent } from './recorded-event.js';
 
@@ -12,13 +13,6 @@ import { recordedEvent } from './recorded-event.js';
 const ROWS_PER_BATCH = 128;
 const ROWS_PER_READ = 16;
 const BATCH_BYTES_MAX = 256 * 1024;
-
-export interface StreamSource {
-  storage: Storage;
-  keys: SlotKeys;
-  /** The stream as it is now: undefined when it was removed meanwhile. */
-  currentHead: () => StreamHead | undefined;
-}
 
 /**
  * The events of one stream in batches, as of the call: what is appended later is not sent. No iterator is held
@@ -28,7 +22,7 @@ export interface StreamSource {
  *   read, STORAGE_DAMAGED when a commit is missing
  */
 export async function* readStream(
-  source: StreamSource,
+  source: RowReader,
   address: CustomerAddress,
   head: StreamHead,
   request: ReadRequest,
@@ -41,7 +35,7 @@ export async function* readStream(
   if (left <= 0 || next < head.firstRevision || next > lastRevision) yield { events: [], lastRevision };
   while (left > 0 && next >= head.firstRevision && next <= head.lastRevision) {
     const range = await rangeFrom(source, address, head, next, reverse);
-    const rows = await readRows(source.storage, range, reverse, Math.min(left, ROWS_PER_BATCH));
+    const rows = await readRows(source, range, reverse, Math.min(left, ROWS_PER_BATCH));
     const batch = firstOf(eventsOf(rows, next, reverse).slice(0, left));
     checkNoGap(batch, next, source, address, head, reverse);
     yield { events: batch, lastRevision };
@@ -52,7 +46,7 @@ export async function* readStream(
 
 /** What was removed is passed over. What was not retained is missed by whoever asks for it. */
 function checkRetained(
-  source: StreamSource,
+  source: RowReader,
   address: CustomerAddress,
   head: StreamHead,
   { direction, fromRevision, toRevision }: ReadRequest,
@@ -79,23 +73,27 @@ function countUpTo({ direction, toRevision }: ReadRequest, first: number): numbe
 }
 
 async function rangeFrom(
-  { storage, keys }: StreamSource,
+  source: RowReader,
   address: CustomerAddress,
   head: StreamHead,
   next: number,
   reverse: boolean,
 ): Promise<ByteRange> {
+  const { keys } = source;
   const upToNext = keys.commits(address, head.aggregateType, head.firstRevision, next + 1);
   if (reverse) return upToNext;
   // The stream's first revision is where a commit begins.
-  const holder = next === head.firstRevision ? undefined : await lastRowKey(storage, upToNext);
+  const holder = next === head.firstRevision ? undefined : await lastRowKey(source, upToNext);
   const start = holder ?? keys.commit(address, head.aggregateType, next);
   return { start, end: keys.commit(address, head.aggregateType, head.lastRevision + 1) };
 }
 
 /** The last key of a range: with a range that ends after revision r, the commit that holds r. */
-export async function lastRowKey(storage: Storage, range: ByteRange): Promise<Uint8Array | undefined> {
-  const scan = storage.scan(range, { reverse: true, limit: 1 });
+export async function lastRowKey(
+  source: Pick<RowReader, 'scan'>,
+  range: ByteRange,
+): Promise<Uint8Array | undefined> {
+  const scan = source.scan(range, { reverse: true, limit: 1 });
   try {
     return (await scan.next(1))[0]?.key;
   } finally {
@@ -104,12 +102,12 @@ export async function lastRowKey(storage: Storage, range: ByteRange): Promise<Ui
 }
 
 async function readRows(
-  storage: Storage,
+  source: RowReader,
   range: ByteRange,
   reverse: boolean,
   rowsMax: number,
 ): Promise<Row[]> {
-  const scan = storage.scan(range, { reverse });
+  const scan = source.scan(range, { reverse });
   try {
     const rows: Row[] = [];
     let sizeBytes = 0;
@@ -149,7 +147,7 @@ function firstOf(events: readonly RecordedEvent[]): readonly RecordedEvent[] {
 function checkNoGap(
   batch: readonly RecordedEvent[],
   next: number,
-  source: StreamSource,
+  source: RowReader,
   address: CustomerAddress,
   head: StreamHead,
   reverse: boolean,
@@ -159,7 +157,7 @@ function checkNoGap(
   if (gapAt === -1 && batch.length > 0) return;
   const missing = gapAt === -1 ? next : next + gapAt * step;
   const stream = `the ${head.aggregateType} stream of customer ${JSON.stringify(address.customerId)}`;
-  const now = source.currentHead();
+  const now = headOf(source.customer(address), head.aggregateType);
   if (now === undefined || now.firstRevision > missing) {
     const what = now !== undefined && stateBefore(source, address, now) !== undefined ? 'cut' : 'removed';
     throw new RingfoldError('CUSTOMER_REMOVED', `${stream} was ${what} while it was being read`);

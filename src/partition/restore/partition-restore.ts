@@ -9,7 +9,7 @@ import type { PartitionLog } from '../../ports/partition-log.js';
 import type { Storage } from '../../ports/storage.js';
 import type { SlotKeys } from '../rows/keys.js';
 import { BACKUP_ROW_KINDS } from '../rows/row-kinds.js';
-import { movedOn } from '../split/splitting.js';
+import { movedOn } from '../split/moved-on.js';
 import type { Outcome } from '../write/outcome.js';
 import { notBegun, otherRestore } from './apply-restoration.js';
 import type { Restoration } from './restoration.js';

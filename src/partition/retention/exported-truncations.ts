@@ -4,17 +4,17 @@ import type { Model } from '../../core/model/model.js';
 import type { TruncationEntry } from '../../core/stream/log-entry.js';
 import { type FoldedState, headOf } from '../../core/stream/records.js';
 import { utf8Text } from '../../lib/bytes.js';
-import type { CustomerRows } from '../rows/customer-rows.js';
 import { customerAddress } from '../rows/keys.js';
+import type { RowReader } from '../rows/row-reader.js';
 import type { Outcome } from '../write/outcome.js';
-import { inNewestVersion, stateBefore, type TruncationSource } from './truncated-states.js';
+import { inNewestVersion, stateBefore } from './truncated-states.js';
 
 /**
  * The pieces of an export, in which the first event of a cut stream has the state that those before it led to.
  * @throws CUSTOMER_REMOVED when a stream is cut of which a part was exported: the state would be that of too many events
  */
 export async function* withStatesBefore(
-  source: TruncationSource & { rows: CustomerRows },
+  source: RowReader,
   chunks: AsyncIterable<ExportChunk>,
 ): AsyncGenerator<ExportChunk> {
   let last: RecordedEvent | undefined;
@@ -43,12 +43,12 @@ function isOfSame(one: RecordedEvent, other: RecordedEvent): boolean {
 }
 
 function truncateBefore(
-  source: TruncationSource & { rows: CustomerRows },
+  source: RowReader,
   { customerId, customerHash }: CustomerHistory,
   { aggregateType, revision }: RecordedEvent,
 ): FoldedState | undefined {
   const address = customerAddress('', customerId, customerHash);
-  const head = headOf(source.rows.published(address), aggregateType);
+  const head = headOf(source.customer(address), aggregateType);
   return head?.firstRevision === revision ? stateBefore(source, address, head) : undefined;
 }
 

@@ -6,31 +6,21 @@ import type { Model } from '../../core/model/model.js';
 import { newestState } from '../../core/model/newest-state.js';
 import type { FoldedState, StreamHead } from '../../core/stream/records.js';
 import { utf8Bytes, utf8Text } from '../../lib/bytes.js';
-import type { Storage } from '../../ports/storage.js';
-import {
-  type CustomerAddress,
-  parseStreamKey,
-  parseTruncationVersionKey,
-  type SlotKeys,
-} from '../rows/keys.js';
+import { type CustomerAddress, parseStreamKey, parseTruncationVersionKey } from '../rows/keys.js';
 import { RowCursor } from '../rows/row-cursor.js';
-
-export interface TruncationSource {
-  storage: Storage;
-  keys: SlotKeys;
-}
+import type { RowReader } from '../rows/row-reader.js';
 
 /**
  * The state that a stream's first event follows, as it was stored; undefined when no events before it were cut off. It may be
  * that of a later cut, which readers are about to see.
  */
 export function stateBefore(
-  { storage, keys }: TruncationSource,
+  source: RowReader,
   address: CustomerAddress,
   { aggregateType, firstRevision }: StreamHead,
 ): FoldedState | undefined {
   if (firstRevision === 0) return undefined;
-  const row = storage.getSync(keys.cut(address, aggregateType));
+  const row = source.get(source.keys.cut(address, aggregateType));
   const cut = row && decodeFoldedState(row);
   // That of a removed stream stays on disk for a while.
   return cut !== undefined && cut.revision >= firstRevision - 1 ? cut : undefined;
@@ -64,9 +54,8 @@ export function notRetained(
  * next to nothing, unless there is something to refuse.
  * @throws INVALID_MODEL
  */
-export async function refuseOutdatedTruncations(source: TruncationSource, model: Model): Promise<void> {
-  const { storage, keys } = source;
-  const versions = new RowCursor(storage, keys.all('cutVersion'));
+export async function refuseOutdatedTruncations(source: RowReader, model: Model): Promise<void> {
+  const versions = new RowCursor(source, source.keys.all('cutVersion'));
   for (let row = await versions.next(); row !== undefined; row = await versions.next()) {
     const { aggregateType, stateVersion } = parseTruncationVersionKey(row.key);
     const aggregate = model.aggregates.find(({ type }) => type === aggregateType);
@@ -80,11 +69,11 @@ export async function refuseOutdatedTruncations(source: TruncationSource, model:
 
 /** The last one may have been removed, or cut again, since its version was noted. */
 async function hasTruncation(
-  { storage, keys }: TruncationSource,
+  source: RowReader,
   aggregateType: string,
   stateVersion: number,
 ): Promise<boolean> {
-  const cuts = new RowCursor(storage, keys.all('cut'));
+  const cuts = new RowCursor(source, source.keys.all('cut'));
   for (let row = await cuts.next(); row !== undefined; row = await cuts.next())
     if (
       parseStreamKey(row.key)?.aggregateType === aggregateType &&

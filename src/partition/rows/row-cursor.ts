@@ -3,16 +3,20 @@ import type { ByteRange, Row, Storage } from '../../ports/storage.js';
 const ROWS_PER_PAGE = 256;
 
 /** The rows of a range one by one, read in pages. No iterator of the store is held between pages. */
-export class RowCursor {
-  private readonly storage: Storage;
+export class RowCursor implements AsyncIterable<Row> {
+  private readonly storage: Pick<Storage, 'scan'>;
   private range: ByteRange;
   private page: readonly Row[] = [];
   private at = 0;
   private isAtEnd = false;
 
-  constructor(storage: Storage, range: ByteRange) {
+  constructor(storage: Pick<Storage, 'scan'>, range: ByteRange) {
     this.storage = storage;
     this.range = range;
+  }
+
+  async *[Symbol.asyncIterator](): AsyncIterator<Row> {
+    for (let row = await this.next(); row !== undefined; row = await this.next()) yield row;
   }
 
   async next(): Promise<Row | undefined> {

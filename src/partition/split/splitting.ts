@@ -5,10 +5,10 @@ import {
   type RangeRow,
   type SplitOff,
 } from '../../codec/replica-rows.js';
-import { RingfoldError } from '../../core/errors.js';
 import type { KeyRange } from '../../core/key-range.js';
 import type { SplitEntry } from '../../core/stream/log-entry.js';
 import type { RowBatch } from '../../ports/storage.js';
+import type { PartitionCopy } from '../copy.js';
 import type { SlotKeys } from '../rows/keys.js';
 import type { Outcome } from '../write/outcome.js';
 import { SplitCopy, type SplitCopyOptions } from './split-copy.js';
@@ -19,7 +19,9 @@ export interface SplittingOptions extends SplitCopyOptions {
   /** Makes a replica of the new partition of what is in that slot, unless this one only learns. */
   putReplica: (splitOff: SplitOff, keys: SlotKeys, range: RangeRow, batch: RowBatch) => boolean;
   /** The range is another one: who keeps something of the others is to be told. */
-  onNarrowed: () => void;
+  onNarrowed: (range: KeyRange) => void;
+  copy: PartitionCopy;
+  onOpened: () => void;
 }
 
 /** What a partition has to do with splits: its range, the part that is about to leave it, and those who ask for that later. */
@@ -28,8 +30,6 @@ export class Splitting {
   copy: SplitCopy | undefined;
   /** A copy that was made in vain: to be cleared. */
   unused: SplitCopy | undefined;
-  /** What the partition had when it was opened. */
-  formerRange: KeyRange;
   private readonly options: SplittingOptions;
   /** Of the entry that made the range what it is. */
   private splitIndex = 0;
@@ -39,7 +39,6 @@ export class Splitting {
 
   constructor(options: SplittingOptions) {
     this.options = options;
-    this.formerRange = options.keys.range;
   }
 
   /** What the partition's rows say of it. @throws STORAGE_DAMAGED, STORAGE_FAILED */
@@ -49,7 +48,7 @@ export class Splitting {
     if (range !== undefined) {
       const { start, end, index } = decodeRange(range);
       keys.range = { start, end };
-      this.formerRange = keys.range;
+      this.options.copy.openedRange = keys.range;
       this.splitIndex = index;
     }
     const copy = storage.getSync(keys.splitCopy());
@@ -102,35 +101,14 @@ export class Splitting {
     this.opened = new Promise((resolve) => {
       this.resolveOpened = resolve;
     });
-    this.narrow({ start, end: atHash });
+    this.options.onNarrowed({ start, end: atHash });
     return { kind: 'split', isApplied: true, index };
   }
 
   /** The new partition is there for everybody who asks here, or another node has it. */
   markChildOpened(): void {
     // Whoever began to keep something since the split is to look again as well.
-    this.options.onNarrowed();
+    this.options.onOpened();
     this.resolveOpened();
   }
-
-  private narrow(range: KeyRange): void {
-    this.options.keys.range = range;
-    this.options.onNarrowed();
-  }
-}
-
-const MOVED_ON = 'hasMovedOn';
-
-/** What to say of customers that have left the partition. */
-export function movedOn(): RingfoldError {
-  return new RingfoldError(
-    'UNAVAILABLE',
-    "the customer's partition was split a moment ago, and the customer is in the new one; try again",
-    { details: { [MOVED_ON]: true } },
-  );
-}
-
-/** Nothing was done: the customer is in another partition by now. */
-export function hasMovedOn(error: unknown): boolean {
-  return error instanceof RingfoldError && error.details[MOVED_ON] === true;
 }

@@ -3,8 +3,8 @@ import { assert } from '../../lib/assert.js';
 import { NO_BYTES } from '../../lib/bytes.js';
 import { customerAddress, type ExpiryKeyParts, parseExpiryKey } from '../rows/keys.js';
 import { RowCursor } from '../rows/row-cursor.js';
+import type { RowReader } from '../rows/row-reader.js';
 import type { Outcome } from '../write/outcome.js';
-import type { ValuesSource } from './values.js';
 
 /** @limit node Expired values that a partition deletes at a time. The rest follow in the next batch. */
 const EXPIRED_AT_A_TIME_MAX = 256;
@@ -14,13 +14,13 @@ const EXPIRED_AT_A_TIME_MAX = 256;
  * so that all replicas do so at the same place of the log, and no reader's clock matters.
  */
 export class Expiries {
-  private readonly source: ValuesSource;
+  private readonly source: RowReader;
   private readonly propose: (entry: AppendEntry) => Promise<Outcome>;
   /** No value ends before. 0: nobody has looked yet. */
   private nextAtMs = 0;
   private isPolling = false;
 
-  constructor(source: ValuesSource, propose: (entry: AppendEntry) => Promise<Outcome>) {
+  constructor(source: RowReader, propose: (entry: AppendEntry) => Promise<Outcome>) {
     this.source = source;
     this.propose = propose;
   }
@@ -57,8 +57,8 @@ export class Expiries {
   }
 
   private async deletions(fromMs: number, nowMs: number): Promise<AppendEntry[]> {
-    const { storage, keys } = this.source;
-    const rows = new RowCursor(storage, keys.expiriesFrom(fromMs));
+    const { keys } = this.source;
+    const rows = new RowCursor(this.source, keys.expiriesFrom(fromMs));
     const deletions: AppendEntry[] = [];
     for (let row = await rows.next(); row !== undefined; row = await rows.next()) {
       const expiry = parseExpiryKey(row.key);
@@ -81,7 +81,7 @@ export class Expiries {
     { space, customerId, hash, name, expiresAtMs }: ExpiryKeyParts,
     stampedAtMs: number,
   ): AppendEntry | undefined {
-    const record = this.source.rows.published(customerAddress(space, customerId, hash));
+    const record = this.source.customer(customerAddress(space, customerId, hash));
     const head = record?.values.find((value) => value.name === name);
     if (head?.expiresAtMs !== expiresAtMs) return undefined;
     return {

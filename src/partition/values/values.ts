@@ -4,15 +4,8 @@ import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
 import type { CustomerRecord, StoredValue } from '../../core/stream/records.js';
 import { NO_BYTES } from '../../lib/bytes.js';
-import type { Storage } from '../../ports/storage.js';
-import type { CustomerRows } from '../rows/customer-rows.js';
-import type { CustomerAddress, SlotKeys } from '../rows/keys.js';
-
-export interface ValuesSource {
-  storage: Storage;
-  keys: SlotKeys;
-  rows: CustomerRows;
-}
+import type { CustomerAddress } from '../rows/keys.js';
+import type { RowReader } from '../rows/row-reader.js';
 
 /** Whether the customer may have so many values, or has no more than before. */
 export function hasValueRoom(customer: CustomerRecord | undefined, changes: readonly ValueChange[]): boolean {
@@ -38,11 +31,11 @@ export function tooManyValues(customerId: string): RingfoldError {
  * @throws STORAGE_DAMAGED when a row is missing, REQUEST_TOO_LARGE when they do not fit an answer
  */
 export function readValues(
-  source: ValuesSource,
+  source: RowReader,
   address: CustomerAddress,
   { names, namesOnly }: Pick<GetValuesRequest, 'names' | 'namesOnly'>,
 ): CustomerValue[] | undefined {
-  const record = source.rows.published(address);
+  const record = source.customer(address);
   const heads = (record?.values ?? []).filter(({ name }) => names.length === 0 || names.includes(name));
   const values: CustomerValue[] = [];
   let sizeBytes = 0;
@@ -60,28 +53,20 @@ export function readValues(
   return values.sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
-function storedValue(
-  { storage, keys }: ValuesSource,
-  address: CustomerAddress,
-  name: string,
-): StoredValue | undefined {
-  const row = storage.getSync(keys.value(address, name));
+function storedValue(source: RowReader, address: CustomerAddress, name: string): StoredValue | undefined {
+  const row = source.get(source.keys.value(address, name));
   return row === undefined ? undefined : decodeStoredValue(row);
 }
 
 /** Every change of a value changes the customer's row as well, in the same batch. */
-function hasNewer(
-  { storage, keys }: ValuesSource,
-  address: CustomerAddress,
-  record: CustomerRecord,
-): boolean {
-  const row = storage.getSync(keys.customer(address));
+function hasNewer(source: RowReader, address: CustomerAddress, record: CustomerRecord): boolean {
+  const row = source.get(source.keys.customer(address));
   const versions = (values: CustomerRecord['values']) =>
     values.map(({ name, version }) => `${version} ${name}`).join('\n');
   return row === undefined || versions(decodeCustomerRecord(row).values) !== versions(record.values);
 }
 
-function valueLost({ keys }: ValuesSource, { hash }: CustomerAddress): RingfoldError {
+function valueLost({ keys }: RowReader, { hash }: CustomerAddress): RingfoldError {
   const message = `a value row of a customer with hash ${hash} is missing, or is an older one, in slot ${keys.slot}`;
   return new RingfoldError('STORAGE_DAMAGED', message);
 }

@@ -5,7 +5,7 @@ import type { Clock } from '../../ports/clock.js';
 import type { Storage } from '../../ports/storage.js';
 import type { SlotKeys } from '../rows/keys.js';
 import { leftCustomers } from '../split/leftovers.js';
-import { movedOn } from '../split/splitting.js';
+import { movedOn } from '../split/moved-on.js';
 import type { Derived } from './derive-step.js';
 import { Deriver, type DeriverOptions } from './deriver.js';
 import {

@@ -17,9 +17,8 @@ import { checkFeatureLevel } from '../history/restore-history.js';
 import type { Found, Lookups } from '../read/lookup.js';
 import type { CheckpointRows } from '../rows/checkpoint-rows.js';
 import type { CustomerRows } from '../rows/customer-rows.js';
-import type { DamageGuard } from '../rows/damage-guard.js';
 import { customerAddress, type SlotKeys } from '../rows/keys.js';
-import { movedOn } from '../split/splitting.js';
+import { movedOn } from '../split/moved-on.js';
 import type { CustomerWrites } from '../write/customer-writes.js';
 import type { Outcome } from '../write/outcome.js';
 import type { PartitionStateMachine } from '../write/state-machine.js';
@@ -41,7 +40,7 @@ export interface ViewHost {
   keys: SlotKeys;
   rows: CustomerRows;
   keepers: CheckpointRows;
-  guard: DamageGuard;
+  guard: { run<Result>(read: () => Result): Result };
   lookups: Lookups;
   log: () => PartitionLog<LogEntry, Outcome>;
   partition: {

@@ -13,21 +13,19 @@ import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { customerHash } from '../../core/hash.js';
 import type { Model } from '../../core/model/model.js';
 import { expectationFailure, IMPOSSIBLE_REVISION } from '../../core/stream/expected-revision.js';
-import type { AppendEntry, LogEntry, RemoveEntry } from '../../core/stream/log-entry.js';
+import type { AppendEntry, RemoveEntry } from '../../core/stream/log-entry.js';
 import { headOf } from '../../core/stream/records.js';
 import { assert } from '../../lib/assert.js';
 import { NO_BYTES } from '../../lib/bytes.js';
 import { timedUuid } from '../../lib/uuid.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Digest } from '../../ports/digest.js';
-import type { PartitionLog } from '../../ports/partition-log.js';
 import type { Random } from '../../ports/random.js';
-import type { Storage } from '../../ports/storage.js';
+import type { PartitionCopy } from '../copy.js';
 import { checkFeatureLevel } from '../history/restore-history.js';
-import type { CustomerRows } from '../rows/customer-rows.js';
-import type { DamageGuard } from '../rows/damage-guard.js';
-import { customerAddress, type SlotKeys } from '../rows/keys.js';
-import { movedOn } from '../split/splitting.js';
+import type { Positions } from '../read/positions.js';
+import { customerAddress } from '../rows/keys.js';
+import { movedOn } from '../split/moved-on.js';
 import { hasValueRoom, tooManyValues } from '../values/values.js';
 import { checkEventLevels } from './customer-event-levels.js';
 import { foreseenWrite } from './deferred-write.js';
@@ -45,32 +43,20 @@ interface WriteEnvironment {
   featureLevel: () => number;
 }
 
-interface WrittenPartition {
-  storage: Storage;
-  keys: SlotKeys;
-  rows: CustomerRows;
-  guard: DamageGuard;
-  log: () => PartitionLog<LogEntry, Outcome>;
-  /** @throws STORAGE_DAMAGED, UNAVAILABLE */
-  checkServing: () => void;
-  /** The session token of an entry about the customer with this hash. */
-  tokenFor: (hash: number, index: number) => string;
-  /** A request was served. */
-  onDone: () => void;
-}
-
 /** The way of a write through a partition: the request becomes an entry of the log, and its outcome the answer. */
 export class CustomerWrites {
   private readonly environment: WriteEnvironment;
-  private readonly partition: WrittenPartition;
+  private readonly copy: PartitionCopy;
+  private readonly positions: Positions;
 
-  constructor(environment: WriteEnvironment, partition: WrittenPartition) {
+  constructor(environment: WriteEnvironment, copy: PartitionCopy, positions: Positions) {
     this.environment = environment;
-    this.partition = partition;
+    this.copy = copy;
+    this.positions = positions;
   }
 
   async append(request: AppendRequest, hash: number, context: CallContext): Promise<AppendResult> {
-    this.partition.checkServing();
+    this.copy.checkServing();
     const entry = prepareAppend(request, this.prepareOptions(context));
     if (request.isImported) this.markAsImported(entry);
     const { streams, repeated, index, isUnchecked } = await this.proposeAppend(entry, hash, context);
@@ -81,12 +67,12 @@ export class CustomerWrites {
       lastRevision,
       repeated,
       beganStream,
-      sessionToken: this.partition.tokenFor(hash, index),
+      sessionToken: this.positions.writeToken(hash, index),
     };
   }
 
   async write(request: WriteRequest, hash: number, context: CallContext): Promise<WriteResult> {
-    this.partition.checkServing();
+    this.copy.checkServing();
     const entry = prepareWrite(request, this.prepareOptions(context));
     const { isUnchecked, ...result } = await this.proposeWrite(request, entry, hash, context);
     if (isUnchecked) this.checkRepeat(request, hash);
@@ -94,7 +80,7 @@ export class CustomerWrites {
   }
 
   async remove(request: RemoveRequest, context: CallContext): Promise<RemoveResult> {
-    this.partition.checkServing();
+    this.copy.checkServing();
     const { customerId, aggregateType, expectedRevision } = request;
     if (expectedRevision !== undefined && aggregateType === undefined) {
       const message = 'an expected revision belongs to one stream: name its aggregate type';
@@ -112,12 +98,12 @@ export class CustomerWrites {
       isOfCustomer:
         aggregateType === undefined && this.environment.featureLevel() >= FEATURE_LEVELS.customerValues,
     };
-    const outcome = await this.partition.log().propose(entry, context);
+    const outcome = await this.copy.log.propose(entry, context);
     if (outcome.kind === 'refused') throw outcome.error;
     assert(outcome.kind === 'removed', 'a remove entry becomes a removal');
     const { removedStreams, removedValues, index } = outcome;
-    this.partition.onDone();
-    const sessionToken = this.partition.tokenFor(customerHash('', customerId), index);
+    this.copy.operations++;
+    const sessionToken = this.positions.writeToken(customerHash('', customerId), index);
     return { removedStreams, removedValues, sessionToken };
   }
 
@@ -141,23 +127,23 @@ export class CustomerWrites {
   /** Resolves when the rows here have all that was answered before. @throws NOT_OWNER unless this replica leads */
   async catchUp(hash: number): Promise<void> {
     this.checkHere(hash);
-    await this.partition.log().readBarrier();
+    await this.copy.log.readBarrier();
   }
 
   /** The first answer, if the request is a retry. Call it after `catchUp`. @throws APPEND_ID_REUSED */
   recall(incoming: IncomingWrite, hash: number): WriteResult | undefined {
     this.checkHere(hash);
-    const { guard, rows, tokenFor } = this.partition;
+    const { customers } = this.copy;
     const { request } = incoming;
     const address = customerAddress('', request.customerId, hash);
-    const first = guard.run(() => firstAnswer(incoming, address, rows, this.environment.digest));
+    const first = this.copy.guard(() => firstAnswer(incoming, address, customers, this.environment.digest));
     if (first === undefined) return undefined;
     this.checkRepeat(incoming.hidden, hash);
     return {
       streams: answeredStreams(request, first.streams),
       repeated: true,
       valueVersion: request.values.length === 0 ? 0 : first.valueVersion,
-      sessionToken: tokenFor(hash, first.index),
+      sessionToken: this.positions.writeToken(hash, first.index),
     };
   }
 
@@ -165,8 +151,8 @@ export class CustomerWrites {
   async checkExpected(customerId: string, streams: readonly StreamEvents[], hash: number): Promise<void> {
     await this.catchUp(hash);
     this.checkHere(hash);
-    const { guard, rows } = this.partition;
-    const customer = guard.run(() => rows.latest(customerAddress('', customerId, hash)));
+    const { customers } = this.copy;
+    const customer = this.copy.guard(() => customers.latest(customerAddress('', customerId, hash)));
     for (const { aggregateType, expected } of streams) {
       const actual = headOf(customer, aggregateType)?.lastRevision;
       const failure = expectationFailure(expected, actual, { aggregateType, customerId });
@@ -181,7 +167,7 @@ export class CustomerWrites {
     hash: number,
     context: CallContext,
   ): Promise<WriteResult> {
-    this.partition.checkServing();
+    this.copy.checkServing();
     const { digest, featureLevel } = this.environment;
     const areKept = passed.streams.map(({ events }) => events.length > 0);
     if (!areKept.includes(true))
@@ -211,14 +197,12 @@ export class CustomerWrites {
   /** @throws APPEND_ID_REUSED */
   private checkRepeat(request: WriteRequest, hash: number): void {
     const address = customerAddress('', request.customerId, hash);
-    this.partition.guard.run(() =>
-      checkStoredRequest(request, address, this.partition, this.environment.model),
-    );
+    this.copy.guard(() => checkStoredRequest(request, address, this.copy, this.environment.model));
   }
 
   private checkHere(hash: number): void {
-    this.partition.checkServing();
-    if (!this.partition.keys.has(hash)) throw movedOn();
+    this.copy.checkServing();
+    if (!this.copy.keys.has(hash)) throw movedOn();
   }
 
   private prepareOptions({ principal }: Pick<CallContext, 'principal'>): PrepareOptions {
@@ -245,9 +229,9 @@ export class CustomerWrites {
       const what = 'keep values or append to several aggregates at once';
       checkFeatureLevel(this.environment.featureLevel(), FEATURE_LEVELS.customerValues, what);
       const address = customerAddress('', customerId, hash);
-      const latest = () => this.partition.guard.run(() => this.partition.rows.latest(address));
+      const latest = () => this.copy.guard(() => this.copy.customers.latest(address));
       // A follower that is behind must not refuse what the leader has room for.
-      if (!hasValueRoom(latest(), values)) await this.partition.log().readBarrier();
+      if (!hasValueRoom(latest(), values)) await this.copy.log.readBarrier();
       if (!hasValueRoom(latest(), values)) throw tooManyValues(customerId);
     }
     const { streams, repeated, index, valueVersion, isUnchecked } = await this.proposeAppend(
@@ -255,7 +239,7 @@ export class CustomerWrites {
       hash,
       context,
     );
-    const sessionToken = this.partition.tokenFor(hash, index);
+    const sessionToken = this.positions.writeToken(hash, index);
     return {
       streams,
       repeated,
@@ -270,15 +254,15 @@ export class CustomerWrites {
     hash: number,
     context: CallContext,
   ): Promise<Extract<Outcome, { kind: 'appended' }>> {
-    if (!this.partition.keys.has(hash)) throw movedOn();
+    if (!this.copy.keys.has(hash)) throw movedOn();
     checkEventLevels(entry.streams, this.environment.model, this.environment.featureLevel());
     const expected = entry.streams[0]?.expected;
     if (expected?.kind === 'exact' && expected.revision === IMPOSSIBLE_REVISION)
       await this.refuseUnlessRepeat(entry, hash);
-    const outcome = await this.partition.log().propose(entry, context);
+    const outcome = await this.copy.log.propose(entry, context);
     if (outcome.kind === 'refused') throw outcome.error;
     assert(outcome.kind === 'appended', 'an append entry becomes an append');
-    this.partition.onDone();
+    this.copy.operations++;
     return outcome;
   }
 
@@ -289,12 +273,13 @@ export class CustomerWrites {
   ): Promise<void> {
     await this.catchUp(hash);
     this.checkHere(hash);
-    const { guard, rows } = this.partition;
+    const { customers } = this.copy;
     const address = customerAddress('', customerId, hash);
-    if (guard.run(() => rows.latestAppend(rows.appendKey(address, appendId))) !== undefined) return;
+    if (this.copy.guard(() => customers.latestAppend(customers.appendKey(address, appendId))) !== undefined)
+      return;
     const { aggregateType, expected } = streams[0]!;
     const actual = headOf(
-      guard.run(() => rows.latest(address)),
+      this.copy.guard(() => customers.latest(address)),
       aggregateType,
     )?.lastRevision;
     throw expectationFailure(expected, actual, { aggregateType, customerId });

@@ -14,8 +14,9 @@ import type {
 import type { RemovedStream, StreamHead } from '../../core/stream/records.js';
 import type { StateMachine } from '../../ports/partition-log.js';
 import type { RowBatch } from '../../ports/storage.js';
+import type { PartitionCopy } from '../copy.js';
 import { applyRemove } from '../erasure/apply-remove.js';
-import { Tail, type TailCommit, type TailRemoval } from '../feed/tail.js';
+import type { Tail, TailCommit, TailRemoval } from '../feed/tail.js';
 import { applyRestore } from '../history/apply-restore.js';
 import type { SlotFoldCache } from '../read/fold-cache.js';
 import type { Interests } from '../read/interests.js';
@@ -25,9 +26,9 @@ import { applyTruncation } from '../retention/apply-truncation.js';
 import type { Retention } from '../retention/retention.js';
 import type { CheckpointRows } from '../rows/checkpoint-rows.js';
 import type { CustomerRows } from '../rows/customer-rows.js';
-import type { DamageGuard } from '../rows/damage-guard.js';
 import { type CustomerAddress, customerAddress, type SlotKeys } from '../rows/keys.js';
-import { movedOn, type Splitting } from '../split/splitting.js';
+import { movedOn } from '../split/moved-on.js';
+import type { Splitting } from '../split/splitting.js';
 import { type AppendDecision, applyAppend, type Erasure } from './apply-append.js';
 import { applySet, keptOf } from './apply-set.js';
 import type { Outcome } from './outcome.js';
@@ -37,11 +38,9 @@ export interface StateMachineOptions {
   rows: CustomerRows;
   keepers: CheckpointRows;
   foldCache: SlotFoldCache;
-  guard: DamageGuard;
+  copy: PartitionCopy;
   /** Told of every change. */
   interests: Interests;
-  tailSizeBytesMax: number;
-  nowMs: () => number;
   /** There is something to be cleared from disk. */
   onRemoval: () => void;
   /** A value was put that ends at this time. */
@@ -77,20 +76,17 @@ type Applied =
 /** What the log drives: entries become rows, and what has become durable is shown to readers. */
 export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
   private readonly options: StateMachineOptions;
-  private readonly followers = new Set<() => void>();
   private applied: Applied[] = [];
   private sealed: Applied[] = [];
-  private newest: Tail;
   /** The last entry that was applied, durably or not. */
   lastIndex = 0;
 
   constructor(options: StateMachineOptions) {
     this.options = options;
-    this.newest = this.newTail(0);
   }
 
   get stoppedBy(): RingfoldError | undefined {
-    return this.options.guard.quarantine;
+    return this.options.copy.quarantine;
   }
 
   get appendIdsUntilMs(): number | undefined {
@@ -99,13 +95,7 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
 
   /** The newest commits that readers may see. */
   get tail(): Tail {
-    return this.newest;
-  }
-
-  /** Calls `listener` after every batch that brought something new; returns how to stop that. */
-  follow(listener: () => void): () => void {
-    this.followers.add(listener);
-    return () => this.followers.delete(listener);
+    return this.options.copy.tail;
   }
 
   /** Everything up to this index is on disk, and nothing is known of what comes after: at an open, and after one. */
@@ -113,8 +103,8 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
     this.discard();
     this.options.rows.startFrom(appendIdsUntilMs);
     this.lastIndex = appliedIndex;
-    this.newest = this.newTail(appliedIndex);
-    this.wakeFeeds();
+    this.options.copy.restartTail(appliedIndex);
+    this.options.copy.wakeFeeds();
   }
 
   apply(entry: LogEntry, index: number, own: RowBatch): Outcome {
@@ -158,9 +148,9 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
       return this.putCommits(decision, address, index, batch);
     } catch (error) {
       if (!(error instanceof RingfoldError)) throw error;
-      const noted = this.options.guard.note(error);
+      const noted = this.options.copy.report(error);
       // What only this copy could not read was decided by the others: it must not go on as if it had applied it.
-      if (this.options.guard.quarantine === undefined) throw noted;
+      if (this.options.copy.quarantine === undefined) throw noted;
       // A damaged row: nothing was put yet. This copy can decide nothing any more.
       return { kind: 'refused', error: noted };
     }
@@ -183,7 +173,7 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
     const hasRestoreMoved = this.options.restoration.publish();
     if (hasRestoreMoved) this.skipRestoredRows();
     // On every replica, since any of them may lead next.
-    if (changed !== undefined) this.newest.keepAfter(changed.keepers.map(indexInTail));
+    if (changed !== undefined) this.options.copy.tail.keepAfter(changed.keepers.map(indexInTail));
     for (const applied of sealed) {
       if (applied.kind === 'commit') this.publishCommit(applied.entry);
       else if (applied.kind === 'removal') this.publishRemoval(applied.removal);
@@ -195,7 +185,7 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
       else this.options.onRemoval();
     }
     if (hasRestoreMoved) this.options.onRestoration();
-    if (sealed.length > 0 || hasRestoreMoved) this.wakeFeeds();
+    if (sealed.length > 0 || hasRestoreMoved) this.options.copy.wakeFeeds();
   }
 
   discard(): void {
@@ -209,7 +199,7 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
   /** Restored commits never pass through the tail: feeds find them in the store. */
   private skipRestoredRows(): void {
     const { restoredAtIndex } = this.options.restoration;
-    if (restoredAtIndex >= this.newest.startIndex) this.newest = this.newTail(restoredAtIndex);
+    if (restoredAtIndex >= this.options.copy.tail.startIndex) this.options.copy.restartTail(restoredAtIndex);
   }
 
   private applySplit(entry: SplitEntry, index: number, batch: RowBatch): Outcome {
@@ -221,13 +211,8 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
 
   /** The tail has commits of those who have left: what is further back is read from the store, which is told apart. */
   private publishSplit(child: number, index: number): void {
-    this.newest = this.newTail(index);
+    this.options.copy.restartTail(index);
     this.options.onSplit(child);
-  }
-
-  private newTail(startIndex: number): Tail {
-    const { tailSizeBytesMax, nowMs } = this.options;
-    return new Tail(tailSizeBytesMax, startIndex, nowMs());
   }
 
   private putCommits(
@@ -297,22 +282,17 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
 
   private publishCommit(entry: TailCommit): void {
     this.options.foldCache.outdate(entry.customerId, entry.aggregateType);
-    this.newest.append(entry);
+    this.options.copy.tail.append(entry);
     this.options.interests.changed(entry.customerId, entry.aggregateType);
   }
 
   private publishRemoval(removal: TailRemoval): void {
-    this.newest.remove(removal);
+    this.options.copy.tail.remove(removal);
     for (const { customerId, aggregateType } of removal.removals) {
       this.options.foldCache.delete(customerId, aggregateType);
       this.options.interests.changed(customerId, aggregateType);
     }
     this.options.onRemoval();
-  }
-
-  /** Those who follow look again. */
-  wakeFeeds(): void {
-    for (const listener of this.followers) listener();
   }
 }
 

@@ -3,6 +3,7 @@
  * or a recovery rebuilt the row. The stored events stand in for the first request. They have passed a model that may have
  * changed since, so only a difference that no model explains counts. The log is not involved: it has ignored the request already.
  */
+
 import { isDeepStrictEqual } from 'node:util';
 import { decodeCommit } from '../../codec/rows.js';
 import type { ProposedEvent, StoredEvent, StreamEvents, WriteRequest } from '../../core/customer-store.js';
@@ -10,16 +11,9 @@ import { RingfoldError } from '../../core/errors.js';
 import type { Model } from '../../core/model/model.js';
 import { isJsonObject, type Stage, stagesFor } from '../../core/model/stage.js';
 import { utf8Text } from '../../lib/bytes.js';
-import type { Storage } from '../../ports/storage.js';
-import type { CustomerRows } from '../rows/customer-rows.js';
-import type { CustomerAddress, SlotKeys } from '../rows/keys.js';
+import type { PartitionCopy } from '../copy.js';
+import type { CustomerAddress } from '../rows/keys.js';
 import { reused } from './apply-append.js';
-
-interface StoredRequests {
-  storage: Storage;
-  keys: SlotKeys;
-  rows: CustomerRows;
-}
 
 /**
  * Does nothing if the id is new or has a digest.
@@ -29,7 +23,7 @@ interface StoredRequests {
 export function checkStoredRequest(
   { appendId, streams }: WriteRequest,
   address: CustomerAddress,
-  { storage, keys, rows }: StoredRequests,
+  { storage, keys, customers: rows }: PartitionCopy,
   model: Model,
 ): void {
   const first = rows.latestAppend(rows.appendKey(address, appendId));

@@ -25,7 +25,7 @@ import type {
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
 import type { PartitionMap } from '../../core/partition-map.js';
 import { isBeingRestored } from '../../partition/restore/restoration.js';
-import { hasMovedOn } from '../../partition/split/splitting.js';
+import { hasMovedOn } from '../../partition/split/moved-on.js';
 import { damagedCopyError } from '../damaged-copy.js';
 import type { CustomerCalls } from './customer-calls.js';
 import { exportParts } from './export-parts.js';

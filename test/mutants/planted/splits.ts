@@ -20,7 +20,7 @@ export const SPLIT_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'both sides of a split serve the customers that moved',
-    patches: [insertAfter('src/partition/split/splitting.ts', 'narrow(range: KeyRange): void {', 'return;')],
+    patches: [insertAfter('src/partition/copy.ts', 'narrow(range: KeyRange): void {', 'return;')],
     caughtBy: ['appends-kept', 'reads-fresh', 'same-state', 'values-kept'],
     seedsMax: 20,
     world: 'manyPartitionSplits',
@@ -58,7 +58,13 @@ export const SPLIT_BUGS: readonly PlantedBug[] = [
   },
   {
     name: 'a subscription misses the new partition of a split',
-    patches: [insertAfter('src/partition/feed/feed.ts', 'checkRange(): void {', 'return;')],
+    patches: [
+      insertAfter(
+        'src/partition/feed/feed.ts',
+        'this.scope = scope;',
+        'this.scope = Object.assign(Object.create(scope), { signal: new AbortController().signal });',
+      ),
+    ],
     caughtBy: ['subscriptions'],
     seedsMax: 20,
     world: 'subscribersAndPartitionSplits',

@@ -23,7 +23,7 @@ export const SUBSCRIPTION_BUGS: readonly PlantedBug[] = [
       replace(
         'src/partition/feed/feed.ts',
         'this.position = after(toIndex);',
-        'this.position = after(this.source.appliedIndex());',
+        'this.position = after(this.scope.appliedIndex);',
       ),
     ],
     caughtBy: ['subscriptions'],
@@ -36,7 +36,7 @@ export const SUBSCRIPTION_BUGS: readonly PlantedBug[] = [
       insertAfter(
         'src/partition/feed/feed.ts',
         'passRow(row: Row, toIndex: number, step: FeedStep): boolean {',
-        'toIndex = this.source.appliedIndex();',
+        'toIndex = this.scope.appliedIndex;',
       ),
     ],
     caughtBy: ['subscriptions'],
@@ -64,7 +64,7 @@ export const SUBSCRIPTION_BUGS: readonly PlantedBug[] = [
     patches: [
       replace(
         'src/partition/feed/feed.ts',
-        'await this.readRows(tombstonesAfter(this.source.keys, lastRemoval))',
+        'await this.scope.page(tombstonesAfter(this.scope.keys, lastRemoval), { limit: STEP_COMMITS_MAX, })',
         '[]',
       ),
     ],
@@ -75,9 +75,5 @@ export const SUBSCRIPTION_BUGS: readonly PlantedBug[] = [
 ];
 
 function feedsBeginOffBy(offset: number): Patch {
-  return insertAfter(
-    'src/partition/feed/feed.ts',
-    'filter: FeedFilter, cursor: Cursor) {',
-    shiftCursor(offset),
-  );
+  return insertAfter('src/partition/feed/feed.ts', 'encodeCursor: EncodeCursor) {', shiftCursor(offset));
 }

@@ -11,7 +11,7 @@ import type {
 } from '../../../core/raft/types.js';
 import type { HistoryMarks } from '../../../core/stream/history-marks.js';
 import { assert } from '../../../lib/assert.js';
-import type { Clock } from '../../../ports/clock.js';
+import type { Cancel, Clock } from '../../../ports/clock.js';
 import type { PartitionLog, ProposeOptions, StateMachine } from '../../../ports/partition-log.js';
 import type { RowBatch } from '../../../ports/storage.js';
 import type { BatchMember, GroupCommit } from '../commit/group-commit.js';
@@ -102,6 +102,7 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
   private readonly proposals: Proposals<Value, Outcome>;
   private readonly applied: AppliedWaiters;
   private readonly tail: LogTail;
+  private readonly listeners = new Set<() => void>();
   private rows: ReplicaRows;
   private machine: StateMachine<Value, Outcome>;
   private isPaused = false;
@@ -155,6 +156,15 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
 
   get marks(): HistoryMarks {
     return this.rows.marks;
+  }
+
+  get tenure(): number | undefined {
+    return this.raft.role === 'leader' ? this.raft.term : undefined;
+  }
+
+  follow(listener: () => void): Cancel {
+    this.listeners.add(listener);
+    return () => this.listeners.delete(listener);
   }
 
   readBarrier(): Promise<void> | undefined {
@@ -300,6 +310,7 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
     this.proposals.rejectAll(error);
     this.applied.rejectAll(error);
     for (const { proposal } of takeAll(this.answers)) proposal.reject(error);
+    for (const listener of this.listeners) listener();
   }
 
   // ---- in the node's loop
@@ -507,6 +518,7 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
     this.seen = seenOf(raft);
     if (hasLost) this.proposals.rejectAll(fateUnknown());
     else if (role !== 'leader') this.proposals.rejectWaiting(this.whyNotLeader());
+    for (const listener of this.listeners) listener();
     this.options.host.onChange(this.group);
   }
 }

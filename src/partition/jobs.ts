@@ -1,0 +1,253 @@
+import { setMaxListeners } from 'node:events';
+import { RingfoldError } from '../core/errors.js';
+import { messageForLog } from '../core/model/failure-for-log.js';
+import { WakeUp } from '../lib/wake-up.js';
+import type { Cancel, Clock } from '../ports/clock.js';
+import type { Logger } from '../ports/logger.js';
+import type { PartitionCopy } from './copy.js';
+import { PartitionScope, type ScopeOperation } from './scope.js';
+
+/** Every job, with the words that log its failure. Each needs a case in test/jobs. */
+export const JOBS = {
+  expiry: 'values could not be expired yet',
+  foldedStates: 'folded states could not be stored',
+  retention: 'a stream could not be cut',
+  erasure: 'clearing removed streams failed',
+  splitCopy: 'copying a part of a partition failed, and begins again',
+  views: 'indexes and projections do not go on',
+  consumer: 'a consumer does not go on',
+} as const;
+
+export type JobName = keyof typeof JOBS;
+
+/** Background work on one partition. */
+export interface Job {
+  readonly name: JobName;
+  /** `leader`: runs where the partition is led, unless a restore has closed it. `replica`: runs on every copy. */
+  readonly on: 'leader' | 'replica';
+  /** The pause after a failure. Default: 500. */
+  readonly retryMs?: number;
+  /**
+   * Works until the scope ends, and lets every error pass. It is called again with each new scope and after a failure,
+   * never twice at a time, and goes on from stored progress.
+   */
+  run(scope: PartitionScope): Promise<void>;
+  /** Saves what would otherwise be done again after a restart. Called when the node stops, after `run` has ended. */
+  settle?(scope: PartitionScope): Promise<void>;
+}
+
+export interface JobHandle {
+  /** Ends the job's scope at once, and resolves when the job has returned. */
+  stop(): Promise<void>;
+}
+
+/** Sees the operations of all jobs, and can hold them. For tests. */
+export interface JobObserver {
+  observe(job: JobName, partition: number, operation: ScopeOperation): Promise<void> | undefined;
+}
+
+const RETRY_MS = 500;
+/** A node learns of the end of a restore from the catalog, not from the partition's log. So closed partitions are polled. */
+const CLOSED_POLL_MS = 100;
+/** Time that jobs get to settle when the node stops. */
+const SETTLE_MS_MAX = 1000;
+/** A failure that keeps happening is logged once in this time. */
+const WARNING_INTERVAL_MS = 600_000;
+
+/** Runs the jobs of all partitions on a node. Nothing else starts, aborts or retries them, or logs their errors. */
+export class JobRunner {
+  private readonly node: JobNode;
+  private readonly supervisors = new Set<Supervisor>();
+
+  constructor(clock: Clock, logger: Logger, observer?: JobObserver) {
+    this.node = { clock, logger, observer, rounds: new Rounds(clock), phase: 'opening' };
+  }
+
+  /** The job runs whenever it may, until it is stopped or the copy is retired or damaged. */
+  add(copy: PartitionCopy, job: Job): JobHandle {
+    const supervisor = new Supervisor(this.node, copy, job);
+    this.supervisors.add(supervisor);
+    void supervisor.done.then(() => this.supervisors.delete(supervisor));
+    return supervisor;
+  }
+
+  start(): void {
+    if (this.node.phase === 'opening') this.node.phase = 'running';
+    for (const supervisor of this.supervisors) supervisor.review();
+  }
+
+  /** Ends all jobs and lets them settle. The logs must take entries until it resolves. */
+  async stop(): Promise<void> {
+    const supervisors = [...this.supervisors];
+    this.node.phase = 'stopped';
+    await Promise.all(supervisors.map((supervisor) => supervisor.stop()));
+    const cancel = this.node.clock.schedule(SETTLE_MS_MAX, () => {
+      for (const supervisor of supervisors) void supervisor.stop();
+    });
+    await Promise.all(supervisors.map((supervisor) => supervisor.settle()));
+    cancel();
+    this.node.rounds.cancel();
+  }
+}
+
+/** What the jobs of a node share. */
+interface JobNode {
+  readonly clock: Clock;
+  readonly logger: Logger;
+  readonly observer: JobObserver | undefined;
+  readonly rounds: Rounds;
+  phase: 'opening' | 'running' | 'stopped';
+}
+
+/** Keeps one job running on one copy. */
+class Supervisor implements JobHandle {
+  readonly done: Promise<void>;
+  private readonly node: JobNode;
+  private readonly copy: PartitionCopy;
+  private readonly job: Job;
+  private readonly changed = new WakeUp();
+  /** The last scope that was opened, and what it depends on. */
+  private current:
+    | { ending: AbortController; copySignal: AbortSignal; tenure: number | undefined }
+    | undefined;
+  private lastWarning: { code: string; atMs: number } | undefined;
+  private isStopped = false;
+
+  constructor(node: JobNode, copy: PartitionCopy, job: Job) {
+    this.node = node;
+    this.copy = copy;
+    this.job = job;
+    this.done = this.supervise().finally(copy.followState(() => this.review()));
+  }
+
+  stop(): Promise<void> {
+    this.isStopped = true;
+    this.current?.ending.abort(new RingfoldError('UNAVAILABLE', 'the work was stopped; try again'));
+    this.changed.ring();
+    return this.done;
+  }
+
+  async settle(): Promise<void> {
+    if (this.job.settle === undefined || this.current === undefined || !this.mayRun) return;
+    const stopFollowing = this.copy.followState(() => this.review());
+    const scope = this.openScope();
+    // What is not saved is done again after the restart.
+    await this.job.settle(scope).catch((thrown: unknown) => scope.report(thrown));
+    stopFollowing();
+  }
+
+  /** Ends the scope if what it depends on has changed, and starts the job if it may run now. */
+  review(): void {
+    const { current } = this;
+    if (current !== undefined && !current.ending.signal.aborted) {
+      const reason = this.reasonToEnd(current.copySignal, current.tenure);
+      if (reason === undefined) return;
+      current.ending.abort(reason);
+    }
+    this.changed.ring();
+  }
+
+  private reasonToEnd(copySignal: AbortSignal, tenure: number | undefined): RingfoldError | undefined {
+    if (copySignal.aborted) return copySignal.reason;
+    const { log, number } = this.copy;
+    if (log.stopped !== undefined) return log.stopped;
+    if (this.job.on === 'replica' || log.tenure === tenure) return undefined;
+    return new RingfoldError('UNAVAILABLE', `this node no longer leads partition ${number}; try again`);
+  }
+
+  private get mayRun(): boolean {
+    const { copy, job } = this;
+    if (!copy.isActive) return false;
+    return job.on === 'replica' || (copy.log.tenure !== undefined && !copy.restoration.isClosed);
+  }
+
+  private async supervise(): Promise<void> {
+    const { copy, node } = this;
+    // The caller of `add` may still be building what the job uses.
+    await Promise.resolve();
+    while (!this.isStopped && node.phase !== 'stopped' && !copy.signal.aborted) {
+      if (node.phase === 'opening') await this.pause();
+      else if (this.mayRun) await this.runOnce();
+      else await this.pause(copy.restoration.isClosed ? CLOSED_POLL_MS : undefined);
+    }
+  }
+
+  private async runOnce(): Promise<void> {
+    const scope = this.openScope();
+    try {
+      await this.job.run(scope);
+    } catch (thrown) {
+      if (scope.signal.aborted) return;
+      const error = scope.report(thrown);
+      // Damage has ended the scope, and is logged with the quarantine.
+      if (scope.signal.aborted) return;
+      this.current?.ending.abort(error);
+      this.log(error);
+      return await this.pause(this.job.retryMs ?? RETRY_MS);
+    }
+    while (!scope.signal.aborted) await this.pause();
+  }
+
+  private openScope(): PartitionScope {
+    const { copy, job } = this;
+    const { rounds, observer } = this.node;
+    const ending = new AbortController();
+    setMaxListeners(0, ending.signal);
+    this.current = { ending, copySignal: copy.signal, tenure: copy.log.tenure };
+    return new PartitionScope(copy, {
+      signal: ending.signal,
+      ignoresRestore: job.on === 'replica',
+      nextRound: (intervalMs) => rounds.next(intervalMs),
+      observe: observer && ((operation) => observer.observe(job.name, copy.number, operation)),
+    });
+  }
+
+  /** Waits for the next change, or for `delayMs` if that is sooner. */
+  private async pause(delayMs?: number): Promise<void> {
+    const { changed, node } = this;
+    changed.reset();
+    const cancel = delayMs === undefined ? undefined : node.clock.schedule(delayMs, () => changed.ring());
+    await changed.rung();
+    cancel?.();
+  }
+
+  private log(error: RingfoldError): void {
+    const { clock, logger } = this.node;
+    const { code } = error;
+    const nowMs = clock.monotonicMs();
+    const isRepeated = this.lastWarning?.code === code && nowMs < this.lastWarning.atMs + WARNING_INTERVAL_MS;
+    // An election or a full disk is reported where it happens.
+    const level = error.retryable || isRepeated ? 'debug' : 'warn';
+    if (level === 'warn') this.lastWarning = { code, atMs: nowMs };
+    logger[level]({ partition: this.copy.number, code }, `${JOBS[this.job.name]}: ${messageForLog(error)}`);
+  }
+}
+
+/** One timer for all jobs that wait with the same interval. */
+class Rounds {
+  private readonly clock: Clock;
+  private readonly pending = new Map<number, { begun: Promise<void>; cancel: Cancel }>();
+
+  constructor(clock: Clock) {
+    this.clock = clock;
+  }
+
+  next(intervalMs: number): Promise<void> {
+    const known = this.pending.get(intervalMs);
+    if (known !== undefined) return known.begun;
+    let cancel: Cancel = () => undefined;
+    const begun = new Promise<void>((resolve) => {
+      cancel = this.clock.schedule(intervalMs, () => {
+        this.pending.delete(intervalMs);
+        resolve();
+      });
+    });
+    this.pending.set(intervalMs, { begun, cancel });
+    return begun;
+  }
+
+  cancel(): void {
+    for (const { cancel } of this.pending.values()) cancel();
+    this.pending.clear();
+  }
+}

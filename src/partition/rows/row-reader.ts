@@ -1,0 +1,12 @@
+import type { CustomerRecord } from '../../core/stream/records.js';
+import type { ByteRange, RowScan, ScanOptions } from '../../ports/storage.js';
+import type { CustomerAddress, SlotKeys } from './keys.js';
+
+/** Reads a partition's durable rows. A copy and a scope both can, so code that only reads works with either. */
+export interface RowReader {
+  readonly keys: SlotKeys;
+  get(key: Uint8Array): Uint8Array | undefined;
+  /** The customer's record as readers may see it. */
+  customer(address: CustomerAddress): CustomerRecord | undefined;
+  scan(range: ByteRange, options?: ScanOptions): RowScan;
+}
