@@ -40,6 +40,7 @@ import {
 } from './http-ports.js';
 import { formatHostPort, isLoopback, parseHostPort, portAfter } from './lib/host-port.js';
 import type { Logger } from './ports/logger.js';
+import { NODE_METRIC_DEFINITIONS } from './ports/node-metrics.js';
 import { startControlServer } from './server/control-server.js';
 import { type GrpcServer, startGrpcServer } from './server/grpc-server.js';
 import { refuseTaken } from './server/listen.js';
@@ -48,7 +49,6 @@ import { type MetricsServer, startMetricsServer } from './server/metrics-server.
 import { guardedServices } from './service/access/guarded-services.js';
 import { MeteredCustomerStore } from './service/metered-customer-store.js';
 import { type NodeParts, RingfoldNode } from './service/node.js';
-import { NODE_METRIC_DEFINITIONS } from './service/node-metrics.js';
 import { routeUpdates } from './service/routing/route-updates.js';
 import { SOFTWARE_VERSION } from './software-version.js';
 

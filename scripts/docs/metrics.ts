@@ -1,4 +1,4 @@
-import { NODE_METRIC_DEFINITIONS } from '../../src/service/node-metrics.js';
+import { NODE_METRIC_DEFINITIONS } from '../../src/ports/node-metrics.js';
 import { code, type Regions, table } from './markdown.js';
 
 export function metricRegions(): Regions {

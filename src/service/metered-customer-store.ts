@@ -25,7 +25,7 @@ import type {
 import { RingfoldError } from '../core/errors.js';
 import type { Clock } from '../ports/clock.js';
 import type { Counter, Gauge, Histogram, MetricDefinition, Metrics } from '../ports/metrics.js';
-import { NODE_METRICS } from './node-metrics.js';
+import { NODE_METRICS } from '../ports/node-metrics.js';
 
 const LOOKUP_RESULTS = ['found', 'not_found', 'removed', 'not_modified'] as const;
 

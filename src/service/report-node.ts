@@ -1,7 +1,7 @@
 import type { ConsumerProgress, MemberView, NodeView } from '../core/cluster-admin.js';
 import type { Report } from '../ports/metrics.js';
+import { NODE_METRICS } from '../ports/node-metrics.js';
 import type { IntakeNumbers } from './intake/intake.js';
-import { NODE_METRICS } from './node-metrics.js';
 
 /** The numbers that a node's parts keep anyway, at one moment. */
 export interface NodeNumbers {

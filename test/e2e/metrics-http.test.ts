@@ -8,6 +8,7 @@ import { PrometheusMetrics } from '../../src/adapters/prometheus-metrics.js';
 import { connectAdmin, connect as connectClient } from '../../src/client/index.js';
 import { customer, filter } from '../../src/core/model/index.js';
 import { Prng } from '../../src/lib/prng.js';
+import { NODE_METRIC_DEFINITIONS, NODE_METRICS } from '../../src/ports/node-metrics.js';
 import type { Readiness } from '../../src/server/metrics-pages.js';
 import {
   METRICS_CONNECTIONS_MAX,
@@ -17,7 +18,6 @@ import {
   type MetricsServerTimeouts,
   startMetricsServer,
 } from '../../src/server/metrics-server.js';
-import { NODE_METRIC_DEFINITIONS, NODE_METRICS } from '../../src/service/node-metrics.js';
 import { parseExposition, sampleOf } from '../support/exposition.js';
 import { runAt, startRealNode } from '../support/real-node.js';
 import { RecordingLogger } from '../support/recording-logger.js';

@@ -23,12 +23,12 @@ export const LAYER_RULES: Readonly<Record<string, LayerRule>> = {
   partition: { layers: ['core', 'ports', 'codec', 'lib'], packages: ['lru-cache'], builtins: true },
   api: { layers: ['codec', 'core', 'lib'], packages: [], builtins: false },
   service: {
-    layers: ['engines', 'partition', 'api', 'ports', 'codec', 'core', 'lib'],
+    layers: ['partition', 'api', 'ports', 'codec', 'core', 'lib'],
     packages: [],
     builtins: true,
   },
   engines: {
-    layers: ['service', 'partition', 'api', 'ports', 'codec', 'core', 'lib'],
+    layers: ['partition', 'api', 'ports', 'codec', 'core', 'lib'],
     packages: [],
     builtins: true,
   },

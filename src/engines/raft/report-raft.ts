@@ -1,8 +1,8 @@
 import type { ReplicaStatus } from '../../core/cluster-admin.js';
 import type { Membership } from '../../ports/membership.js';
 import type { Report } from '../../ports/metrics.js';
+import { NODE_METRICS } from '../../ports/node-metrics.js';
 import type { PeerTraffic } from '../../ports/peer-transport.js';
-import { NODE_METRICS } from '../../service/node-metrics.js';
 
 /** The numbers that the engine's parts keep anyway, at one moment. */
 export interface RaftNumbers {

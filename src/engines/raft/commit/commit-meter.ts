@@ -1,5 +1,5 @@
 import type { Metrics } from '../../../ports/metrics.js';
-import { NODE_METRICS } from '../../../service/node-metrics.js';
+import { NODE_METRICS } from '../../../ports/node-metrics.js';
 
 /** Told of each batch that became durable: how long that took, and how large it was. */
 export type CommitMeter = (durationMs: number, sizeBytes: number, rowCount: number) => void;

@@ -1,4 +1,4 @@
-import type { MetricDefinition } from '../ports/metrics.js';
+import type { MetricDefinition } from './metrics.js';
 
 const CONSUMER = { consumer: 'name, or `(others)` after the first 100' };
 /** A lookup takes a few microseconds from memory, and about a hundred from disk. */
