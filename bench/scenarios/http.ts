@@ -1,7 +1,7 @@
 import { Agent, get } from 'node:http';
 import { Client, credentials } from '@grpc/grpc-js';
+import { CUSTOMER_STORE_SERVICE } from '../../src/api/customer-store-service.js';
 import { connect } from '../../src/client/index.js';
-import { CUSTOMER_STORE_SERVICE } from '../../src/codec/service.js';
 import type { GetResult } from '../../src/core/customer-store.js';
 import { utf8Text } from '../../src/lib/bytes.js';
 import { aGet, customerIdOf } from '../fixture.js';

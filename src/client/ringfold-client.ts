@@ -1,4 +1,4 @@
-import { CUSTOMER_STORE_SERVICE } from '../codec/service.js';
+import { CUSTOMER_STORE_SERVICE } from '../api/customer-store-service.js';
 import type { RestoreAnswer, RestoreStep } from '../core/backup-restore.js';
 import type { GetResult } from '../core/customer-store.js';
 import type { Aggregate } from '../core/model/aggregate.js';

@@ -6,30 +6,21 @@ import { checkRequestSize } from './wire/checks.js';
 /** A value or the error that stands in its place. */
 export type OrError<T> = T | RingfoldError;
 
-/**
- * A method of a gRPC service as grpc-js wants it, for server and client alike, between bytes and the domain. What
- * the client sends and what the server receives have types of their own, since batches are sent encoded.
- */
-export interface Method<Sent, Received, Response> {
-  readonly path: string;
-  readonly requestStream: false;
-  readonly responseStream: boolean;
-  readonly requestBytesMax: number;
-  requestSerialize(request: Sent): Buffer;
-  /**
-   * Never throws: grpc-js would answer "Error deserializing request" and nothing more. Bytes that are no such
-   * request, or too many, become the error that the handler shall answer.
-   */
-  requestDeserialize(bytes: Uint8Array): OrError<Received>;
-  responseSerialize(response: Response): Buffer;
-  /** @throws when the bytes are no such response */
-  responseDeserialize(bytes: Uint8Array): Response;
+export function orThrow<T>(value: OrError<T>): T {
+  if (value instanceof RingfoldError) throw value;
+  return value;
 }
 
-/** How values become bytes, and bytes values. */
+/** Converts values to bytes and back. */
 export interface Coding<Encoded, Decoded = Encoded> {
   encode(value: Encoded): Uint8Array;
   decode(bytes: Uint8Array): Decoded;
+}
+
+/** A coding through a protobuf message, which another message can also embed. */
+export interface MessageCoding<Value, Properties = object, Message = never> extends Coding<Value> {
+  toWire(value: Value): Properties;
+  fromWire(message: Message): Value;
 }
 
 /** The part of a generated message class that is used here. */
@@ -38,26 +29,50 @@ interface MessageType<Properties, Message> {
   decode(bytes: Uint8Array): Message;
 }
 
-export function coding<Encoded, Decoded, Properties, Message>(
+/** @param fromWire checks the message, and throws INVALID_ARGUMENT for a request that makes no sense */
+export function coding<Value, Properties, Message>(
   type: MessageType<Properties, Message>,
-  toWire: (value: Encoded) => Properties,
-  fromWire: (message: Message) => Decoded,
-): Coding<Encoded, Decoded> {
+  toWire: (value: Value) => Properties,
+  fromWire: (message: Message) => NoInfer<Value>,
+): MessageCoding<Value, Properties, Message> {
   return {
     encode: (value) => type.encode(toWire(value)).finish(),
     decode: (bytes) => fromWire(type.decode(bytes)),
+    toWire,
+    fromWire,
   };
 }
 
-function method<Sent, Received, Response>(definition: {
-  path: string;
-  responseStream: boolean;
-  request: Coding<Sent, Received>;
-  response: Coding<Response>;
-  /** Default: as all requests. */
-  requestBytesMax?: number;
-}): Method<Sent, Received, Response> {
-  const { path, responseStream, request, response, requestBytesMax = LIMITS.requestBytesMax } = definition;
+/** The wire format of a method. `Sent` and `Received` differ for batches, whose items are sent already encoded. */
+export interface Codec<Sent, Received, Response> {
+  readonly request: Coding<Sent, Received>;
+  readonly response: Coding<Response>;
+  /** Default: `LIMITS.requestBytesMax`. */
+  readonly requestBytesMax?: number;
+}
+
+/** A method in the form that grpc-js takes, for server and client alike. */
+export interface Method<Sent, Received, Response> {
+  readonly path: string;
+  readonly requestStream: false;
+  readonly responseStream: boolean;
+  readonly requestBytesMax: number;
+  requestSerialize(request: Sent): Buffer;
+  /**
+   * Returns the error for bytes that are no such request, or too many. If it threw, grpc-js would answer only
+   * "Error deserializing request".
+   */
+  requestDeserialize(bytes: Uint8Array): OrError<Received>;
+  responseSerialize(response: Response): Buffer;
+  /** @throws when the bytes are no such response */
+  responseDeserialize(bytes: Uint8Array): Response;
+}
+
+export function method<Sent, Received, Response>(
+  path: string,
+  { request, response, requestBytesMax = LIMITS.requestBytesMax }: Codec<Sent, Received, Response>,
+  responseStream = false,
+): Method<Sent, Received, Response> {
   return {
     path,
     requestStream: false,
@@ -67,24 +82,6 @@ function method<Sent, Received, Response>(definition: {
     requestDeserialize: (bytes) => decodeRequest(request, bytes, requestBytesMax),
     responseSerialize: (value) => asBuffer(response.encode(value)),
     responseDeserialize: (bytes) => response.decode(bytes),
-  };
-}
-
-/** How the methods of one service are made. */
-export function methodsOf(serviceName: string) {
-  return {
-    unary: <Sent, Received, Response>(
-      name: string,
-      request: Coding<Sent, Received>,
-      response: Coding<Response>,
-      requestBytesMax?: number,
-    ) =>
-      method({ path: `/${serviceName}/${name}`, responseStream: false, request, response, requestBytesMax }),
-    serverStream: <Sent, Received, Response>(
-      name: string,
-      request: Coding<Sent, Received>,
-      response: Coding<Response>,
-    ) => method({ path: `/${serviceName}/${name}`, responseStream: true, request, response }),
   };
 }
 

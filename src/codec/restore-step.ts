@@ -1,9 +1,12 @@
 /** The steps of a restore and their answers ↔ bytes: proto/ringfold/internal/restore.proto. */
+
 import { PARTITION_ACTIONS, type RestoreAnswer, type RestoreStep } from '../core/backup-restore.js';
 import type { FinishedRestore } from '../core/cluster/record.js';
 import { RingfoldError } from '../core/errors.js';
+import { LIMITS } from './../core/limits.js';
 import { NO_BYTES } from '../lib/bytes.js';
 import { ringfold } from './generated/messages.js';
+import { coding } from './method.js';
 import { decodeOrigin, encodeOrigin } from './origin.js';
 import { accountsFromWire, accountsToWire } from './wire/access.js';
 import { modelSummaryFromWire, modelSummaryToWire } from './wire/model-summary.js';
@@ -91,3 +94,17 @@ export function finishedRestoreFromMessage(message: ringfold.internal.IFinishedR
   const { restoreId, atMs, hasTakenAccounts } = message;
   return { restoreId: restoreId ?? '', atMs: atMs ?? 0, hasTakenAccounts: hasTakenAccounts ?? false };
 }
+
+export const restoreBackupCodec = {
+  request: coding(
+    ringfold.v1.RestoreBackupRequest,
+    (step: RestoreStep) => ({ step: encodeRestoreStep(step) }),
+    ({ step }) => decodeRestoreStep(step),
+  ),
+  response: coding(
+    ringfold.v1.RestoreBackupResponse,
+    (answer: RestoreAnswer) => ({ answer: encodeRestoreAnswer(answer) }),
+    ({ answer }) => decodeRestoreAnswer(answer),
+  ),
+  requestBytesMax: LIMITS.restoreBytesMax,
+};

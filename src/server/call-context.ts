@@ -1,10 +1,10 @@
 import { setMaxListeners } from 'node:events';
 import type { ServerUnaryCall } from '@grpc/grpc-js';
+import { Caller } from '../core/access/caller.js';
 import type { Credentials, Gate } from '../core/access/gate.js';
 import type { AnswerRoom, CallContext } from '../core/customer-store.js';
 import type { RingfoldError } from '../core/errors.js';
 import type { Clock } from '../ports/clock.js';
-import { Caller } from '../service/access/caller.js';
 import type { CallEnvironment } from './call-environment.js';
 import { meterOf } from './call-meter.js';
 import type { EncodedRequest } from './encoded-request.js';

@@ -22,7 +22,7 @@ import { unary } from './unary.js';
 
 const DONE: Empty = {};
 
-/** The handlers of `CLUSTER_ADMIN_SERVICE`, each let in by `admission`. */
+/** The handlers of `CONTROL_CALLS`, each let in by `admission`. */
 export function clusterAdminHandlers(
   admin: ClusterAdmin,
   accounts: AccessAdmin,

@@ -1,4 +1,4 @@
-import { CLUSTER_ADMIN_SERVICE, CLUSTER_ADMIN_SERVICE_NAME } from '../codec/cluster-admin-service.js';
+import { CLUSTER_ADMIN_SERVICE_NAME, CONTROL_CALLS } from '../api/control-calls.js';
 import type { AccessAdmin } from '../core/access/access-admin.js';
 import type { ClusterAdmin } from '../core/cluster-admin.js';
 import { RingfoldError } from '../core/errors.js';
@@ -30,7 +30,7 @@ export async function startControlServer(options: ControlServerOptions): Promise
   const plane = {
     purpose: 'operators',
     serviceName: CLUSTER_ADMIN_SERVICE_NAME,
-    service: CLUSTER_ADMIN_SERVICE,
+    service: CONTROL_CALLS,
     handlers: (environment) => clusterAdminHandlers(admin, accounts, admission, environment),
   } satisfies Plane;
   return { ...(await startPlane(plane, listenOptions)), admission };

@@ -1,5 +1,5 @@
 import { Metadata, status } from '@grpc/grpc-js';
-import { ERROR_TRAILER } from '../codec/service.js';
+import { ERROR_TRAILER } from '../api/customer-store-service.js';
 import { encodeError, MESSAGE_BYTES_MAX, truncateToBytes } from '../codec/wire/error-detail.js';
 import type { ErrorCode, RingfoldError } from '../core/errors.js';
 

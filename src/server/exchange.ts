@@ -1,10 +1,6 @@
 import type { ServerDuplexStream } from '@grpc/grpc-js';
-import {
-  EXCHANGE_CALLS_MAX,
-  type ExchangeAnswer,
-  type ExchangeCall,
-  type ExchangeFrame,
-} from '../codec/exchange.js';
+import type { ExchangeAnswer, ExchangeCall, ExchangeFrame } from '../api/exchange.js';
+import { EXCHANGE_CALLS_MAX } from '../codec/exchange-frame.js';
 import type { AnswerRoom, CallContext, GetResult } from '../core/customer-store.js';
 import { RingfoldError } from '../core/errors.js';
 import { LIMITS } from '../core/limits.js';

@@ -5,12 +5,8 @@ import {
   status,
   type UntypedHandleCall,
 } from '@grpc/grpc-js';
-import {
-  CLUSTER_HEADER,
-  CUSTOMER_STORE_SERVICE,
-  CUSTOMER_STORE_SERVICE_NAME,
-  OTHER_CLUSTER,
-} from '../codec/service.js';
+import { CLUSTER_HEADER, CUSTOMER_STORE_SERVICE, OTHER_CLUSTER } from '../api/customer-store-service.js';
+import { CUSTOMER_STORE_SERVICE_NAME } from '../api/data-calls.js';
 import type { EventConsumers } from '../core/consumers.js';
 import type { CustomerQueries } from '../core/customer-queries.js';
 import type { CallContext, CustomerStore } from '../core/customer-store.js';

@@ -12,6 +12,8 @@ export function restoreHandler(environment: ServiceEnvironment): UnaryHandler<Re
   const { gate, restores = NO_RESTORES } = environment;
   return (call, respond) => {
     const lenientGate: Gate = {
+      isJoining: gate.isJoining,
+      restore: gate.restore,
       admit(credentials) {
         try {
           return gate.admit(credentials);

@@ -1,4 +1,4 @@
-import { CLUSTER_ADMIN_SERVICE } from '../codec/cluster-admin-service.js';
+import { CONTROL_CALLS } from '../api/control-calls.js';
 import type { BackupAdmin } from '../core/backup-admin.js';
 import type { ClusterRecord } from '../core/cluster/record.js';
 import type {
@@ -79,7 +79,7 @@ export class NodeAdmin implements ClusterAdmin {
     peers.follow(changed);
     catalog.follow(changed);
     peers.handle(DESCRIBE_METHOD, async () =>
-      CLUSTER_ADMIN_SERVICE.describeNode.responseSerialize(await this.describeAfresh()),
+      CONTROL_CALLS.describeNode.responseSerialize(await this.describeAfresh()),
     );
     peers.handleStream(SNAPSHOT_METHOD, (request, _, context) => this.serveSnapshot(request, context));
   }
@@ -125,7 +125,7 @@ export class NodeAdmin implements ClusterAdmin {
     const { clusterId, members } = this.record();
     if (!members.some(({ nodeId }) => nodeId === otherNodeId))
       throw new RingfoldError('INVALID_ARGUMENT', `cluster ${clusterId} has no node ${otherNodeId}`);
-    const { requestSerialize, responseDeserialize } = CLUSTER_ADMIN_SERVICE.describeNode;
+    const { requestSerialize, responseDeserialize } = CONTROL_CALLS.describeNode;
     return responseDeserialize(await peers.call(otherNodeId, DESCRIBE_METHOD, requestSerialize({}), context));
   }
 
@@ -232,7 +232,7 @@ export class NodeAdmin implements ClusterAdmin {
       const leader = ownership.ownerOf(partition);
       const isElsewhere = error.code === 'NOT_OWNER' || error.code === 'STORAGE_DAMAGED';
       if (hasBegun || !isElsewhere || leader === undefined || leader === nodeId) throw error;
-      const { snapshot } = CLUSTER_ADMIN_SERVICE;
+      const { snapshot } = CONTROL_CALLS;
       const { principal, deadlineMs, signal } = context;
       const options = { principal, deadlineMs, signal, isBulk: true };
       for await (const chunk of peers.stream(
@@ -247,7 +247,7 @@ export class NodeAdmin implements ClusterAdmin {
 
   /** For another node, which passes it on. */
   private async *serveSnapshot(bytes: Uint8Array, context: Pick<CallContext, 'signal' | 'deadlineMs'>) {
-    const { snapshot } = CLUSTER_ADMIN_SERVICE;
+    const { snapshot } = CONTROL_CALLS;
     const request = snapshot.requestDeserialize(Buffer.from(bytes));
     if (request instanceof RingfoldError) throw request;
     for await (const chunk of this.snapshotHere(request, context)) yield snapshot.responseSerialize(chunk);

@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { CUSTOMER_STORE_SERVICE } from '../../src/codec/service.js';
+import { CUSTOMER_STORE_SERVICE } from '../../src/api/customer-store-service.js';
 import type { SnapshotMoment, SnapshotRequest } from '../../src/core/cluster-admin.js';
 import type { CustomerHistory } from '../../src/core/customer-store.js';
 import { utf8Text } from '../../src/lib/bytes.js';

@@ -1,8 +1,8 @@
 import { once } from 'node:events';
 import { connect as connectTcp } from 'node:net';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'vitest';
+import { CUSTOMER_STORE_SERVICE } from '../../src/api/customer-store-service.js';
 import { type Client, connect } from '../../src/client/index.js';
-import { CUSTOMER_STORE_SERVICE } from '../../src/codec/service.js';
 import { defineAggregate, z } from '../../src/core/model/index.js';
 import type { RunningNode } from '../../src/embedded.js';
 import { CALLER_BYTES_MAX } from '../../src/server/memory-budget.js';

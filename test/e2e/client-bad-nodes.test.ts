@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { EXCHANGE, type ExchangeAnswer } from '../../src/api/exchange.js';
 import { type Client, connect } from '../../src/client/index.js';
-import { EXCHANGE, type ExchangeAnswer } from '../../src/codec/exchange.js';
 import { collect, take } from '../support/collect.js';
 import { startRingfold } from '../support/ringfold-process.js';
 import { scriptedNode } from '../support/scripted-node.js';

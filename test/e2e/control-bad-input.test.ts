@@ -3,7 +3,7 @@ import { connect as connectTcp } from 'node:net';
 import { credentials, Client as GrpcClient, type ServiceError, status } from '@grpc/grpc-js';
 import fc from 'fast-check';
 import { afterEach, describe, expect, it } from 'vitest';
-import { CLUSTER_ADMIN_SERVICE } from '../../src/codec/cluster-admin-service.js';
+import { CONTROL_CALLS } from '../../src/api/control-calls.js';
 import { decodeError } from '../../src/codec/wire/error-detail.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import { LIMITS } from '../../src/core/limits.js';
@@ -17,10 +17,10 @@ afterEach(() => {
   for (const client of rawClients.splice(0)) client.close();
 });
 
-const { beginBackup, readBackup, keepBackup, endBackup, ...others } = CLUSTER_ADMIN_SERVICE;
+const { beginBackup, readBackup, keepBackup, endBackup, ...others } = CONTROL_CALLS;
 /** Only a real node serves these. */
 const BACKUP_METHODS = [beginBackup, readBackup, keepBackup, endBackup];
-const METHODS = Object.values(CLUSTER_ADMIN_SERVICE);
+const METHODS = Object.values(CONTROL_CALLS);
 /** Node.js cuts connections off on which too many calls are cancelled, as all watches here are. */
 const REQUESTS_PER_CONNECTION = 500;
 const UNHURRIED = { callsPerSecondMax: 1_000_000 };
@@ -109,7 +109,7 @@ describe('bytes that are no request', () => {
   it('are refused when there are too many of them', async () => {
     const { server, admin } = await pairs.open();
     const bytes = Buffer.alloc(LIMITS.requestBytesMax + 1);
-    const failure = await sendRaw(rawClient(server.address), CLUSTER_ADMIN_SERVICE.drain.path, bytes);
+    const failure = await sendRaw(rawClient(server.address), CONTROL_CALLS.drain.path, bytes);
     expect(codeOf(failure as ServiceError)).toBe('REQUEST_TOO_LARGE');
     expect(admin.calls).toEqual([]);
   });
@@ -138,9 +138,9 @@ describe('bytes that are no request', () => {
 
 /** Noise, and requests that are nearly right: with a byte changed, cut off, or of another method. */
 const realRequest = fc.constantFrom(
-  CLUSTER_ADMIN_SERVICE.drain.requestSerialize({ nodeId: '11111111-0000-4000-8000-000000000001' }),
-  CLUSTER_ADMIN_SERVICE.transferLeader.requestSerialize({ partition: 2, toNodeId: 'n-2' }),
-  CLUSTER_ADMIN_SERVICE.transferLeader.requestSerialize({ partition: 4_000_000_000, toNodeId: 'я' }),
+  CONTROL_CALLS.drain.requestSerialize({ nodeId: '11111111-0000-4000-8000-000000000001' }),
+  CONTROL_CALLS.transferLeader.requestSerialize({ partition: 2, toNodeId: 'n-2' }),
+  CONTROL_CALLS.transferLeader.requestSerialize({ partition: 4_000_000_000, toNodeId: 'я' }),
 );
 const fuzzedRequest = fc.oneof(
   fc.uint8Array({ maxLength: 300 }).map((bytes) => Buffer.from(bytes)),

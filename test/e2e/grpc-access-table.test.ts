@@ -1,5 +1,6 @@
 /** Account × call × port, cell by cell. The console is a page on the two HTTP ports, and makes these same requests. */
 import { afterAll, beforeAll, expect, it } from 'vitest';
+import type { CONTROL_CALLS } from '../../src/api/control-calls.js';
 import {
   type AdminClient,
   type Client,
@@ -7,7 +8,6 @@ import {
   defineProjection,
   type Rights,
 } from '../../src/client/index.js';
-import type { CLUSTER_ADMIN_SERVICE } from '../../src/codec/cluster-admin-service.js';
 import { customerHash } from '../../src/core/hash.js';
 import { NO_BYTES } from '../../src/lib/bytes.js';
 import { collect } from '../support/collect.js';
@@ -125,7 +125,7 @@ const DATA: Record<string, Row<Client>> = {
 };
 
 /** Changes name a node or partition that does not exist. */
-const CONTROL: Record<keyof typeof CLUSTER_ADMIN_SERVICE, Row<AdminClient>> = {
+const CONTROL: Record<keyof typeof CONTROL_CALLS, Row<AdminClient>> = {
   listMembers: [['ops'], (admin) => admin.listMembers(), 'GET /v1/cluster'],
   listPartitions: [['ops'], (admin) => admin.listPartitions()],
   describeNode: [['ops'], (admin) => admin.describeNode(), 'GET /v1/cluster/load'],

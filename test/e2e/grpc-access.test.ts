@@ -3,9 +3,9 @@ import { join } from 'node:path';
 import { inspect } from 'node:util';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { z } from 'zod';
+import { CONTROL_CALLS } from '../../src/api/control-calls.js';
 import { type Client, connect, connectAdmin, defineAggregate } from '../../src/client/index.js';
 import { Connection } from '../../src/client/transport/connection.js';
-import { CLUSTER_ADMIN_SERVICE } from '../../src/codec/cluster-admin-service.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import type { StartNodeOptions } from '../../src/embedded.js';
 import { Consumers } from '../../src/service/consumers/consumers.js';
@@ -181,7 +181,7 @@ describe('a change whose answer is lost', () => {
       ...call
     ) {
       const answer = unary.apply(this, call);
-      if (call[0] !== CLUSTER_ADMIN_SERVICE.changeAccess) return await answer;
+      if (call[0] !== CONTROL_CALLS.changeAccess) return await answer;
       spy.mockRestore();
       await outcomeOf(answer);
       throw new RingfoldError('UNAVAILABLE', 'the connection broke');

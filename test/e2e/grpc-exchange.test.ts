@@ -1,11 +1,11 @@
 import { describe, expect, it } from 'vitest';
 import { systemClock } from '../../src/adapters/system-clock.js';
+import { CUSTOMER_STORE_SERVICE } from '../../src/api/customer-store-service.js';
 import { connect } from '../../src/client/index.js';
 import { channelCredentials } from '../../src/client/transport/client-tls.js';
 import { Connection } from '../../src/client/transport/connection.js';
 import type { ExchangeRequest } from '../../src/client/transport/exchange-stream.js';
-import { EXCHANGE_CALLS_MAX } from '../../src/codec/exchange.js';
-import { CUSTOMER_STORE_SERVICE } from '../../src/codec/service.js';
+import { EXCHANGE_CALLS_MAX } from '../../src/codec/exchange-frame.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import { LIMITS } from '../../src/core/limits.js';
 import { startGrpcServer } from '../../src/server/grpc-server.js';

@@ -1,6 +1,7 @@
 import { gzipSync } from 'node:zlib';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { EXCHANGE, EXCHANGE_CALLS_MAX } from '../../src/codec/exchange.js';
+import { EXCHANGE } from '../../src/api/exchange.js';
+import { EXCHANGE_CALLS_MAX } from '../../src/codec/exchange-frame.js';
 import { ringfold } from '../../src/codec/generated/messages.js';
 import { EXCHANGE_MESSAGE_CALLS_MAX } from '../../src/server/request-counts.js';
 import { type GuardedNode, startGuardedNode } from '../support/guarded-node.js';

@@ -1,8 +1,8 @@
 import type { Client } from '@grpc/grpc-js';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { CUSTOMER_STORE_SERVICE } from '../../src/api/customer-store-service.js';
 import { ExchangeStream } from '../../src/client/transport/exchange-stream.js';
-import { CUSTOMER_STORE_SERVICE } from '../../src/codec/service.js';
 import type { CallContext, CustomerStore, GetRequest, GetResult } from '../../src/core/customer-store.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import { ExchangePipe } from '../support/exchange-pipe.js';

@@ -1,4 +1,4 @@
-import { CUSTOMER_STORE_SERVICE } from '../../src/codec/service.js';
+import { CUSTOMER_STORE_SERVICE } from '../../src/api/customer-store-service.js';
 import {
   type Delivery,
   type DeliveryDone,

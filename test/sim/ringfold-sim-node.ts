@@ -1,7 +1,7 @@
 import { CheckedStorage } from '../../src/adapters/checked-storage.js';
 import { sha256Digest } from '../../src/adapters/sha256-digest.js';
+import { CUSTOMER_STORE_SERVICE } from '../../src/api/customer-store-service.js';
 import { encodeFounding } from '../../src/codec/rows.js';
-import { CUSTOMER_STORE_SERVICE } from '../../src/codec/service.js';
 import type { ClusterAdmin } from '../../src/core/cluster-admin.js';
 import type { CallContext, GetRequest, GetResult } from '../../src/core/customer-store.js';
 import { RingfoldError } from '../../src/core/errors.js';

@@ -1,6 +1,6 @@
+import { CUSTOMER_STORE_SERVICE } from '../../src/api/customer-store-service.js';
 import { itemsOf } from '../../src/client/calls/subscription-items.js';
 import type { RemovalItem, SubscriptionItem } from '../../src/client/types.js';
-import { CUSTOMER_STORE_SERVICE } from '../../src/codec/service.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import type { Prng } from '../../src/lib/prng.js';
 import { checkClientError } from './checkers/client-errors.js';

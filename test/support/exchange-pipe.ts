@@ -1,5 +1,5 @@
 import { EventEmitter } from 'node:events';
-import { type EncodedExchangeFrame, EXCHANGE, type ExchangeAnswer } from '../../src/codec/exchange.js';
+import { type EncodedExchangeFrame, EXCHANGE, type ExchangeAnswer } from '../../src/api/exchange.js';
 import { waitUntil } from './wait-until.js';
 
 /** Both ends of one stream, and what is between them: messages come in order, some turns later. */

@@ -1,12 +1,12 @@
 import { EventEmitter } from 'node:events';
 import type { Client as GrpcClient } from '@grpc/grpc-js';
+import { type EncodedExchangeFrame, EXCHANGE, type ExchangeAnswer } from '../../src/api/exchange.js';
 import { NearCache } from '../../src/client/cache/near-cache.js';
 import type { NearCacheBounds } from '../../src/client/cache/near-cache-bounds.js';
 import { NearCachedClient } from '../../src/client/cache/near-cached-client.js';
 import type { ClusterConnections } from '../../src/client/transport/cluster-connections.js';
 import type { Connection } from '../../src/client/transport/connection.js';
 import { ExchangeStream } from '../../src/client/transport/exchange-stream.js';
-import { type EncodedExchangeFrame, EXCHANGE, type ExchangeAnswer } from '../../src/codec/exchange.js';
 import { OPEN_GATE } from '../../src/core/access/gate.js';
 import type { CustomerStore, GetResult } from '../../src/core/customer-store.js';
 import { RingfoldError } from '../../src/core/errors.js';

@@ -1,6 +1,6 @@
 import { expect } from 'vitest';
+import { CONTROL_CALLS } from '../../src/api/control-calls.js';
 import type { AdminClient } from '../../src/client/admin-types.js';
-import { CLUSTER_ADMIN_SERVICE } from '../../src/codec/cluster-admin-service.js';
 import type { BackupItem, OpenPart } from '../../src/core/backup-admin.js';
 import type { BackupRow } from '../../src/partition/backup/backup-rows.js';
 import { RowDigest, sumDigests } from '../../src/partition/backup/row-digest.js';
@@ -22,7 +22,7 @@ export interface BackupHooks {
 
 /** The calls of a backup without a network. `node` is asked at each call, so another one can take its place. */
 export function backupAdminOf(node: () => RingfoldNode, hooks: BackupHooks = {}): AdminClient {
-  const { beginBackup, readBackup } = CLUSTER_ADMIN_SERVICE;
+  const { beginBackup, readBackup } = CONTROL_CALLS;
   const admin: Partial<AdminClient> = {
     listMembers: () => node().admin.describeCluster(),
     listPartitions: () => node().admin.describeCluster(),

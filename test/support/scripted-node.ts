@@ -1,6 +1,6 @@
 import { Server, ServerCredentials, type ServerDuplexStream } from '@grpc/grpc-js';
 import { onTestFinished } from 'vitest';
-import { EXCHANGE, type ExchangeFrame } from '../../src/codec/exchange.js';
+import { EXCHANGE, type ExchangeFrame } from '../../src/api/exchange.js';
 import type { OrError } from '../../src/codec/method.js';
 import { RingfoldError } from '../../src/core/errors.js';
 

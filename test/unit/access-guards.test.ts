@@ -1,12 +1,12 @@
 /** Checks that the table of rights does not reach, because clients do not make such calls or the data is rare. */
 import { expect, it, vi } from 'vitest';
 import { type Rights, rightLists } from '../../src/core/access/account.js';
+import { Caller } from '../../src/core/access/caller.js';
 import type { EventConsumers, TakeRequest } from '../../src/core/consumers.js';
 import type { CustomerStore, RecordedEvent, WriteRequest } from '../../src/core/customer-store.js';
 import { customerModel as model } from '../../src/core/model/customer.js';
 import { NO_BYTES, utf8Bytes, utf8Text } from '../../src/lib/bytes.js';
 import type { AccountGate } from '../../src/service/access/account-gate.js';
-import { Caller } from '../../src/service/access/caller.js';
 import { guardedConsumers } from '../../src/service/access/guarded-consumers.js';
 import { guardedStore } from '../../src/service/access/guarded-store.js';
 import { maskedEvent } from '../../src/service/access/masked-reads.js';

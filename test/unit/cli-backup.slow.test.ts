@@ -1,7 +1,7 @@
 import { mkdir, readdir, rename, rm, utimes, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { CUSTOMER_STORE_SERVICE } from '../../src/codec/service.js';
+import { CUSTOMER_STORE_SERVICE } from '../../src/api/customer-store-service.js';
 import type { SnapshotPiece, SnapshotRequest } from '../../src/core/cluster-admin.js';
 import type { CustomerHistory } from '../../src/core/customer-store.js';
 import { RingfoldError } from '../../src/core/errors.js';

@@ -1,6 +1,7 @@
 import { Metadata, status } from '@grpc/grpc-js';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { ERROR_TRAILER } from '../../src/api/customer-store-service.js';
 import { appendsToSendAgain } from '../../src/client/calls/append-many.js';
 import { requestAfter } from '../../src/client/calls/read-events.js';
 import { StepCheckpoints } from '../../src/client/calls/subscription-items.js';
@@ -8,7 +9,6 @@ import { batchesOf } from '../../src/client/transport/batches.js';
 import { errorFromStatus, provesNotExecuted } from '../../src/client/transport/error-mapping.js';
 import { retryDelayMs } from '../../src/client/transport/retry.js';
 import { decodeCheckpoint, encodeCheckpoint } from '../../src/codec/checkpoint.js';
-import { ERROR_TRAILER } from '../../src/codec/service.js';
 import { batchOfEncoded } from '../../src/codec/wire/batch.js';
 import { encodeError } from '../../src/codec/wire/error-detail.js';
 import type { AppendResult, ReadRequest, SubscriptionStep } from '../../src/core/customer-store.js';

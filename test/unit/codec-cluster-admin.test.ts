@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { loadSync, type ServiceDefinition } from '@grpc/proto-loader';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { CLUSTER_ADMIN_SERVICE, CLUSTER_ADMIN_SERVICE_NAME } from '../../src/codec/cluster-admin-service.js';
+import { CLUSTER_ADMIN_SERVICE_NAME, CONTROL_CALLS } from '../../src/api/control-calls.js';
 import { ringfold } from '../../src/codec/generated/messages.js';
 import { CLUSTER_LIMITS } from '../../src/core/cluster/commands.js';
 import { RingfoldError } from '../../src/core/errors.js';
@@ -10,7 +10,7 @@ import { LIMITS } from '../../src/core/limits.js';
 import * as views from '../support/cluster-views.js';
 import { thrownBy } from '../support/thrown-by.js';
 
-const service = CLUSTER_ADMIN_SERVICE;
+const service = CONTROL_CALLS;
 const v1 = ringfold.v1;
 
 const nodeId = fc.string({ minLength: 1, maxLength: 40 });

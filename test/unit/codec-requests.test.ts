@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { CUSTOMER_STORE_SERVICE } from '../../src/api/customer-store-service.js';
 import { ringfold } from '../../src/codec/generated/messages.js';
-import { CUSTOMER_STORE_SERVICE } from '../../src/codec/service.js';
 import { LIMITS } from '../../src/core/limits.js';
 
 const v1 = ringfold.v1;

@@ -2,7 +2,8 @@ import { join } from 'node:path';
 import { loadSync, type ServiceDefinition } from '@grpc/proto-loader';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { CUSTOMER_STORE_SERVICE, CUSTOMER_STORE_SERVICE_NAME } from '../../src/codec/service.js';
+import { CUSTOMER_STORE_SERVICE } from '../../src/api/customer-store-service.js';
+import { CUSTOMER_STORE_SERVICE_NAME } from '../../src/api/data-calls.js';
 import { batchOfEncoded, sizeInBatchBytes } from '../../src/codec/wire/batch.js';
 import type * as domain from '../../src/core/customer-store.js';
 import { ERROR_CODES, type ErrorCode, RingfoldError } from '../../src/core/errors.js';
@@ -264,11 +265,13 @@ describe('the service table', () => {
     const shape = (
       methods: Record<string, { path: string; requestStream: boolean; responseStream: boolean }>,
     ) =>
-      Object.values(methods).map(({ path, requestStream, responseStream }) => ({
-        path,
-        requestStream,
-        responseStream,
-      }));
+      Object.values(methods)
+        .map(({ path, requestStream, responseStream }) => ({
+          path,
+          requestStream,
+          responseStream,
+        }))
+        .sort((one, other) => one.path.localeCompare(other.path));
     expect(shape(CUSTOMER_STORE_SERVICE)).toEqual(shape(declared));
   });
 

@@ -1,8 +1,8 @@
 import { afterEach, beforeEach, describe, expect, it, vi } from 'vitest';
+import { CUSTOMER_STORE_SERVICE } from '../../src/api/customer-store-service.js';
 import { EventConsumer } from '../../src/client/consume/event-consumer.js';
 import type { ConsumeOptions, TimerHandler } from '../../src/client/consume-types.js';
 import type { ClusterConnections } from '../../src/client/transport/cluster-connections.js';
-import { CUSTOMER_STORE_SERVICE } from '../../src/codec/service.js';
 import type { Delivery, FinishedDelivery, FinishRequest, TakeRequest } from '../../src/core/consumers.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import { NO_BYTES } from '../../src/lib/bytes.js';

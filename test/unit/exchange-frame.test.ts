@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { type EncodedCall, EXCHANGE, type ExchangeAnswer } from '../../src/codec/exchange.js';
+import { type EncodedCall, EXCHANGE, type ExchangeAnswer } from '../../src/api/exchange.js';
 import { ringfold } from '../../src/codec/generated/messages.js';
 
 const { EncodedExchangeRequest } = ringfold.internal;

@@ -1,8 +1,8 @@
 import { EventEmitter } from 'node:events';
 import type { Client } from '@grpc/grpc-js';
 import { beforeEach, describe, expect, it } from 'vitest';
+import type { EncodedExchangeFrame, ExchangeAnswer } from '../../src/api/exchange.js';
 import { ExchangeStream, UNDER_WAY_MAX } from '../../src/client/transport/exchange-stream.js';
-import type { EncodedExchangeFrame, ExchangeAnswer } from '../../src/codec/exchange.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import { NO_BYTES } from '../../src/lib/bytes.js';
 import { waitUntil } from '../support/wait-until.js';

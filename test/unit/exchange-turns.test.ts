@@ -1,7 +1,7 @@
 import { EventEmitter } from 'node:events';
 import { describe, expect, it } from 'vitest';
-import type { ExchangeAnswer, ExchangeCall } from '../../src/codec/exchange.js';
-import { EXCHANGE_CALLS_MAX } from '../../src/codec/exchange.js';
+import type { ExchangeAnswer, ExchangeCall } from '../../src/api/exchange.js';
+import { EXCHANGE_CALLS_MAX } from '../../src/codec/exchange-frame.js';
 import type { CallContext, CustomerStore, GetRequest, GetResult } from '../../src/core/customer-store.js';
 import { serveExchange } from '../support/served-exchange.js';
 import { aGet } from '../support/store-requests.js';

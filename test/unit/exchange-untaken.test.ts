@@ -1,6 +1,6 @@
 import { EventEmitter } from 'node:events';
 import { describe, expect, it } from 'vitest';
-import type { ExchangeAnswer, ExchangeCall } from '../../src/codec/exchange.js';
+import type { ExchangeAnswer, ExchangeCall } from '../../src/api/exchange.js';
 import type { CustomerStore } from '../../src/core/customer-store.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import { UNTAKEN_BYTES_MAX } from '../../src/server/exchange.js';

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import type { ExchangeResults } from '../../src/api/exchange.js';
 import {
   NEAR_CACHE_STATES_MAX,
   NearCache,
@@ -6,7 +7,6 @@ import {
 } from '../../src/client/cache/near-cache.js';
 import type { Connection } from '../../src/client/transport/connection.js';
 import type { Lookup } from '../../src/client/types.js';
-import type { ExchangeResults } from '../../src/codec/exchange.js';
 import type { Confirmation } from '../../src/core/state-watch.js';
 import { AgeOrder } from '../../src/lib/age-order.js';
 

@@ -1,8 +1,8 @@
 import { Metadata, status } from '@grpc/grpc-js';
 import { describe, expect, it } from 'vitest';
+import { ERROR_TRAILER } from '../../src/api/customer-store-service.js';
 import { CODE_BY_STATUS, errorFromStatus } from '../../src/client/transport/error-mapping.js';
 import { ringfold } from '../../src/codec/generated/messages.js';
-import { ERROR_TRAILER } from '../../src/codec/service.js';
 import { truncateToBytes } from '../../src/codec/wire/error-detail.js';
 import { ERROR_CODES, type ErrorCode, RingfoldError } from '../../src/core/errors.js';
 import { errorToStatus, STATUS_BY_CODE } from '../../src/server/error-mapping.js';

@@ -1,7 +1,7 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { sha256Digest } from '../../src/adapters/sha256-digest.js';
 import { systemClock } from '../../src/adapters/system-clock.js';
-import { CUSTOMER_STORE_SERVICE } from '../../src/codec/service.js';
+import { CUSTOMER_STORE_SERVICE } from '../../src/api/customer-store-service.js';
 import type { SnapshotRequest } from '../../src/core/cluster-admin.js';
 import type { CustomerHistory, CustomerStore } from '../../src/core/customer-store.js';
 import { customerHash } from '../../src/core/hash.js';

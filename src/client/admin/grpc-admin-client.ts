@@ -1,4 +1,4 @@
-import { CLUSTER_ADMIN_SERVICE } from '../../codec/cluster-admin-service.js';
+import { CONTROL_CALLS } from '../../api/control-calls.js';
 import type { Method } from '../../codec/method.js';
 import type { AccessChange } from '../../core/access/access-admin.js';
 import type { Account } from '../../core/access/account.js';
@@ -47,20 +47,19 @@ const MOVE_OPTIONS: readonly string[] = [...CALL_OPTIONS, 'partition', 'fromNode
 /** The control plane's client over one connection. What each method does is in admin-types.ts. */
 export class GrpcAdminClient implements AdminClient {
   readonly access = accessControl({
-    list: (options) => this.call(CLUSTER_ADMIN_SERVICE.listAccounts, options, () => NOTHING),
+    list: (options) => this.call(CONTROL_CALLS.listAccounts, options, () => NOTHING),
     change: (...call) => this.changeAccounts(...call),
   });
   readonly backups: BackupCalls = {
-    begin: async (request, options = {}) =>
-      this.call(CLUSTER_ADMIN_SERVICE.beginBackup, options, () => request),
+    begin: async (request, options = {}) => this.call(CONTROL_CALLS.beginBackup, options, () => request),
     // After any other failure, the part is lost.
     read: (request, options = {}) =>
-      this.stream(CLUSTER_ADMIN_SERVICE.readBackup, options, () => request, CALL_OPTIONS, isBusy),
+      this.stream(CONTROL_CALLS.readBackup, options, () => request, CALL_OPTIONS, isBusy),
     keep: async (moment, options = {}) => {
-      await this.call(CLUSTER_ADMIN_SERVICE.keepBackup, options, () => moment);
+      await this.call(CONTROL_CALLS.keepBackup, options, () => moment);
     },
     end: async (moment, options = {}) => {
-      await this.call(CLUSTER_ADMIN_SERVICE.endBackup, options, () => moment);
+      await this.call(CONTROL_CALLS.endBackup, options, () => moment);
     },
   };
   private readonly connect: (token?: string) => Connection;
@@ -75,28 +74,28 @@ export class GrpcAdminClient implements AdminClient {
   }
 
   async listMembers(options: CallOptions = {}): Promise<MemberList> {
-    return this.call(CLUSTER_ADMIN_SERVICE.listMembers, options, () => NOTHING);
+    return this.call(CONTROL_CALLS.listMembers, options, () => NOTHING);
   }
 
   async listPartitions(options: CallOptions = {}): Promise<PartitionList> {
-    return this.call(CLUSTER_ADMIN_SERVICE.listPartitions, options, () => NOTHING);
+    return this.call(CONTROL_CALLS.listPartitions, options, () => NOTHING);
   }
 
   async describeNode(options: DescribeNodeOptions = {}): Promise<NodeView> {
     const request = () => (options.nodeId === undefined ? NOTHING : nodeRequest(options.nodeId));
-    return this.call(CLUSTER_ADMIN_SERVICE.describeNode, options, request, DESCRIBE_OPTIONS);
+    return this.call(CONTROL_CALLS.describeNode, options, request, DESCRIBE_OPTIONS);
   }
 
   watchTopology(options: CallOptions = {}): AsyncIterable<TopologyUpdate> {
-    return this.watch(CLUSTER_ADMIN_SERVICE.watchTopology, options);
+    return this.watch(CONTROL_CALLS.watchTopology, options);
   }
 
   watchMembers(options: CallOptions = {}): AsyncIterable<MemberEvent> {
-    return this.watch(CLUSTER_ADMIN_SERVICE.watchMembers, options);
+    return this.watch(CONTROL_CALLS.watchMembers, options);
   }
 
   async transferLeader(partition: number, toNodeId: string, options: CallOptions = {}): Promise<void> {
-    await this.call(CLUSTER_ADMIN_SERVICE.transferLeader, options, () => {
+    await this.call(CONTROL_CALLS.transferLeader, options, () => {
       checkPartition(partition);
       checkText(toNodeId, 'toNodeId');
       return { partition, toNodeId };
@@ -104,11 +103,11 @@ export class GrpcAdminClient implements AdminClient {
   }
 
   async drain(nodeId: string, options: CallOptions = {}): Promise<void> {
-    await this.call(CLUSTER_ADMIN_SERVICE.drain, options, () => nodeRequest(nodeId));
+    await this.call(CONTROL_CALLS.drain, options, () => nodeRequest(nodeId));
   }
 
   async undrain(nodeId: string, options: CallOptions = {}): Promise<void> {
-    await this.call(CLUSTER_ADMIN_SERVICE.undrain, options, () => nodeRequest(nodeId));
+    await this.call(CONTROL_CALLS.undrain, options, () => nodeRequest(nodeId));
   }
 
   async upgrade(options: UpgradeOptions = {}): Promise<UpgradeView> {
@@ -117,7 +116,7 @@ export class GrpcAdminClient implements AdminClient {
       if (typeof checkOnly === 'boolean') return { checkOnly };
       throw invalid(`checkOnly must be true or false, not ${shown(checkOnly)}`);
     };
-    return this.call(CLUSTER_ADMIN_SERVICE.upgrade, options, request, UPGRADE_OPTIONS);
+    return this.call(CONTROL_CALLS.upgrade, options, request, UPGRADE_OPTIONS);
   }
 
   async splitPartition(options: SplitPartitionOptions): Promise<SplitView> {
@@ -128,7 +127,7 @@ export class GrpcAdminClient implements AdminClient {
         throw invalid(`atHash must be a whole number from 0 to 4294967295, not ${shown(atHash)}`);
       return { partition, atHash };
     };
-    return this.call(CLUSTER_ADMIN_SERVICE.splitPartition, options, request, SPLIT_OPTIONS);
+    return this.call(CONTROL_CALLS.splitPartition, options, request, SPLIT_OPTIONS);
   }
 
   async recordBackup(options: RecordBackupOptions): Promise<void> {
@@ -141,7 +140,7 @@ export class GrpcAdminClient implements AdminClient {
         throw invalid(`backup.takenAtMs must be a whole number, not ${shown(backup.takenAtMs)}`);
       return { clusterId, backup };
     };
-    await this.call(CLUSTER_ADMIN_SERVICE.recordBackup, options, request, RECORD_BACKUP_OPTIONS);
+    await this.call(CONTROL_CALLS.recordBackup, options, request, RECORD_BACKUP_OPTIONS);
   }
 
   async movePartition(options: MovePartitionOptions): Promise<void> {
@@ -152,7 +151,7 @@ export class GrpcAdminClient implements AdminClient {
       checkText(toNodeId, 'toNodeId');
       return { partition, fromNodeId, toNodeId };
     };
-    await this.call(CLUSTER_ADMIN_SERVICE.movePartition, options, request, MOVE_OPTIONS);
+    await this.call(CONTROL_CALLS.movePartition, options, request, MOVE_OPTIONS);
   }
 
   snapshot(options: SnapshotOptions): AsyncGenerator<SnapshotPiece, void, undefined> {
@@ -161,7 +160,7 @@ export class GrpcAdminClient implements AdminClient {
       checkPartition(partition);
       return { partition, since, removalsOnly };
     };
-    return this.stream(CLUSTER_ADMIN_SERVICE.snapshot, options, request, SNAPSHOT_OPTIONS, isTransient);
+    return this.stream(CONTROL_CALLS.snapshot, options, request, SNAPSHOT_OPTIONS, isTransient);
   }
 
   async close(): Promise<void> {
@@ -234,7 +233,7 @@ export class GrpcAdminClient implements AdminClient {
     known: readonly string[],
     newToken?: string,
   ): Promise<readonly Account[]> {
-    const { bounds, attempt } = this.prepare(CLUSTER_ADMIN_SERVICE.changeAccess, options, change, known);
+    const { bounds, attempt } = this.prepare(CONTROL_CALLS.changeAccess, options, change, known);
     return changeAccess(change(), newToken, {
       send: () => withRetries(this.connection, bounds, attempt),
       list: (token) => this.listAccounts(bounds, token),
@@ -242,7 +241,7 @@ export class GrpcAdminClient implements AdminClient {
   }
 
   private async listAccounts(bounds: CallBounds, token?: string): Promise<readonly Account[]> {
-    const method = CLUSTER_ADMIN_SERVICE.listAccounts;
+    const method = CONTROL_CALLS.listAccounts;
     const connection = token === undefined ? this.connection : this.connect(token);
     try {
       return await withRetries(this.connection, bounds, () =>

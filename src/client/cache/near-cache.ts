@@ -1,4 +1,4 @@
-import { encodeConfirmRequest } from '../../codec/exchange.js';
+import { encodeConfirmRequest } from '../../codec/exchange-frame.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { Confirmation } from '../../core/state-watch.js';
 import { AgeOrder } from '../../lib/age-order.js';

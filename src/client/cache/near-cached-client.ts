@@ -1,4 +1,4 @@
-import { CUSTOMER_STORE_SERVICE } from '../../codec/service.js';
+import { CUSTOMER_STORE_SERVICE } from '../../api/customer-store-service.js';
 import { aggregateTypeOrDefault } from '../../codec/wire/checks.js';
 import type { GetResult } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';

@@ -1,6 +1,6 @@
 import { crc32 } from 'node:zlib';
+import { CUSTOMER_STORE_SERVICE } from '../../api/customer-store-service.js';
 import type { OrError } from '../../codec/method.js';
-import { CUSTOMER_STORE_SERVICE } from '../../codec/service.js';
 import { checkRequestSize } from '../../codec/wire/checks.js';
 import type { AppendResult } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';

@@ -1,5 +1,5 @@
-import type { ExchangeResults } from '../../codec/exchange.js';
-import { CUSTOMER_STORE_SERVICE } from '../../codec/service.js';
+import { CUSTOMER_STORE_SERVICE } from '../../api/customer-store-service.js';
+import type { ExchangeResults } from '../../api/exchange.js';
 import type { KeysRequest } from '../../core/customer-queries.js';
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';

@@ -1,4 +1,4 @@
-import { CUSTOMER_STORE_SERVICE } from '../../codec/service.js';
+import { CUSTOMER_STORE_SERVICE } from '../../api/customer-store-service.js';
 import type { CustomerHistory } from '../../core/customer-store.js';
 import { asBuffer, NO_BYTES } from '../../lib/bytes.js';
 

@@ -1,5 +1,5 @@
+import { CUSTOMER_STORE_SERVICE } from '../../api/customer-store-service.js';
 import type { OrError } from '../../codec/method.js';
-import { CUSTOMER_STORE_SERVICE } from '../../codec/service.js';
 import type { GetResult } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { Semaphore } from '../../lib/semaphore.js';

@@ -1,4 +1,4 @@
-import { CUSTOMER_STORE_SERVICE } from '../../codec/service.js';
+import { CUSTOMER_STORE_SERVICE } from '../../api/customer-store-service.js';
 import type * as domain from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { CallBounds } from '../transport/call-bounds.js';

@@ -1,4 +1,4 @@
-import { CUSTOMER_STORE_SERVICE } from '../../codec/service.js';
+import { CUSTOMER_STORE_SERVICE } from '../../api/customer-store-service.js';
 import type { ChangeConsumerRequest, ConsumerView, ListConsumersRequest } from '../../core/consumers.js';
 import { checkConsumerName, checkCustomerId } from '../../core/names.js';
 import { answer } from '../calls/answer.js';

@@ -1,4 +1,4 @@
-import { CLUSTER_HEADER } from '../../codec/service.js';
+import { CLUSTER_HEADER } from '../../api/customer-store-service.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { RoutePartition } from '../../core/routes.js';
 import { formatHostPort, parseHostPort } from '../../lib/host-port.js';

@@ -9,7 +9,7 @@ import {
   type StatusObject,
   status,
 } from '@grpc/grpc-js';
-import type { ExchangeKind, ExchangeResults } from '../../codec/exchange.js';
+import type { ExchangeKind, ExchangeResults } from '../../api/exchange.js';
 import type { Method } from '../../codec/method.js';
 import { RingfoldError } from '../../core/errors.js';
 import { formatHostPort, type HostPort } from '../../lib/host-port.js';

@@ -1,5 +1,5 @@
 import { type StatusObject, status } from '@grpc/grpc-js';
-import { ERROR_TRAILER, OTHER_CLUSTER } from '../../codec/service.js';
+import { ERROR_TRAILER, OTHER_CLUSTER } from '../../api/customer-store-service.js';
 import { decodeError } from '../../codec/wire/error-detail.js';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
 import { connectionFailure } from '../../lib/connection-failure.js';

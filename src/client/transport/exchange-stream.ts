@@ -6,7 +6,7 @@ import {
   type ExchangeAnswer,
   type ExchangeKind,
   type ExchangeResults,
-} from '../../codec/exchange.js';
+} from '../../api/exchange.js';
 import { RingfoldError } from '../../core/errors.js';
 import { NO_BYTES } from '../../lib/bytes.js';
 import { SlotTable } from '../../lib/slot-table.js';

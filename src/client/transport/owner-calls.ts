@@ -1,4 +1,4 @@
-import type { ExchangeKind, ExchangeResults } from '../../codec/exchange.js';
+import type { ExchangeKind, ExchangeResults } from '../../api/exchange.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { CallBounds } from './call-bounds.js';
 import type { ClusterConnections, Route } from './cluster-connections.js';

@@ -1,4 +1,4 @@
-import { CUSTOMER_STORE_SERVICE } from '../../codec/service.js';
+import { CUSTOMER_STORE_SERVICE } from '../../api/customer-store-service.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { RouteUpdate } from '../../core/routes.js';
 import type { CallBounds } from './call-bounds.js';

@@ -1,7 +1,9 @@
 import type { AccessChange, NewToken } from '../../core/access/access-admin.js';
 import { type Account, type Rights, rightLists } from '../../core/access/account.js';
 import { RingfoldError } from '../../core/errors.js';
-import type { ringfold } from '../generated/messages.js';
+import { ringfold } from '../generated/messages.js';
+import { coding } from '../method.js';
+import { EMPTY } from './admin-requests.js';
 
 export function accountsToWire(accounts: readonly Account[]): ringfold.v1.IAccountList {
   return {
@@ -75,3 +77,13 @@ function copyOfRights(rights: Rights | ringfold.v1.IRights) {
     masked: rights.masked ?? false,
   };
 }
+
+export const listAccountsCodec = {
+  request: EMPTY,
+  response: coding(ringfold.v1.AccountList, accountsToWire, accountsFromWire),
+};
+
+export const changeAccessCodec = {
+  request: coding(ringfold.v1.ChangeAccessRequest, accessChangeToWire, accessChangeFromWire),
+  response: coding(ringfold.v1.AccountList, accountsToWire, accountsFromWire),
+};

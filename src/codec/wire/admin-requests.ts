@@ -3,7 +3,8 @@ import type { MoveRequest, SplitRequest, SplitView, UpgradeRequest } from '../..
 import { RingfoldError } from '../../core/errors.js';
 import { HASH_SPACE_SIZE } from '../../core/hash.js';
 import { LIMITS } from '../../core/limits.js';
-import type { ringfold } from '../generated/messages.js';
+import { ringfold } from '../generated/messages.js';
+import { coding } from '../method.js';
 
 /** A node by its id, for Drain and Undrain. */
 export interface NodeRequest {
@@ -20,24 +21,22 @@ export interface TransferLeaderRequest {
   toNodeId: string;
 }
 
-/** Of the calls that say, or answer, nothing but that they are made. An object, since grpc-js takes undefined for no message. */
+/** A message without fields. It is an object, because grpc-js takes undefined for no message. */
 export type Empty = Readonly<Record<string, never>>;
 
-export function emptyToWire(): Empty {
-  return {};
-}
-
-export function emptyFromWire(): Empty {
-  return {};
-}
+export const EMPTY = coding(
+  ringfold.v1.DrainResponse,
+  (_: Empty) => ({}),
+  (): Empty => ({}),
+);
 
 /** @throws INVALID_ARGUMENT */
-export function nodeRequestFromWire({ nodeId }: ringfold.v1.DrainRequest): NodeRequest {
+function nodeRequestFromWire({ nodeId }: ringfold.v1.DrainRequest): NodeRequest {
   checkNodeId(nodeId);
   return { nodeId };
 }
 
-export function nodeRequestToWire({ nodeId }: NodeRequest): ringfold.v1.IDrainRequest {
+function nodeRequestToWire({ nodeId }: NodeRequest): ringfold.v1.IDrainRequest {
   return { nodeId };
 }
 
@@ -55,18 +54,14 @@ export function describeNodeRequestToWire({ nodeId }: DescribeNodeRequest): ring
 }
 
 /** @throws INVALID_ARGUMENT */
-export function transferLeaderRequestFromWire(
-  message: ringfold.v1.TransferLeaderRequest,
-): TransferLeaderRequest {
+function transferLeaderRequestFromWire(message: ringfold.v1.TransferLeaderRequest): TransferLeaderRequest {
   const { partition, toNodeId } = message;
   checkPartition(partition);
   checkNodeId(toNodeId);
   return { partition, toNodeId };
 }
 
-export function transferLeaderRequestToWire(
-  request: TransferLeaderRequest,
-): ringfold.v1.ITransferLeaderRequest {
+function transferLeaderRequestToWire(request: TransferLeaderRequest): ringfold.v1.ITransferLeaderRequest {
   const { partition, toNodeId } = request;
   return { partition, toNodeId };
 }
@@ -80,27 +75,27 @@ export function upgradeRequestToWire({ checkOnly }: UpgradeRequest): ringfold.v1
 }
 
 /** @throws INVALID_ARGUMENT */
-export function splitRequestFromWire({ partition, atHash }: ringfold.v1.SplitPartitionRequest): SplitRequest {
+function splitRequestFromWire({ partition, atHash }: ringfold.v1.SplitPartitionRequest): SplitRequest {
   checkPartition(partition);
   if (atHash == null) return { partition };
   if (atHash < HASH_SPACE_SIZE) return { partition, atHash };
   throw new RingfoldError('INVALID_ARGUMENT', `hashes of customers are below 2^32, this one is ${atHash}`);
 }
 
-export function splitRequestToWire(request: SplitRequest): ringfold.v1.ISplitPartitionRequest {
+function splitRequestToWire(request: SplitRequest): ringfold.v1.ISplitPartitionRequest {
   return request;
 }
 
-export function splitViewFromWire({ child, atHash }: ringfold.v1.SplitPartitionResponse): SplitView {
+function splitViewFromWire({ child, atHash }: ringfold.v1.SplitPartitionResponse): SplitView {
   return { child, atHash };
 }
 
-export function splitViewToWire(view: SplitView): ringfold.v1.ISplitPartitionResponse {
+function splitViewToWire(view: SplitView): ringfold.v1.ISplitPartitionResponse {
   return view;
 }
 
 /** @throws INVALID_ARGUMENT */
-export function moveRequestFromWire(message: ringfold.v1.MovePartitionRequest): MoveRequest {
+function moveRequestFromWire(message: ringfold.v1.MovePartitionRequest): MoveRequest {
   const { partition, fromNodeId, toNodeId } = message;
   checkPartition(partition);
   checkNodeId(fromNodeId);
@@ -108,7 +103,7 @@ export function moveRequestFromWire(message: ringfold.v1.MovePartitionRequest): 
   return { partition, fromNodeId, toNodeId };
 }
 
-export function moveRequestToWire(request: MoveRequest): ringfold.v1.IMovePartitionRequest {
+function moveRequestToWire(request: MoveRequest): ringfold.v1.IMovePartitionRequest {
   return request;
 }
 
@@ -131,3 +126,28 @@ function checkNodeId(nodeId: string): void {
     `a node id has 1 to ${CLUSTER_LIMITS.nodeIdBytesMax} bytes in UTF-8, this one has ${sizeBytes}`,
   );
 }
+
+export const transferLeaderCodec = {
+  request: coding(
+    ringfold.v1.TransferLeaderRequest,
+    transferLeaderRequestToWire,
+    transferLeaderRequestFromWire,
+  ),
+  response: EMPTY,
+};
+
+/** `Undrain` has the same fields. */
+export const drainCodec = {
+  request: coding(ringfold.v1.DrainRequest, nodeRequestToWire, nodeRequestFromWire),
+  response: EMPTY,
+};
+
+export const splitPartitionCodec = {
+  request: coding(ringfold.v1.SplitPartitionRequest, splitRequestToWire, splitRequestFromWire),
+  response: coding(ringfold.v1.SplitPartitionResponse, splitViewToWire, splitViewFromWire),
+};
+
+export const movePartitionCodec = {
+  request: coding(ringfold.v1.MovePartitionRequest, moveRequestToWire, moveRequestFromWire),
+  response: EMPTY,
+};

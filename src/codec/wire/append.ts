@@ -2,13 +2,15 @@ import type { AppendRequest, AppendResult } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { APPEND_ID_BYTES, LIMITS } from '../../core/limits.js';
 import { checkCustomerId } from '../../core/names.js';
-import type { ringfold } from '../generated/messages.js';
-import { aggregateTypeOrDefault, checkSpace } from './checks.js';
+import { ringfold } from '../generated/messages.js';
+import { coding } from '../method.js';
+import { batchOfEncoded, itemsFromWire, type ListCodec, resultFromWire, resultToWire } from './batch.js';
+import { aggregateTypeOrDefault, checkItemCount, checkSpace } from './checks.js';
 import { proposedEventFromWire, proposedEventToWire } from './event.js';
 import { expectedRevisionFromWire, expectedRevisionToWire } from './expected-revision.js';
 
 /** @throws INVALID_ARGUMENT, REQUEST_TOO_LARGE. Whether data is JSON that fits the model, the node finds out. */
-export function appendRequestFromWire(message: ringfold.v1.AppendRequest): AppendRequest {
+function appendRequestFromWire(message: ringfold.v1.AppendRequest): AppendRequest {
   checkSpace(message.space);
   checkCustomerId(message.customerId);
   checkAppendId(message.appendId);
@@ -24,7 +26,7 @@ export function appendRequestFromWire(message: ringfold.v1.AppendRequest): Appen
   return request;
 }
 
-export function appendRequestToWire(request: AppendRequest): ringfold.v1.IAppendRequest {
+function appendRequestToWire(request: AppendRequest): ringfold.v1.IAppendRequest {
   return {
     customerId: request.customerId,
     aggregateType: request.aggregateType,
@@ -36,11 +38,11 @@ export function appendRequestToWire(request: AppendRequest): ringfold.v1.IAppend
 }
 
 /** The domain's result has the message's fields, by the same names. */
-export function appendResultToWire(result: AppendResult): ringfold.v1.IAppendResponse {
+function appendResultToWire(result: AppendResult): ringfold.v1.IAppendResponse {
   return result;
 }
 
-export function appendResultFromWire(message: ringfold.v1.AppendResponse): AppendResult {
+function appendResultFromWire(message: ringfold.v1.AppendResponse): AppendResult {
   const { firstRevision, lastRevision, sessionToken, repeated, beganStream, filteredEvents } = message;
   const result = { firstRevision, lastRevision, sessionToken, repeated, beganStream };
   return filteredEvents > 0 ? { ...result, filteredEvents } : result;
@@ -64,3 +66,24 @@ export function checkEventCount(count: number): void {
     );
   }
 }
+
+export const appendCodec = {
+  request: coding(ringfold.v1.AppendRequest, appendRequestToWire, appendRequestFromWire),
+  response: coding(ringfold.v1.AppendResponse, appendResultToWire, appendResultFromWire),
+};
+
+export const appendBatchCodec: ListCodec<AppendRequest, AppendResult> = {
+  request: {
+    encode: batchOfEncoded,
+    decode(bytes) {
+      const { appends } = ringfold.v1.AppendBatchRequest.decode(bytes);
+      checkItemCount(appends.length, 'appends');
+      return itemsFromWire(appends, appendRequestFromWire);
+    },
+  },
+  response: coding(
+    ringfold.v1.AppendBatchResponse,
+    (results) => ({ results: results.map((result) => resultToWire(result, appendResultToWire)) }),
+    ({ results }) => results.map((result) => resultFromWire(result, appendResultFromWire)),
+  ),
+};

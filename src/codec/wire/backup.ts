@@ -7,22 +7,23 @@ import type {
   PartSummary,
   ReadBackupRequest,
 } from '../../core/backup-admin.js';
-import type { ringfold } from '../generated/messages.js';
+import { ringfold } from '../generated/messages.js';
+import { coding } from '../method.js';
 import { decodeOrigin, encodeOrigin } from '../origin.js';
 import { accountsFromWire, accountsToWire } from './access.js';
-import { checkPartition } from './admin-requests.js';
+import { checkPartition, EMPTY } from './admin-requests.js';
 import { modelSummaryFromWire, modelSummaryToWire } from './model-summary.js';
 
-export function beginBackupRequestToWire(request: BeginBackupRequest): ringfold.v1.IBeginBackupRequest {
+function beginBackupRequestToWire(request: BeginBackupRequest): ringfold.v1.IBeginBackupRequest {
   return request;
 }
 
-export function beginBackupRequestFromWire(message: ringfold.v1.BeginBackupRequest): BeginBackupRequest {
+function beginBackupRequestFromWire(message: ringfold.v1.BeginBackupRequest): BeginBackupRequest {
   const { clusterId, fromHash, digestsOnly } = message;
   return { clusterId, fromHash, digestsOnly };
 }
 
-export function backupMomentToWire(moment: BackupMoment): ringfold.v1.IBeginBackupResponse {
+function backupMomentToWire(moment: BackupMoment): ringfold.v1.IBeginBackupResponse {
   return {
     ...moment,
     accounts: accountsToWire(moment.accounts).accounts,
@@ -32,7 +33,7 @@ export function backupMomentToWire(moment: BackupMoment): ringfold.v1.IBeginBack
   };
 }
 
-export function backupMomentFromWire(message: ringfold.v1.BeginBackupResponse): BackupMoment {
+function backupMomentFromWire(message: ringfold.v1.BeginBackupResponse): BackupMoment {
   return {
     momentId: message.momentId,
     foundedPartitionCount: message.foundedPartitionCount,
@@ -49,12 +50,12 @@ export function openPartFromWire(message: ringfold.v1.BeginBackupResponse.IPart)
   return { partition, nodeId, start, end, index, mark, takenAtMs, hasConsumers };
 }
 
-export function readBackupRequestToWire(request: ReadBackupRequest): ringfold.v1.IReadBackupRequest {
+function readBackupRequestToWire(request: ReadBackupRequest): ringfold.v1.IReadBackupRequest {
   return request;
 }
 
 /** @throws INVALID_ARGUMENT */
-export function readBackupRequestFromWire(message: ringfold.v1.ReadBackupRequest): ReadBackupRequest {
+function readBackupRequestFromWire(message: ringfold.v1.ReadBackupRequest): ReadBackupRequest {
   const { clusterId, momentId, partition, nodeId, since } = message;
   checkPartition(partition);
   return {
@@ -66,14 +67,14 @@ export function readBackupRequestFromWire(message: ringfold.v1.ReadBackupRequest
   };
 }
 
-export function backupItemToWire(item: BackupItem): ringfold.v1.IReadBackupResponse {
+function backupItemToWire(item: BackupItem): ringfold.v1.IReadBackupResponse {
   if (item.kind === 'rows') return { chunk: item };
   if (item.kind === 'keepers') return { keepers: item.record };
   const digests = Object.entries(item.digests).map(([kind, digest]) => ({ kind, ...digest }));
   return { summary: { ...item, marks: [...item.marks], digests } };
 }
 
-export function backupItemFromWire({ chunk, keepers, summary }: ringfold.v1.ReadBackupResponse): BackupItem {
+function backupItemFromWire({ chunk, keepers, summary }: ringfold.v1.ReadBackupResponse): BackupItem {
   if (summary != null) return summaryFromWire(summary as ringfold.v1.ReadBackupResponse.Summary);
   if (chunk != null) {
     const { rows, firstHash, lastHash, events, values, removals } =
@@ -98,10 +99,26 @@ function summaryFromWire(message: ringfold.v1.ReadBackupResponse.Summary): PartS
   };
 }
 
-export function openMomentToWire({ momentId, nodeIds }: OpenMoment): ringfold.v1.IOpenMoment {
+function openMomentToWire({ momentId, nodeIds }: OpenMoment): ringfold.v1.IOpenMoment {
   return { momentId, nodeIds: [...nodeIds] };
 }
 
-export function openMomentFromWire({ momentId, nodeIds }: ringfold.v1.OpenMoment): OpenMoment {
+function openMomentFromWire({ momentId, nodeIds }: ringfold.v1.OpenMoment): OpenMoment {
   return { momentId, nodeIds };
 }
+
+export const beginBackupCodec = {
+  request: coding(ringfold.v1.BeginBackupRequest, beginBackupRequestToWire, beginBackupRequestFromWire),
+  response: coding(ringfold.v1.BeginBackupResponse, backupMomentToWire, backupMomentFromWire),
+};
+
+export const readBackupCodec = {
+  request: coding(ringfold.v1.ReadBackupRequest, readBackupRequestToWire, readBackupRequestFromWire),
+  response: coding(ringfold.v1.ReadBackupResponse, backupItemToWire, backupItemFromWire),
+};
+
+/** For `KeepBackup` and `EndBackup`. */
+export const openMomentCodec = {
+  request: coding(ringfold.v1.OpenMoment, openMomentToWire, openMomentFromWire),
+  response: EMPTY,
+};

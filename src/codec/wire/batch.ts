@@ -1,8 +1,14 @@
 import { RingfoldError } from '../../core/errors.js';
 import { ringfold } from '../generated/messages.js';
-import type { OrError } from '../method.js';
+import type { Coding, OrError } from '../method.js';
 import { Writer } from '../protobuf-runtime.js';
 import { errorFromWire, errorToWire } from './error-detail.js';
+
+/** The codec of a batch. Its requests are sent already encoded, and each of its items may fail by itself. */
+export interface ListCodec<Request, Result> {
+  request: Coding<readonly Uint8Array[], OrError<Request>[]>;
+  response: Coding<readonly OrError<Result>[]>;
+}
 
 interface ResultMessage<Ok> {
   ok?: Ok | null;

@@ -8,6 +8,8 @@ import type {
 } from '../../core/cluster-admin.js';
 import { RingfoldError } from '../../core/errors.js';
 import { ringfold } from '../generated/messages.js';
+import { coding } from '../method.js';
+import { EMPTY, upgradeRequestFromWire, upgradeRequestToWire } from './admin-requests.js';
 import { enumCoding } from './enum-coding.js';
 import { memberFromWire, memberToWire } from './member.js';
 import { partitionFromWire, partitionToWire } from './partition-table.js';
@@ -24,27 +26,27 @@ const eventKinds = enumCoding<MemberEvent['kind']>('kind of member event', {
 
 type Heading = Omit<ClusterView, 'members' | 'partitions' | 'featureLevel' | 'lastBackup'>;
 
-export function memberListToWire(list: MemberList): ringfold.v1.IListMembersResponse {
+function memberListToWire(list: MemberList): ringfold.v1.IListMembersResponse {
   const { featureLevel, members, lastBackup } = list;
   const backup = { lastBackup, lastBackupAgeMs: lastBackup?.ageMs };
   return { ...headingOf(list), featureLevel, members: members.map(memberToWire), ...backup };
 }
 
-export function memberListFromWire(message: ringfold.v1.ListMembersResponse): MemberList {
+function memberListFromWire(message: ringfold.v1.ListMembersResponse): MemberList {
   const { featureLevel, members, lastBackup, lastBackupAgeMs: ageMs } = message;
   const backup = lastBackup && { lastBackup: { ...recordedBackupFromWire(lastBackup), ageMs } };
   return { ...headingOf(message), featureLevel, members: members.map(memberFromWire), ...backup };
 }
 
-export function partitionListToWire(list: PartitionList): ringfold.v1.IListPartitionsResponse {
+function partitionListToWire(list: PartitionList): ringfold.v1.IListPartitionsResponse {
   return { ...headingOf(list), partitions: list.partitions.map(partitionToWire) };
 }
 
-export function partitionListFromWire(message: ringfold.v1.ListPartitionsResponse): PartitionList {
+function partitionListFromWire(message: ringfold.v1.ListPartitionsResponse): PartitionList {
   return { ...headingOf(message), partitions: message.partitions.map(partitionFromWire) };
 }
 
-export function topologyUpdateToWire(update: TopologyUpdate): ringfold.v1.IWatchTopologyResponse {
+function topologyUpdateToWire(update: TopologyUpdate): ringfold.v1.IWatchTopologyResponse {
   const { clusterId, version, isComplete } = update;
   return {
     ...{ clusterId, version, isComplete },
@@ -53,7 +55,7 @@ export function topologyUpdateToWire(update: TopologyUpdate): ringfold.v1.IWatch
   };
 }
 
-export function topologyUpdateFromWire(message: ringfold.v1.WatchTopologyResponse): TopologyUpdate {
+function topologyUpdateFromWire(message: ringfold.v1.WatchTopologyResponse): TopologyUpdate {
   const { clusterId, version, isComplete } = message;
   return {
     ...{ clusterId, version, isComplete },
@@ -62,23 +64,23 @@ export function topologyUpdateFromWire(message: ringfold.v1.WatchTopologyRespons
   };
 }
 
-export function memberEventToWire(event: MemberEvent): ringfold.v1.IWatchMembersResponse {
+function memberEventToWire(event: MemberEvent): ringfold.v1.IWatchMembersResponse {
   return { kind: eventKinds.toWire(event.kind), member: memberToWire(event.member) };
 }
 
 /** @throws INTERNAL for an event of a newer protocol */
-export function memberEventFromWire(message: ringfold.v1.WatchMembersResponse): MemberEvent {
+function memberEventFromWire(message: ringfold.v1.WatchMembersResponse): MemberEvent {
   const { kind, member } = message;
   if (member == null) throw new RingfoldError('INTERNAL', 'the node told of a member without saying which');
   return { kind: eventKinds.fromWire(kind), member: memberFromWire(member) };
 }
 
-export function upgradeViewToWire(view: UpgradeView): ringfold.v1.IUpgradeResponse {
+function upgradeViewToWire(view: UpgradeView): ringfold.v1.IUpgradeResponse {
   const { featureLevel, featureLevelMax, inTheWay } = view;
   return { featureLevel, featureLevelMax, inTheWay: inTheWay.map(memberToWire) };
 }
 
-export function upgradeViewFromWire(message: ringfold.v1.UpgradeResponse): UpgradeView {
+function upgradeViewFromWire(message: ringfold.v1.UpgradeResponse): UpgradeView {
   const { featureLevel, featureLevelMax, inTheWay } = message;
   return { featureLevel, featureLevelMax, inTheWay: inTheWay.map(memberFromWire) };
 }
@@ -87,3 +89,28 @@ export function upgradeViewFromWire(message: ringfold.v1.UpgradeResponse): Upgra
 function headingOf({ clusterId, nodeId, version, replicationFactor }: Heading): Heading {
   return { clusterId, nodeId, version, replicationFactor };
 }
+
+export const listMembersCodec = {
+  request: EMPTY,
+  response: coding(ringfold.v1.ListMembersResponse, memberListToWire, memberListFromWire),
+};
+
+export const listPartitionsCodec = {
+  request: EMPTY,
+  response: coding(ringfold.v1.ListPartitionsResponse, partitionListToWire, partitionListFromWire),
+};
+
+export const watchTopologyCodec = {
+  request: EMPTY,
+  response: coding(ringfold.v1.WatchTopologyResponse, topologyUpdateToWire, topologyUpdateFromWire),
+};
+
+export const watchMembersCodec = {
+  request: EMPTY,
+  response: coding(ringfold.v1.WatchMembersResponse, memberEventToWire, memberEventFromWire),
+};
+
+export const upgradeCodec = {
+  request: coding(ringfold.v1.UpgradeRequest, upgradeRequestToWire, upgradeRequestFromWire),
+  response: coding(ringfold.v1.UpgradeResponse, upgradeViewToWire, upgradeViewFromWire),
+};

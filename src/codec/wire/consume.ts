@@ -17,6 +17,7 @@ import { checkAggregateType, checkConsumerName, checkEventType } from '../../cor
 import { NO_BYTES } from '../../lib/bytes.js';
 import { ringfold } from '../generated/messages.js';
 import type { OrError } from '../method.js';
+import { coding } from '../method.js';
 import { resultFromWire, resultToWire } from './batch.js';
 import { checkItemCount } from './checks.js';
 import { recordedEventFromWire, recordedEventToWire } from './event.js';
@@ -28,7 +29,7 @@ type Message<Name extends keyof Messages> = Messages[Name] extends { prototype: 
 const UINT32_MAX = 2 ** 32 - 1;
 
 /** @throws INVALID_ARGUMENT */
-export function takeRequestFromWire(message: Message<'TakeEventsRequest'>): TakeRequest {
+function takeRequestFromWire(message: Message<'TakeEventsRequest'>): TakeRequest {
   const { nodeId, sessionId, capacity, waitMs, receivedId, isLeaving, doneIds } = message;
   checkItemCount(doneIds.length, 'deliveries');
   const consumer = (message.consumer ?? new ringfold.v1.Consumer()) as Message<'Consumer'>;
@@ -40,11 +41,7 @@ export function takeRequestFromWire(message: Message<'TakeEventsRequest'>): Take
   };
 }
 
-export function takeRequestToWire({
-  consumer,
-  start,
-  ...request
-}: TakeRequest): ringfold.v1.ITakeEventsRequest {
+function takeRequestToWire({ consumer, start, ...request }: TakeRequest): ringfold.v1.ITakeEventsRequest {
   return {
     ...request,
     doneIds: request.doneIds as number[],
@@ -94,7 +91,7 @@ function startFromWire({
     : { kind: 'time', recordedFromMs, beganAgoMs, beganAtMs };
 }
 
-export function deliveriesToWire(deliveries: readonly Delivery[]): ringfold.v1.ITakeEventsResponse {
+function deliveriesToWire(deliveries: readonly Delivery[]): ringfold.v1.ITakeEventsResponse {
   return {
     deliveries: deliveries.map(({ id, key, attempt, losses, state, subject }) => ({
       id,
@@ -108,7 +105,7 @@ export function deliveriesToWire(deliveries: readonly Delivery[]): ringfold.v1.I
   };
 }
 
-export function deliveriesFromWire({ deliveries }: Message<'TakeEventsResponse'>): Delivery[] {
+function deliveriesFromWire({ deliveries }: Message<'TakeEventsResponse'>): Delivery[] {
   return (deliveries as Message<'Delivery'>[]).map(({ id, key, attempt, losses, state, event, timer }) => {
     if (event != null) {
       const recorded = recordedEventFromWire(event as Message<'RecordedEvent'>);
@@ -121,7 +118,7 @@ export function deliveriesFromWire({ deliveries }: Message<'TakeEventsResponse'>
 }
 
 /** @throws INVALID_ARGUMENT */
-export function finishRequestFromWire(message: Message<'FinishEventsRequest'>): FinishRequest {
+function finishRequestFromWire(message: Message<'FinishEventsRequest'>): FinishRequest {
   const { nodeId, consumer, sessionId, deliveries } = message;
   checkConsumerName(consumer);
   checkItemCount(deliveries.length, 'deliveries');
@@ -152,10 +149,7 @@ function finishedFromWire({ id, done, failed }: Message<'FinishedDelivery'>): Fi
   };
 }
 
-export function finishRequestToWire({
-  deliveries,
-  ...request
-}: FinishRequest): ringfold.v1.IFinishEventsRequest {
+function finishRequestToWire({ deliveries, ...request }: FinishRequest): ringfold.v1.IFinishEventsRequest {
   return {
     ...request,
     deliveries: deliveries.map(({ id, outcome }) => {
@@ -172,19 +166,19 @@ export function finishRequestToWire({
   };
 }
 
-export function finishResultsToWire(
+function finishResultsToWire(
   results: readonly (RingfoldError | undefined)[],
 ): ringfold.v1.IFinishEventsResponse {
   return { results: results.map((result) => resultToWire<undefined, object>(result, () => ({}))) };
 }
 
-export function finishResultsFromWire({ results }: Message<'FinishEventsResponse'>): OrError<undefined>[] {
+function finishResultsFromWire({ results }: Message<'FinishEventsResponse'>): OrError<undefined>[] {
   return (results as Message<'FinishEventsResponse'>['results'] & Parameters<typeof resultFromWire>[0][]).map(
     (result) => resultFromWire(result, () => undefined),
   );
 }
 
-export function listConsumersRequestFromWire(message: Message<'ListConsumersRequest'>): ListConsumersRequest {
+function listConsumersRequestFromWire(message: Message<'ListConsumersRequest'>): ListConsumersRequest {
   const { nodeId, consumer, limit, withInventory } = message;
   return {
     nodeId: nodeId || undefined,
@@ -196,15 +190,15 @@ export function listConsumersRequestFromWire(message: Message<'ListConsumersRequ
 
 const FAILED_EVENTS_DEFAULT = 100;
 
-export function listConsumersRequestToWire(request: ListConsumersRequest): ringfold.v1.IListConsumersRequest {
+function listConsumersRequestToWire(request: ListConsumersRequest): ringfold.v1.IListConsumersRequest {
   return request;
 }
 
-export function consumerViewsToWire(views: readonly ConsumerView[]): ringfold.v1.IListConsumersResponse {
+function consumerViewsToWire(views: readonly ConsumerView[]): ringfold.v1.IListConsumersResponse {
   return { consumers: views as unknown as ringfold.v1.IConsumerView[] };
 }
 
-export function consumerViewsFromWire({ consumers }: Message<'ListConsumersResponse'>): ConsumerView[] {
+function consumerViewsFromWire({ consumers }: Message<'ListConsumersResponse'>): ConsumerView[] {
   return (consumers as Message<'ConsumerView'>[]).map((view) => {
     const { name, aggregateTypes, eventTypes, sessions, appendsBehind, behindMs } = view;
     const { waitingCount, parkedCount, skipsImported, inventory } = view;
@@ -239,9 +233,7 @@ const { Action } = ringfold.v1.ChangeConsumerRequest;
 const ACTIONS = { retry: Action.ACTION_RETRY, skip: Action.ACTION_SKIP, forget: Action.ACTION_FORGET };
 
 /** @throws INVALID_ARGUMENT */
-export function changeConsumerRequestFromWire(
-  message: Message<'ChangeConsumerRequest'>,
-): ChangeConsumerRequest {
+function changeConsumerRequestFromWire(message: Message<'ChangeConsumerRequest'>): ChangeConsumerRequest {
   const { nodeId, consumer, action, customerId } = message;
   checkConsumerName(consumer);
   const named = Object.entries(ACTIONS).find(([, value]) => value === action)?.[0];
@@ -253,9 +245,37 @@ export function changeConsumerRequestFromWire(
   };
 }
 
-export function changeConsumerRequestToWire({
+function changeConsumerRequestToWire({
   action,
   ...request
 }: ChangeConsumerRequest): ringfold.v1.IChangeConsumerRequest {
   return { ...request, action: ACTIONS[action] };
 }
+
+export const takeEventsCodec = {
+  request: coding(ringfold.v1.TakeEventsRequest, takeRequestToWire, takeRequestFromWire),
+  response: coding(ringfold.v1.TakeEventsResponse, deliveriesToWire, deliveriesFromWire),
+};
+
+export const finishEventsCodec = {
+  request: coding(ringfold.v1.FinishEventsRequest, finishRequestToWire, finishRequestFromWire),
+  response: coding(ringfold.v1.FinishEventsResponse, finishResultsToWire, finishResultsFromWire),
+};
+
+export const listConsumersCodec = {
+  request: coding(ringfold.v1.ListConsumersRequest, listConsumersRequestToWire, listConsumersRequestFromWire),
+  response: coding(ringfold.v1.ListConsumersResponse, consumerViewsToWire, consumerViewsFromWire),
+};
+
+export const changeConsumerCodec = {
+  request: coding(
+    ringfold.v1.ChangeConsumerRequest,
+    changeConsumerRequestToWire,
+    changeConsumerRequestFromWire,
+  ),
+  response: coding(
+    ringfold.v1.ChangeConsumerResponse,
+    (changed: number) => ({ changed }),
+    ({ changed }) => changed,
+  ),
+};

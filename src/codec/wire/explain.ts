@@ -1,11 +1,12 @@
 import type { ExplainRequest, Explanation } from '../../core/customer-store.js';
 import { checkCustomerId } from '../../core/names.js';
-import type { ringfold } from '../generated/messages.js';
+import { ringfold } from '../generated/messages.js';
+import { coding } from '../method.js';
 import { aggregateTypeOrDefault, checkSpace } from './checks.js';
 import { recordedEventFromWire, recordedEventToWire } from './event.js';
 
 /** @throws INVALID_ARGUMENT */
-export function explainRequestFromWire(message: ringfold.v1.ExplainRequest): ExplainRequest {
+function explainRequestFromWire(message: ringfold.v1.ExplainRequest): ExplainRequest {
   checkSpace(message.space);
   checkCustomerId(message.customerId);
   return {
@@ -16,19 +17,24 @@ export function explainRequestFromWire(message: ringfold.v1.ExplainRequest): Exp
   };
 }
 
-export function explainRequestToWire(request: ExplainRequest): ringfold.v1.IExplainRequest {
+function explainRequestToWire(request: ExplainRequest): ringfold.v1.IExplainRequest {
   const { customerId, aggregateType, path, atRevision } = request;
   return { customerId, aggregateType, path: [...path], atRevision };
 }
 
-export function explanationToWire({ value, events, revision }: Explanation): ringfold.v1.IExplainResponse {
+function explanationToWire({ value, events, revision }: Explanation): ringfold.v1.IExplainResponse {
   return { value, events: events.map(recordedEventToWire), revision };
 }
 
-export function explanationFromWire(message: ringfold.v1.ExplainResponse): Explanation {
+function explanationFromWire(message: ringfold.v1.ExplainResponse): Explanation {
   return {
     value: message.value,
     events: message.events.map(recordedEventFromWire),
     revision: message.revision,
   };
 }
+
+export const explainCodec = {
+  request: coding(ringfold.v1.ExplainRequest, explainRequestToWire, explainRequestFromWire),
+  response: coding(ringfold.v1.ExplainResponse, explanationToWire, explanationFromWire),
+};

@@ -11,7 +11,8 @@ import type { Key, KeySelection } from '../../core/model/derived.js';
 import { checkKey } from '../../core/model/ordered-key.js';
 import { utf8Bytes, utf8Text } from '../../lib/bytes.js';
 import { InexactJsonError, parseExactJson } from '../../lib/exact-json.js';
-import type { ringfold } from '../generated/messages.js';
+import { ringfold } from '../generated/messages.js';
+import { coding } from '../method.js';
 import { checkSpace } from './checks.js';
 
 /** Items in a page when the request does not say how many. */
@@ -19,22 +20,22 @@ const LIMIT_DEFAULT = 100;
 const PARTS = ['equals', 'prefix', 'from', 'to'] as const;
 
 /** @throws INVALID_ARGUMENT */
-export function findRequestFromWire(message: ringfold.v1.FindRequest): FindRequest {
+function findRequestFromWire(message: ringfold.v1.FindRequest): FindRequest {
   return { ...keysRequestFromWire(message), index: message.index || undefined };
 }
 
-export function findRequestToWire({ index, ...request }: FindRequest): ringfold.v1.IFindRequest {
+function findRequestToWire({ index, ...request }: FindRequest): ringfold.v1.IFindRequest {
   return { ...keysRequestToWire(request), index };
 }
 
-export function findPageToWire({ customers, nextPageToken }: FindPage): ringfold.v1.IFindResponse {
+function findPageToWire({ customers, nextPageToken }: FindPage): ringfold.v1.IFindResponse {
   return {
     customers: customers.map(({ customerId, key }) => ({ customerId, key: keyToWire(key) })),
     nextPageToken,
   };
 }
 
-export function findPageFromWire({ customers, nextPageToken }: ringfold.v1.FindResponse): FindPage {
+function findPageFromWire({ customers, nextPageToken }: ringfold.v1.FindResponse): FindPage {
   return {
     customers: customers.map(({ customerId, key }) => ({
       customerId: customerId ?? '',
@@ -45,23 +46,23 @@ export function findPageFromWire({ customers, nextPageToken }: ringfold.v1.FindR
 }
 
 /** @throws INVALID_ARGUMENT */
-export function projectionRequestFromWire(message: ringfold.v1.ReadProjectionRequest): ProjectionRequest {
+function projectionRequestFromWire(message: ringfold.v1.ReadProjectionRequest): ProjectionRequest {
   return { ...keysRequestFromWire(message), projection: message.projection };
 }
 
-export function projectionRequestToWire({
+function projectionRequestToWire({
   projection,
   ...request
 }: ProjectionRequest): ringfold.v1.IReadProjectionRequest {
   return { ...keysRequestToWire(request), projection };
 }
 
-export function projectionPageToWire(page: ProjectionPage): ringfold.v1.IReadProjectionResponse {
+function projectionPageToWire(page: ProjectionPage): ringfold.v1.IReadProjectionResponse {
   const entries = page.entries.map(({ key, value }) => ({ key: keyToWire(key), value }));
   return { entries, nextPageToken: page.nextPageToken };
 }
 
-export function projectionPageFromWire(page: ringfold.v1.ReadProjectionResponse): ProjectionPage {
+function projectionPageFromWire(page: ringfold.v1.ReadProjectionResponse): ProjectionPage {
   const entries = page.entries.map(({ key, value }) => ({
     key: JSON.parse(utf8Text(key!)) as Key,
     value: value!,
@@ -109,3 +110,13 @@ function keyFromWire(bytes: Uint8Array, part: string): Key {
   }
   return checkKey(value);
 }
+
+export const findCodec = {
+  request: coding(ringfold.v1.FindRequest, findRequestToWire, findRequestFromWire),
+  response: coding(ringfold.v1.FindResponse, findPageToWire, findPageFromWire),
+};
+
+export const readProjectionCodec = {
+  request: coding(ringfold.v1.ReadProjectionRequest, projectionRequestToWire, projectionRequestFromWire),
+  response: coding(ringfold.v1.ReadProjectionResponse, projectionPageToWire, projectionPageFromWire),
+};

@@ -2,14 +2,16 @@ import type { GetRequest, GetResult } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { checkCustomerId } from '../../core/names.js';
 import { ringfold } from '../generated/messages.js';
-import { aggregateTypeOrDefault, checkSpace } from './checks.js';
+import { coding } from '../method.js';
+import { batchOfEncoded, itemsFromWire, type ListCodec, resultFromWire, resultToWire } from './batch.js';
+import { aggregateTypeOrDefault, checkItemCount, checkSpace } from './checks.js';
 import { consistencyFromWire, consistencyToWire } from './consistency.js';
 
 const { Status } = ringfold.v1.GetResponse;
 type Message = ringfold.v1.GetResponse;
 
 /** @throws INVALID_ARGUMENT */
-export function getRequestFromWire(message: ringfold.v1.GetRequest): GetRequest {
+function getRequestFromWire(message: ringfold.v1.GetRequest): GetRequest {
   checkSpace(message.space);
   checkCustomerId(message.customerId);
   return {
@@ -22,7 +24,7 @@ export function getRequestFromWire(message: ringfold.v1.GetRequest): GetRequest 
   };
 }
 
-export function getRequestToWire(request: GetRequest): ringfold.v1.IGetRequest {
+function getRequestToWire(request: GetRequest): ringfold.v1.IGetRequest {
   const { asOf, sessionToken } = request;
   return {
     customerId: request.customerId,
@@ -35,7 +37,7 @@ export function getRequestToWire(request: GetRequest): ringfold.v1.IGetRequest {
   };
 }
 
-export function getResultToWire(result: GetResult): ringfold.v1.IGetResponse {
+function getResultToWire(result: GetResult): ringfold.v1.IGetResponse {
   const { sessionToken } = result;
   switch (result.status) {
     case 'not_found':
@@ -54,7 +56,7 @@ export function getResultToWire(result: GetResult): ringfold.v1.IGetResponse {
 }
 
 /** @throws INTERNAL for a status of a newer protocol */
-export function getResultFromWire(message: Message): GetResult {
+function getResultFromWire(message: Message): GetResult {
   const { sessionToken, revision, stateVersion, recordedAtMs, state } = message;
   switch (message.status) {
     case Status.STATUS_NOT_FOUND:
@@ -86,3 +88,24 @@ function notModifiedSinceFromWire(
   const { revision, stateVersion, sessionToken } = message;
   return { revision, stateVersion, sessionToken };
 }
+
+export const getCodec = {
+  request: coding(ringfold.v1.GetRequest, getRequestToWire, getRequestFromWire),
+  response: coding(ringfold.v1.GetResponse, getResultToWire, getResultFromWire),
+};
+
+export const batchGetCodec: ListCodec<GetRequest, GetResult> = {
+  request: {
+    encode: batchOfEncoded,
+    decode(bytes) {
+      const { gets } = ringfold.v1.BatchGetRequest.decode(bytes);
+      checkItemCount(gets.length, 'lookups');
+      return itemsFromWire(gets, getRequestFromWire);
+    },
+  },
+  response: coding(
+    ringfold.v1.BatchGetResponse,
+    (results) => ({ results: results.map((result) => resultToWire(result, getResultToWire)) }),
+    ({ results }) => results.map((result) => resultFromWire(result, getResultFromWire)),
+  ),
+};

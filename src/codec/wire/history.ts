@@ -1,4 +1,5 @@
 /** What Export gives and Restore takes. */
+
 import { auditOf } from '../../core/access/actor.js';
 import type {
   CustomerHistory,
@@ -11,13 +12,16 @@ import type {
   RestoreResult,
   StreamRemoval,
 } from '../../core/customer-store.js';
+import { LIMITS } from '../../core/limits.js';
 import { checkCustomerId } from '../../core/names.js';
-import type { ringfold } from '../generated/messages.js';
-import { checkSpace } from './checks.js';
+import { ringfold } from '../generated/messages.js';
+import { coding, type OrError, orThrow } from '../method.js';
+import { resultFromWire, resultToWire } from './batch.js';
+import { checkItemCount, checkSpace } from './checks.js';
 import { recordedEventFromWire, recordedEventToWire } from './event.js';
 
 /** @throws INVALID_ARGUMENT */
-export function exportRequestFromWire(message: ringfold.v1.ExportRequest): ExportRequest {
+function exportRequestFromWire(message: ringfold.v1.ExportRequest): ExportRequest {
   const { partition, customerId, after, lastHash } = message;
   checkSpace(message.space);
   if (customerId !== null) checkCustomerId(customerId);
@@ -29,22 +33,22 @@ export function exportRequestFromWire(message: ringfold.v1.ExportRequest): Expor
   };
 }
 
-export function exportRequestToWire(request: ExportRequest): ringfold.v1.IExportRequest {
+function exportRequestToWire(request: ExportRequest): ringfold.v1.IExportRequest {
   return request;
 }
 
-export function exportChunkToWire({ customers, cursor }: ExportChunk): ringfold.v1.IExportResponse {
+function exportChunkToWire({ customers, cursor }: ExportChunk): ringfold.v1.IExportResponse {
   return { customers: customers.map(historyToWire), cursor };
 }
 
-export function exportChunkFromWire({ customers, cursor }: ringfold.v1.ExportResponse): ExportChunk {
+function exportChunkFromWire({ customers, cursor }: ringfold.v1.ExportResponse): ExportChunk {
   return {
     customers: customers.map((history) => historyFromWire(history as ringfold.v1.CustomerHistory)),
     cursor,
   };
 }
 
-export function historyToWire(history: CustomerHistory): ringfold.v1.ICustomerHistory {
+function historyToWire(history: CustomerHistory): ringfold.v1.ICustomerHistory {
   const {
     customerId,
     customerHash,
@@ -74,7 +78,7 @@ export function historyToWire(history: CustomerHistory): ringfold.v1.ICustomerHi
 }
 
 /** Whether there can be such a history, the node finds out. */
-export function historyFromWire(message: ringfold.v1.CustomerHistory): CustomerHistory {
+function historyFromWire(message: ringfold.v1.CustomerHistory): CustomerHistory {
   return {
     customerId: message.customerId,
     customerHash: message.customerHash,
@@ -128,11 +132,11 @@ export function removalFromWire(message: ringfold.v1.StreamRemoval): StreamRemov
 }
 
 /** The domain's result has the message's fields, by the same names. */
-export function restoreResultToWire(result: RestoreResult): ringfold.v1.IRestoredHistory {
+function restoreResultToWire(result: RestoreResult): ringfold.v1.IRestoredHistory {
   return result;
 }
 
-export function restoreResultFromWire(message: ringfold.v1.IRestoredHistory): RestoreResult {
+function restoreResultFromWire(message: ringfold.v1.IRestoredHistory): RestoreResult {
   return {
     events: message.events ?? 0,
     repeatedEvents: message.repeatedEvents ?? 0,
@@ -145,3 +149,43 @@ export function restoreResultFromWire(message: ringfold.v1.IRestoredHistory): Re
     sessionToken: message.sessionToken ?? '',
   };
 }
+
+export const exportCodec = {
+  request: coding(ringfold.v1.ExportRequest, exportRequestToWire, exportRequestFromWire),
+  response: coding(ringfold.v1.ExportResponse, exportChunkToWire, exportChunkFromWire),
+};
+
+export const restoreBatchCodec = {
+  request: coding(
+    ringfold.v1.RestoreRequest,
+    (customers: readonly CustomerHistory[]) => ({ customers: customers.map(historyToWire) }),
+    ({ customers }): readonly CustomerHistory[] => {
+      checkItemCount(customers.length, 'histories');
+      return (customers as ringfold.v1.CustomerHistory[]).map(historyFromWire);
+    },
+  ),
+  response: coding(
+    ringfold.v1.RestoreResponse,
+    (results: readonly OrError<RestoreResult>[]) => ({
+      results: results.map((result) => resultToWire(result, restoreResultToWire)),
+    }),
+    ({ results }): readonly OrError<RestoreResult>[] =>
+      results.map((result) => resultFromWire(result, restoreResultFromWire)),
+  ),
+  requestBytesMax: LIMITS.restoreBytesMax,
+};
+
+/** Nodes forward one history at a time, as a batch of one. */
+export const restoreCodec = {
+  ...restoreBatchCodec,
+  request: coding(
+    ringfold.v1.RestoreRequest,
+    (history: CustomerHistory) => restoreBatchCodec.request.toWire([history]),
+    (message) => restoreBatchCodec.request.fromWire(message)[0]!,
+  ),
+  response: coding(
+    ringfold.v1.RestoreResponse,
+    (result: RestoreResult) => restoreBatchCodec.response.toWire([result]),
+    (message) => orThrow(restoreBatchCodec.response.fromWire(message)[0]!),
+  ),
+};

@@ -1,5 +1,7 @@
 import type { ConsumerProgress, DerivedStatus, NodeView, ReplicaStatus } from '../../core/cluster-admin.js';
 import { ringfold } from '../generated/messages.js';
+import { coding } from '../method.js';
+import { describeNodeRequestFromWire, describeNodeRequestToWire } from './admin-requests.js';
 import { enumCoding } from './enum-coding.js';
 import { modelSummaryFromWire, modelSummaryToWire } from './model-summary.js';
 
@@ -13,7 +15,7 @@ const roles = enumCoding<ReplicaStatus['role']>('role of a replica', {
   quarantined: Role.ROLE_QUARANTINED,
 });
 
-export function nodeViewToWire(view: NodeView): ringfold.v1.IDescribeNodeResponse {
+function nodeViewToWire(view: NodeView): ringfold.v1.IDescribeNodeResponse {
   const { nodeId, clusterId, softwareVersion, movesInProgress } = view;
   return {
     ...{ nodeId, clusterId, softwareVersion, movesInProgress },
@@ -26,7 +28,7 @@ export function nodeViewToWire(view: NodeView): ringfold.v1.IDescribeNodeRespons
 }
 
 /** @throws INTERNAL for a role of a newer protocol */
-export function nodeViewFromWire(message: ringfold.v1.DescribeNodeResponse): NodeView {
+function nodeViewFromWire(message: ringfold.v1.DescribeNodeResponse): NodeView {
   const { nodeId, clusterId, softwareVersion, movesInProgress } = message;
   return {
     ...{ nodeId, clusterId, softwareVersion, movesInProgress },
@@ -69,3 +71,8 @@ function replicaStatusFromWire(message: ringfold.v1.ReplicaStatus): ReplicaStatu
     ...(message.isBeingRestored && { isBeingRestored: true }),
   };
 }
+
+export const describeNodeCodec = {
+  request: coding(ringfold.v1.DescribeNodeRequest, describeNodeRequestToWire, describeNodeRequestFromWire),
+  response: coding(ringfold.v1.DescribeNodeResponse, nodeViewToWire, nodeViewFromWire),
+};

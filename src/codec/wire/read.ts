@@ -1,7 +1,8 @@
 import type { ReadBatch, ReadRequest } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { checkCustomerId } from '../../core/names.js';
-import type { ringfold } from '../generated/messages.js';
+import { ringfold } from '../generated/messages.js';
+import { coding } from '../method.js';
 import { aggregateTypeOrDefault, checkSpace } from './checks.js';
 import { consistencyFromWire, consistencyToWire } from './consistency.js';
 import { recordedEventFromWire, recordedEventToWire } from './event.js';
@@ -10,7 +11,7 @@ import { recordedEventFromWire, recordedEventToWire } from './event.js';
 const DIRECTIONS: readonly ReadRequest['direction'][] = ['forwards', 'backwards'];
 
 /** @throws INVALID_ARGUMENT */
-export function readRequestFromWire(message: ringfold.v1.ReadRequest): ReadRequest {
+function readRequestFromWire(message: ringfold.v1.ReadRequest): ReadRequest {
   checkSpace(message.space);
   checkCustomerId(message.customerId);
   const direction = DIRECTIONS[message.direction];
@@ -33,7 +34,7 @@ export function readRequestFromWire(message: ringfold.v1.ReadRequest): ReadReque
   };
 }
 
-export function readRequestToWire(request: ReadRequest): ringfold.v1.IReadRequest {
+function readRequestToWire(request: ReadRequest): ringfold.v1.IReadRequest {
   return {
     customerId: request.customerId,
     aggregateType: request.aggregateType,
@@ -47,13 +48,18 @@ export function readRequestToWire(request: ReadRequest): ringfold.v1.IReadReques
   };
 }
 
-export function readBatchToWire({ events, lastRevision }: ReadBatch): ringfold.v1.IReadResponse {
+function readBatchToWire({ events, lastRevision }: ReadBatch): ringfold.v1.IReadResponse {
   return { events: events.map(recordedEventToWire), lastRevision };
 }
 
-export function readBatchFromWire(message: ringfold.v1.ReadResponse): ReadBatch {
+function readBatchFromWire(message: ringfold.v1.ReadResponse): ReadBatch {
   return {
     events: message.events.map(recordedEventFromWire),
     lastRevision: message.lastRevision ?? undefined,
   };
 }
+
+export const readCodec = {
+  request: coding(ringfold.v1.ReadRequest, readRequestToWire, readRequestFromWire),
+  response: coding(ringfold.v1.ReadResponse, readBatchToWire, readBatchFromWire),
+};

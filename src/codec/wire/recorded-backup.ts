@@ -1,6 +1,8 @@
 import type { RecordedBackup } from '../../core/cluster/record.js';
 import type { RecordBackupRequest } from '../../core/cluster-admin.js';
-import type { ringfold } from '../generated/messages.js';
+import { ringfold } from '../generated/messages.js';
+import { coding } from '../method.js';
+import { EMPTY } from './admin-requests.js';
 
 export function recordedBackupFromWire(
   message: ringfold.v1.IRecordedBackup | null | undefined,
@@ -8,10 +10,15 @@ export function recordedBackupFromWire(
   return { id: message?.id ?? '', location: message?.location ?? '', takenAtMs: message?.takenAtMs ?? 0 };
 }
 
-export function recordBackupRequestFromWire(message: ringfold.v1.RecordBackupRequest): RecordBackupRequest {
+function recordBackupRequestFromWire(message: ringfold.v1.RecordBackupRequest): RecordBackupRequest {
   return { clusterId: message.clusterId, backup: recordedBackupFromWire(message.backup) };
 }
 
-export function recordBackupRequestToWire(request: RecordBackupRequest): ringfold.v1.IRecordBackupRequest {
+function recordBackupRequestToWire(request: RecordBackupRequest): ringfold.v1.IRecordBackupRequest {
   return request;
 }
+
+export const recordBackupCodec = {
+  request: coding(ringfold.v1.RecordBackupRequest, recordBackupRequestToWire, recordBackupRequestFromWire),
+  response: EMPTY,
+};

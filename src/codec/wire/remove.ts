@@ -1,11 +1,12 @@
 import type { RemoveRequest, RemoveResult } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { checkAggregateType, checkCustomerId } from '../../core/names.js';
-import type { ringfold } from '../generated/messages.js';
+import { ringfold } from '../generated/messages.js';
+import { coding } from '../method.js';
 import { checkSpace } from './checks.js';
 
 /** @throws INVALID_ARGUMENT */
-export function removeRequestFromWire(message: ringfold.v1.RemoveRequest): RemoveRequest {
+function removeRequestFromWire(message: ringfold.v1.RemoveRequest): RemoveRequest {
   checkSpace(message.space);
   checkCustomerId(message.customerId);
   const { customerId, aggregateType, expectedRevision } = message;
@@ -23,16 +24,21 @@ export function removeRequestFromWire(message: ringfold.v1.RemoveRequest): Remov
 }
 
 /** The domain's request has the message's fields, by the same names. */
-export function removeRequestToWire(request: RemoveRequest): ringfold.v1.IRemoveRequest {
+function removeRequestToWire(request: RemoveRequest): ringfold.v1.IRemoveRequest {
   return request;
 }
 
 /** The domain's result has the message's fields, by the same names. */
-export function removeResultToWire(result: RemoveResult): ringfold.v1.IRemoveResponse {
+function removeResultToWire(result: RemoveResult): ringfold.v1.IRemoveResponse {
   return result;
 }
 
-export function removeResultFromWire(message: ringfold.v1.RemoveResponse): RemoveResult {
+function removeResultFromWire(message: ringfold.v1.RemoveResponse): RemoveResult {
   const { removedStreams, removedValues, sessionToken } = message;
   return { removedStreams, removedValues, sessionToken };
 }
+
+export const removeCodec = {
+  request: coding(ringfold.v1.RemoveRequest, removeRequestToWire, removeRequestFromWire),
+  response: coding(ringfold.v1.RemoveResponse, removeResultToWire, removeResultFromWire),
+};

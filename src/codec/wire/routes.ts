@@ -1,13 +1,15 @@
 import type { RouteNode, RoutePartition, RouteUpdate } from '../../core/routes.js';
-import type { ringfold } from '../generated/messages.js';
+import { ringfold } from '../generated/messages.js';
+import { coding } from '../method.js';
+import { EMPTY } from './admin-requests.js';
 
-export function routeUpdateToWire(update: RouteUpdate): ringfold.v1.IWatchRoutesResponse {
+function routeUpdateToWire(update: RouteUpdate): ringfold.v1.IWatchRoutesResponse {
   const { clusterId, version, isComplete, featureLevel, nodes, partitions } = update;
   const rows = partitions.map(partitionToWire);
   return { clusterId, version, isComplete, featureLevel, nodes: nodes as RouteNode[], partitions: rows };
 }
 
-export function routeUpdateFromWire(message: ringfold.v1.WatchRoutesResponse): RouteUpdate {
+function routeUpdateFromWire(message: ringfold.v1.WatchRoutesResponse): RouteUpdate {
   const { clusterId, version, isComplete } = message;
   return {
     clusterId,
@@ -27,3 +29,8 @@ function partitionFromWire(message: ringfold.v1.RoutePartition): RoutePartition 
   const { partition, start, end, leaderNodeId, replicaNodeIds } = message;
   return { partition, start, end, leaderNodeId, replicaNodeIds };
 }
+
+export const watchRoutesCodec = {
+  request: EMPTY,
+  response: coding(ringfold.v1.WatchRoutesResponse, routeUpdateToWire, routeUpdateFromWire),
+};

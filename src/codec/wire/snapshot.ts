@@ -1,9 +1,10 @@
 import type { SnapshotMoment, SnapshotPiece, SnapshotRequest } from '../../core/cluster-admin.js';
-import type { ringfold } from '../generated/messages.js';
+import { ringfold } from '../generated/messages.js';
+import { coding } from '../method.js';
 import { checkPartition } from './admin-requests.js';
 
 /** @throws INVALID_ARGUMENT */
-export function snapshotRequestFromWire(message: ringfold.v1.SnapshotRequest): SnapshotRequest {
+function snapshotRequestFromWire(message: ringfold.v1.SnapshotRequest): SnapshotRequest {
   const { partition, since, removalsOnly } = message;
   checkPartition(partition);
   return {
@@ -13,11 +14,11 @@ export function snapshotRequestFromWire(message: ringfold.v1.SnapshotRequest): S
   };
 }
 
-export function snapshotRequestToWire(request: SnapshotRequest): ringfold.v1.ISnapshotRequest {
+function snapshotRequestToWire(request: SnapshotRequest): ringfold.v1.ISnapshotRequest {
   return request;
 }
 
-export function snapshotPieceFromWire(message: ringfold.v1.SnapshotResponse): SnapshotPiece {
+function snapshotPieceFromWire(message: ringfold.v1.SnapshotResponse): SnapshotPiece {
   const { histories, firstHash, lastHash, events, values, removals, moment } = message;
   const chunk = { histories, firstHash, lastHash, events, values, removals };
   return moment == null ? chunk : { ...chunk, moment: momentFromWire(moment) };
@@ -28,6 +29,11 @@ function momentFromWire(message: ringfold.v1.SnapshotResponse.IMoment): Snapshot
   return { start, end, index, mark, takenAtMs };
 }
 
-export function snapshotPieceToWire(chunk: SnapshotPiece): ringfold.v1.ISnapshotResponse {
+function snapshotPieceToWire(chunk: SnapshotPiece): ringfold.v1.ISnapshotResponse {
   return chunk;
 }
+
+export const snapshotCodec = {
+  request: coding(ringfold.v1.SnapshotRequest, snapshotRequestToWire, snapshotRequestFromWire),
+  response: coding(ringfold.v1.SnapshotResponse, snapshotPieceToWire, snapshotPieceFromWire),
+};

@@ -3,13 +3,14 @@ import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
 import { checkAggregateType, checkEventType } from '../../core/names.js';
 import { NO_BYTES } from '../../lib/bytes.js';
-import type { ringfold } from '../generated/messages.js';
+import { ringfold } from '../generated/messages.js';
+import { coding } from '../method.js';
 import { checkSpace } from './checks.js';
 import { recordedEventFromWire, recordedEventToWire } from './event.js';
 import { removalFromWire, removalToWire } from './history.js';
 
 /** @throws INVALID_ARGUMENT. Whether the checkpoint fits the cluster, the node finds out. */
-export function subscribeRequestFromWire(message: ringfold.v1.SubscribeRequest): SubscribeRequest {
+function subscribeRequestFromWire(message: ringfold.v1.SubscribeRequest): SubscribeRequest {
   checkSpace(message.space);
   const { partitions, aggregateTypes, eventTypes, asStored, removals } = message;
   checkFilter(partitions, 'partitions', LIMITS.partitionCountMax);
@@ -20,7 +21,7 @@ export function subscribeRequestFromWire(message: ringfold.v1.SubscribeRequest):
   return { start: startFromWire(message), partitions, aggregateTypes, eventTypes, asStored, removals };
 }
 
-export function subscribeRequestToWire(request: SubscribeRequest): ringfold.v1.ISubscribeRequest {
+function subscribeRequestToWire(request: SubscribeRequest): ringfold.v1.ISubscribeRequest {
   const { start } = request;
   return {
     beginning: start.kind === 'beginning' ? {} : undefined,
@@ -34,7 +35,7 @@ export function subscribeRequestToWire(request: SubscribeRequest): ringfold.v1.I
   };
 }
 
-export function subscriptionStepToWire(step: SubscriptionStep): ringfold.v1.ISubscribeResponse {
+function subscriptionStepToWire(step: SubscriptionStep): ringfold.v1.ISubscribeResponse {
   return {
     removals: step.removals?.map(({ removal, partition, cursor }) => ({
       removal: removalToWire(removal),
@@ -52,7 +53,7 @@ export function subscriptionStepToWire(step: SubscriptionStep): ringfold.v1.ISub
   };
 }
 
-export function subscriptionStepFromWire(message: ringfold.v1.SubscribeResponse): SubscriptionStep {
+function subscriptionStepFromWire(message: ringfold.v1.SubscribeResponse): SubscriptionStep {
   const removals = message.removals.map(({ removal, partition, cursor }) => ({
     removal: removalFromWire(removal as ringfold.v1.StreamRemoval),
     partition: partition ?? 0,
@@ -85,3 +86,8 @@ function checkFilter(values: readonly unknown[], what: string, countMax: number)
     );
   }
 }
+
+export const subscribeCodec = {
+  request: coding(ringfold.v1.SubscribeRequest, subscribeRequestToWire, subscribeRequestFromWire),
+  response: coding(ringfold.v1.SubscribeResponse, subscriptionStepToWire, subscriptionStepFromWire),
+};

@@ -7,7 +7,8 @@ import type {
   WriteResult,
 } from '../../core/customer-store.js';
 import { checkCustomerId, checkValueName } from '../../core/names.js';
-import type { ringfold } from '../generated/messages.js';
+import { ringfold } from '../generated/messages.js';
+import { coding } from '../method.js';
 import { aggregateTypeOrDefault, checkSpace } from './checks.js';
 import { consistencyFromWire, consistencyToWire } from './consistency.js';
 import { proposedEventFromWire, proposedEventToWire } from './event.js';
@@ -52,11 +53,11 @@ export function writeRequestToWire(request: WriteRequest): ringfold.v1.IWriteReq
 }
 
 /** The domain's result has the message's fields, by the same names. */
-export function writeResultToWire(result: WriteResult): ringfold.v1.IWriteResponse {
+function writeResultToWire(result: WriteResult): ringfold.v1.IWriteResponse {
   return result as ringfold.v1.IWriteResponse;
 }
 
-export function writeResultFromWire(message: ringfold.v1.WriteResponse): WriteResult {
+function writeResultFromWire(message: ringfold.v1.WriteResponse): WriteResult {
   const { valueVersion, sessionToken, repeated } = message;
   const streams = (message.streams as ringfold.v1.WriteResponse.Stream[]).map(
     ({ firstRevision, lastRevision, beganStream, filteredEvents }) => ({
@@ -70,7 +71,7 @@ export function writeResultFromWire(message: ringfold.v1.WriteResponse): WriteRe
 }
 
 /** @throws INVALID_ARGUMENT */
-export function getValuesRequestFromWire(message: ringfold.v1.GetValuesRequest): GetValuesRequest {
+function getValuesRequestFromWire(message: ringfold.v1.GetValuesRequest): GetValuesRequest {
   const { customerId, names, namesOnly, consistency, sessionToken } = message;
   checkSpace(message.space);
   checkCustomerId(customerId);
@@ -81,7 +82,7 @@ export function getValuesRequestFromWire(message: ringfold.v1.GetValuesRequest):
   };
 }
 
-export function getValuesRequestToWire(request: GetValuesRequest): ringfold.v1.IGetValuesRequest {
+function getValuesRequestToWire(request: GetValuesRequest): ringfold.v1.IGetValuesRequest {
   const { customerId, names, namesOnly, consistency, sessionToken } = request;
   return {
     ...{ customerId, names: names as string[], namesOnly: namesOnly || undefined },
@@ -91,13 +92,23 @@ export function getValuesRequestToWire(request: GetValuesRequest): ringfold.v1.I
 }
 
 /** The domain's result has the message's fields, by the same names. */
-export function getValuesResultToWire(result: GetValuesResult): ringfold.v1.IGetValuesResponse {
+function getValuesResultToWire(result: GetValuesResult): ringfold.v1.IGetValuesResponse {
   return result as ringfold.v1.IGetValuesResponse;
 }
 
-export function getValuesResultFromWire(message: ringfold.v1.GetValuesResponse): GetValuesResult {
+function getValuesResultFromWire(message: ringfold.v1.GetValuesResponse): GetValuesResult {
   const values = (message.values as ringfold.v1.GetValuesResponse.Value[]).map(
     ({ name, value, version, expiresAtMs }): CustomerValue => ({ name, value, version, expiresAtMs }),
   );
   return { values, sessionToken: message.sessionToken };
 }
+
+export const writeCodec = {
+  request: coding(ringfold.v1.WriteRequest, writeRequestToWire, writeRequestFromWire),
+  response: coding(ringfold.v1.WriteResponse, writeResultToWire, writeResultFromWire),
+};
+
+export const getValuesCodec = {
+  request: coding(ringfold.v1.GetValuesRequest, getValuesRequestToWire, getValuesRequestFromWire),
+  response: coding(ringfold.v1.GetValuesResponse, getValuesResultToWire, getValuesResultFromWire),
+};

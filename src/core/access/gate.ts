@@ -1,3 +1,4 @@
+import type { FinishedRestore } from '../cluster/record.js';
 import type { CallContext } from '../customer-store.js';
 import type { RingfoldError } from '../errors.js';
 import type { Rights } from './account.js';
@@ -5,7 +6,7 @@ import type { Rights } from './account.js';
 /** The principal of every caller while there are no accounts. */
 export const ANONYMOUS = 'anonymous';
 
-/** What a caller shows. A token counts before a certificate. */
+/** A token takes precedence over a certificate. */
 export interface Credentials {
   /** The `authorization` header as it came: `Bearer TOKEN`. */
   readonly authorization?: string;
@@ -13,13 +14,21 @@ export interface Credentials {
   readonly commonName?: string;
 }
 
-/** Of a lookup that tries the text of a search as an id. The text may be personal data, so no log may hold it. */
+/** Marks a lookup that tries the text of a search as an id. The text may be personal data, so no log may hold it. */
 export interface SearchContext extends CallContext {
   readonly isSearch: true;
 }
 
-/** Tells every port who its callers are. The services behind it check what they may do. */
-export interface Gate {
+/** The facts that can exempt a request from access control. */
+export interface GateState {
+  /** The node belongs to no cluster yet, so it knows no accounts. */
+  readonly isJoining: boolean;
+  /** The restore that has filled the cluster. Its accounts are in force on this node. */
+  readonly restore: FinishedRestore | undefined;
+}
+
+/** Identifies the callers of every port. The dispatcher checks what they may do. */
+export interface Gate extends GateState {
   /**
    * Returns the principal for the contexts of the caller's calls.
    * @throws UNAUTHENTICATED
@@ -27,7 +36,7 @@ export interface Gate {
   admit(credentials: Credentials): string;
   /**
    * For the stream of a caller that was admitted. Calls `end` once: with UNAUTHENTICATED when the credentials stop being
-   * valid, with UNAVAILABLE when the caller's rights change. Returns what ends the watching.
+   * valid, with UNAVAILABLE when the caller's rights change. Returns a function that ends the watch.
    */
   watch(credentials: Credentials, end: (reason: RingfoldError) => void): () => void;
   /**
@@ -38,12 +47,14 @@ export interface Gate {
   rightsOf(principal: string): Rights | undefined;
 }
 
-/** Of a server that knows of no accounts. */
+/** For a server without accounts. */
 export const OPEN_GATE: Gate = {
+  isJoining: false,
+  restore: undefined,
   admit: () => ANONYMOUS,
   watch: () => () => undefined,
   rightsOf: () => undefined,
 };
 
-/** Of the control port of a node started with `--unlock`: callers act as the node itself. */
+/** For the control port of a node started with `--unlock`: callers act as the node itself. */
 export const UNLOCKED_GATE: Gate = { ...OPEN_GATE, admit: () => '' };

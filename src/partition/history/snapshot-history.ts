@@ -8,7 +8,7 @@ import {
   decodeTombstone,
   indexOfCommit,
 } from '../../codec/rows.js';
-import { CUSTOMER_STORE_SERVICE } from '../../codec/service.js';
+import { exportCodec } from '../../codec/wire/history.js';
 import type { SnapshotMoment, SnapshotPiece } from '../../core/cluster-admin.js';
 import type { CustomerHistory, EarlierState, RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
@@ -365,7 +365,7 @@ class CountedChunks {
   take(): Omit<SnapshotPiece, 'moment'> {
     const { firstHash, lastHash, counts } = this;
     const customers = this.chunks.take();
-    const histories = CUSTOMER_STORE_SERVICE.export.responseSerialize({ customers, cursor: NO_BYTES });
+    const histories = exportCodec.response.encode({ customers, cursor: NO_BYTES });
     [this.firstHash, this.counts] = [lastHash, { events: 0, values: 0, removals: 0 }];
     return { histories, firstHash, lastHash, ...counts };
   }

@@ -1,12 +1,12 @@
 import { isUtf8 } from 'node:buffer';
 import { z } from 'zod';
+import { CUSTOMER as CUSTOMER_AGGREGATE } from '../../core/access/caller.js';
 import type { ExpectedRevision, WriteRequest } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
 import { checkValueName } from '../../core/names.js';
 import { asBuffer } from '../../lib/bytes.js';
 import { momentText } from '../../lib/moment.js';
-import { CUSTOMER as CUSTOMER_AGGREGATE } from '../../service/access/caller.js';
 import {
   appendIdOf,
   CHANGE_HEADERS,

@@ -1,11 +1,11 @@
 import { type Account, isExpired, type Rights } from '../../core/access/account.js';
+import { Caller } from '../../core/access/caller.js';
 import { ANONYMOUS, type Credentials, type Gate } from '../../core/access/gate.js';
 import type { ClusterRecord, FinishedRestore } from '../../core/cluster/record.js';
 import { RingfoldError } from '../../core/errors.js';
 import { hexText, utf8Bytes } from '../../lib/bytes.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Digest } from '../../ports/digest.js';
-import { Caller } from './caller.js';
 
 export interface AccountGateOptions {
   ownNodeId: string;
@@ -47,6 +47,10 @@ export class AccountGate implements Gate {
   /** Of the record that it goes by. Undefined: the node is joining, and `callerOf` refuses everybody. */
   get recordIndex(): number | undefined {
     return this.record?.index;
+  }
+
+  get isJoining(): boolean {
+    return this.record === undefined;
   }
 
   get accounts(): readonly Account[] {

@@ -1,3 +1,4 @@
+import type { Caller } from '../../core/access/caller.js';
 import type {
   ConsumerView,
   Delivery,
@@ -7,7 +8,6 @@ import type {
 } from '../../core/consumers.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { Model } from '../../core/model/model.js';
-import type { Caller } from './caller.js';
 import type { GuardOptions } from './guarded-store.js';
 import { maskedEvent } from './masked-reads.js';
 

@@ -1,11 +1,11 @@
 import { ALL } from '../../core/access/account.js';
+import { type Caller, CUSTOMER } from '../../core/access/caller.js';
 import type { SearchContext } from '../../core/access/gate.js';
 import type { CustomerQueries } from '../../core/customer-queries.js';
 import type { CallContext, CustomerStore, GetRequest } from '../../core/customer-store.js';
 import type { Model } from '../../core/model/model.js';
 import type { ReadLog } from '../../ports/read-log.js';
 import type { AccountGate } from './account-gate.js';
-import { type Caller, CUSTOMER } from './caller.js';
 import { discreetly, MaskedReads, type Reads } from './masked-reads.js';
 
 export interface GuardOptions {

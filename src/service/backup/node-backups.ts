@@ -1,3 +1,4 @@
+import { CONTROL_CALLS } from '../../api/control-calls.js';
 import {
   type BackupStep,
   decodeBackupStep,
@@ -5,7 +6,6 @@ import {
   encodeBackupStep,
   encodeOpenParts,
 } from '../../codec/backup-step.js';
-import { CLUSTER_ADMIN_SERVICE } from '../../codec/cluster-admin-service.js';
 import type {
   BackupAdmin,
   BackupItem,
@@ -83,7 +83,7 @@ export class NodeBackups implements BackupAdmin {
     if (nodeId === engine.nodeId) return yield* moments.read(request, context);
     if (!members.some((member) => member.nodeId === nodeId))
       throw new RingfoldError('INVALID_ARGUMENT', `cluster ${clusterId} has no node ${nodeId}`);
-    const { readBackup } = CLUSTER_ADMIN_SERVICE;
+    const { readBackup } = CONTROL_CALLS;
     const { principal, deadlineMs, signal } = context;
     const options = { principal, deadlineMs, signal, isBulk: true };
     for await (const item of engine.peers.stream(
@@ -108,7 +108,7 @@ export class NodeBackups implements BackupAdmin {
     bytes: Uint8Array,
     context: Pick<CallContext, 'signal' | 'deadlineMs'>,
   ): AsyncIterable<Uint8Array> {
-    const { readBackup } = CLUSTER_ADMIN_SERVICE;
+    const { readBackup } = CONTROL_CALLS;
     const request = readBackup.requestDeserialize(asBuffer(bytes));
     if (request instanceof RingfoldError) throw request;
     for await (const item of this.options.moments.read(request, context))

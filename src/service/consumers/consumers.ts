@@ -1,4 +1,4 @@
-import { CUSTOMER_STORE_SERVICE } from '../../codec/service.js';
+import { CUSTOMER_STORE_SERVICE } from '../../api/customer-store-service.js';
 import type { ConsumerProgress } from '../../core/cluster-admin.js';
 import { areAlike, covers, joinFilters } from '../../core/consumer-filter.js';
 import type {

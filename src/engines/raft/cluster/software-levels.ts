@@ -1,4 +1,4 @@
-import { CLUSTER_ADMIN_SERVICE } from '../../../codec/cluster-admin-service.js';
+import { CONTROL_CALLS } from '../../../api/control-calls.js';
 import { encodePeerRequest } from '../../../codec/peer-request.js';
 import type { Member } from '../../../core/cluster/record.js';
 import type { CallContext } from '../../../core/customer-store.js';
@@ -13,7 +13,7 @@ export const SOFTWARE_QUESTION = 'Upgrade';
 /** A node that is there answers at once. */
 const ANSWER_MS_MAX = 2000;
 
-const { requestSerialize, responseSerialize, responseDeserialize } = CLUSTER_ADMIN_SERVICE.upgrade;
+const { requestSerialize, responseSerialize, responseDeserialize } = CONTROL_CALLS.upgrade;
 
 /** What this node's software knows, for another node that asks. */
 export function softwareAnswer(featureLevel: number): Uint8Array {

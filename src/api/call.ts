@@ -1,0 +1,178 @@
+/** What the table of calls says about a call. data-calls.ts and control-calls.ts are the two halves of the table. */
+import { type MessageCoding, type Method, method } from '../codec/method.js';
+import type { Caller } from '../core/access/caller.js';
+import type { GateState } from '../core/access/gate.js';
+import type { CallContext, CustomerStore } from '../core/customer-store.js';
+import type { Model } from '../core/model/model.js';
+
+/** How a call answers. Ports budget their memory by it. */
+export type CallKind = UnaryKind | StreamKind;
+
+export type UnaryKind =
+  /** The answer is always sent, because the call may have changed something. */
+  | 'command'
+  /** A read that may answer synchronously. This kind and the next three are refused when memory is short. */
+  | 'lookup'
+  /** A page of keys. It is built over several turns of the event loop, so it waits for memory first. */
+  | 'page'
+  /** Any other read that is built over several turns. */
+  | 'report'
+  /** It waits for new data, so the caller's credentials must still be valid when it answers. */
+  | 'long_poll';
+
+export type StreamKind =
+  /** Its first response is sent without waiting for memory. */
+  | 'stream'
+  /** It sends stored data, so even its first response waits for memory. */
+  | 'scan'
+  /** A scan whose caller may make other calls before it reads on. */
+  | 'subscription';
+
+const STREAM_KINDS: readonly CallKind[] = ['stream', 'scan', 'subscription'] satisfies StreamKind[];
+
+export type Answer<Kind extends CallKind, Response> = Kind extends StreamKind
+  ? AsyncIterable<Response>
+  : Kind extends 'lookup'
+    ? Response | Promise<Response>
+    : Promise<Response>;
+
+/** Runs a call. It fails with RingfoldError, and may throw before it has returned a promise or a stream. */
+export type Handler<Request = unknown, Result = unknown> = (request: Request, context: CallContext) => Result;
+
+/** A customer's id, or its hash where the id is not known. */
+export type CustomerKey = string | number;
+
+/** The call runs on this node first. If this node cannot serve the customer, the call goes to the owner. */
+export interface OwnerRoute<Request> {
+  customer(request: Request): CustomerKey;
+  /** Decides after which local failures the call may still be forwarded. */
+  effect(request: Request): Effect;
+  /** If a split has just moved the customer, the call is tried on this node again. */
+  readonly followsSplit?: boolean;
+}
+
+/** What running a request twice would do: nothing, the same as running it once, or more. */
+export type Effect = 'none' | 'idempotent' | 'not_idempotent';
+
+export interface CallMetric<Response> {
+  /** Several calls may share one. service/call-meters.ts has their series. */
+  readonly name: 'appends' | 'lookups' | 'valueLookups' | 'removes' | 'reads' | 'subscriptions';
+  /** The `result` label of a single answer. Default: the metric's first label. */
+  result?(response: Response): string;
+  eventCount?(response: Response): number;
+}
+
+/** The name of a read in the read log, and what was read. */
+export type LoggedRead = readonly [name: string, subject: object];
+
+/** What masks and filters may use. */
+export interface Access {
+  readonly model: Model;
+  /** Looks a state up without a check of rights. */
+  readonly get: CustomerStore['get'];
+  /** Undefined: access control is off. @throws as `Gate.rightsOf` */
+  callerOf(principal: string): Caller | undefined;
+  /** @throws UNAVAILABLE if the read log cannot keep up; the read must then be refused */
+  logRead(principal: string, read: LoggedRead): void;
+}
+
+/** Stands between the check of the right and `next`. It is called once, when the dispatcher is built. */
+export type Filter<Request, Result> = (
+  next: Handler<Request, Result>,
+  access: Access,
+) => Handler<Request, Result>;
+
+/** Throws PERMISSION_DENIED unless the caller may make the request. */
+export type Right<Request> = (caller: Caller, request: Request, model: Model) => void;
+
+interface Rules<Request, Response, Result> {
+  /** With `any_node`, the handler runs where the call arrives, and asks other nodes itself if it needs them. */
+  readonly route: OwnerRoute<Request> | 'any_node';
+  /** Checked while the cluster has accounts. With `any_caller`, valid credentials are enough. */
+  readonly right: Right<Request> | 'any_caller';
+  /** Refuses a large request before it is received, if no request of this caller could succeed. */
+  readonly rightToSend?: (caller: Caller) => void;
+  /** Such a request needs neither a right nor credentials. */
+  readonly isExempt?: (request: Request, state: GateState) => boolean;
+  /** Turns a request for everything into a request for what the caller may read. */
+  readonly narrow?: (caller: Caller, request: Request) => Request;
+  /** The line that the read log gets before the call runs. */
+  readonly logAs?: (request: Request, context: CallContext) => LoggedRead;
+  /** Applies to masked accounts. A call that returns events or states needs a mask, or a right that refuses them. */
+  readonly mask?: Filter<Request, Result>;
+  /** Applies to all callers. It is for rights that depend on the answer, or on single items of the request. */
+  readonly filter?: Filter<Request, Result>;
+  readonly metric?: CallMetric<Response>;
+  /** The number of the call's field in `ExchangeCall`, if the multiplexed stream carries it. */
+  readonly exchangeField?: number;
+  /** Estimates the data in an answer on that stream. An answer with data may be refused, so only reads have this. */
+  readonly answerBytes?: (response: Response) => number;
+}
+
+export interface CallDefinition<Kind extends CallKind, Request, Response>
+  extends Rules<Request, Response, Answer<Kind, Response>> {
+  readonly kind: Kind;
+  readonly codec: CallCodec<Request, Response>;
+}
+
+interface CallCodec<Request, Response> {
+  readonly request: MessageCoding<Request>;
+  readonly response: MessageCoding<Response>;
+  readonly requestBytesMax?: number;
+}
+
+/** A row of the table. It is also a method for grpc-js. */
+export interface Call<Kind extends CallKind, Request, Response>
+  extends CallDefinition<Kind, Request, Response>,
+    Method<Request, Request, Response> {
+  /** As in the .proto, and in calls between nodes. */
+  readonly methodName: string;
+}
+
+/** A row as loops over the table see it. */
+export type AnyCall = Call<CallKind, unknown, unknown>;
+
+/** Infers a call's types from its kind and its codec, and checks its rules against them. */
+export function call<Kind extends CallKind, Request, Response>(
+  definition: { kind: Kind; codec: CallCodec<Request, Response> } & NoInfer<
+    Rules<Request, Response, Answer<Kind, Response>>
+  >,
+): CallDefinition<Kind, Request, Response> {
+  return definition;
+}
+
+type Table<Definitions> = {
+  readonly [Name in keyof Definitions]: Definitions[Name] extends CallDefinition<
+    infer Kind,
+    infer Request,
+    infer Response
+  >
+    ? Call<Kind, Request, Response>
+    : never;
+};
+
+/** The calls of one gRPC service. Each key is a method's name in the .proto, with a small first letter. */
+export function table<Definitions extends Record<string, { kind: CallKind; right: unknown }>>(
+  serviceName: string,
+  definitions: Definitions,
+): Table<Definitions> {
+  const rows = rowsOf(definitions).map(([name, definition]) => {
+    const methodName = name[0]!.toUpperCase() + name.slice(1);
+    const isStream = STREAM_KINDS.includes(definition.kind);
+    const path = `/${serviceName}/${methodName}`;
+    return [name, { ...definition, ...method(path, definition.codec, isStream), methodName }];
+  });
+  return Object.fromEntries(rows);
+}
+
+/** Lists a table for a loop, which treats all requests and answers alike. */
+export function rowsOf<Name extends string>(calls: Record<Name, { kind: CallKind }>): [Name, AnyCall][] {
+  return Object.entries(calls) as [Name, AnyCall][];
+}
+
+/** One function for each call of a table. */
+export type HandlersOf<Calls> = {
+  readonly [Name in keyof Calls]: Calls[Name] extends Call<infer Kind, infer Request, infer Response>
+    ? Handler<Request, Answer<Kind, Response>>
+    : never;
+};

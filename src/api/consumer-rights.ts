@@ -1,0 +1,79 @@
+/** An account runs the consumers that it was granted. Operators may list and change all of them. */
+import type { Caller } from '../core/access/caller.js';
+import type {
+  ConsumerView,
+  Delivery,
+  FinishedDelivery,
+  FinishRequest,
+  ListConsumersRequest,
+  TakeRequest,
+} from '../core/consumers.js';
+import { RingfoldError } from '../core/errors.js';
+import type { Model } from '../core/model/model.js';
+import type { Filter } from './call.js';
+import { maskedEvent } from './masks.js';
+
+export function needToTake(caller: Caller, { consumer }: TakeRequest): void {
+  caller.need('consumers', consumer.name);
+  for (const type of consumer.aggregateTypes) caller.need('read', type);
+}
+
+/** Checks, logs and masks deliveries by the rights at the end of the call, because it may have waited for long. */
+export const filterDeliveries: Filter<TakeRequest, Promise<readonly Delivery[]>> =
+  (take, access) => async (request, context) => {
+    const deliveries = await take(request, context);
+    const caller = access.callerOf(context.principal);
+    if (caller !== undefined) needToTake(caller, request);
+    // A timer may belong to an aggregate that the consumer's filter has dropped.
+    for (const { subject } of deliveries)
+      if (subject.kind === 'timer') caller?.need('read', subject.timer.aggregateType);
+    if (deliveries.length > 0)
+      access.logRead(context.principal, [
+        'consume',
+        { name: request.consumer.name, events: deliveries.length },
+      ]);
+    return caller?.rights.masked ? deliveries.map((one) => maskedDelivery(one, access.model)) : deliveries;
+  };
+
+function maskedDelivery(delivery: Delivery, model: Model): Delivery {
+  const { subject } = delivery;
+  if (subject.kind !== 'event') return delivery;
+  return { ...delivery, subject: { kind: 'event', event: maskedEvent(subject.event, model) } };
+}
+
+/** Refuses each outcome that writes what the caller may not write, and passes the others on. */
+export const filterOutcomes: Filter<FinishRequest, Promise<readonly (RingfoldError | undefined)[]>> =
+  (finish, access) => async (request, context) => {
+    const caller = access.callerOf(context.principal);
+    if (caller === undefined) return await finish(request, context);
+    const refusals = request.deliveries.map((delivery) => refusalOf(delivery, caller));
+    const deliveries = request.deliveries.filter((_, at) => refusals[at] === undefined);
+    const results = (await finish({ ...request, deliveries }, context)).values();
+    return refusals.map((refusal) => refusal ?? results.next().value);
+  };
+
+function refusalOf({ outcome }: FinishedDelivery, caller: Caller): RingfoldError | undefined {
+  try {
+    if (outcome.kind === 'done') for (const write of outcome.writes) caller.needToWrite(write);
+    return undefined;
+  } catch (thrown) {
+    return RingfoldError.from(thrown);
+  }
+}
+
+/** Shows a caller only its own consumers, unless it is an operator. */
+export const filterViews: Filter<ListConsumersRequest, Promise<readonly ConsumerView[]>> =
+  (list, access) => async (request, context) => {
+    const caller = access.callerOf(context.principal);
+    const views = await list(request, context);
+    if (caller === undefined || caller.rights.operate) return views;
+    return views.filter(({ name }) => caller.has('consumers', name)).map((view) => viewFor(view, caller));
+  };
+
+/** The error of a handler may quote its event. */
+function viewFor(view: ConsumerView, caller: Caller): ConsumerView {
+  const events = view.events.map((event) =>
+    caller.seesAllOf(event.aggregateType) ? event : { ...event, message: 'hidden from this account' },
+  );
+  return { ...view, events };
+}

@@ -1,0 +1,57 @@
+import { changeAccessCodec, listAccountsCodec } from '../codec/wire/access.js';
+import {
+  drainCodec,
+  movePartitionCodec,
+  splitPartitionCodec,
+  transferLeaderCodec,
+} from '../codec/wire/admin-requests.js';
+import { beginBackupCodec, openMomentCodec, readBackupCodec } from '../codec/wire/backup.js';
+import {
+  listMembersCodec,
+  listPartitionsCodec,
+  upgradeCodec,
+  watchMembersCodec,
+  watchTopologyCodec,
+} from '../codec/wire/cluster-views.js';
+import { describeNodeCodec } from '../codec/wire/node-view.js';
+import { recordBackupCodec } from '../codec/wire/recorded-backup.js';
+import { snapshotCodec } from '../codec/wire/snapshot.js';
+import type { Caller } from '../core/access/caller.js';
+import { call, type LoggedRead, table } from './call.js';
+
+export const CLUSTER_ADMIN_SERVICE_NAME = 'ringfold.v1.ClusterAdmin';
+
+const FOR_OPERATORS = { route: 'any_node', right: (caller: Caller) => caller.needOperate() } as const;
+
+/** The calls of proto/ringfold/v1/cluster_admin.proto. call.ts explains the fields. */
+export const CONTROL_CALLS = table(CLUSTER_ADMIN_SERVICE_NAME, {
+  listMembers: call({ kind: 'command', codec: listMembersCodec, ...FOR_OPERATORS }),
+  listPartitions: call({ kind: 'command', codec: listPartitionsCodec, ...FOR_OPERATORS }),
+  describeNode: call({
+    kind: 'command',
+    codec: describeNodeCodec,
+    ...FOR_OPERATORS,
+    // A node that is joining knows no accounts, and holds nothing.
+    isExempt: ({ nodeId }, { isJoining }) => isJoining && nodeId === undefined,
+  }),
+  watchTopology: call({ kind: 'stream', codec: watchTopologyCodec, ...FOR_OPERATORS }),
+  watchMembers: call({ kind: 'stream', codec: watchMembersCodec, ...FOR_OPERATORS }),
+  transferLeader: call({ kind: 'command', codec: transferLeaderCodec, ...FOR_OPERATORS }),
+  drain: call({ kind: 'command', codec: drainCodec, ...FOR_OPERATORS }),
+  undrain: call({ kind: 'command', codec: drainCodec, ...FOR_OPERATORS }),
+  upgrade: call({ kind: 'command', codec: upgradeCodec, ...FOR_OPERATORS }),
+  splitPartition: call({ kind: 'command', codec: splitPartitionCodec, ...FOR_OPERATORS }),
+  movePartition: call({ kind: 'command', codec: movePartitionCodec, ...FOR_OPERATORS }),
+  snapshot: call({ kind: 'stream', codec: snapshotCodec, ...FOR_OPERATORS, logAs: partitionRead }),
+  beginBackup: call({ kind: 'command', codec: beginBackupCodec, ...FOR_OPERATORS }),
+  readBackup: call({ kind: 'stream', codec: readBackupCodec, ...FOR_OPERATORS, logAs: partitionRead }),
+  keepBackup: call({ kind: 'command', codec: openMomentCodec, ...FOR_OPERATORS }),
+  endBackup: call({ kind: 'command', codec: openMomentCodec, ...FOR_OPERATORS }),
+  recordBackup: call({ kind: 'command', codec: recordBackupCodec, ...FOR_OPERATORS }),
+  listAccounts: call({ kind: 'command', codec: listAccountsCodec, ...FOR_OPERATORS }),
+  changeAccess: call({ kind: 'command', codec: changeAccessCodec, ...FOR_OPERATORS }),
+});
+
+function partitionRead({ partition }: { partition: number }): LoggedRead {
+  return ['snapshot', { partition }];
+}

@@ -1,0 +1,35 @@
+import { method } from '../codec/method.js';
+import { appendBatchCodec } from '../codec/wire/append.js';
+import { batchGetCodec } from '../codec/wire/get.js';
+import { restoreBatchCodec } from '../codec/wire/history.js';
+import type { Caller } from '../core/access/caller.js';
+import { CUSTOMER_STORE_SERVICE_NAME, DATA_CALLS } from './data-calls.js';
+import { EXCHANGE } from './exchange.js';
+
+/** In the trailers of a failed call: an ErrorDetail. */
+export const ERROR_TRAILER = 'ringfold-error-bin';
+/** In the headers of a call: the id of the cluster that it is meant for. */
+export const CLUSTER_HEADER = 'ringfold-cluster-id';
+/** What a node of another cluster answers, with UNAVAILABLE. */
+export const OTHER_CLUSTER = 'this node belongs to another cluster';
+
+/**
+ * The gRPC service of the data plane: a method for each call, and four methods that carry many calls at once. Those
+ * four need no right, because each call in them is dispatched and checked by itself.
+ */
+export const CUSTOMER_STORE_SERVICE = {
+  ...DATA_CALLS,
+  appendBatch: {
+    ...method(`/${CUSTOMER_STORE_SERVICE_NAME}/AppendBatch`, appendBatchCodec),
+    rightToSend: DATA_CALLS.append.rightToSend,
+  },
+  batchGet: {
+    ...method(`/${CUSTOMER_STORE_SERVICE_NAME}/BatchGet`, batchGetCodec),
+    rightToSend: (caller: Caller) => caller.needAny('read'),
+  },
+  restore: {
+    ...method(DATA_CALLS.restore.path, restoreBatchCodec),
+    rightToSend: DATA_CALLS.restore.rightToSend,
+  },
+  exchange: EXCHANGE,
+};

@@ -1,0 +1,256 @@
+import { restoreBackupCodec } from '../codec/restore-step.js';
+import { appendCodec } from '../codec/wire/append.js';
+import {
+  changeConsumerCodec,
+  finishEventsCodec,
+  listConsumersCodec,
+  takeEventsCodec,
+} from '../codec/wire/consume.js';
+import { explainCodec } from '../codec/wire/explain.js';
+import { findCodec, readProjectionCodec } from '../codec/wire/find.js';
+import { getCodec } from '../codec/wire/get.js';
+import { exportCodec, restoreCodec } from '../codec/wire/history.js';
+import { readCodec } from '../codec/wire/read.js';
+import { removeCodec } from '../codec/wire/remove.js';
+import { watchRoutesCodec } from '../codec/wire/routes.js';
+import { subscribeCodec } from '../codec/wire/subscribe.js';
+import { getValuesCodec, writeCodec } from '../codec/wire/write.js';
+import { ALL } from '../core/access/account.js';
+import { CUSTOMER } from '../core/access/caller.js';
+import type { SearchContext } from '../core/access/gate.js';
+import type { CallContext } from '../core/customer-store.js';
+import { LIMITS } from '../core/limits.js';
+import { call, type LoggedRead, type OwnerRoute, table } from './call.js';
+import { filterDeliveries, filterOutcomes, filterViews, needToTake } from './consumer-rights.js';
+import { hideFoldFailures, maskBatches, maskExplanation, maskState, maskSteps } from './masks.js';
+
+export const CUSTOMER_STORE_SERVICE_NAME = 'ringfold.v1.CustomerStore';
+
+const READ_AT_OWNER: OwnerRoute<{ customerId: string }> = {
+  customer: ({ customerId }) => customerId,
+  effect: () => 'none',
+};
+
+/** A write with an append id is applied once, however often it is sent. */
+const WRITE_AT_OWNER: OwnerRoute<{ customerId: string; appendId: Uint8Array }> = {
+  customer: ({ customerId }) => customerId,
+  effect: ({ appendId }) => (appendId.length > 0 ? 'idempotent' : 'not_idempotent'),
+};
+
+/** The calls of proto/ringfold/v1/customer_store.proto. call.ts explains the fields. */
+export const DATA_CALLS = table(CUSTOMER_STORE_SERVICE_NAME, {
+  get: call({
+    kind: 'lookup',
+    codec: getCodec,
+    route: { ...READ_AT_OWNER, followsSplit: true },
+    right: (caller, { aggregateType }) => caller.need('read', aggregateType),
+    logAs: streamRead('get'),
+    mask: maskState,
+    metric: { name: 'lookups', result: ({ status }) => status },
+    exchangeField: 3,
+    answerBytes: (result) => (result.status === 'found' ? result.state.length : 0),
+  }),
+
+  append: call({
+    kind: 'command',
+    codec: appendCodec,
+    route: WRITE_AT_OWNER,
+    right: (caller, { aggregateType }) => caller.need('append', aggregateType),
+    rightToSend: (caller) => caller.needAny('append'),
+    metric: {
+      name: 'appends',
+      result: appendResult,
+      eventCount: (result) => (result.repeated ? 0 : eventsIn(result)),
+    },
+    exchangeField: 4,
+  }),
+
+  write: call({
+    kind: 'command',
+    codec: writeCodec,
+    route: WRITE_AT_OWNER,
+    right: (caller, request) => caller.needToWrite(request),
+    rightToSend: (caller) => caller.needAny('append'),
+    metric: {
+      name: 'appends',
+      result: appendResult,
+      eventCount: ({ repeated, streams }) => (repeated ? 0 : sum(streams, eventsIn)),
+    },
+    exchangeField: 9,
+  }),
+
+  getValues: call({
+    kind: 'lookup',
+    codec: getValuesCodec,
+    route: READ_AT_OWNER,
+    // Values have no masks, so a masked account needs a grant for each name.
+    right(caller, { names }) {
+      if (!caller.seesAllOf(CUSTOMER)) caller.needEach('values', names);
+    },
+    narrow: (caller, request) =>
+      caller.seesAllOf(CUSTOMER) ? request : { ...request, names: caller.narrow('values', request.names) },
+    logAs: ({ customerId, names }) => ['getValues', { customerId, names }],
+    metric: { name: 'valueLookups' },
+    exchangeField: 10,
+    answerBytes: ({ values }) => sum(values, ({ value }) => value.length),
+  }),
+
+  remove: call({
+    kind: 'command',
+    codec: removeCodec,
+    route: { customer: ({ customerId }) => customerId, effect: () => 'not_idempotent' },
+    right: (caller, { aggregateType }) => caller.need('remove', aggregateType ?? ALL),
+    metric: { name: 'removes' },
+    exchangeField: 5,
+  }),
+
+  read: call({
+    kind: 'scan',
+    codec: readCodec,
+    route: READ_AT_OWNER,
+    right: (caller, { aggregateType }) => caller.need('read', aggregateType),
+    logAs: streamRead('read'),
+    mask: maskBatches,
+    metric: { name: 'reads', eventCount: ({ events }) => events.length },
+  }),
+
+  explain: call({
+    kind: 'report',
+    codec: explainCodec,
+    route: READ_AT_OWNER,
+    right: (caller, { aggregateType }) => caller.need('read', aggregateType),
+    logAs: streamRead('explain'),
+    mask: maskExplanation,
+  }),
+
+  subscribe: call({
+    kind: 'subscription',
+    codec: subscribeCodec,
+    route: 'any_node',
+    right: (caller, { aggregateTypes }) => caller.needEach('read', aggregateTypes),
+    narrow: (caller, request) => ({
+      ...request,
+      aggregateTypes: caller.narrow('read', request.aggregateTypes),
+    }),
+    logAs: ({ aggregateTypes }) => ['subscribe', { aggregates: aggregateTypes }],
+    mask: maskSteps,
+    metric: { name: 'subscriptions', eventCount: ({ events }) => events.length },
+  }),
+
+  export: call({
+    kind: 'scan',
+    codec: exportCodec,
+    route: 'any_node',
+    right(caller) {
+      if (!caller.rights.operate && !caller.seesAllOf(ALL)) throw caller.lacks("--read '*' --unmasked");
+    },
+    logAs: ({ customerId, partition }) => ['export', { customerId, partition }],
+  }),
+
+  restore: call({
+    kind: 'command',
+    codec: restoreCodec,
+    route: { customer: ({ customerHash }) => customerHash, effect: () => 'idempotent' },
+    // A history names its own actors and times, and passes neither schemas nor stages.
+    right: (caller) => caller.needOperate(),
+    rightToSend: (caller) => caller.needOperate(),
+  }),
+
+  restoreBackup: call({
+    kind: 'command',
+    codec: restoreBackupCodec,
+    route: 'any_node',
+    right: (caller) => caller.needOperate(),
+    rightToSend: (caller) => caller.needOperate(),
+    // The restored accounts lock out the command that runs the restore. A step of a finished restore only reports
+    // that it is finished.
+    isExempt: ({ restoreId }, { restore }) => restore?.restoreId === restoreId,
+  }),
+
+  find: call({
+    kind: 'page',
+    codec: findCodec,
+    route: 'any_node',
+    right(caller, { index }, model) {
+      if (index !== undefined) caller.needView('indexes', index, model);
+      else if (!caller.rights.operate) caller.need('read', CUSTOMER);
+    },
+    // The key is personal data, so it stays out of the log.
+    logAs: ({ index }) => (index === undefined ? ['list', {}] : ['find', { name: index }]),
+    filter: hideFoldFailures('indexes', ({ index }) => index),
+    exchangeField: 11,
+    answerBytes: ({ customers }) =>
+      sum(customers, ({ customerId }) => customerId.length + LIMITS.keyBytesMax),
+  }),
+
+  readProjection: call({
+    kind: 'page',
+    codec: readProjectionCodec,
+    route: 'any_node',
+    right: (caller, { projection }, model) => caller.needView('projections', projection, model),
+    logAs: ({ projection }) => ['readProjection', { name: projection }],
+    filter: hideFoldFailures('projections', ({ projection }) => projection),
+    exchangeField: 12,
+    answerBytes: ({ entries }) => sum(entries, ({ value }) => value.length + LIMITS.keyBytesMax),
+  }),
+
+  takeEvents: call({
+    kind: 'long_poll',
+    codec: takeEventsCodec,
+    route: 'any_node',
+    right: needToTake,
+    filter: filterDeliveries,
+  }),
+
+  finishEvents: call({
+    kind: 'command',
+    codec: finishEventsCodec,
+    route: 'any_node',
+    right: (caller, { consumer }) => caller.need('consumers', consumer),
+    rightToSend: (caller) => caller.needAny('consumers'),
+    filter: filterOutcomes,
+  }),
+
+  listConsumers: call({
+    kind: 'report',
+    codec: listConsumersCodec,
+    route: 'any_node',
+    right(caller) {
+      if (caller.rights.consumers.length === 0) caller.needOperate();
+    },
+    filter: filterViews,
+  }),
+
+  changeConsumer: call({
+    kind: 'command',
+    codec: changeConsumerCodec,
+    route: 'any_node',
+    right(caller, { consumer }) {
+      if (!caller.rights.operate) caller.need('consumers', consumer);
+    },
+  }),
+
+  watchRoutes: call({ kind: 'stream', codec: watchRoutesCodec, route: 'any_node', right: 'any_caller' }),
+});
+
+/** A search tries its text as a customer id. The text may be personal data, so the log omits it. */
+function streamRead(name: string) {
+  return (
+    { customerId, aggregateType: aggregate }: { customerId: string; aggregateType: string },
+    { isSearch }: CallContext & Partial<SearchContext>,
+  ): LoggedRead => (isSearch ? ['search', { aggregate }] : [name, { customerId, aggregate }]);
+}
+
+function appendResult({ repeated }: { repeated: boolean }): string {
+  return repeated ? 'repeated' : 'appended';
+}
+
+function eventsIn({ firstRevision, lastRevision }: { firstRevision: number; lastRevision: number }): number {
+  return lastRevision - firstRevision + 1;
+}
+
+function sum<Item>(items: readonly Item[], amountOf: (item: Item) => number): number {
+  let total = 0;
+  for (const item of items) total += amountOf(item);
+  return total;
+}

@@ -1,0 +1,135 @@
+/** What masked accounts see of states and events. Data that this node's model cannot judge stays hidden. */
+import type { ViewKind } from '../core/access/caller.js';
+import type {
+  ExplainRequest,
+  Explanation,
+  GetRequest,
+  GetResult,
+  ReadBatch,
+  ReadRequest,
+  RecordedEvent,
+  SubscribeRequest,
+  SubscriptionStep,
+} from '../core/customer-store.js';
+import { RingfoldError } from '../core/errors.js';
+import { hidesAll, type MaskPath, masked, pathsWithin } from '../core/model/mask.js';
+import type { Model } from '../core/model/model.js';
+import { NO_BYTES, utf8Bytes, utf8Text } from '../lib/bytes.js';
+import type { Filter } from './call.js';
+
+const NO_DATA = utf8Bytes('{}');
+
+export const maskState: Filter<GetRequest, GetResult | Promise<GetResult>> =
+  (get, { model }) =>
+  async (request, context) => {
+    const { type, masks, stateVersion } = model.aggregate(request.aggregateType);
+    const result = await withoutFoldDetails(() => get(request, context));
+    if (result.status !== 'found') return result;
+    if (result.stateVersion !== stateVersion) {
+      const message = `another node has another stateVersion of '${type}', so this one cannot mask its state`;
+      throw new RingfoldError('MODEL_OUTDATED', message);
+    }
+    return { ...result, state: maskedJson(result.state, masks?.state ?? [], NO_DATA) };
+  };
+
+export const maskBatches: Filter<ReadRequest, AsyncIterable<ReadBatch>> =
+  (read, { model }) =>
+  (request, context) =>
+    mapped(read(request, context), (batch) => ({
+      ...batch,
+      events: batch.events.map((event) => maskedEvent(event, model)),
+    }));
+
+export const maskSteps: Filter<SubscribeRequest, AsyncIterable<SubscriptionStep>> =
+  (subscribe, { model }) =>
+  (request, context) =>
+    mapped(subscribe(request, context), (step) => ({
+      ...step,
+      events: step.events.map((item) => ({ ...item, event: maskedEvent(item.event, model) })),
+    }));
+
+export const maskExplanation: Filter<ExplainRequest, Promise<Explanation>> = (explain, access) => {
+  const { model } = access;
+  const getMasked = maskState(access.get, access);
+  return async (request, context) => {
+    const { customerId, aggregateType, path } = request;
+    const paths = path.reduce<readonly MaskPath[]>(
+      pathsWithin,
+      model.aggregate(aggregateType).masks?.state ?? [],
+    );
+    if (hidesAll(paths))
+      throw new RingfoldError(
+        'PERMISSION_DENIED',
+        `${path.join('.')} is masked for account '${context.principal}'`,
+        { details: { account: context.principal, right: '--unmasked' } },
+      );
+    // An explanation does not say which version of the state its owner has. A lookup does.
+    await getMasked({ customerId, aggregateType, consistency: 'linearizable', sessionToken: '' }, context);
+    const { value, events, revision } = await withoutFoldDetails(() => explain(request, context));
+    return {
+      revision,
+      value: maskedJson(value, paths, path.length === 0 ? NO_DATA : value),
+      events: events.map((event) => maskedEvent(event, model)),
+    };
+  };
+};
+
+/** For a query of an index or projection, whose caller may have a grant for the view but not for its sources. */
+export function hideFoldFailures<Request, Page>(
+  kind: ViewKind,
+  viewOf: (request: Request) => string | undefined,
+): Filter<Request, Promise<Page>> {
+  return (query, access) => (request, context) => {
+    const name = viewOf(request);
+    const caller = access.callerOf(context.principal);
+    if (name === undefined || caller === undefined || caller.seesSourcesOf(kind, name, access.model))
+      return query(request, context);
+    return withoutFoldDetails(() => query(request, context));
+  };
+}
+
+/** Also drops the metadata: it has no schema, and corrections of imports copy data into it. */
+export function maskedEvent(event: RecordedEvent, model: Model): RecordedEvent {
+  const aggregate = model.aggregates.find(({ type }) => type === event.aggregateType);
+  if (aggregate !== undefined && aggregate.masks === undefined) return event;
+  const isCurrent = aggregate?.eventVersions.get(event.type) === event.version;
+  const paths = isCurrent ? aggregate.masks?.events.get(event.type) : undefined;
+  return {
+    ...event,
+    data: paths === undefined ? NO_DATA : maskedJson(event.data, paths, NO_DATA),
+    metadata: NO_BYTES,
+  };
+}
+
+/** An error from a function of the model may quote the data that it was given. */
+async function withoutFoldDetails<Result>(read: () => Result | Promise<Result>): Promise<Result> {
+  try {
+    return await read();
+  } catch (thrown) {
+    if (RingfoldError.from(thrown).code !== 'FOLD_FAILED') throw thrown;
+    throw new RingfoldError(
+      'FOLD_FAILED',
+      'a function of the model failed; an account without masks is told why',
+    );
+  }
+}
+
+/** @param ifScalar stands for a text, number or boolean, which has no fields to leave out */
+function maskedJson(json: Uint8Array, paths: readonly MaskPath[], ifScalar: Uint8Array): Uint8Array {
+  if (paths.length === 0 || json.length === 0) return json;
+  const value: unknown = JSON.parse(utf8Text(json));
+  return typeof value === 'object' ? utf8Bytes(JSON.stringify(masked(value, paths))) : ifScalar;
+}
+
+/** Unlike a generator, it passes `return` on while `next` is still waiting. */
+function mapped<Item>(items: AsyncIterable<Item>, change: (item: Item) => Item): AsyncIterable<Item> {
+  const source = items[Symbol.asyncIterator]();
+  const iterator: AsyncIterator<Item> = {
+    next: async () => {
+      const result = await source.next();
+      return result.done ? result : { value: change(result.value) };
+    },
+    return: async () => (await source.return?.()) ?? { done: true, value: undefined },
+  };
+  return { [Symbol.asyncIterator]: () => iterator };
+}

@@ -1,0 +1,75 @@
+import type { WriteRequest } from '../customer-store.js';
+import { RingfoldError } from '../errors.js';
+import type { Model } from '../model/model.js';
+import { ALL, covers, type ListedRight, RIGHT_FLAGS, type Rights } from './account.js';
+
+/** Values and the list of customers belong to no aggregate. The rights for this aggregate apply to them. */
+export const CUSTOMER = 'customer';
+
+export type ViewKind = 'indexes' | 'projections';
+
+/** An account that makes a call. The `need` methods throw PERMISSION_DENIED. */
+export class Caller {
+  readonly name: string;
+  readonly rights: Rights;
+
+  constructor(name: string, rights: Rights) {
+    this.name = name;
+    this.rights = rights;
+  }
+
+  has(right: ListedRight, name: string): boolean {
+    return covers(this.rights[right], name);
+  }
+
+  /** Whether the caller may see everything that is derived from this aggregate. */
+  seesAllOf(aggregateType: string): boolean {
+    return !this.rights.masked && this.has('read', aggregateType);
+  }
+
+  seesSourcesOf(kind: ViewKind, name: string, model: Model): boolean {
+    return model[kind].every((view) => view.name !== name || this.seesAllOf(view.aggregateType));
+  }
+
+  /** An empty list asks for everything. It becomes the list of grants, unless they cover everything. */
+  narrow(right: ListedRight, names: readonly string[]): readonly string[] {
+    const granted = this.rights[right];
+    return names.length > 0 || granted.includes(ALL) ? names : granted;
+  }
+
+  need(right: ListedRight, name: string): void {
+    if (!this.has(right, name)) throw this.lacks(`--${RIGHT_FLAGS[right]} ${name === ALL ? "'*'" : name}`);
+  }
+
+  /** An empty list needs at least one grant, because `narrow` would leave it asking for everything. */
+  needEach(right: ListedRight, names: readonly string[]): void {
+    for (const name of names) this.need(right, name);
+    if (this.rights[right].length === 0) this.need(right, ALL);
+  }
+
+  /** Masks do not reach into keys and totals, so a masked account needs a grant for each view. */
+  needView(kind: ViewKind, name: string, model: Model): void {
+    if (!this.seesSourcesOf(kind, name, model)) this.need(kind, name);
+  }
+
+  /** For a request that is not read yet, so the names in it are unknown. */
+  needAny(right: ListedRight): void {
+    if (this.rights[right].length === 0) throw this.lacks(`--${RIGHT_FLAGS[right]}`);
+  }
+
+  needOperate(): void {
+    if (!this.rights.operate) throw this.lacks('--operate');
+  }
+
+  needToWrite({ streams, values }: WriteRequest): void {
+    for (const { aggregateType } of streams) this.need('append', aggregateType);
+    if (values.length > 0 || streams.length === 0) this.need('append', CUSTOMER);
+  }
+
+  /** @param right as options of `ringfold access grant` */
+  lacks(right: string): RingfoldError {
+    return new RingfoldError('PERMISSION_DENIED', `account '${this.name}' lacks the right ${right}`, {
+      details: { account: this.name, right },
+    });
+  }
+}
