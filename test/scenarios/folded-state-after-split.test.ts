@@ -5,14 +5,15 @@ import { Cluster } from './support/cluster.js';
 import { LEAVING, placeOrders, removeAndErase, STAYING, tracesOf } from './support/customers.js';
 import { PARTITION_GROUP } from './support/log-entries.js';
 
+/** Erasure has to be faster than the writer of states, which gathers them for a while. */
+const ERASE_WITHIN_MS = 20;
 const CUSTOMER = LEAVING[0]!;
 const [EARLIER, LATER] = STAYING as [string, string];
 /** A lookup that folds this many events stores the state. */
 const ORDERS = Array.from({ length: customer.snapshotEvery }, (_, at) => `order-${at}`);
 
 test('a state that waits to be stored during a split does not outlive its customer', async () => {
-  // Erasure has to be faster than the writer of states, which gathers them for a while.
-  const cluster = new Cluster({ settings: { eraseWithinMs: 20 } });
+  const cluster = new Cluster({ settings: { eraseWithinMs: ERASE_WITHIN_MS } });
   const [a] = await cluster.start('a');
   const { slot } = a.disk.placeOf(PARTITION_GROUP);
   const hasStoredState = (customerId: string) => tracesOf(customerId, a, slot).includes('foldedState');
@@ -42,6 +43,6 @@ test('a state that waits to be stored during a split does not outlive its custom
 
   await cluster.run(stateOf(a.node.store, LATER));
   await cluster.until('the writer has written again', () => hasStoredState(LATER));
-  await removeAndErase(cluster, a, CUSTOMER, 200);
+  await removeAndErase(cluster, a, CUSTOMER, 10 * ERASE_WITHIN_MS);
   expect(tracesOf(CUSTOMER, a)).toEqual([]);
 });

@@ -21,7 +21,8 @@ test('a learner that no leader has written to passes appends on', async () => {
   await cluster.run(leader.node.admin.movePartition(move));
   await cluster.eventually('the node has a replica', async () => (await replicaOn(target)) !== undefined);
 
-  await expect(cluster.run(placeOrders(target, 'ada', 'first'))).resolves.toMatchObject({ firstRevision: 0 });
+  const answer = await cluster.run(placeOrders(target, 'ada', 'first').catch(String));
+  expect(answer).toMatchObject({ firstRevision: 0 });
   expect(await cluster.run(replicaOn(target)), 'it has heard no leader').toMatchObject({
     term: 0,
     appliedIndex: 0,

@@ -33,13 +33,11 @@ test('a lone replica that stops amid a batch accepts the checkpoints and tokens 
   // It still serves reads until it is opened again.
   const { orderIds, checkpoint } = await cluster.run(readAll({ kind: 'beginning' }));
   expect(orderIds).toEqual(['first', 'second']);
-  await expect(cluster.run(readAll({ kind: 'checkpoint', checkpoint }))).resolves.toMatchObject({
-    orderIds: [],
-  });
-  await expect(
-    cluster.run(stateOf(a.node.store, 'ada', { consistency: 'session', sessionToken })),
-  ).resolves.toMatchObject({
-    state: { orders: { placed: 2 } },
-  });
+  const resumed = await cluster.run(readAll({ kind: 'checkpoint', checkpoint }).catch(String));
+  expect(resumed).toMatchObject({ orderIds: [] });
+  const found = await cluster.run(
+    stateOf(a.node.store, 'ada', { consistency: 'session', sessionToken }).catch(String),
+  );
+  expect(found).toMatchObject({ state: { orders: { placed: 2 } } });
   await expect(cluster.run(placeOrders(a, 'ada', 'third')), 'it was stopped all along').rejects.toThrow();
 });

@@ -1,6 +1,6 @@
 import { expect, test } from 'vitest';
 import { eventsOf, orderIdsOf } from '../support/store-requests.js';
-import { Cluster } from './support/cluster.js';
+import { Cluster, replicaOn } from './support/cluster.js';
 import { LEAVING, placeOrders, STAYING } from './support/customers.js';
 import { CHILD_GROUP, leaveBehind, PARTITION_GROUP, SHORT_LOG } from './support/log-entries.js';
 import { splitWhileWaitingForSlot } from './support/split-without-copy.js';
@@ -31,14 +31,22 @@ test('a snapshot makes no replica of the new partition on a node that has passed
     () => follower.disk.placeOf(PARTITION_GROUP).slot !== slot,
   );
 
-  fromChild.end();
-  await cluster.settle();
-  await cluster.run(placeOrders(leader, CUSTOMER, 'second'));
-  expect(cluster.nodes.filter((node) => node.hasLogged('a replica has stopped')).map(({ id }) => id)).toEqual(
-    [],
+  // A replica made of a leftover copy would acknowledge an index of the old log, which stops the leader.
+  const acknowledgements = cluster.network.watch(
+    ({ from, group, message }) =>
+      from === follower.id &&
+      group === CHILD_GROUP &&
+      message?.kind === 'append_response' &&
+      !message.isRejected,
   );
-  await cluster.eventually("the follower's replica of the new partition has both orders", async () => {
-    const events = await eventsOf(follower.node.store, CUSTOMER, { consistency: 'eventual' });
-    return orderIdsOf(events).join() === 'first,second';
+  fromChild.end();
+  await cluster.until("the follower answers the new partition's leader", () => acknowledgements.length > 0);
+  expect(leader.log.filter((line) => line.startsWith('error'))).toEqual([]);
+
+  await cluster.run(placeOrders(leader, CUSTOMER, 'second'));
+  await cluster.eventually("the follower's replica of the new partition has caught up", async () => {
+    return (await replicaOn(follower, 1))?.appliedIndex === (await replicaOn(leader, 1))?.commitIndex;
   });
+  const events = await cluster.run(eventsOf(follower.node.store, CUSTOMER, { consistency: 'eventual' }));
+  expect(orderIdsOf(events)).toEqual(['first', 'second']);
 });

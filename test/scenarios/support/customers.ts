@@ -39,13 +39,13 @@ export function tracesOf(text: string, { disk }: StoryNode, slot?: number): stri
   return [...new Set(rows.map(({ kind }) => String(kind)))];
 }
 
-/** Removes a customer, and waits for as long as its data may stay on disk. */
+/** Removes a customer, and lets the time pass in which its data must leave the disks. */
 export async function removeAndErase(
   cluster: Cluster,
   { node }: StoryNode,
   customerId: string,
-  eraseWithinMs: number,
+  withinMs: number,
 ): Promise<void> {
   await cluster.run(node.store.remove({ customerId }, anyCall));
-  await cluster.pass(eraseWithinMs);
+  await cluster.pass(withinMs);
 }
