@@ -4,14 +4,15 @@ import { builtInModel } from '../../src/core/model/built-in-model.js';
 import { defineAggregate, type Model, z } from '../../src/core/model/index.js';
 import { anyCall, openTestNode } from '../support/open-node.js';
 import { anAppend, anEvent, stateOf } from '../support/store-requests.js';
+import { type Database, type NodeOptions, newDatabase, openNode } from './engine.js';
 
 const aggregateType = 'activity';
 const EVENTS = 20;
 
 it('an aggregate that replaces a built-in one folds the events that are there, not the states stored for the other', async () => {
-  const store = new MemoryStore();
+  const database = newDatabase();
   const stateWith = async (model: Model, append?: number) => {
-    const node = await openTestNode({ store, model });
+    const node = await openNode({ database, model });
     const events = Array.from({ length: append ?? 0 }, (_, page) => anEvent('page-viewed', { page }));
     if (append) await node.store.append(anAppend('ada', events, { aggregateType }), anyCall);
     const { state } = await stateOf(node.store, 'ada', { aggregateType });

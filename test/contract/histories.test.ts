@@ -7,6 +7,7 @@ import type { RingfoldNode } from '../../src/service/node.js';
 import { ManualClock } from '../support/manual-clock.js';
 import { anyCall, openTestNode } from '../support/open-node.js';
 import { anAppend, appendIdOf } from '../support/store-requests.js';
+import { type Database, type NodeOptions, newDatabase, openNode } from './engine.js';
 
 const nodes: RingfoldNode[] = [];
 afterEach(async () => {
@@ -33,7 +34,7 @@ beforeEach(() => {
 
 async function aNode(partitions: number, aggregate = cart(100, 'item-added')): Promise<RingfoldNode> {
   const model = customerModel.withAggregates([aggregate]);
-  const node = await openTestNode({ model, settings: { partitions }, clock });
+  const node = await openNode({ model, settings: { partitions }, clock });
   nodes.push(node);
   return node;
 }
