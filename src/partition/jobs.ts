@@ -15,7 +15,8 @@ export const JOBS = {
   erasure: 'clearing removed streams failed',
   splitCopy: 'copying a part of a partition failed, and begins again',
   views: 'indexes and projections do not go on',
-  consumer: 'a consumer does not go on',
+  expirySweep: 'expired totals could not be deleted yet',
+  consumer: "a partition's events are not handed out",
 } as const;
 
 export type JobName = keyof typeof JOBS;
@@ -27,6 +28,8 @@ export interface Job {
   readonly on: 'leader' | 'replica';
   /** The pause after a failure. Default: 500. */
   readonly retryMs?: number;
+  /** Logged with each failure. */
+  readonly logFields?: Readonly<Record<string, string>>;
   /**
    * Works until the scope ends, and lets every error pass. It is called again with each new scope and after a failure,
    * never twice at a time, and goes on from stored progress.
@@ -219,7 +222,10 @@ class Supervisor implements JobHandle {
     // An election or a full disk is reported where it happens.
     const level = error.retryable || isRepeated ? 'debug' : 'warn';
     if (level === 'warn') this.lastWarning = { code, atMs: nowMs };
-    logger[level]({ partition: this.copy.number, code }, `${JOBS[this.job.name]}: ${messageForLog(error)}`);
+    logger[level](
+      { ...this.job.logFields, partition: this.copy.number, code },
+      `${JOBS[this.job.name]}: ${messageForLog(error)}`,
+    );
   }
 }
 

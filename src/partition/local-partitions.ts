@@ -8,6 +8,7 @@ import type { PartitionMap } from '../core/partition-map.js';
 import type { MarkedPosition } from '../core/stream/history-marks.js';
 import type { Engine } from '../ports/engine.js';
 import type { Logger } from '../ports/logger.js';
+import type { Job } from './jobs.js';
 import { Partition, type PartitionEnvironment, type PartitionSplits } from './partition.js';
 
 /** The share of a partition's environment that comes from the node, not from the engine. */
@@ -26,6 +27,7 @@ export class LocalPartitions {
   private readonly engine: Engine;
   private readonly environment: NodeEnvironment;
   private readonly logger: Logger;
+  private readonly sharedJobs: Job[] = [];
   private readonly partitions = new Map<number, Partition>();
 
   constructor(engine: Engine, environment: NodeEnvironment, logger: Logger) {
@@ -75,6 +77,11 @@ export class LocalPartitions {
     return this.served().filter(({ number }) => this.engine.ownership.owns(number));
   }
 
+  /** Runs the job on every partition. Call it before the engine opens. */
+  addJob(job: Job): void {
+    this.sharedJobs.push(job);
+  }
+
   // ---- for the engine
 
   /**
@@ -104,6 +111,7 @@ export class LocalPartitions {
         partition.copy.wakeFeeds();
       },
     });
+    for (const job of this.sharedJobs) this.environment.jobs.add(partition.copy, job);
     this.quarantineIfMarked(partition);
     this.load(partition);
     return partition;

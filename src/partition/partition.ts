@@ -15,7 +15,6 @@ import type {
 import { RingfoldError } from '../core/errors.js';
 import { FEATURE_LEVELS } from '../core/feature-levels.js';
 import { customerHash } from '../core/hash.js';
-import type { KeyPage } from '../core/key-pages.js';
 import { isSameRange, type KeyRange } from '../core/key-range.js';
 import type { Model } from '../core/model/model.js';
 import { type Cursor, reachedIndex } from '../core/stream/cursor.js';
@@ -53,10 +52,8 @@ import { movedOn } from './split/moved-on.js';
 import { Splitting } from './split/splitting.js';
 import { Expiries } from './values/expiries.js';
 import { clearDropped } from './views/clear-dropped.js';
-import type { Derived, ViewProblem } from './views/derive-step.js';
-import type { DerivedData, DerivedQuery } from './views/derived-data.js';
-import type { SharedTimeSlice } from './views/shared-time-slice.js';
-import { derivedData } from './views/view-host.js';
+import type { ViewEnvironment } from './views/derive-step.js';
+import { ViewsJob } from './views/views-job.js';
 import { checkRestoredEventLevels } from './write/customer-event-levels.js';
 import { CustomerWrites } from './write/customer-writes.js';
 import type { Outcome } from './write/outcome.js';
@@ -83,7 +80,7 @@ export interface PartitionSplits {
 }
 
 /** What all partitions of a node share. */
-export interface PartitionEnvironment extends CopyEnvironment {
+export interface PartitionEnvironment extends CopyEnvironment, ViewEnvironment {
   jobs: JobRunner;
   model: Model;
   random: Random;
@@ -93,9 +90,6 @@ export interface PartitionEnvironment extends CopyEnvironment {
   encodeCursor: (cursor: Cursor) => Uint8Array;
   /** What the cluster has agreed to use: entries and rows of later kinds have to wait. */
   featureLevel: () => number;
-  /** For those who count events in the background. */
-  turns: SharedTimeSlice;
-  onViewProblem: (definition: Derived, trouble: ViewProblem) => void;
   splits: PartitionSplits;
   /** A restore has closed or opened a partition. */
   onRestoration: () => void;
@@ -122,7 +116,7 @@ export class Partition {
   readonly consumers: PartitionConsumers;
   private readonly restoredCheckpoints: RestoredCheckpoints;
   /** Its indexes and projections. */
-  readonly derived: DerivedData;
+  readonly views: ViewsJob;
   readonly copy: PartitionCopy;
   readonly reads: CustomerReads;
   readonly lookups: Lookups;
@@ -181,7 +175,8 @@ export class Partition {
       log: () => this.attachedLog,
       partition: this,
     };
-    this.derived = derivedData(host);
+    this.views = new ViewsJob(copy, this.lookups, environment);
+    environment.jobs.add(copy, this.views);
     this.consumers = new PartitionConsumers(host);
     this.splitting = new Splitting({
       ...{ storage, writes, keys: this.keys, keepers: this.keepers },
@@ -229,7 +224,6 @@ export class Partition {
         // All of them have seen an empty partition.
         copy.endScopes(beingRestored());
         this.interests.close();
-        this.derived.close();
         this.expiries.note(0);
         environment.onRestoration();
       },
@@ -252,7 +246,6 @@ export class Partition {
   retire(error: RingfoldError): void {
     this.copy.retire(error);
     this.foldedStates.close();
-    this.derived.close();
     this.copy.wakeFeeds();
     this.interests.close();
   }
@@ -269,7 +262,6 @@ export class Partition {
 
   private forgetDeparted(): void {
     this.interests.endUnless((customerId) => this.keys.has(customerHash('', customerId)));
-    this.derived.close();
   }
 
   get operations(): number {
@@ -297,11 +289,6 @@ export class Partition {
 
   read(...call: Parameters<CustomerReads['read']>) {
     return this.reads.read(...call);
-  }
-
-  /** As `DerivedData.read`. */
-  readKeys(query: DerivedQuery, context: CallContext): KeyPage | Promise<KeyPage> {
-    return this.scope().read(() => this.derived.read(query, context));
   }
 
   async explain(request: ExplainRequest, hash: number, context: CallContext): Promise<Explanation> {
@@ -575,7 +562,7 @@ export class Partition {
     const { storage, model, clock } = this.environment;
     return new Retention({
       ...{ storage, model, clock, keys: this.keys, rows: this.rows, keepers: () => this.keepers.published() },
-      isBuilding: (aggregateType) => this.derived.isBuilding(aggregateType),
+      isBuilding: (aggregateType) => this.views.isBuilding(aggregateType),
       stateAt: (address, aggregateType, revision) =>
         this.lookups.find(address, model.aggregate(aggregateType), { kind: 'revision', revision }),
       propose: (entry) => {

@@ -27,6 +27,7 @@ import type { LocalPartitions } from '../partition/local-partitions.js';
 import { checkStillWanted } from '../ports/call-checks.js';
 import type { Clock } from '../ports/clock.js';
 import type { Engine } from '../ports/engine.js';
+import type { ViewStatus } from './queries/view-status.js';
 
 export interface NodeAdminOptions {
   engine: Engine;
@@ -40,13 +41,6 @@ export interface NodeAdminOptions {
   publicPorts: { hasTls: boolean; needsCertificates: boolean } | undefined;
   clock: Clock;
   stopping: AbortSignal;
-}
-
-/** The state of the indexes and projections. */
-export interface ViewStatus {
-  status(): NodeView['derived'];
-  /** Resolves when `status` has the current count of duplicate keys, or counting takes too long. */
-  refresh(): Promise<void>;
 }
 
 /** Nodes pass the operator's calls to each other under these names. */

@@ -4,7 +4,7 @@ import type { ClusterRecord } from '../core/cluster/record.js';
 import type { CustomerQueries } from '../core/customer-queries.js';
 import type { CustomerStore } from '../core/customer-store.js';
 import { RingfoldError } from '../core/errors.js';
-import { FEATURE_LEVEL, FEATURE_LEVELS } from '../core/feature-levels.js';
+import { FEATURE_LEVEL } from '../core/feature-levels.js';
 import type { Model } from '../core/model/model.js';
 import { summaryOf } from '../core/model/model-summary.js';
 import type { PartitionMap } from '../core/partition-map.js';
@@ -15,6 +15,7 @@ import type { Partition } from '../partition/partition.js';
 import { FoldCache } from '../partition/read/fold-cache.js';
 import { ByteBoundedCache } from '../partition/rows/byte-bounded-cache.js';
 import { SharedTimeSlice } from '../partition/views/shared-time-slice.js';
+import { ViewProblems } from '../partition/views/view-problems.js';
 import type { Clock } from '../ports/clock.js';
 import type { Digest } from '../ports/digest.js';
 import type { Engine, ServiceAddresses } from '../ports/engine.js';
@@ -30,9 +31,9 @@ import { CONSUMER_METHODS, Consumers } from './consumers/consumers.js';
 import { NodeAdmin } from './node-admin.js';
 import { NodeCustomerStore } from './node-customer-store.js';
 import { ClashCount } from './queries/clash-count.js';
-import { DeriveSchedule } from './queries/derive-schedule.js';
-import { ExpirySweep } from './queries/expiry-sweep.js';
-import { KEY_QUESTION, KeyQueries } from './queries/key-queries.js';
+import { ExpirySweepJob } from './queries/expiry-sweep-job.js';
+import { KeyQueries } from './queries/key-queries.js';
+import { ViewStatus } from './queries/view-status.js';
 import { type NodeNumbers, reportNode } from './report-node.js';
 import { NodeRestores } from './restore/node-restores.js';
 import { RestoreRouting } from './restore/restore-routing.js';
@@ -66,7 +67,6 @@ export interface NodeParts {
   jobObserver?: JobObserver;
 }
 
-const DERIVE_TICK_MS = 50;
 const WATCH_INTERVAL_MS = 500;
 const CONSUMERS_INTERVAL_MS = 200;
 
@@ -90,7 +90,6 @@ export class RingfoldNode {
   proxiedRequests = 0;
   private readonly parts: NodeParts;
   private readonly localStore: NodeCustomerStore;
-  private readonly deriveSchedule: DeriveSchedule;
   private readonly jobs: JobRunner;
   private readonly tickers: readonly Ticker[];
   private readonly stopping = new AbortController();
@@ -130,6 +129,7 @@ export class RingfoldNode {
 
     this.foldCache = new FoldCache(settings.foldCacheBytes);
     this.jobs = new JobRunner(clock, logger, parts.jobObserver);
+    const viewProblems = new ViewProblems(logger);
     const local = new LocalPartitions(
       engine,
       {
@@ -138,10 +138,11 @@ export class RingfoldNode {
         foldCache: this.foldCache,
         customerCache: new ByteBoundedCache(settings.customerCacheBytes),
         tailSizeBytesMax: settings.tailBytesPerPartition,
-        turns: new SharedTimeSlice(clock),
+        timeSlice: new SharedTimeSlice(clock),
+        deriveIntervalMs: settings.deriveIntervalMs,
+        viewProblems,
         finishedRestoreId: () => this.gate.restore?.restoreId,
         onRestoration: () => this.handleRestoration(),
-        onViewProblem: (definition, error) => this.deriveSchedule.recordFailure(definition, error),
       },
       logger,
     );
@@ -191,45 +192,10 @@ export class RingfoldNode {
 
     // ---- views and consumers
 
-    const queries = new KeyQueries({
-      model: parts.model,
-      clock,
-      ownNodeId: nodeId,
-      featureLevel: () => catalog.featureLevel,
-      directory: local,
-      leaderOf: (partition) => ownership.ownerOf(partition),
-      hasOtherReplicas: (partition) => ownership.hasOtherCopies(partition),
-      ask: (nodeId, request, context, hash) =>
-        ownerWatch.answer(nodeId, hash, context, (watched) =>
-          peers.call(nodeId, KEY_QUESTION, request, watched),
-        ),
-    });
-    peers.handle(KEY_QUESTION, (request, principal, peer) => queries.serve(request, { ...peer, principal }));
-    const confirmed = async (error: unknown) => Promise.reject(await catalog.confirmRefusal(error));
-    this.queries = {
-      find: (request, context) => queries.find(request, context).catch(confirmed),
-      readProjection: (request, context) => queries.readProjection(request, context).catch(confirmed),
-    };
-    const clashes = new ClashCount({
-      indexes: parts.model.indexes,
-      clock,
-      isCounting: () => !local.map.isEmpty && ownership.owns(local.map.inOrder[0]!),
-      ranges: () => local.map.inOrder.map((number) => local.map.ranges[number]!),
-      page: (...page) => queries.keysOf(...page),
-    });
-    this.deriveSchedule = new DeriveSchedule({
-      partitions: () => local.owned(),
-      isAllowed: () => catalog.featureLevel >= FEATURE_LEVELS.keepers,
-      intervalMs: settings.deriveIntervalMs,
-      sweep: new ExpirySweep({
-        projections: parts.model.projections,
-        partitions: () => local.owned(),
-        page: (...page) => queries.runsOf(...page),
-        clock,
-      }),
-      clock,
-      logger,
-    });
+    const queries = new KeyQueries({ engine, partitions: local, ownerWatch, model: parts.model, clock });
+    this.queries = queries;
+    local.addJob(new ExpirySweepJob(parts.model, clock, local, queries));
+    const clashes = new ClashCount({ indexes: parts.model.indexes, ownership, queries, clock });
     this.consumers = new Consumers({
       ...{ clock, logger, catalog },
       ownNodeId: nodeId,
@@ -256,14 +222,13 @@ export class RingfoldNode {
       ...{ engine, model, clock, stopping },
       partitions: local,
       backups: new NodeBackups({ engine, moments, model, clock, random }),
-      views: { status: () => this.deriveSchedule.status(clashes.latest), refresh: () => clashes.refresh() },
+      views: new ViewStatus(local, viewProblems, clashes),
       consumers: this.consumers,
       softwareVersion: parts.softwareVersion,
       publicPorts: parts.publicPorts,
     });
 
     this.tickers = [
-      new Ticker(clock, DERIVE_TICK_MS, () => this.deriveSchedule.tick()),
       new Ticker(clock, WATCH_INTERVAL_MS, () => {
         this.dropOutdated();
         this.restores.openFinished();
@@ -352,7 +317,6 @@ export class RingfoldNode {
     await this.engine.start(addresses);
     for (const ticker of this.tickers) ticker.start();
     this.jobs.start();
-    this.deriveSchedule.start();
   }
 
   /** Call before `close`, so that nobody waits for a failover. The node is not ready from now on. */
@@ -368,7 +332,6 @@ export class RingfoldNode {
     this.localStore.close();
     this.consumers.close();
     for (const ticker of this.tickers) ticker.stop();
-    await this.deriveSchedule.stop();
     await this.jobs.stop();
     await this.engine.close();
   }

@@ -30,10 +30,12 @@ it('a store with an earlier version of an index builds the new one unasked', asy
 
   node = await openTestNode({ ...options, model: builtInModel });
   const [partition] = node.partitions;
-  await partition!.derived.count();
-  expect(
-    [...partition!.derived.progress()].map(([{ name, version }, share]) => [name, version % 1000, share]),
-  ).toEqual([['email', 2, 1]]);
+  await node.start({ client: 'localhost:1', control: 'localhost:2' });
+  await expect
+    .poll(() =>
+      [...partition!.views.progress()].map(([{ name, version }, share]) => [name, version % 1000, share]),
+    )
+    .toEqual([['email', 2, 1]]);
   expect(await find(node, 'no\u00ebl@example.com')).toEqual(['noel']);
   await node.close();
 

@@ -2,8 +2,10 @@ import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { KeyRow } from '../../src/core/key-pages.js';
 import { comparePlaces } from '../../src/core/key-pages.js';
+import { equalKeyRanges } from '../../src/core/key-range.js';
 import { customer, defineIndex } from '../../src/core/model/index.js';
 import { encodeKey } from '../../src/core/model/ordered-key.js';
+import { PartitionMap } from '../../src/core/partition-map.js';
 import { groupBy } from '../../src/lib/group-by.js';
 import { ClashCount } from '../../src/service/queries/clash-count.js';
 import { ManualClock } from '../support/manual-clock.js';
@@ -20,15 +22,19 @@ const older = defineIndex({ name: 'login', version: 1, of: customer, unique: tru
 /** What each partition has, given out in pages of so many rows. */
 function counting(partitions: readonly (readonly KeyRow[])[], pageRows: number) {
   const clock = new ManualClock();
+  const map = new PartitionMap(equalKeyRanges(partitions.length));
   let pages = 0;
   const count = new ClashCount({
-    ...{ indexes: [older, login], clock, isCounting: () => true },
-    ranges: () => partitions.map((_, at) => ({ start: at, end: at + 1 })),
-    page: async (index, { start }, after) => {
-      expect(index).toBe(login);
-      pages++;
-      const rows = partitions[start]!.filter((row) => after === undefined || comparePlaces(row, after) > 0);
-      return { rows: rows.slice(0, pageRows), hasMore: rows.length > pageRows };
+    ...{ indexes: [older, login], clock, ownership: { map, owns: () => true } },
+    queries: {
+      keysOf: async (index, { start }, after) => {
+        expect(index).toBe(login);
+        pages++;
+        const rows = partitions[map.numberOf(start)]!.filter(
+          (row) => after === undefined || comparePlaces(row, after) > 0,
+        );
+        return { rows: rows.slice(0, pageRows), hasMore: rows.length > pageRows };
+      },
     },
   });
   return { count, clock, pages: () => pages };

@@ -1,10 +1,12 @@
-import { expect, it } from 'vitest';
+import { expect, it, onTestFinished } from 'vitest';
+import { systemClock } from '../../src/adapters/system-clock.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import { FEATURE_LEVEL } from '../../src/core/feature-levels.js';
-import { customer, defineIndex, defineProjection } from '../../src/core/model/index.js';
-import { SlotKeys } from '../../src/partition/rows/keys.js';
-import { type Derived, DeriveStep } from '../../src/partition/views/derive-step.js';
-import { ManualClock } from '../support/manual-clock.js';
+import { customer, customerModel, defineIndex, defineProjection } from '../../src/core/model/index.js';
+import { type DeriveContext, type Derived, DeriveStep } from '../../src/partition/views/derive-step.js';
+import { SharedTimeSlice } from '../../src/partition/views/shared-time-slice.js';
+import { ViewProblems } from '../../src/partition/views/view-problems.js';
+import { openTestNode, silentLogger } from '../support/open-node.js';
 
 it('an event that fails at once for an index and later for a projection leaves no failure to nobody', async () => {
   const byTag = defineIndex({ name: 'by-tag', version: 1, of: customer, keys: ({ tags }) => tags });
@@ -15,25 +17,26 @@ it('an event that fails at once for an index and later for a projection leaves n
     merge: (a, b) => a + b,
   });
   const outdated = new RingfoldError('MODEL_OUTDATED', 'an event is not known');
-  const step = new DeriveStep(
-    {
-      ...{
-        featureLevel: () => FEATURE_LEVEL,
-        aggregate: () => customer,
-        keys: new SlotKeys(1),
-        clock: new ManualClock(),
-        row: () => undefined,
-      },
-      ...{ onFailure: () => undefined, onSlow: () => undefined, turns: { usedMs: 0 } },
-      stateOf: (_customerId, _type, revision) => {
-        if (revision === undefined) throw outdated;
-        return Promise.reject(outdated);
-      },
+  const node = await openTestNode();
+  onTestFinished(() => node.close());
+  const lookups: DeriveContext['lookups'] = {
+    find: (_address, _aggregate, asOf) => {
+      if (asOf === undefined) throw outdated;
+      return Promise.reject(outdated);
     },
+    findInPassing: () => expect.unreachable('no view is being built'),
+  };
+  const environment = {
+    ...{ model: customerModel, featureLevel: () => FEATURE_LEVEL, deriveIntervalMs: 100 },
+    ...{ timeSlice: new SharedTimeSlice(systemClock), viewProblems: new ViewProblems(silentLogger) },
+  };
+  const step = new DeriveStep(
+    { scope: node.partitions[0]!.scope(), lookups, environment },
     new Map<Derived, undefined>([
       [byTag, undefined],
       [byName, undefined],
     ]),
+    false,
   );
   const event = {
     ...{ customerId: 'ada', aggregateType: 'customer', revision: 0, type: 'tagged', version: 1 },

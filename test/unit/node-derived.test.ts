@@ -18,10 +18,8 @@ import {
 } from '../../src/core/model/index.js';
 import { selectKeys } from '../../src/core/model/ordered-key.js';
 import { groupOf } from '../../src/engines/raft/groups.js';
-import type { PartitionMachine } from '../../src/engines/raft/replica/partition-machine.js';
 import { utf8Text } from '../../src/lib/bytes.js';
-import { Feed } from '../../src/partition/feed/feed.js';
-import { SlotFoldCache } from '../../src/partition/read/fold-cache.js';
+import { ROW_KINDS } from '../../src/partition/rows/row-kinds.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import { anyCall, openTestNode } from '../support/open-node.js';
 import { raftOf } from '../support/raft-node.js';
@@ -51,6 +49,15 @@ afterEach(async () => {
   await node.close();
   store = new MemoryStore();
 });
+
+const start = () => node.start({ client: 'localhost:1', control: 'localhost:2' });
+const rowsOf = (kind: keyof typeof ROW_KINDS) =>
+  drain(store.scan({ start: Buffer.of(1, ROW_KINDS[kind]), end: Buffer.of(1, ROW_KINDS[kind] + 1) }));
+/** Returns how to count the scans of events that begin from now on. */
+function watchEventScans(): () => number {
+  const scan = vi.spyOn(store, 'scan');
+  return () => scan.mock.calls.filter(([{ start }]) => start[1] === ROW_KINDS.commit).length;
+}
 
 const all = { keys: {}, limit: 100, pageToken: '', isDescending: false };
 const register = (customerId: string, email: string) =>
@@ -106,10 +113,10 @@ describe('an index', () => {
     const settings = { partitions: 1, tailBytesPerPartition: 16 * 1024 };
     node = await openTestNode({ store, model, settings });
     await find('by-email');
-    using scan = vi.spyOn(Feed.prototype, 'needsScan', 'get');
+    const eventScans = watchEventScans();
     await Promise.all(Array.from({ length: 200 }, (_, at) => register(`c${at}`, `c${at}@example.com`)));
     expect(await find('by-email', { keys: { equals: 'c0@example.com' } })).toEqual(['c0']);
-    expect(new Set(scan.mock.results.map(({ value }) => value))).toEqual(new Set([false]));
+    expect(eventScans()).toBe(0);
   });
 
   it('leaves the cache to callers while it is built', async () => {
@@ -117,34 +124,30 @@ describe('an index', () => {
     await register('ada', 'ada@example.com');
     await node.close();
     await open();
-    using cached = vi.spyOn(SlotFoldCache.prototype, 'set');
     expect(await find('by-email')).toEqual(['ada']);
-    expect(cached).not.toHaveBeenCalled();
+    expect(node.foldCache.sizeBytes).toBe(0);
   });
 
-  it('has a backlog when enough events wait to fill a step, until they are counted', async () => {
-    node = await openTestNode({ store, model, settings: { partitions: 1 } });
-    const { derived } = (raftOf(node).groups.replicas.get(groupOf(0))!.subject as PartitionMachine).partition;
-    await find('by-email');
+  it('is counted before the interval is over when enough events wait to fill a step', async () => {
+    node = await openTestNode({ store, model, settings: { partitions: 1, deriveIntervalMs: 3_600_000 } });
+    await start();
     await register('ada', 'ada@example.com');
-    expect(derived.hasBacklog).toBe(false);
+    await find('by-email');
     await Promise.all(Array.from({ length: 300 }, (_, at) => register(`c${at}`, `c${at}@example.com`)));
-    expect(derived.hasBacklog).toBe(true);
-    await derived.count();
-    expect(derived.hasBacklog).toBe(false);
+    await expect.poll(async () => (await rowsOf('posting')).length, { timeout: 4000 }).toBeGreaterThan(250);
   });
 
   it('reads no event twice after a stop', async () => {
-    await open();
+    node = await openTestNode({ store, model, settings: { deriveIntervalMs: 3_600_000 } });
+    await start();
     await register('ada', 'ada@example.com');
     await find('by-email');
     await register('bob', 'bob@example.com');
     await node.close();
     await open();
-    const scan = vi.spyOn(Feed.prototype, 'needsScan', 'get');
+    const eventScans = watchEventScans();
     expect(await find('by-email')).toEqual(['ada', 'bob']);
-    expect(scan.mock.results.map(({ value }) => value)).not.toContain(true);
-    scan.mockRestore();
+    expect(eventScans()).toBe(0);
   });
 
   it('is named in the status when it is slow or was changed', async () => {
@@ -191,9 +194,10 @@ describe('an index', () => {
     );
     for (const id of ['ada', 'bob', 'eve', 'dan'])
       await node.store.append(anAppend(id, [anEvent('tagged', { tag: id < 'c' ? 'a' : 'z' })]), anyCall);
-    await vi.waitFor(async () => expect((await clashes())[0]).toMatchObject({ clashes: 3 }));
+    // The pause between two counts grows with their duration.
+    await vi.waitFor(async () => expect((await clashes())[0]).toMatchObject({ clashes: 3 }), 10_000);
     await node.store.remove(aRemove('ada'), anyCall);
-    await vi.waitFor(async () => expect((await clashes())[0]).toMatchObject({ clashes: 2 }));
+    await vi.waitFor(async () => expect((await clashes())[0]).toMatchObject({ clashes: 2 }), 10_000);
   });
 
   it('goes on where it was after a restart', async () => {
@@ -217,9 +221,9 @@ describe('an index', () => {
     });
     node = await openTestNode({ store, model: createModel([customer], [upperCase]) });
     expect(await find('by-email', { keys: { equals: 'ADA@EXAMPLE.COM' } })).toEqual(['ada']);
+    await start();
     await vi.waitFor(async () => {
       for (const partition of node.partitions) {
-        await partition.derived.count();
         await partition.erase();
       }
       const all = await drain(store.scan({ start: Buffer.of(0), end: Buffer.of(0xff) }));
@@ -447,7 +451,7 @@ describe('a projection', () => {
     await node.store.append(anAppend('ada', earned), anyCall);
     const seen: unknown[] = [];
     let isCounted = false;
-    const counting = node.partitions[0]!.derived.count().then(() => {
+    const counting = totals().then(() => {
       isCounted = true;
     });
     while (!isCounted) {
@@ -488,8 +492,8 @@ describe('a projection', () => {
     nowMs += 200;
     expect(await read()).toEqual([]);
     expect(await rows()).toBe(1);
-    for (const partition of node.partitions) await partition.derived.count();
-    expect(await rows()).toBe(0);
+    await start();
+    await expect.poll(rows).toBe(0);
     await tag('c');
     expect(await read()).toEqual([['ada', ['c']]]);
   });
@@ -511,8 +515,8 @@ it.each([byTag, undefined])('a copy that is replaced meanwhile answers nothing',
   await open();
   await register('ada', 'ada@example.com');
   const query = { definition, range: selectKeys({}), equals: undefined, after: undefined, limit: 1 };
-  const pages = node.partitions.map(({ derived }) =>
-    derived.read({ ...query, isDescending: false, patienceMs: 1000 }, anyCall),
+  const pages = node.partitions.map(({ views }) =>
+    views.read({ ...query, isDescending: false, patienceMs: 1000 }, anyCall),
   );
   for (const partition of node.partitions) partition.retire(new RingfoldError('UNAVAILABLE', 'moved'));
   for (const page of await Promise.allSettled(pages))

@@ -6,40 +6,38 @@ import { FEATURE_LEVEL, FEATURE_LEVELS } from '../../src/core/feature-levels.js'
 import { equalKeyRanges } from '../../src/core/key-range.js';
 import { builtInModel } from '../../src/core/model/built-in-model.js';
 import { PartitionMap } from '../../src/core/partition-map.js';
-import { KeyQueries, type KeyQueriesOptions } from '../../src/service/queries/key-queries.js';
+import type { Catalog, Engine, Ownership, Peers } from '../../src/ports/engine.js';
+import { KeyQueries } from '../../src/service/queries/key-queries.js';
 import { anyCall } from '../support/open-node.js';
 
 const question = { index: 'email', keys: {}, limit: 10, pageToken: '', isDescending: false };
 
-/** Of a node that leads nothing itself. */
-function find(options: {
-  partitions: number;
-  others: boolean;
-  featureLevel?: number;
-  ask: KeyQueriesOptions['ask'];
-}) {
-  const partition = () => {
-    throw new Error('no partition is here');
+type Ask = Peers['call'];
+
+/** A query to a node that leads nothing itself. */
+function find(options: { partitions: number; others: boolean; featureLevel?: number; ask: Ask }) {
+  const catalog: Partial<Catalog> = {
+    featureLevel: options.featureLevel ?? FEATURE_LEVEL,
+    confirmRefusal: async (error) => error,
   };
+  const ownership: Partial<Ownership> = {
+    map: new PartitionMap(options.partitions === 0 ? [] : equalKeyRanges(options.partitions)),
+    ownerOf: () => 'n2',
+    hasOtherCopies: () => options.others,
+  };
+  const peers: Partial<Peers> = { call: options.ask, handle: () => undefined };
   const queries = new KeyQueries({
     model: builtInModel,
     clock: systemClock,
-    featureLevel: () => options.featureLevel ?? FEATURE_LEVEL,
-    ownNodeId: 'n1',
-    directory: {
-      clusterId: 'c1',
-      map: new PartitionMap(options.partitions === 0 ? [] : equalKeyRanges(options.partitions)),
-      partition,
-    },
-    leaderOf: () => 'n2',
-    hasOtherReplicas: () => options.others,
-    ask: options.ask,
+    engine: { nodeId: 'n1', catalog, ownership, peers } as Engine,
+    partitions: { partition: () => expect.unreachable('no partition is here') },
+    ownerWatch: { answer: (_nodeId, _hash, context, ask) => ask(context) },
   });
   return queries.find(question, anyCall);
 }
 
 /** Until it is asked again. */
-function damagedOnce(): KeyQueriesOptions['ask'] {
+function damagedOnce(): Ask {
   let calls = 0;
   return async () => {
     if (calls++ === 0) throw new RingfoldError('STORAGE_DAMAGED', 'a row is damaged');
@@ -69,7 +67,7 @@ describe('a built-in index before the upgrade', () => {
   const findWith = (errorOf: (definition: string) => RingfoldError) =>
     find({
       ...{ partitions: 4, others: true, featureLevel: FEATURE_LEVELS.normalKeys - 1 },
-      ask: async (_, query) => {
+      ask: async (_nodeId, _method, query) => {
         const { definition } = decodeKeyQuery(query);
         if (definition !== 'index/email/1000000001') throw errorOf(definition);
         return encodeKeyPage({ rows: [], hasMore: false });

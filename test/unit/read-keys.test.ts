@@ -6,6 +6,7 @@ import type { KeyPlace } from '../../src/core/key-pages.js';
 import { encodeKey, selectKeys } from '../../src/core/model/ordered-key.js';
 import { NO_BYTES } from '../../src/lib/bytes.js';
 import { SlotKeys } from '../../src/partition/rows/keys.js';
+import type { PartitionScope } from '../../src/partition/scope.js';
 import { readPostings } from '../../src/partition/views/read-keys.js';
 import { customerPart } from '../../src/partition/write/apply-set.js';
 import type { Storage } from '../../src/ports/storage.js';
@@ -32,7 +33,8 @@ it.each([false, true])(
 
     let rowsRead = 0;
     const counting = {
-      getSync: (row: Uint8Array) => storage.getSync(row),
+      keys,
+      get: (row: Uint8Array) => storage.getSync(row),
       scan: (...of: Parameters<Storage['scan']>) => {
         const scan = storage.scan(...of);
         const next = async (count: number) => {
@@ -42,12 +44,12 @@ it.each([false, true])(
         };
         return { next, close: () => scan.close() };
       },
-    } as Storage;
+    } as PartitionScope;
     const found: string[] = [];
     let after: KeyPlace | undefined;
     for (let hasMore = true; hasMore; ) {
       const query = { range: selectKeys({ equals: 'vip' }), after, limit: PAGE, isDescending };
-      const page = await readPostings({ storage: counting, keys, checkpoint: 1, nowMs: 0 }, query);
+      const page = await readPostings(counting, 1, query);
       found.push(...page.rows.map(({ who }) => Buffer.from(who).toString('utf8', 4)));
       after = page.rows.at(-1);
       hasMore = page.hasMore;

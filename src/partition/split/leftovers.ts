@@ -1,11 +1,8 @@
-import { customerHash, HASH_SPACE_SIZE } from '../../core/hash.js';
-import { decodeKey } from '../../core/model/ordered-key.js';
-import type { CheckpointRecord } from '../../core/stream/checkpoints.js';
-import { asBuffer } from '../../lib/bytes.js';
+import { HASH_SPACE_SIZE } from '../../core/hash.js';
 import type { BackgroundWrites } from '../../ports/background-writes.js';
 import type { ByteRange, Storage } from '../../ports/storage.js';
 import { FileClearing } from '../erasure/file-clearing.js';
-import { hashOfExpiry, parseDerivedKey, type SlotKeys } from '../rows/keys.js';
+import { hashOfExpiry, type SlotKeys } from '../rows/keys.js';
 import { RowCursor } from '../rows/row-cursor.js';
 import { DERIVED_ROW_KINDS, HASHED_KINDS } from '../rows/row-kinds.js';
 
@@ -16,8 +13,6 @@ export interface LeftoversSource {
 
 /** Rows deleted in one batch. */
 const ROWS_PER_BATCH = 1000;
-/** Customers, or totals of them, that leave an index or projection with one entry. */
-const FORGOTTEN_MAX = 500;
 
 /** Clears the rows of customers that have left a partition with a split, from the files too. */
 export class Leftovers {
@@ -114,52 +109,6 @@ export class Leftovers {
     }
     await deleteThem();
   }
-}
-
-/**
- * Customers that have left with a split, and are still found in an index or projection of the partition: some of them. An
- * entry of the log has to forget them, since others of its rows rest on theirs.
- */
-export async function leftCustomers(
-  { storage, keys }: LeftoversSource,
-  { number, isByCustomer }: CheckpointRecord,
-): Promise<{ customerIds: string[]; totals: Uint8Array[] }> {
-  const customerIds: string[] = [];
-  const totals: Uint8Array[] = [];
-  for (const { start, end } of outside(keys)) {
-    const [first, last] = [hashBytes(start), hashBytes(end)];
-    const range = {
-      start: keys.ofCheckpoint('customerKeys', number, first),
-      end:
-        end === HASH_SPACE_SIZE
-          ? keys.ofCheckpoint('customerKeys', number + 1)
-          : keys.ofCheckpoint('customerKeys', number, last),
-    };
-    const rows = new RowCursor(storage, range);
-    for (let row = await rows.next(); row !== undefined; row = await rows.next()) {
-      if (customerIds.length === FORGOTTEN_MAX) return { customerIds, totals };
-      customerIds.push(asBuffer(parseDerivedKey(row.key).rest).toString('utf8', HASH_BYTES));
-    }
-  }
-  if (!isByCustomer || outside(keys).length === 0) return { customerIds, totals };
-  const rows = new RowCursor(storage, {
-    start: keys.ofCheckpoint('total', number),
-    end: keys.ofCheckpoint('total', number + 1),
-  });
-  for (let row = await rows.next(); row !== undefined; row = await rows.next()) {
-    const key = parseDerivedKey(row.key).rest;
-    if (totals.length === FORGOTTEN_MAX) break;
-    if (!keys.has(customerHash('', String(decodeKey(key).key)))) totals.push(key);
-  }
-  return { customerIds, totals };
-}
-
-const HASH_BYTES = 4;
-
-function hashBytes(hash: number): Uint8Array {
-  const bytes = Buffer.alloc(HASH_BYTES);
-  bytes.writeUInt32BE(Math.min(hash, HASH_SPACE_SIZE - 1));
-  return bytes;
 }
 
 /** Hashes that the partition does not have. */

@@ -11,7 +11,7 @@ import { decodeRuns, encodeRuns, hasRuns, joinNearRuns, joinRuns, mergeFor, type
  * are merged and expire together.
  */
 const EXPIRING_RUNS_MAX = 128;
-/** What a run takes besides its total, and a row besides its key. */
+/** The estimated size of a run without its total. */
 const RUN_BYTES = 40;
 
 interface Counted {

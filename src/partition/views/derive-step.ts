@@ -2,50 +2,44 @@ import { decodeCustomerKeys } from '../../codec/derived-rows.js';
 import type { RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
-import type { Aggregate } from '../../core/model/aggregate.js';
+import { customerHash } from '../../core/hash.js';
 import type { Index, ProjectedEvent, Projection } from '../../core/model/derived.js';
+import type { Model } from '../../core/model/model.js';
 import { encodeKey } from '../../core/model/ordered-key.js';
 import { projectedEvent } from '../../core/model/projected-event.js';
 import type { CheckpointRecord } from '../../core/stream/checkpoints.js';
 import type { CheckpointDefinition } from '../../core/stream/checkpoints-chunk.js';
 import type { CheckpointChange, CustomerKeysChange } from '../../core/stream/log-entry.js';
 import { asBuffer, utf8Text } from '../../lib/bytes.js';
-import type { Clock } from '../../ports/clock.js';
-import type { SlotKeys } from '../rows/keys.js';
+import type { Found, Lookups } from '../read/lookup.js';
+import { customerAddress } from '../rows/keys.js';
+import type { PartitionScope } from '../scope.js';
 import { customerPart } from '../write/apply-set.js';
 import { ExpiringTotals } from './derive-expiring-totals.js';
 import { Totals } from './derive-totals.js';
 import type { SharedTimeSlice } from './shared-time-slice.js';
+import type { ViewProblems } from './view-problems.js';
 
+/** A view. */
 export type Derived = Index | Projection;
 
-/** What may be wrong with a definition: its functions fail or are slow, or they were changed without a new version. */
-export type ViewProblem =
-  | { kind: 'failed'; error: RingfoldError }
-  | { kind: 'slow'; durationMs: number }
-  | { kind: 'changed' };
+/** A customer's state as JSON. Undefined: the customer has none. */
+type EncodedState = Uint8Array | undefined;
 
-/** A customer's state, encoded; undefined: it has none. */
-export type EncodedState = Uint8Array | undefined;
-
-export interface DeriveOptions {
-  aggregate: (type: string) => Aggregate;
+/** What the views of all partitions on a node share. */
+export interface ViewEnvironment {
+  model: Model;
   featureLevel: () => number;
-  keys: SlotKeys;
-  /** What is durable. */
-  row: (key: Uint8Array) => Uint8Array | undefined;
-  /** After the event of a revision, or now. */
-  stateOf: (
-    customerId: string,
-    aggregateType: string,
-    revision: number | undefined,
-  ) => EncodedState | Promise<EncodedState>;
-  /** An author's function failed for an event or customer, which is left out. */
-  onFailure: (definition: Derived, error: RingfoldError) => void;
-  /** An author's function took more than `DERIVE_MS_MAX` of CPU time for one event, while the node could do nothing else. */
-  onSlow: (definition: Derived, durationMs: number) => void;
-  clock: Pick<Clock, 'monotonicMs'>;
-  turns: Pick<SharedTimeSlice, 'usedMs'>;
+  /** The time between two rounds of counting. */
+  deriveIntervalMs: number;
+  timeSlice: SharedTimeSlice;
+  viewProblems: ViewProblems;
+}
+
+export interface DeriveContext {
+  scope: PartitionScope;
+  lookups: Pick<Lookups, 'find' | 'findInPassing'>;
+  environment: ViewEnvironment;
 }
 
 /**
@@ -53,38 +47,47 @@ export interface DeriveOptions {
  * slow.
  */
 const DERIVE_MS_MAX = 50;
-/** An entry holds about so much: the event that passes it is the last one. */
+/** The event that takes an entry past this size is its last one. */
 const ENTRY_BYTES_MAX = 512 * 1024;
 
-/** What some events change in the definitions of a partition, as long as that fits into an entry. */
+/** Collects what some events change in the views of a partition, for one log entry. */
 export class DeriveStep {
-  private readonly options: DeriveOptions;
+  private readonly context: DeriveContext;
+  private readonly views: ReadonlyMap<Derived, CheckpointRecord | undefined>;
+  private readonly isBuilding: boolean;
   private readonly indexes: IndexChanges[] = [];
   private readonly counters: DefinedCounter[] = [];
-  private readonly kept: ReadonlyMap<Derived, CheckpointRecord | undefined>;
 
-  /** @param kept with what is known of them; undefined: they are new */
-  constructor(options: DeriveOptions, kept: ReadonlyMap<Derived, CheckpointRecord | undefined>) {
-    this.options = options;
-    this.kept = kept;
-    const { keys, row } = options;
-    for (const [definition, record] of kept) {
-      const read = (key: (checkpoint: number) => Buffer) =>
-        record === undefined ? undefined : row(key(record.number));
+  /**
+   * @param views with their checkpoints; a new view has none
+   * @param isBuilding the step is part of a pass over all customers, whose states should stay out of the cache
+   */
+  constructor(
+    context: DeriveContext,
+    views: ReadonlyMap<Derived, CheckpointRecord | undefined>,
+    isBuilding: boolean,
+  ) {
+    this.context = context;
+    this.views = views;
+    this.isBuilding = isBuilding;
+    const { scope, environment } = context;
+    for (const [definition, record] of views) {
+      const rowsOf = (kind: 'total' | 'customerKeys') => (key: Uint8Array) =>
+        record && scope.get(scope.keys.ofCheckpoint(kind, record.number, key));
       if (definition.kind === 'projection') {
-        const totalRowOf = (key: Uint8Array) =>
-          read((checkpoint) => keys.ofCheckpoint('total', checkpoint, key));
         const counter =
           definition.expiresAfterMs === undefined
-            ? new Totals(definition, totalRowOf)
-            : new ExpiringTotals(definition, totalRowOf, options.featureLevel() >= FEATURE_LEVELS.totalRuns);
+            ? new Totals(definition, rowsOf('total'))
+            : new ExpiringTotals(
+                definition,
+                rowsOf('total'),
+                environment.featureLevel() >= FEATURE_LEVELS.totalRuns,
+              );
         this.counters.push({ definition, counter });
       } else if (definition.keysOfEvent !== undefined) {
         this.counters.push({ definition, counter: new EventKeys(definition) });
       } else {
-        const keysRowOf = (who: Uint8Array) =>
-          read((checkpoint) => keys.ofCheckpoint('customerKeys', checkpoint, who));
-        this.indexes.push(new IndexChanges(definition, keysRowOf));
+        this.indexes.push(new IndexChanges(definition, rowsOf('customerKeys')));
       }
     }
   }
@@ -93,7 +96,7 @@ export class DeriveStep {
     return this.sizeBytes >= ENTRY_BYTES_MAX;
   }
 
-  /** Not even the rest of an append has room. */
+  /** The entry is too large even to finish the current append. */
   get isOverfull(): boolean {
     return this.sizeBytes >= 4 * ENTRY_BYTES_MAX;
   }
@@ -105,44 +108,46 @@ export class DeriveStep {
     return sizeBytes;
   }
 
-  /** Whether any definition takes note of such events. */
   isOfInterest({ aggregateType, type }: RecordedEvent): boolean {
-    for (const definition of this.kept.keys()) if (takes(definition, aggregateType, type)) return true;
+    for (const definition of this.views.keys()) if (takes(definition, aggregateType, type)) return true;
     return false;
   }
 
-  /** Undefined: it is done. @throws MODEL_OUTDATED, at once or later, when this node's model does not know the event */
+  /** Returns a promise only if a state has to be waited for. @throws MODEL_OUTDATED if the model does not know the event */
   add(event: RecordedEvent): Promise<void> | undefined {
     const { aggregateType, type, customerId } = event;
     const counters = this.counters.filter(({ definition }) => takes(definition, aggregateType, type));
     const counted = counters.length > 0 ? this.count(event, counters) : undefined;
     const indexes = this.indexes.filter(({ definition }) => takes(definition, aggregateType, type));
-    const waited = indexes.length > 0 ? this.look(customerId, aggregateType, indexes) : undefined;
+    const waited = indexes.length > 0 ? this.index(customerId, aggregateType, indexes) : undefined;
     return waited === undefined ? counted : Promise.all([counted, waited]).then(() => undefined);
   }
 
-  /** Customers are looked at once, since it is the newest state that counts. Fails later at the earliest: others may be waited for. */
-  private look(
+  /**
+   * Indexes a customer once per step, because only the newest state counts. Never throws synchronously: the caller may
+   * hold another promise, whose rejection would go unhandled.
+   */
+  private index(
     customerId: string,
     aggregateType: string,
     indexes: readonly IndexChanges[],
   ): Promise<void> | undefined {
     const left = indexes.filter((index) => index.begin(customerId));
     if (left.length === 0) return undefined;
-    const lookAt = (state: EncodedState) => {
-      // It was removed meanwhile, and its keys with it.
+    const indexState = (state: EncodedState) => {
+      // The customer was removed meanwhile, and its keys with it.
       if (state === undefined) return;
       const value: unknown = JSON.parse(utf8Text(state));
-      for (const index of left) this.orLeaveOut(index.definition, () => index.look(customerId, value));
+      for (const index of left) this.orLeaveOut(index.definition, () => index.update(customerId, value));
     };
-    // Whoever has no state is found by nothing, whatever was right before.
+    // A customer whose state cannot be folded loses its earlier keys.
     const leaveOut = (thrown: unknown) => {
       for (const index of left) this.orLeaveOut(index.definition, () => index.fail(customerId, thrown));
     };
     try {
-      const found = this.options.stateOf(customerId, aggregateType, undefined);
-      if (found instanceof Promise) return found.then(lookAt, leaveOut);
-      lookAt(found);
+      const found = this.stateOf(customerId, aggregateType, undefined);
+      if (found instanceof Promise) return found.then(indexState, leaveOut);
+      indexState(found);
       return undefined;
     } catch (thrown) {
       return Promise.reject(thrown).catch(leaveOut);
@@ -154,23 +159,41 @@ export class DeriveStep {
       ...this.indexes.map(({ definition, changes }) => [definition, { customers: changes }] as const),
       ...this.counters.map(({ definition, counter }) => [definition, counter.changes()] as const),
     ]);
-    return [...this.kept].map(([definition, record]) => ({
-      ...{ ...definitionOf(definition), counter: record?.counter ?? 0, customers: [], totals: [] },
+    return [...this.views].map(([definition, record]) => ({
+      ...noChangeOf(definition, record),
       ...changes.get(definition),
     }));
   }
 
+  /** The state after the event at `revision`, or the current one. */
+  private stateOf(
+    customerId: string,
+    aggregateType: string,
+    revision: number | undefined,
+  ): EncodedState | Promise<EncodedState> {
+    const { scope, lookups, environment } = this.context;
+    const address = customerAddress('', customerId, customerHash('', customerId));
+    const aggregate = environment.model.aggregate(aggregateType);
+    const found = scope.read(() => {
+      if (revision !== undefined) return lookups.find(address, aggregate, { kind: 'revision', revision });
+      return this.isBuilding
+        ? lookups.findInPassing(address, aggregate)
+        : lookups.find(address, aggregate, undefined);
+    });
+    return found instanceof Promise ? found.then(stateIn) : stateIn(found);
+  }
+
   /**
-   * States are asked for while the author's functions run. Those that take longer to fold are waited for, and the
+   * The author's functions ask for the state while they run. If it cannot be folded at once, it is awaited and the
    * functions, which are pure, run again.
    */
   private count(event: RecordedEvent, counters: readonly DefinedCounter[]): Promise<void> | undefined {
-    const aggregate = this.options.aggregate(event.aggregateType);
+    const aggregate = this.context.environment.model.aggregate(event.aggregateType);
     const data: unknown = JSON.parse(utf8Text(event.data));
     const metadata = event.metadata.length === 0 ? NO_METADATA : JSON.parse(utf8Text(event.metadata));
     let late: Promise<EncodedState> | undefined;
-    const stateOf = () => this.options.stateOf(event.customerId, aggregate.type, event.revision);
-    const inHand = (find: () => EncodedState | Promise<EncodedState>): ProjectedEvent =>
+    const stateOf = () => this.stateOf(event.customerId, aggregate.type, event.revision);
+    const project = (find: () => EncodedState | Promise<EncodedState>): ProjectedEvent =>
       projectedEvent(aggregate, { ...event, data, metadata }, () => {
         const state = find();
         if (!(state instanceof Promise))
@@ -178,11 +201,11 @@ export class DeriveStep {
         late = state;
         throw new RingfoldError('UNAVAILABLE', 'the state is not folded yet');
       });
-    const projected = inHand(stateOf);
+    const projected = project(stateOf);
     for (const [at, counter] of counters.entries()) {
       if (this.countOne(counter, projected, () => late !== undefined)) continue;
       const countLeft = (find: () => EncodedState) => {
-        const again = inHand(find);
+        const again = project(find);
         for (const left of counters.slice(at)) this.countOne(left, again, () => false);
       };
       return late!.then(
@@ -196,7 +219,7 @@ export class DeriveStep {
     return undefined;
   }
 
-  /** False: the state is not there yet. */
+  /** Returns false if the state is not folded yet. */
   private countOne(
     { definition, counter }: DefinedCounter,
     event: ProjectedEvent,
@@ -205,27 +228,28 @@ export class DeriveStep {
     return this.orLeaveOut(definition, () => counter.count(event), isLate);
   }
 
-  /** False: it is to be tried again. */
+  /** Runs an author's function and records its problems. Returns false if it must run again, once the state is folded. */
   private orLeaveOut(definition: Derived, derive: () => void, isLate: () => boolean = () => false): boolean {
-    const { clock, turns } = this.options;
+    const { clock } = this.context.scope;
+    const { timeSlice, viewProblems } = this.context.environment;
     const beganAtMs = clock.monotonicMs();
     try {
       derive();
       const durationMs = clock.monotonicMs() - beganAtMs;
       // The machine may have been busy with something else.
-      const usedMs = durationMs > DERIVE_MS_MAX ? Math.min(durationMs, turns.usedMs) : 0;
-      if (usedMs > DERIVE_MS_MAX) this.options.onSlow(definition, usedMs);
+      const usedMs = durationMs > DERIVE_MS_MAX ? Math.min(durationMs, timeSlice.usedMs) : 0;
+      if (usedMs > DERIVE_MS_MAX) viewProblems.recordSlow(definition, usedMs);
     } catch (thrown) {
       if (isLate()) return false;
       const error = RingfoldError.from(thrown);
       if (error.code !== 'FOLD_FAILED') throw error;
-      this.options.onFailure(definition, error);
+      viewProblems.recordFailure(definition, error);
     }
     return true;
   }
 }
 
-/** What is made of events one by one. */
+/** Collects the changes of a view that depends on each event, not only on the newest state. */
 interface EventCounter {
   readonly sizeBytes: number;
   count(event: ProjectedEvent): void;
@@ -237,7 +261,7 @@ interface DefinedCounter {
   readonly counter: EventCounter;
 }
 
-/** Keys that events add to those that their customers have. */
+/** Keys that events add to their customers. */
 class EventKeys implements EventCounter {
   private readonly definition: Index;
   private readonly added = new Map<string, Uint8Array[]>();
@@ -261,7 +285,7 @@ class EventKeys implements EventCounter {
   }
 }
 
-/** Customers of one index who are found by other keys than before. */
+/** The customers whose keys in one index have changed. */
 class IndexChanges {
   readonly definition: Index;
   readonly changes: CustomerKeysChange[] = [];
@@ -274,15 +298,15 @@ class IndexChanges {
     this.keysRowOf = keysRowOf;
   }
 
-  /** False: the customer was looked at before. */
+  /** Returns false if this step has indexed the customer already. */
   begin(customerId: string): boolean {
     if (this.seen.has(customerId)) return false;
     this.seen.add(customerId);
     return true;
   }
 
-  /** @throws FOLD_FAILED when the author's function fails for the state: it is found by nothing then */
-  look(customerId: string, state: unknown): void {
+  /** @throws FOLD_FAILED when the author's function fails for the state. The customer then has no keys. */
+  update(customerId: string, state: unknown): void {
     try {
       this.set(customerId, this.definition.keysOf(state, customerId).map(encodeKey));
     } catch (thrown) {
@@ -300,16 +324,20 @@ class IndexChanges {
     const before = row === undefined ? [] : decodeCustomerKeys(row);
     const isSame =
       keys.length === before.length && keys.every((key, at) => asBuffer(key).equals(before[at]!));
-    if (!isSame) this.note({ customerId, keys, areAdded: false });
+    if (!isSame) this.record({ customerId, keys, areAdded: false });
   }
 
-  private note(change: CustomerKeysChange): void {
+  private record(change: CustomerKeysChange): void {
     this.changes.push(change);
     this.sizeBytes += change.keys.reduce((sum, key) => sum + key.length, change.customerId.length);
   }
 }
 
 const NO_METADATA = Object.freeze({});
+
+function stateIn(found: Found): EncodedState {
+  return found.status === 'found' ? found.folded.state : undefined;
+}
 
 function takes(definition: Derived, aggregateType: string, eventType: string): boolean {
   const { eventTypes } = definition;
@@ -324,6 +352,10 @@ export function definitionOf(view: Derived): CheckpointDefinition {
     isByCustomer: view.kind === 'projection' && view.isByCustomer,
     fingerprint,
   };
+}
+
+export function noChangeOf(view: Derived, record: CheckpointRecord | undefined): CheckpointChange {
+  return { ...definitionOf(view), counter: record?.counter ?? 0, customers: [], totals: [] };
 }
 
 export function idOf({ kind, name, version }: Derived): string {

@@ -7,11 +7,11 @@ import { decodeRuns, hasRuns, totalOfRuns } from './total-runs.js';
 
 interface Counted {
   readonly key: Uint8Array;
-  /** Undefined: there is none, and the next event begins at the initial value. */
+  /** Undefined: the key has no total, and the next event starts from the initial value. */
   total: unknown;
 }
 
-/** About what a total takes besides its key, unless it is larger. */
+/** The estimated size of a row without its key and without a text or object. */
 const TOTAL_BYTES = 24;
 
 /** The totals of a projection without `expiresAfterMs` while some events are counted. */
@@ -19,7 +19,7 @@ export class Totals {
   private readonly definition: Projection;
   private readonly totalRowOf: (key: Uint8Array) => Uint8Array | undefined;
   private readonly byKey = new Map<string | number, Counted>();
-  /** By JSON. */
+  /** Keys that are lists, by their JSON. */
   private readonly byList = new Map<string | number, Counted>();
   sizeBytes = 0;
 

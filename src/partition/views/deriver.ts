@@ -1,489 +1,292 @@
-import { decodeCursor, encodeCursor } from '../../codec/checkpoint.js';
-import type { SubscribedEvent } from '../../core/customer-store.js';
+import { decodeCursor } from '../../codec/checkpoint.js';
 import { RingfoldError } from '../../core/errors.js';
-import { customerHash } from '../../core/hash.js';
-import type { KeyRange } from '../../core/key-range.js';
 import { BUILT_IN_STATE_VERSIONS_FROM, isInUse } from '../../core/model/built-in-versions.js';
-import type { CheckpointRecord, Checkpoints } from '../../core/stream/checkpoints.js';
-import { type Cursor, reachedIndex } from '../../core/stream/cursor.js';
-import type { CheckpointChange, SetEntry, TotalChange } from '../../core/stream/log-entry.js';
-import { assert } from '../../lib/assert.js';
+import type { Projection } from '../../core/model/derived.js';
+import type { CheckpointRecord } from '../../core/stream/checkpoints.js';
+import type { Cursor } from '../../core/stream/cursor.js';
 import { latin1Text } from '../../lib/bytes.js';
-import type { Clock } from '../../ports/clock.js';
-import type { Feed } from '../feed/feed.js';
-import type { FeedFilter } from '../feed/feed-step.js';
-import type { Outcome } from '../write/outcome.js';
-import { type Derived, type DeriveOptions, DeriveStep, idOf } from './derive-step.js';
-import type { SharedTimeSlice } from './shared-time-slice.js';
+import type { PartitionScope } from '../scope.js';
+import { type DeriveContext, type Derived, idOf } from './derive-step.js';
+import { compactedTotals, expiredTotals, type KeyLifetime, movedCustomers } from './stale-rows.js';
+import { isEarlierVersion, Track } from './track.js';
 
-export interface DeriverOptions extends DeriveOptions {
-  definitions: readonly Derived[];
-  clock: Clock;
-  range: () => KeyRange;
-  /** What is durable. */
-  keepers: () => Checkpoints;
-  /** `onCursor` is told where each event leads to. */
-  feed: (filter: FeedFilter, cursor: Cursor, onCursor: (cursor: Cursor) => void) => Feed;
-  turns: SharedTimeSlice;
-  propose: (entry: SetEntry) => Promise<Outcome>;
-  /** Up to where everything committed before is readable here, at once or later. @throws NOT_OWNER */
-  readIndexNow: () => number | Promise<number>;
-  appliedIndex: () => number;
-  whenApplied: (index: number) => Promise<void>;
-  /** Keys of a projection whose time is over, some of them. */
-  expiredTotals: (checkpoint: number) => Promise<readonly Uint8Array[]>;
-  /** Some of those that it still has, though the partition was split and they are in another one. */
-  leftCustomers: (checkpoint: CheckpointRecord) => Promise<{ customerIds: string[]; totals: Uint8Array[] }>;
-  /** Its functions or options are not those that it was begun with, although its version is. */
-  onChanged: (definition: Derived) => void;
-}
-
-/** Definitions that stand at the same place in the partition's events, and go on together. */
-interface Track {
-  /** With what is written down of them; undefined: nothing yet. */
-  readonly kept: Map<Derived, CheckpointRecord | undefined>;
-  feed: Feed;
-  /** Where each event of the last step leads to. */
-  readonly cursors: Cursor[];
-  /** Everything up to here is counted, and what has changed by it is applied. */
-  countedIndex: number;
-  /** What is written down covers everything up to here. */
-  savedIndex: number;
-  unsavedSteps: number;
-  changedAtMs: number;
-  /** When no total was left whose time is over. */
-  sweptAtMs: number;
-  /** Nobody is left in it who has left the partition. */
-  hasForgottenLeft: boolean;
-}
-
-/** Where definitions stand is written down after so many steps that changed nothing else. */
-const UNSAVED_STEPS_MAX = 8;
-/** And when nothing has happened for so long: then a start need not read the events again. */
-const IDLE_MS = 1000;
-/** So many entries fill a step, so nothing is gained by waiting for more. */
-const BACKLOG_ENTRIES = 256;
+/** Steps in one round. Then the node's other work gets its turn. */
+const STEPS_MAX = 16;
+/** This many appends fill a step, so waiting for more gains nothing. */
+const BACKLOG_APPENDS = 256;
 const SWEEP_INTERVAL_MS_MIN = 60_000;
 const SWEEPS_IN_A_LIFE = 10;
+const RETRY_BEHIND_MS = 500;
 const BEGINNING: Cursor = { fromIndex: 0, sentEvents: 0 };
 
 /**
- * Counts a partition's events for its indexes and projections, while its replica leads. What it finds becomes an entry of
- * the partition's log: all replicas hold the same, and whoever leads next goes on from there.
+ * Counts a partition's events for its views, within one scope. The results become entries of the partition's log, so
+ * all replicas hold the same rows and the next leader goes on from there. The job and waiting queries share its steps.
  */
 export class Deriver {
-  private readonly options: DeriverOptions;
+  /** Some view was loaded, so there may be progress to save. */
+  hasBegun = false;
+  private readonly context: DeriveContext;
+  private readonly scope: PartitionScope;
+  /** Undefined: the next step loads them from the checkpoints. */
   private tracks: Track[] | undefined;
   private underWay: Promise<boolean> | undefined;
-  /** Built-in ones are kept from the first question on. */
-  private readonly asked = new Set<string>();
-  /** Aggregates with an event that this node's model does not know: nothing of theirs is counted while it runs. */
+  /** A built-in view is counted only after the first query for it. */
+  private readonly queried = new Set<Derived>();
+  /** Aggregates with an event that this node's model does not know. Their views are not counted. */
   private readonly outdatedAggregates = new Map<string, RingfoldError>();
-  /** Where definitions stand is written down without delay: the node stops, and reads no event twice after its next start. */
-  isSettling = false;
+  private isSettling = false;
+  private isClosed = false;
 
-  constructor(options: DeriverOptions) {
-    this.options = options;
+  constructor(context: DeriveContext) {
+    this.context = context;
+    this.scope = context.scope;
+    this.scope.signal.addEventListener('abort', this.close);
+  }
+
+  get isOpen(): boolean {
+    return !this.isClosed && !this.scope.signal.aborted;
+  }
+
+  /** Whether a full step waits for some view, or its events have left the tail. */
+  get hasBacklog(): boolean {
+    const { tail } = this.scope;
+    return (this.tracks ?? []).some(
+      ({ countedIndex }) => (tail.countAfter(countedIndex) ?? BACKLOG_APPENDS) >= BACKLOG_APPENDS,
+    );
+  }
+
+  /** The share of the partition's past that each loaded view has counted, from 0 to 1. */
+  progress(): Map<Derived, number> {
+    const progress = new Map<Derived, number>();
+    for (const track of this.tracks ?? [])
+      for (const view of track.views.keys()) progress.set(view, track.progress);
+    return progress;
+  }
+
+  /** One round of counting what is applied now. Returns false if more of it is left. */
+  async count(): Promise<boolean> {
+    const index = this.scope.appliedIndex;
+    for (let steps = 0; steps < STEPS_MAX; steps++) if (!(await this.step(index))) return true;
+    return false;
+  }
+
+  /** As `count`, and saves the checkpoints at once, so that no event is read again after a restart. */
+  async settle(): Promise<void> {
+    this.isSettling = true;
+    await this.count();
+  }
+
+  /** The checkpoint of a view, if the view has counted all events up to `index`. */
+  counted(view: Derived, index: number): CheckpointRecord | undefined {
+    const track = this.trackOf(view);
+    const record = track?.views.get(view);
+    return record !== undefined && track!.countedIndex >= index && this.isStored(record) ? record : undefined;
   }
 
   /**
-   * One step for some who have not counted everything up to `index`; false: there are none.
-   * @throws NOT_OWNER, UNAVAILABLE, STORAGE_DAMAGED
+   * Counts until the view has passed all events up to `index`, which must be applied here.
+   * @param untilMs on the monotonic clock
+   * @throws UNAVAILABLE when the view is still behind at `untilMs`; MODEL_OUTDATED
    */
-  step(index: number): Promise<boolean> {
-    this.underWay ??= this.stepOnce(index).finally(() => {
-      this.underWay = undefined;
-    });
-    return this.underWay;
-  }
-
-  /**
-   * Counts until the definition has passed everything up to `index`, which is applied here.
-   * @throws UNAVAILABLE when that takes too long, which `isOver` tells
-   */
-  async reach(definition: Derived, index: number, isOver: () => boolean): Promise<CheckpointRecord> {
-    const id = idOf(definition);
-    if (!this.asked.has(id)) {
-      this.asked.add(id);
-      // Whoever goes on without it has to look again.
+  async reach(view: Derived, index: number, untilMs: number): Promise<CheckpointRecord> {
+    if (!this.queried.has(view)) {
+      this.queried.add(view);
+      // A step in progress may load the tracks without this view.
       await this.underWay?.catch(() => undefined);
-      if (this.trackOf(definition) === undefined) this.forget();
+      if (this.trackOf(view) === undefined) this.unload();
     }
     for (;;) {
-      const counted = this.counted(definition, index);
+      const counted = this.counted(view, index);
       if (counted !== undefined) return counted;
-      if (!this.isInUse(definition)) throw isRetired(definition);
-      const outdated = this.outdatedAggregates.get(definition.aggregateType);
+      if (!this.isInUse(view)) throw replacedByUpgrade(view);
+      const outdated = this.outdatedAggregates.get(view.aggregateType);
       if (outdated !== undefined) throw outdated;
-      // Another replica has led meanwhile, with a newer model, and dropped it: it is counted again here.
-      const record = this.trackOf(definition)?.kept.get(definition);
-      if (record !== undefined && !this.isKept(record)) this.forget();
-      if (isOver()) throw isBehind(definition, this.progress().get(definition) ?? 0);
+      // A leader with a newer model has dropped the view meanwhile, so it is counted again.
+      const record = this.trackOf(view)?.views.get(view);
+      if (record !== undefined && !this.isStored(record)) this.unload();
+      if (this.scope.clock.monotonicMs() >= untilMs)
+        throw beingBuilt(view, this.trackOf(view)?.progress ?? 0);
       await this.step(index);
     }
   }
 
   /**
-   * Changes totals of a projection between two steps, so that no event is counted meanwhile.
-   * @throws NOT_OWNER, UNAVAILABLE, STORAGE_DAMAGED
+   * Deletes the expired runs of these keys, and joins the runs that count together. No event is counted meanwhile.
+   * @param lifetimes in the order of their keys; at least one
    */
-  async amend(definition: Derived, changesOf: (checkpoint: number) => Promise<TotalChange[]>): Promise<void> {
+  async compactTotals(projection: Projection, lifetimes: readonly KeyLifetime[]): Promise<void> {
     while (this.underWay !== undefined) await this.underWay.catch(() => undefined);
-    this.underWay = this.amendOnce(definition, changesOf).finally(() => {
-      this.underWay = undefined;
-    });
-    await this.underWay;
-  }
-
-  private async amendOnce(
-    definition: Derived,
-    changesOf: (checkpoint: number) => Promise<TotalChange[]>,
-  ): Promise<boolean> {
-    const track = this.trackOf(definition);
-    const record = track?.kept.get(definition);
-    if (track === undefined || record === undefined) return true;
-    try {
-      const derivedAtIndex = this.options.appliedIndex();
-      const totals = await changesOf(record.number);
-      const unchanged = new DeriveStep(this.options, track.kept).result();
-      const keepers = unchanged.map((change) => (change.id === record.id ? { ...change, totals } : change));
-      if (totals.length > 0) await this.save(track, keepers, derivedAtIndex);
+    await this.exclusively(async () => {
+      await this.trackOf(projection)?.amend(async (view, { number }) =>
+        view === projection
+          ? { totals: await compactedTotals(this.scope, number, projection, lifetimes) }
+          : {},
+      );
       return true;
-    } catch (thrown) {
-      this.forget();
-      throw thrown;
-    }
+    });
   }
 
-  /** What is known of a definition that has counted everything up to `index`. */
-  counted(definition: Derived, index: number): CheckpointRecord | undefined {
-    const track = this.trackOf(definition);
-    const record = track?.kept.get(definition);
-    return record !== undefined && track!.countedIndex >= index && this.isKept(record) ? record : undefined;
+  /** Queries that still wait for this deriver fail with UNAVAILABLE, and are repeated. */
+  readonly close = (): void => {
+    this.isClosed = true;
+    this.scope.signal.removeEventListener('abort', this.close);
+    this.unload();
+  };
+
+  /** Takes one step towards `index`, or joins the step in progress. Returns false if there was nothing to do. */
+  private step(index: number): Promise<boolean> {
+    return this.underWay ?? this.exclusively(() => this.stepOnce(index));
   }
 
-  /** There is something that this replica counts for. */
-  get hasBegun(): boolean {
-    return this.tracks !== undefined && this.tracks.length > 0;
-  }
-
-  /** Some definition should go on before the interval is over. */
-  get hasBacklog(): boolean {
-    const index = this.options.appliedIndex() - BACKLOG_ENTRIES;
-    return this.tracks?.some(({ countedIndex }) => countedIndex <= index) ?? false;
-  }
-
-  /** How much of the partition's events each definition has counted, from 0 to 1; none while that is not known. */
-  progress(): Map<Derived, number> {
-    const range = this.options.range();
-    const counted = new Map<Derived, number>();
-    for (const { kept, feed } of this.tracks ?? [])
-      for (const definition of kept.keys()) counted.set(definition, shareOf(feed.cursor, range));
-    return counted;
-  }
-
-  /** What is known may not be true any more. */
-  forget(): void {
-    for (const { feed } of this.tracks ?? []) feed.close();
-    this.tracks = undefined;
-  }
-
-  private isInUse(definition: Derived): boolean {
-    return isInUse(definition, this.options.featureLevel());
-  }
-
-  /** A built-in one begins with the first question, or by itself where an earlier version of it is kept. */
-  private hasToBegin(definition: Derived): boolean {
-    if (definition.version < BUILT_IN_STATE_VERSIONS_FROM || this.asked.has(idOf(definition))) return true;
-    return this.options.keepers().keepers.some(({ id }) => isEarlierVersion(id, definition));
-  }
-
-  private isKept({ number }: CheckpointRecord): boolean {
-    return this.options.keepers().keepers.some((record) => record.number === number);
-  }
-
-  private trackOf(definition: Derived): Track | undefined {
-    return this.tracks?.find(({ kept }) => kept.has(definition));
+  private exclusively(work: () => Promise<boolean>): Promise<boolean> {
+    this.underWay = work()
+      .catch((thrown: unknown) => {
+        // A feed may have passed events whose changes were not saved.
+        this.unload();
+        throw thrown;
+      })
+      .finally(() => {
+        if (this.isClosed || this.tracks?.some(({ isOvertaken }) => isOvertaken)) this.unload();
+        this.underWay = undefined;
+      });
+    return this.underWay;
   }
 
   private async stepOnce(index: number): Promise<boolean> {
-    try {
-      if (this.tracks?.some(({ kept }) => [...kept.keys()].some((one) => !this.isInUse(one)))) this.forget();
-      this.tracks ??= await this.load();
-      const { tracks } = this;
-      const track = this.nextTrack(tracks, index);
-      if (track === undefined) {
-        if (await this.forgetLeft(tracks)) return true;
-        // Who asks for one more definition has all of them loaded again, whatever is under way.
-        return this.tracks !== tracks || (await this.sweep(tracks));
-      }
+    this.scope.check();
+    if (this.isClosed) throw new RingfoldError('UNAVAILABLE', 'the views are being loaded again; try again');
+    if (this.tracks?.some(({ views }) => [...views.keys()].some((view) => !this.isInUse(view))))
+      this.unload();
+    this.tracks ??= await this.load();
+    const { tracks } = this;
+    const track = this.nextTrack(tracks, index);
+    if (track !== undefined) {
       await this.advance(track);
-      this.join();
-      return true;
-    } catch (thrown) {
-      this.forget();
-      const error = RingfoldError.from(thrown);
-      // The definitions of other aggregates go on.
-      if (error.code !== 'MODEL_OUTDATED') throw error;
       return true;
     }
-  }
-
-  /** Customers who have left the partition with a split leave its indexes, some at a time. */
-  private async forgetLeft(tracks: readonly Track[]): Promise<boolean> {
-    const { appliedIndex, leftCustomers, keepers: known } = this.options;
-    for (const track of tracks) {
-      if (track.hasForgottenLeft) continue;
-      const derivedAtIndex = appliedIndex();
-      const keepers: CheckpointChange[] = [];
-      let count = 0;
-      for (const change of new DeriveStep(this.options, track.kept).result()) {
-        const record = known().keepers.find(({ id }) => id === change.id);
-        const left = record && (await leftCustomers(record));
-        const { customerIds = [], totals = [] } = left ?? {};
-        count += customerIds.length + totals.length;
-        keepers.push({
-          ...change,
-          customers: customerIds.map((customerId) => ({ customerId, keys: [], areAdded: false })),
-          totals: totals.map((key) => ({ key, value: undefined, expiresAtMs: 0 })),
-        });
-      }
-      if (count > 0) {
-        await this.save(track, keepers, derivedAtIndex);
-        return true;
-      }
-      track.hasForgottenLeft = true;
-    }
-    return false;
-  }
-
-  /** Totals whose time is over leave the store, some at a time. */
-  private async sweep(tracks: readonly Track[]): Promise<boolean> {
-    const { clock, appliedIndex, expiredTotals } = this.options;
-    const nowMs = clock.monotonicMs();
-    for (const track of tracks) {
-      const ends = [...track.kept.keys()].flatMap((one) =>
-        one.kind === 'projection' && one.expiresAfterMs !== undefined ? [one.expiresAfterMs] : [],
-      );
-      const intervalMs = Math.max(SWEEP_INTERVAL_MS_MIN, Math.min(...ends) / SWEEPS_IN_A_LIFE);
-      if (ends.length === 0 || nowMs - track.sweptAtMs < intervalMs) continue;
-      let swept = 0;
-      // Keys may be customers who are removed while they are read.
-      const derivedAtIndex = appliedIndex();
-      const keepers: CheckpointChange[] = [];
-      for (const change of new DeriveStep(this.options, track.kept).result()) {
-        const record = this.options.keepers().keepers.find(({ id }) => id === change.id);
-        const keys = record === undefined ? [] : await expiredTotals(record.number);
-        swept += keys.length;
-        keepers.push({ ...change, totals: keys.map((key) => ({ key, value: undefined, expiresAtMs: 0 })) });
-      }
-      if (swept > 0) await this.save(track, keepers, derivedAtIndex);
-      else track.sweptAtMs = nowMs;
-      return swept > 0;
-    }
-    return false;
-  }
-
-  private async load(): Promise<Track[]> {
-    await this.options.readIndexNow();
-    const { definitions, keepers, onChanged } = this.options;
-    const records = new Map(keepers().keepers.map((record) => [record.id, record]));
-    const places = new Map<string, { cursor: Cursor; kept: Track['kept'] }>();
-    for (const definition of definitions) {
-      if (this.outdatedAggregates.has(definition.aggregateType) || !this.isInUse(definition)) continue;
-      const record = records.get(idOf(definition));
-      const isBuiltIn = definition.version >= BUILT_IN_STATE_VERSIONS_FROM;
-      if (record === undefined && !this.hasToBegin(definition)) continue;
-      if (record !== undefined && !isBuiltIn && record.fingerprint !== definition.fingerprint)
-        onChanged(definition);
-      const name = record === undefined ? '' : latin1Text(record.cursor);
-      const cursor = record === undefined ? BEGINNING : decodeCursor(record.cursor);
-      const place = places.get(name) ?? { cursor, kept: new Map() };
-      place.kept.set(definition, record);
-      places.set(name, place);
-    }
-    return [...places.values()].map(({ cursor, kept }) => this.trackAt(cursor, kept));
-  }
-
-  private trackAt(cursor: Cursor, kept: Track['kept']): Track {
-    const cursors: Cursor[] = [];
-    const feed = this.feedAt(cursor, { kept, cursors });
-    const changedAtMs = this.options.clock.monotonicMs();
-    const { fromIndex } = cursor;
-    return {
-      ...{ kept, feed, cursors, countedIndex: fromIndex, savedIndex: fromIndex },
-      ...{ unsavedSteps: 0, changedAtMs, sweptAtMs: Number.NEGATIVE_INFINITY, hasForgottenLeft: false },
-    };
-  }
-
-  private feedAt(cursor: Cursor, { kept, cursors }: Pick<Track, 'kept' | 'cursors'>): Feed {
-    return this.options.feed(eventsOf([...kept.keys()]), cursor, (after) => cursors.push(after));
-  }
-
-  private nextTrack(tracks: readonly Track[], index: number): Track | undefined {
-    const { clock, appliedIndex } = this.options;
-    const behind = tracks.filter(
-      ({ feed }) => feed.isBehind && (feed.cursor.scan !== undefined || reachedAll(feed) < index),
-    );
-    // Those who are nearly there first: a definition that has just begun does not keep others waiting.
-    if (behind.length > 0)
-      return behind.reduce((one, other) => (reachedAll(other.feed) > reachedAll(one.feed) ? other : one));
-    return tracks.find(
-      ({ savedIndex, changedAtMs }) =>
-        savedIndex < appliedIndex() && (this.isSettling || clock.monotonicMs() - changedAtMs >= IDLE_MS),
-    );
-  }
-
-  /** Those who have come to the same place go on together. */
-  private join(): void {
-    const tracks = this.tracks ?? [];
-    const [first, ...others] = tracks.filter(({ feed }) => !feed.isBehind);
-    for (const other of others) {
-      if (reachedAll(other.feed) !== reachedAll(first!.feed)) continue;
-      for (const [definition, record] of other.kept) first!.kept.set(definition, record);
-      first!.savedIndex = Math.min(first!.savedIndex, other.savedIndex);
-      other.feed.close();
-      tracks.splice(tracks.indexOf(other), 1);
-      first!.feed.close();
-      first!.feed = this.feedAt(first!.feed.cursor, first!);
-    }
+    if (await this.deleteMoved(tracks)) return true;
+    // A query for another view may have unloaded the tracks meanwhile.
+    return this.tracks !== tracks || (await this.deleteExpired(tracks));
   }
 
   private async advance(track: Track): Promise<void> {
-    const derivedAtIndex = this.options.appliedIndex();
-    const isIdle = !track.feed.isBehind;
-    track.cursors.length = 0;
-    const events = [...(await track.feed.step()).events];
-    // Readers see an append whole or not at all, however many steps it takes.
-    while (isAmidAppend(track.feed.cursor)) events.push(...(await track.feed.step()).events);
-    this.leaveLater(track, events, derivedAtIndex);
-    const keepers = await this.derive(track, events);
-    if (events.length > 0) track.changedAtMs = this.options.clock.monotonicMs();
-    const hasChanges = keepers.some(
-      ({ customers, totals, counter }) => customers.length > 0 || totals.length > 0 || counter === 0,
-    );
-    track.unsavedSteps++;
-    if (hasChanges || isIdle || track.unsavedSteps >= UNSAVED_STEPS_MAX)
-      await this.save(track, keepers, derivedAtIndex);
-    track.countedIndex = reachedAll(track.feed);
-  }
-
-  /** What came meanwhile comes again: a customer may have been removed before it, which this entry cannot tell. */
-  private leaveLater(track: Track, events: SubscribedEvent[], index: number): void {
-    const isLive = (cursor: Cursor) => cursor.scan === undefined || isAmidAppend(cursor);
-    const first = track.cursors.findIndex((cursor) => isLive(cursor) && reachedIndex(cursor) > index);
-    if (first < 1) return;
-    track.feed.close();
-    track.feed = this.feedAt(track.cursors[first - 1]!, track);
-    events.length = first;
-  }
-
-  /** What the events change; those that do not fit into one entry come again. */
-  private async derive(track: Track, events: readonly SubscribedEvent[]): Promise<CheckpointChange[]> {
-    const { turns } = this.options;
-    const step = new DeriveStep(this.options, track.kept);
-    for (const [at, { event }] of events.entries()) {
-      if (!step.isOfInterest(event)) continue;
-      if (at === 0 || turns.isOver) await turns.next();
-      try {
-        const waited = step.add(event);
-        if (waited !== undefined) await waited;
-      } catch (thrown) {
-        this.markOutdated(track, event.aggregateType, RingfoldError.from(thrown));
-        throw thrown;
-      }
-      const cursor = track.cursors[at]!;
-      if (!step.isFull || at === events.length - 1) continue;
-      if (isAmidAppend(cursor) && !step.isOverfull) continue;
-      track.feed.close();
-      track.feed = this.feedAt(cursor, track);
-      break;
+    try {
+      await track.advance();
+    } catch (thrown) {
+      if (track.unknownEvent === undefined) throw thrown;
+      // The views of other aggregates go on.
+      const { aggregateType, error } = track.unknownEvent;
+      this.outdatedAggregates.set(aggregateType, error);
+      for (const view of track.views.keys())
+        if (view.aggregateType === aggregateType)
+          this.context.environment.viewProblems.recordFailure(view, error);
+      return this.unload();
     }
-    return step.result();
+    if (track.isOvertaken) this.unload();
+    else this.joinTracks();
   }
 
-  private markOutdated({ kept }: Track, aggregateType: string, error: RingfoldError): void {
-    if (error.code !== 'MODEL_OUTDATED') return;
-    this.outdatedAggregates.set(aggregateType, error);
-    for (const definition of kept.keys())
-      if (definition.aggregateType === aggregateType) this.options.onFailure(definition, error);
+  private async load(): Promise<Track[]> {
+    await this.scope.readIndex();
+    const { model, viewProblems } = this.context.environment;
+    const records = new Map(this.scope.checkpoints().keepers.map((record) => [record.id, record]));
+    const places = new Map<string, { cursor: Cursor; views: Track['views'] }>();
+    for (const view of [...model.indexes, ...model.projections]) {
+      if (this.outdatedAggregates.has(view.aggregateType) || !this.isInUse(view)) continue;
+      const record = records.get(idOf(view));
+      const isBuiltIn = view.version >= BUILT_IN_STATE_VERSIONS_FROM;
+      if (record === undefined && isBuiltIn && !this.isWanted(view, records.keys())) continue;
+      if (record !== undefined && !isBuiltIn && record.fingerprint !== view.fingerprint)
+        viewProblems.recordChanged(view);
+      const name = record === undefined ? '' : latin1Text(record.cursor);
+      const cursor = record === undefined ? BEGINNING : decodeCursor(record.cursor);
+      const place = places.get(name) ?? { cursor, views: new Map() };
+      place.views.set(view, record);
+      places.set(name, place);
+    }
+    this.hasBegun ||= places.size > 0;
+    return [...places.values()].map(({ cursor, views }) => new Track(this.context, views, cursor));
   }
 
-  /** Earlier versions of what stands here, unless the model still has them: nobody asks for them any more. */
-  private outdated(track: Track): string[] {
-    const { definitions, keepers } = this.options;
-    const known = new Set(definitions.filter((one) => this.isInUse(one)).map(idOf));
-    return keepers()
-      .keepers.map(({ id }) => id)
-      .filter((id) => !known.has(id) && [...track.kept.keys()].some((one) => isEarlierVersion(id, one)));
+  private unload(): void {
+    for (const track of this.tracks ?? []) track.close();
+    this.tracks = undefined;
   }
 
-  private async save(track: Track, keepers: CheckpointChange[], derivedAtIndex: number): Promise<void> {
-    const { clock, propose, whenApplied } = this.options;
-    const { cursor } = track.feed;
-    const dropped = cursor.scan === undefined ? this.outdated(track) : [];
-    const outcome = await propose({
-      ...{ kind: 'set', space: '', customerId: '', actor: '', stampedAtMs: clock.nowMs() },
-      ...{ keepers, derivedAtIndex, dropped, cursor: encodeCursor(cursor) },
-    });
-    if (outcome.kind === 'refused') throw outcome.error;
-    assert(outcome.kind === 'set', 'a set entry becomes a change of keepers');
-    // Another replica has led meanwhile, and gone further.
-    if (!outcome.isApplied) return this.forget();
-    await whenApplied(outcome.index);
-    const records = new Map(this.options.keepers().keepers.map((record) => [record.id, record]));
-    for (const definition of track.kept.keys()) track.kept.set(definition, records.get(idOf(definition)));
-    const [record] = track.kept.values();
-    assert(record !== undefined, 'a keeper has a record once it has changed');
-    track.savedIndex = decodeCursor(record.cursor).fromIndex;
-    track.unsavedSteps = 0;
+  /** A built-in view begins with the first query, or by itself if an earlier version of it is stored. */
+  private isWanted(view: Derived, storedIds: Iterable<string>): boolean {
+    return this.queried.has(view) || [...storedIds].some((id) => isEarlierVersion(id, view));
+  }
+
+  private isInUse(view: Derived): boolean {
+    return isInUse(view, this.context.environment.featureLevel());
+  }
+
+  private isStored({ number }: CheckpointRecord): boolean {
+    return this.scope.checkpoints().keepers.some((record) => record.number === number);
+  }
+
+  private trackOf(view: Derived): Track | undefined {
+    return this.tracks?.find(({ views }) => views.has(view));
+  }
+
+  private nextTrack(tracks: readonly Track[], index: number): Track | undefined {
+    const behind = tracks.filter((track) => track.isBehind(index));
+    // The track that is furthest ahead goes first, so that a new view does not delay the others.
+    if (behind.length > 0)
+      return behind.reduce((one, other) => (other.readIndex > one.readIndex ? other : one));
+    return tracks.find((track) => track.isUnsaved && (this.isSettling || track.isIdle));
+  }
+
+  private joinTracks(): void {
+    const tracks = this.tracks ?? [];
+    const [first, ...others] = tracks.filter(({ isCaughtUp }) => isCaughtUp);
+    for (const other of others) {
+      if (other.readIndex !== first!.readIndex) continue;
+      first!.absorb(other);
+      tracks.splice(tracks.indexOf(other), 1);
+    }
+  }
+
+  /** Deletes some rows of customers that a split has moved away. Returns false if there are none. */
+  private async deleteMoved(tracks: readonly Track[]): Promise<boolean> {
+    for (const track of tracks) {
+      if (!track.mayHaveMoved) continue;
+      if (await track.amend((_, record) => movedCustomers(this.scope, record))) return true;
+      track.mayHaveMoved = false;
+    }
+    return false;
+  }
+
+  /** Deletes some expired totals, if a sweep is due. Returns false if there are none. */
+  private async deleteExpired(tracks: readonly Track[]): Promise<boolean> {
+    const nowMs = this.scope.clock.monotonicMs();
+    for (const track of tracks) {
+      const livesMs = [...track.views.keys()].flatMap((view) =>
+        view.kind === 'projection' && view.expiresAfterMs !== undefined ? [view.expiresAfterMs] : [],
+      );
+      const intervalMs = Math.max(SWEEP_INTERVAL_MS_MIN, Math.min(...livesMs) / SWEEPS_IN_A_LIFE);
+      if (livesMs.length === 0 || nowMs - track.sweptAtMs < intervalMs) continue;
+      if (await track.amend((_, { number }) => expiredTotals(this.scope, number))) return true;
+      track.sweptAtMs = nowMs;
+      return false;
+    }
+    return false;
   }
 }
 
-/** Nobody sees how far a scan of the past has come. A scan of one entry stands amid a write to several streams. */
-function isAmidAppend({ fromIndex, sentEvents, scan }: Cursor): boolean {
-  return scan === undefined ? sentEvents > 0 : scan.toIndex === fromIndex + 1;
-}
-
-/** Only events that matter to one of them are taken out of the log's rows. */
-function eventsOf(definitions: readonly Derived[]): FeedFilter {
-  const isOfAll = definitions.some(({ eventTypes }) => eventTypes.size === 0);
-  return {
-    aggregateTypes: new Set(definitions.map(({ aggregateType }) => aggregateType)),
-    eventTypes: new Set(isOfAll ? [] : definitions.flatMap(({ eventTypes }) => [...eventTypes])),
-    asStored: true,
-  };
-}
-
-function isEarlierVersion(id: string, { kind, name, version }: Derived): boolean {
-  return id.startsWith(`${kind}/${name}/`) && Number(id.slice(id.lastIndexOf('/') + 1)) < version;
-}
-
-/** Every event up to this index is counted. */
-function reachedAll({ cursor }: Feed): number {
-  return cursor.fromIndex;
-}
-
-/** The past is counted in the order of customers' hashes; whoever has passed it follows closely. */
-function shareOf({ fromIndex, scan }: Cursor, { start, end }: KeyRange): number {
-  if (scan === undefined) return fromIndex === 0 ? 0 : 1;
-  const { last } = scan;
-  return last === undefined ? 0 : (customerHash('', last.customerId) - start) / (end - start);
-}
-
-function isBehind({ kind, name }: Derived, share: number): RingfoldError {
+function beingBuilt({ kind, name }: Derived, progress: number): RingfoldError {
   return new RingfoldError(
     'UNAVAILABLE',
-    `${kind} '${name}' is still being built (${Math.floor(share * 100)} % of a partition's events are counted); try again`,
+    `${kind} '${name}' is still being built (${Math.floor(progress * 100)} % of a partition's events are counted); try again`,
     { retryAfterMs: RETRY_BEHIND_MS, details: { isBeingBuilt: true } },
   );
 }
 
-function isRetired({ kind, name }: Derived): RingfoldError {
+function replacedByUpgrade({ kind, name }: Derived): RingfoldError {
   return new RingfoldError(
     'UNAVAILABLE',
     `the cluster's upgrade has just replaced ${kind} '${name}'; try again`,
   );
 }
-
-const RETRY_BEHIND_MS = 500;

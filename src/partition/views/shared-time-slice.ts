@@ -1,7 +1,7 @@
 import { Queue } from '../../lib/queue.js';
 import type { Clock } from '../../ports/clock.js';
 
-/** Divides the event loop among the partitions of a node that count: all of them together have one slice a turn. */
+/** Shares the event loop among the views of a node. All partitions together get one time slice per turn of the loop. */
 export class SharedTimeSlice {
   private readonly clock: Pick<Clock, 'defer' | 'monotonicMs' | 'cpuMs'>;
   private readonly waiting = new Queue<() => void>();
@@ -12,7 +12,7 @@ export class SharedTimeSlice {
     this.clock = clock;
   }
 
-  /** Resolves when it is the caller's turn, which ends when `isOver`. */
+  /** Resolves when the caller's slice begins. The caller asks for the next one once `isOver`. */
   next(): Promise<void> {
     return new Promise((resolve) => {
       this.waiting.push(resolve);
@@ -24,7 +24,7 @@ export class SharedTimeSlice {
     return this.clock.monotonicMs() >= this.endsAtMs;
   }
 
-  /** CPU time that was used since the turn began: on a busy machine much less than has passed. */
+  /** CPU time since the slice began. On a busy machine it is much less than the elapsed time. */
   get usedMs(): number {
     return this.cpuMs - this.beganAtCpuMs;
   }
@@ -41,5 +41,5 @@ export class SharedTimeSlice {
   }
 }
 
-/** Lookups and appends wait no longer than for this. */
+/** The longest that counting delays a lookup or an append. */
 const SLICE_MS = 1;

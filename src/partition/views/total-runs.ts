@@ -60,7 +60,7 @@ export function liveChain(runs: readonly Run[], expiresAfterMs: number, nowMs: n
   return lastMs + expiresAfterMs <= nowMs ? undefined : { firstMs: chain[0]!.firstMs, lastMs, runs: chain };
 }
 
-/** One run for at least one. @throws FOLD_FAILED */
+/** Joins one or more runs. @throws FOLD_FAILED */
 export function joinRuns(runs: readonly Run[], merge: Merge): Run {
   return runs.reduce((one, other) => ({
     firstMs: Math.min(one.firstMs, other.firstMs),
@@ -85,15 +85,15 @@ export function joinNearRuns(runs: readonly Run[], expiresAfterMs: number, merge
   return apart;
 }
 
-/** Undefined: there is none. @throws FOLD_FAILED */
+/** Undefined if the runs have no total. @throws FOLD_FAILED */
 export function totalOfRuns(projection: Projection, key: Uint8Array, runs: readonly Run[]): unknown {
   return runs.length === 0 ? undefined : joinRuns(runs, mergeFor(projection, key)).total;
 }
 
-/** What all partitions together show of a key's past: events before `firstMs` have expired, those up to `lastMs` count. */
+/** A key's past across all partitions: events before `firstMs` have expired, and events up to `lastMs` count together. */
 export type Lifetime = Pick<Chain, 'firstMs' | 'lastMs'>;
 
-/** @param knownUntilMs no more events will turn up that were recorded before it */
+/** @param knownUntilMs all events recorded before this time are known */
 export function lifetimeOf(runs: readonly Run[], expiresAfterMs: number, knownUntilMs: number): Lifetime {
   const known = runs.filter(({ firstMs }) => firstMs <= knownUntilMs);
   const expiredUntilMs = knownUntilMs - expiresAfterMs;

@@ -1,7 +1,6 @@
 import type { ReadBatch, ReadRequest } from '../../core/customer-store.js';
 import type { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
-import { customerHash } from '../../core/hash.js';
 import type { KeyRange } from '../../core/key-range.js';
 import type { Model } from '../../core/model/model.js';
 import type { Cursor } from '../../core/stream/cursor.js';
@@ -14,17 +13,13 @@ import type { Storage } from '../../ports/storage.js';
 import type { Feed } from '../feed/feed.js';
 import type { FeedFilter } from '../feed/feed-step.js';
 import { checkFeatureLevel } from '../history/restore-history.js';
-import type { Found, Lookups } from '../read/lookup.js';
+import type { Lookups } from '../read/lookup.js';
 import type { CheckpointRows } from '../rows/checkpoint-rows.js';
 import type { CustomerRows } from '../rows/customer-rows.js';
-import { customerAddress, type SlotKeys } from '../rows/keys.js';
-import { movedOn } from '../split/moved-on.js';
+import type { SlotKeys } from '../rows/keys.js';
 import type { CustomerWrites } from '../write/customer-writes.js';
 import type { Outcome } from '../write/outcome.js';
 import type { PartitionStateMachine } from '../write/state-machine.js';
-import type { Derived, ViewProblem } from './derive-step.js';
-import { DerivedData } from './derived-data.js';
-import type { SharedTimeSlice } from './shared-time-slice.js';
 
 /** What views and consumers use of their partition. */
 export interface ViewHost {
@@ -34,8 +29,6 @@ export interface ViewHost {
     clock: Clock;
     digest: Digest;
     featureLevel: () => number;
-    turns: SharedTimeSlice;
-    onViewProblem: (definition: Derived, problem: ViewProblem) => void;
   };
   keys: SlotKeys;
   rows: CustomerRows;
@@ -82,38 +75,4 @@ export function keeping(host: ViewHost) {
     appliedIndex: () => host.partition.appliedIndex,
     whenApplied: (index: number) => host.partition.whenApplied(index),
   };
-}
-
-export function derivedData(host: ViewHost): DerivedData {
-  const { model, turns, onViewProblem } = host.environment;
-  const derived: DerivedData = new DerivedData({
-    ...{
-      turns,
-      range: () => host.partition.range,
-      checkServing: () => host.partition.checkServing(),
-      ...keeping(host),
-    },
-    definitions: [...model.indexes, ...model.projections],
-    featureLevel: host.environment.featureLevel,
-    aggregate: (type) => model.aggregate(type),
-    stateOf: (customerId, aggregateType, revision) => {
-      const address = customerAddress('', customerId, customerHash('', customerId));
-      // A step can outlast a split. The rows of customers who have left are cleared, which would look like damage.
-      if (!host.keys.has(address.hash)) throw movedOn();
-      const asOf = revision === undefined ? undefined : ({ kind: 'revision', revision } as const);
-      const stateOf = (found: Found) => (found.status === 'found' ? found.folded.state : undefined);
-      const aggregate = model.aggregate(aggregateType);
-      const isPassing = asOf === undefined && derived.isBuilding(aggregateType);
-      const found = host.guard.run(() =>
-        isPassing
-          ? host.lookups.findInPassing(address, aggregate)
-          : host.lookups.find(address, aggregate, asOf),
-      );
-      return found instanceof Promise ? found.then(stateOf) : stateOf(found);
-    },
-    onFailure: (definition, error) => onViewProblem(definition, { kind: 'failed', error }),
-    onSlow: (definition, durationMs) => onViewProblem(definition, { kind: 'slow', durationMs }),
-    onChanged: (definition) => onViewProblem(definition, { kind: 'changed' }),
-  });
-  return derived;
 }

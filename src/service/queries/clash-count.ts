@@ -1,25 +1,22 @@
 import type { KeyPage, KeyPlace, KeyRow } from '../../core/key-pages.js';
-import type { KeyRange } from '../../core/key-range.js';
 import type { Index, Key } from '../../core/model/derived.js';
 import { decodeKey } from '../../core/model/ordered-key.js';
 import { compareBytes, latin1Text, NO_BYTES } from '../../lib/bytes.js';
-import type { Clock } from '../../ports/clock.js';
+import { type Clock, within } from '../../ports/clock.js';
+import type { Ownership } from '../../ports/engine.js';
+import type { KeyQueries } from './key-queries.js';
 
 export interface ClashCountOptions {
   indexes: readonly Index[];
   clock: Clock;
-  /** One node of the cluster counts for all of them. */
-  isCounting: () => boolean;
-  /** Of the partitions, which have the keys of their own customers. */
-  ranges: () => readonly KeyRange[];
-  /** A page of what customers of these hashes are found by. @throws UNAVAILABLE also while the index is being built */
-  page: (index: Index, hashes: KeyRange, after: KeyPlace | undefined, limit: number) => Promise<KeyPage>;
+  ownership: Pick<Ownership, 'map' | 'owns'>;
+  queries: Pick<KeyQueries, 'keysOf'>;
 }
 
 /** Keys of a unique index that several customers have. */
 export interface Clashes {
   readonly count: number;
-  /** One of them; undefined: there is none. */
+  /** One such key, if there is any. */
   readonly example: Key | undefined;
 }
 
@@ -27,14 +24,14 @@ export interface Clashes {
 const ROWS_MAX = 16_384;
 const PAGE_ROWS_MIN = 16;
 const PAGE_ROWS_MAX = 1024;
-/** Whoever asks waits so long for a count that has just begun; a small index is counted by then. */
+/** How long a caller waits for a count in progress. A small index is counted by then. */
 const PATIENCE_MS = 1000;
-/** Counting takes at most one part in so many of the time, however often somebody asks. */
+/** The pause after a count is this many times its duration, however often the status is asked for. */
 const PAUSE_FACTOR = 20;
 
 /**
  * Counts the keys that several customers have although their index is unique. A customer's keys lie in the customer's
- * partition, so only a look at all partitions tells: that is done when somebody asks, and never on the way of an append.
+ * partition, so it must read all partitions. That happens only when the status is asked for, never during an append.
  */
 export class ClashCount {
   private readonly options: ClashCountOptions;
@@ -51,34 +48,34 @@ export class ClashCount {
     this.unique = [...newest.values()].filter(({ isUnique }) => isUnique);
   }
 
-  /** As they were counted last; an index that is not counted yet is missing. */
+  /** The last counts. An index that is not counted yet is missing. */
   get latest(): ReadonlyMap<Index, Clashes> {
-    return this.options.isCounting() ? this.found : NONE;
+    return this.isCounting ? this.found : NONE;
   }
 
   /** Counts anew, unless that was done a moment ago. Resolves when it is done, or takes long. */
   async refresh(): Promise<void> {
-    const { clock, isCounting } = this.options;
-    if (this.unique.length === 0 || !isCounting()) return;
+    const { clock } = this.options;
+    if (this.unique.length === 0 || !this.isCounting) return;
     if (this.underWay === undefined && clock.monotonicMs() >= this.nextAtMs) {
       this.underWay = this.countAll().finally(() => {
         this.underWay = undefined;
       });
     }
-    if (this.underWay === undefined) return;
-    let cancel = () => {};
-    const isLate = new Promise<void>((resolve) => {
-      cancel = clock.schedule(PATIENCE_MS, resolve);
-    });
-    await Promise.race([this.underWay, isLate]);
-    cancel();
+    if (this.underWay !== undefined) await within(clock, PATIENCE_MS, this.underWay);
+  }
+
+  /** The owner of the first partition counts for the whole cluster. */
+  private get isCounting(): boolean {
+    const { ownership } = this.options;
+    return !ownership.map.isEmpty && ownership.owns(ownership.map.inOrder[0]!);
   }
 
   private async countAll(): Promise<void> {
     const { clock } = this.options;
     const beganAtMs = clock.monotonicMs();
     for (const index of this.unique) {
-      // One that is being built, or has a partition without a leader, is counted next time.
+      // An index that is being built, or has a partition without a leader, is counted next time.
       const clashes = await this.count(index).catch(() => undefined);
       if (clashes === undefined) this.found.delete(index);
       else this.found.set(index, clashes);
@@ -87,12 +84,13 @@ export class ClashCount {
     this.nextAtMs = nowMs + PAUSE_FACTOR * (nowMs - beganAtMs);
   }
 
-  /** All partitions side by side, in the order of the keys. */
+  /** Reads all partitions side by side, in the order of the keys. */
   private async count(index: Index): Promise<Clashes> {
-    const ranges = this.options.ranges();
+    const { map } = this.options.ownership;
+    const ranges = map.inOrder.map((number) => map.ranges[number]!);
     const limit = Math.min(PAGE_ROWS_MAX, Math.max(PAGE_ROWS_MIN, Math.floor(ROWS_MAX / ranges.length)));
     const sources = ranges.map(
-      (hashes) => new KeySource((after) => this.options.page(index, hashes, after, limit)),
+      (hashes) => new KeySource((after) => this.options.queries.keysOf(index, hashes, after, limit)),
     );
     const clashes: { count: number; example: Key | undefined } = { count: 0, example: undefined };
     let open = new Map<string, number>();
@@ -131,7 +129,7 @@ class KeySource {
     this.pageAfter = pageAfter;
   }
 
-  /** Up to this key all that it has is here; undefined: all of it is. */
+  /** All rows before this key have been read. Undefined: all rows have. */
   get end(): Uint8Array | undefined {
     return this.hasMore ? (this.rows.at(-1)?.key ?? NO_BYTES) : undefined;
   }

@@ -37,52 +37,53 @@ import { asBuffer, compareBytes, NO_BYTES } from '../../lib/bytes.js';
 import { groupBy } from '../../lib/group-by.js';
 import { similarName } from '../../lib/similar-name.js';
 import { checkFeatureLevel } from '../../partition/history/restore-history.js';
+import type { LocalPartitions } from '../../partition/local-partitions.js';
 import { type Derived, idOf } from '../../partition/views/derive-step.js';
-import type { Clock } from '../../ports/clock.js';
+import { type Clock, sleep } from '../../ports/clock.js';
+import type { Engine } from '../../ports/engine.js';
 import { damagedCopyError } from '../damaged-copy.js';
-import type { PartitionDirectory } from '../partition-directory.js';
+import type { OwnerWatch } from '../routing/owner-watch.js';
 import { liveTotals, mergeTotals, STORED_PAGE_ROWS, withLastPlace } from './merge-totals.js';
 
 export interface KeyQueriesOptions {
   model: Model;
   clock: Clock;
-  ownNodeId: string;
-  featureLevel: () => number;
-  directory: PartitionDirectory;
-  /** Undefined: none is known at the moment. */
-  leaderOf: (partition: number) => string | undefined;
-  hasOtherReplicas: (partition: number) => boolean;
-  /** Gives up when the node no longer leads the partition with `hash`. */
-  ask: (nodeId: string, query: Uint8Array, context: CallContext, hash: number) => Promise<Uint8Array>;
+  engine: Pick<Engine, 'nodeId' | 'catalog' | 'ownership' | 'peers'>;
+  partitions: Pick<LocalPartitions, 'partition'>;
+  ownerWatch: Pick<OwnerWatch, 'answer'>;
 }
 
-/** The method of a customer call between nodes. */
-export const KEY_QUESTION = 'KeyQuery';
+/** The method of the call between nodes. */
+const KEY_QUESTION = 'KeyQuery';
 
-/** A question of a caller, for all partitions. */
+/** The part of a query that is the same for all partitions. */
 type Question = Omit<RemoteKeyQuery, 'partitions' | 'rangeEnds' | 'definition' | 'patienceMs'>;
 
-/** Partitions whose leader has just changed are asked again so soon, and for so long. */
+/** The pause and the time limit for asking again where a leader has just changed. */
 const RETRY_MS = 20;
 const RETRY_FOR_MS = 5000;
-/** How long a caller waits for what is being built, unless an older version can answer. */
+/** How long a caller waits for a view that is being built, unless an older version can answer. */
 const BUILD_PATIENCE_MS = 2000;
 const RUNS_DEADLINE_MS = 30_000;
 
-/** Questions that concern all customers: asks every node for the partitions that it leads, and puts the answers together. */
+/** Queries across all customers. Asks each node for the partitions that it leads, and merges the pages. */
 export class KeyQueries implements CustomerQueries {
   private readonly options: KeyQueriesOptions;
-
   private readonly listKeyed = new Map<Derived, boolean>();
 
   constructor(options: KeyQueriesOptions) {
     this.options = options;
+    options.engine.peers.handle(KEY_QUESTION, async (request, principal, peer) =>
+      encodeKeyPage(await this.readHere(decodeKeyQuery(request), { ...peer, principal })),
+    );
   }
 
   async find(request: FindRequest, context: CallContext): Promise<FindPage> {
     if (request.index === undefined) return await this.list(request, context);
     const versions = this.versionsOf('index', request.index);
-    const { rows, nextPageToken, definition } = await this.page(versions, request, context);
+    const { rows, nextPageToken, definition } = await this.page(versions, request, context).catch(
+      this.refuse,
+    );
     const { shownKey = (stored: Key) => stored } = definition as Index;
     const customers = rows.map(({ key, who }) => ({
       customerId: customerOf(who),
@@ -93,11 +94,11 @@ export class KeyQueries implements CustomerQueries {
 
   async readProjection(request: ProjectionRequest, context: CallContext): Promise<ProjectionPage> {
     const versions = this.versionsOf('projection', request.projection);
-    const { rows, nextPageToken } = await this.page(versions, request, context);
+    const { rows, nextPageToken } = await this.page(versions, request, context).catch(this.refuse);
     return { entries: rows.map(({ key, value }) => ({ key: decodeKey(key).key, value })), nextPageToken };
   }
 
-  /** A page of what customers of these hashes are found by. @throws UNAVAILABLE also while the index is being built */
+  /** A page of the index's keys for the customers with these hashes. @throws UNAVAILABLE also while the index is being built */
   async keysOf(index: Index, hashes: KeyRange, after: KeyPlace | undefined, limit: number): Promise<KeyPage> {
     const ask = { range: EVERYTHING, equals: undefined, after, limit, isDescending: false };
     return await this.gather(
@@ -119,23 +120,23 @@ export class KeyQueries implements CustomerQueries {
     );
   }
 
-  /** Another node's question, for partitions that this one leads. */
-  async serve(bytes: Uint8Array, context: CallContext): Promise<Uint8Array> {
-    return encodeKeyPage(await this.readHere(decodeKeyQuery(bytes), context));
-  }
-
-  /** @throws UNAVAILABLE while they are not known: no partitions would be an answer without customers */
+  /** @throws UNAVAILABLE while the map is not known: an empty one would give an answer without customers */
   private get map(): PartitionMap {
     this.checkJoined();
-    return this.options.directory.map;
+    return this.options.engine.ownership.map;
   }
 
+  /** This node's feature level may lag, so a refusal for it is checked with the cluster. */
+  private readonly refuse = async (error: unknown): Promise<never> => {
+    throw await this.options.engine.catalog.confirmRefusal(error);
+  };
+
   private checkJoined(): void {
-    if (!this.options.directory.map.isEmpty) return;
+    if (!this.options.engine.ownership.map.isEmpty) return;
     throw new RingfoldError('UNAVAILABLE', 'the node does not belong to a cluster yet; it is joining');
   }
 
-  /** Partition by partition: their ranges follow each other. */
+  /** Lists all customers, partition by partition in the order of their ranges. */
   private async list(request: FindRequest, context: CallContext): Promise<FindPage> {
     const { keys, isDescending, pageToken } = request;
     if (isDescending || Object.values(keys).some((key) => key !== undefined))
@@ -167,9 +168,13 @@ export class KeyQueries implements CustomerQueries {
     context: CallContext,
   ): Promise<{ rows: readonly KeyRow[]; nextPageToken: string; definition: Derived }> {
     this.checkJoined();
-    checkFeatureLevel(this.options.featureLevel(), FEATURE_LEVELS.keepers, 'keep indexes and projections');
+    checkFeatureLevel(
+      this.options.engine.catalog.featureLevel,
+      FEATURE_LEVELS.keepers,
+      'keep indexes and projections',
+    );
     const token = decodePageToken(versions.map(idOf), request.pageToken);
-    // Pages that follow are of the version that the first one is of.
+    // Later pages come from the same version as the first.
     const asked = versions.filter((definition) => token === undefined || idOf(definition) === token.of);
     for (const [at, definition] of asked.entries()) {
       const id = idOf(definition);
@@ -181,8 +186,8 @@ export class KeyQueries implements CustomerQueries {
       try {
         const { keys } = request;
         const range = definition.kind === 'index' ? definition.select(keys) : selectKeys(keys);
-        const isOfLists = isOfMembers(keys) && (await this.hasListKeys(definition, patienceMs, context));
-        const question = isOfLists
+        const hasLists = areListItems(keys) && (await this.hasListKeys(definition, patienceMs, context));
+        const question = hasLists
           ? { ...questionOf(withFirstMember(range), request, token?.last), equals: undefined }
           : questionOf(range, request, token?.last);
         const ask = { ...question, definition: id, patienceMs };
@@ -202,7 +207,7 @@ export class KeyQueries implements CustomerQueries {
     throw new RingfoldError('INTERNAL', 'a definition has a version');
   }
 
-  /** Whether the keys of a definition are lists, as its first one tells. */
+  /** Whether the keys of a definition are lists, judged by its first key. */
   private async hasListKeys(definition: Derived, patienceMs: number, context: CallContext): Promise<boolean> {
     const known = this.listKeyed.get(definition);
     if (known !== undefined) return known;
@@ -215,12 +220,12 @@ export class KeyQueries implements CustomerQueries {
     return isListKey(first.key);
   }
 
-  /** @throws INVALID_ARGUMENT naming those that there are */
+  /** @throws INVALID_ARGUMENT naming the views that the model has */
   private versionsOf(kind: 'index' | 'projection', name: string): Derived[] {
-    const { model, featureLevel } = this.options;
+    const { model, engine } = this.options;
     const all: readonly Derived[] = kind === 'index' ? model.indexes : model.projections;
     const versions = all
-      .filter((one) => one.name === name && isInUse(one, featureLevel()))
+      .filter((one) => one.name === name && isInUse(one, engine.catalog.featureLevel))
       .sort((a, b) => b.version - a.version);
     if (versions.length > 0) return versions;
     const names = [...new Set(all.map((one) => one.name))];
@@ -232,22 +237,23 @@ export class KeyQueries implements CustomerQueries {
     });
   }
 
-  /** Asks whoever leads a partition with such hashes, and again where that has just changed. */
+  /** Asks the leaders of the partitions with these hashes, and asks again where a leader has just changed. */
   private async gather(
     hashes: KeyRange,
     ask: Omit<RemoteKeyQuery, 'partitions' | 'rangeEnds'>,
     context: CallContext,
     combine: Combine,
   ): Promise<KeyPage> {
-    const { clock, leaderOf, hasOtherReplicas, ownNodeId } = this.options;
+    const { clock, engine, ownerWatch } = this.options;
+    const { ownership, peers } = engine;
     const untilMs = Math.min(context.deadlineMs, clock.monotonicMs() + RETRY_FOR_MS);
     const pages: KeyPage[] = [];
     let left: readonly KeyRange[] = [hashes];
     for (;;) {
-      // Partitions may have been split since: one that has is asked for less, and says so otherwise.
+      // A partition may have been split meanwhile. Its leader refuses a query that names the old range.
       const { map } = this;
       const partitions = new Set(left.flatMap((range) => map.numbersIn(range)));
-      const asked = groupBy(partitions, (partition) => leaderOf(partition) ?? '');
+      const asked = groupBy(partitions, (partition) => ownership.ownerOf(partition) ?? '');
       const answers = await Promise.all(
         [...asked].map(async ([nodeId, own]) => {
           try {
@@ -255,11 +261,14 @@ export class KeyQueries implements CustomerQueries {
             const query = { ...ask, partitions: own, rangeEnds };
             if (nodeId === '')
               throw new RingfoldError('UNAVAILABLE', 'a partition has no leader at the moment');
-            if (nodeId === ownNodeId) return await this.readHere(query, context);
+            if (nodeId === engine.nodeId) return await this.readHere(query, context);
             const { start } = map.ranges[own[0]!]!;
-            return decodeKeyPage(await this.options.ask(nodeId, encodeKeyQuery(query), context, start));
+            const answer = await ownerWatch.answer(nodeId, start, context, (watched) =>
+              peers.call(nodeId, KEY_QUESTION, encodeKeyQuery(query), watched),
+            );
+            return decodeKeyPage(answer);
           } catch (thrown) {
-            const error = damagedCopyError(thrown, () => own.every(hasOtherReplicas));
+            const error = damagedCopyError(thrown, () => own.every((one) => ownership.hasOtherCopies(one)));
             const isOver = clock.monotonicMs() >= untilMs || context.signal?.aborted === true;
             const { isBeingBuilt, isBeingRestored } = error.details;
             const takesLong = isBeingBuilt !== undefined || isBeingRestored !== undefined;
@@ -271,22 +280,21 @@ export class KeyQueries implements CustomerQueries {
       pages.push(...answers.filter((answer): answer is KeyPage => 'rows' in answer));
       left = answers.flatMap((answer) => ('rows' in answer ? [] : answer));
       if (left.length === 0) return mergePages(pages, ask, combine);
-      await new Promise<void>((resolve) => void clock.schedule(RETRY_MS, resolve));
+      await sleep(clock, RETRY_MS);
     }
   }
 
   private async readHere(query: RemoteKeyQuery, context: CallContext): Promise<KeyPage> {
-    const { directory } = this.options;
     const definition = query.definition === '' ? undefined : this.definitionOf(query.definition);
     const asked = { ...query, definition };
     const read = query.partitions.map((number, at) => {
       try {
-        const partition = directory.partition(number);
+        const partition = this.options.partitions.partition(number);
         if ((query.rangeEnds[at] ?? partition.range.end) !== partition.range.end)
           throw dividedOtherwise(number);
-        return partition.readKeys(asked, context);
+        return partition.views.read(asked, context);
       } catch (error) {
-        // Not at once: nobody would hear of those that fail later.
+        // Throwing here would leave the rejections of earlier partitions unhandled.
         return Promise.reject(error);
       }
     });
@@ -319,8 +327,8 @@ function dividedOtherwise(partition: number): RingfoldError {
   return new RingfoldError('UNAVAILABLE', `partition ${partition} is being split; try again`);
 }
 
-/** Texts and numbers alone. */
-function isOfMembers(keys: KeySelection): boolean {
+/** Whether the keys are plain texts and numbers, which may stand for the first item of a list. */
+function areListItems(keys: KeySelection): boolean {
   const asked = Object.values(keys).filter((key) => key !== undefined);
   return asked.length > 0 && asked.every((key) => typeof key !== 'object');
 }
@@ -329,10 +337,10 @@ type Combine = (rows: readonly KeyRow[]) => KeyRow;
 
 const CUSTOMERS = 'customers';
 
-/** Of customers each is in one partition; one that has just moved may be found twice. */
+/** Each customer is in one partition, but one that has just moved may be found twice. */
 const noMerge: Combine = ([row]) => row!;
 
-/** @throws INVALID_ARGUMENT when the page before was one of other keys */
+/** @throws INVALID_ARGUMENT when the previous page belongs to another query */
 function questionOf(
   range: EncodedKeyRange,
   { keys, limit, isDescending }: KeysRequest,

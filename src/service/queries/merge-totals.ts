@@ -13,7 +13,7 @@ import type { Clock } from '../../ports/clock.js';
 
 export interface AnswerPage {
   readonly rows: readonly KeyRow[];
-  /** Where the next page begins; undefined: there is none. */
+  /** The place after which the next page begins, if there is one. */
   readonly last: KeyPlace | undefined;
 }
 
@@ -24,10 +24,10 @@ interface PagePart {
 
 /** Keys that are read at a time where many of them may have expired. */
 export const STORED_PAGE_ROWS = 1000;
-/** After so many pages of mostly expired keys the caller gets a short page, and asks on. */
+/** After this many pages of mostly expired keys, the caller gets a short page and asks again. */
 const STORED_PAGES_MAX = 16;
 
-/** One row for those of a key. Runs stay apart until the runs of all partitions are there. @throws FOLD_FAILED */
+/** Merges the rows of one key. Runs stay apart until the runs of all partitions are there. @throws FOLD_FAILED */
 export function mergeTotals(projection: Projection, rows: readonly KeyRow[], nowMs: number): KeyRow {
   const first = rows[0]!;
   const runs = rows.flatMap(({ value }) => decodeRuns(value, nowMs));

@@ -35,8 +35,8 @@ export const VIEW_BUGS: readonly PlantedBug[] = [
     patches: [
       replace(
         'src/partition/views/deriver.ts',
-        'const counted = this.counted(definition, index);',
-        'index = 0; const counted = this.counted(definition, index);',
+        'const counted = this.counted(view, index);',
+        'index = 0; const counted = this.counted(view, index);',
       ),
     ],
     caughtBy: ['questions'],
@@ -93,8 +93,8 @@ export const VIEW_BUGS: readonly PlantedBug[] = [
 
 function viewsBeginOffBy(offset: number): Patch {
   return insertAfter(
-    'src/partition/views/deriver.ts',
-    "trackAt(cursor: Cursor, kept: Track['kept']): Track {",
+    'src/partition/views/track.ts',
+    'cursor: Cursor) { this.context = context;',
     shiftCursor(offset),
   );
 }

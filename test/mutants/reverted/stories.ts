@@ -34,9 +34,9 @@ export const REVERTED_STORY_FIXES: readonly RevertedFix[] = [
     scenario: 'test/scenarios/damaged-index-row.test.ts',
     patches: [
       {
-        file: 'src/partition/partition.ts',
-        find: 'return this.guard.run(() => this.derived.read(query, context));',
-        replace: 'return this.derived.read(query, context);',
+        file: 'src/partition/scope.ts',
+        find: "if (error.code !== 'STORAGE_DAMAGED') return error;",
+        replace: 'return error;',
       },
     ],
   },

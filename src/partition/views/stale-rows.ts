@@ -1,0 +1,120 @@
+/** Finds rows of a view that are no longer needed. Only a log entry may delete them, since other rows depend on them. */
+import { decodeTotal } from '../../codec/derived-rows.js';
+import { RingfoldError } from '../../core/errors.js';
+import { customerHash, HASH_SPACE_SIZE } from '../../core/hash.js';
+import type { Projection } from '../../core/model/derived.js';
+import { decodeKey } from '../../core/model/ordered-key.js';
+import type { CheckpointRecord } from '../../core/stream/checkpoints.js';
+import type { CustomerKeysChange, TotalChange } from '../../core/stream/log-entry.js';
+import { asBuffer, latin1Text } from '../../lib/bytes.js';
+import { parseDerivedKey } from '../rows/keys.js';
+import type { PartitionScope } from '../scope.js';
+import { totalsBetween } from './read-keys.js';
+import { compactRuns, decodeRuns, encodeRuns, hasRuns, type Lifetime, mergeFor } from './total-runs.js';
+
+/** Expired totals that one entry deletes. */
+const EXPIRED_MAX = 1000;
+/** Moved customers, or their totals, that one entry deletes from a view. */
+const MOVED_MAX = 500;
+const HASH_BYTES = 4;
+
+export interface KeyLifetime extends Lifetime {
+  readonly key: Uint8Array;
+}
+
+/** Deletions of the first expired totals of a projection. */
+export async function expiredTotals(
+  scope: PartitionScope,
+  checkpoint: number,
+): Promise<{ totals: TotalChange[] }> {
+  const nowMs = scope.clock.nowMs();
+  const totals = await deletions(scope, checkpoint, EXPIRED_MAX, (_, value) => {
+    const { expiresAtMs } = decodeTotal(value);
+    return expiresAtMs > 0 && expiresAtMs <= nowMs;
+  });
+  return { totals };
+}
+
+/** Deletions of the first customers of a view that a split has moved to another partition. */
+export async function movedCustomers(
+  scope: PartitionScope,
+  { number, isByCustomer }: CheckpointRecord,
+): Promise<{ customers: CustomerKeysChange[]; totals: TotalChange[] }> {
+  const { keys, range } = scope;
+  const keyAt = (hash: number) =>
+    hash === HASH_SPACE_SIZE
+      ? keys.ofCheckpoint('customerKeys', number + 1)
+      : keys.ofCheckpoint('customerKeys', number, hashBytes(hash));
+  const outside = [
+    { start: 0, end: range.start },
+    { start: range.end, end: HASH_SPACE_SIZE },
+  ].filter(({ start, end }) => end > start);
+  const customers: CustomerKeysChange[] = [];
+  for (const { start, end } of outside) {
+    const limit = MOVED_MAX - customers.length;
+    for (const { key } of await scope.page({ start: keyAt(start), end: keyAt(end) }, { limit })) {
+      const customerId = asBuffer(parseDerivedKey(key).rest).toString('utf8', HASH_BYTES);
+      customers.push({ customerId, keys: [], areAdded: false });
+    }
+    if (customers.length === MOVED_MAX) return { customers, totals: [] };
+  }
+  if (!isByCustomer || outside.length === 0) return { customers, totals: [] };
+  const hasMoved = (key: Uint8Array) => !keys.has(customerHash('', String(decodeKey(key).key)));
+  return { customers, totals: await deletions(scope, number, MOVED_MAX, hasMoved) };
+}
+
+/** The changes that leave these keys with fewer runs. @param lifetimes in the order of their keys; at least one */
+export async function compactedTotals(
+  scope: PartitionScope,
+  checkpoint: number,
+  projection: Projection,
+  lifetimes: readonly KeyLifetime[],
+): Promise<TotalChange[]> {
+  const nowMs = scope.clock.nowMs();
+  const byKey = new Map(lifetimes.map((lifetime) => [latin1Text(lifetime.key), lifetime]));
+  const changes: TotalChange[] = [];
+  for await (const { key, value } of totalsBetween(
+    scope,
+    checkpoint,
+    lifetimes[0]!.key,
+    lifetimes.at(-1)!.key,
+  )) {
+    const lifetime = byKey.get(latin1Text(key));
+    if (lifetime === undefined || !hasRuns(value)) continue;
+    const runs = decodeRuns(value, nowMs);
+    try {
+      const left = compactRuns(runs, lifetime, mergeFor(projection, key));
+      if (left.length < runs.length)
+        changes.push({ key, value: left.length === 0 ? undefined : encodeRuns(left), expiresAtMs: 0 });
+    } catch (thrown) {
+      // Readers of this key get the same failure of `merge`. The other keys go on.
+      if (RingfoldError.from(thrown).code !== 'FOLD_FAILED') throw thrown;
+    }
+  }
+  return changes;
+}
+
+async function deletions(
+  scope: PartitionScope,
+  checkpoint: number,
+  countMax: number,
+  isStale: (key: Uint8Array, value: Uint8Array) => boolean,
+): Promise<TotalChange[]> {
+  const { keys } = scope;
+  const rows = scope.rows({
+    start: keys.ofCheckpoint('total', checkpoint),
+    end: keys.ofCheckpoint('total', checkpoint + 1),
+  });
+  const changes: TotalChange[] = [];
+  for (let row = await rows.next(); row !== undefined && changes.length < countMax; row = await rows.next()) {
+    const key = parseDerivedKey(row.key).rest;
+    if (isStale(key, row.value)) changes.push({ key, value: undefined, expiresAtMs: 0 });
+  }
+  return changes;
+}
+
+function hashBytes(hash: number): Uint8Array {
+  const bytes = Buffer.alloc(HASH_BYTES);
+  bytes.writeUInt32BE(hash);
+  return bytes;
+}

@@ -1,0 +1,219 @@
+import { decodeCursor } from '../../codec/checkpoint.js';
+import { RingfoldError } from '../../core/errors.js';
+import { FEATURE_LEVELS } from '../../core/feature-levels.js';
+import { customerHash } from '../../core/hash.js';
+import { isInUse } from '../../core/model/built-in-versions.js';
+import type { CheckpointRecord } from '../../core/stream/checkpoints.js';
+import { type Cursor, reachedIndex } from '../../core/stream/cursor.js';
+import type { CheckpointChange } from '../../core/stream/log-entry.js';
+import { assert } from '../../lib/assert.js';
+import { CursorFeed, type FedEvent } from '../feed/cursor-feed.js';
+import type { FeedFilter } from '../feed/feed-step.js';
+import { checkFeatureLevel } from '../history/restore-history.js';
+import { saveCheckpoints } from '../write/save-checkpoints.js';
+import { type DeriveContext, type Derived, DeriveStep, idOf, noChangeOf } from './derive-step.js';
+
+/** The checkpoint is saved after this many steps that changed no row. */
+const UNSAVED_STEPS_MAX = 8;
+/** It is also saved after this time without an event, so that a restart need not read the events again. */
+const IDLE_MS = 1000;
+
+/** Changes to the rows of one view that no event has caused. */
+export type Amendment = Partial<Pick<CheckpointChange, 'customers' | 'totals'>>;
+
+/** Views that stand at the same cursor, and so share one feed and one log entry per step. */
+export class Track {
+  /** Each view with its saved checkpoint, if it has one yet. */
+  readonly views: Map<Derived, CheckpointRecord | undefined>;
+  /** All events up to this index are counted, and the rows that they changed are applied. */
+  countedIndex: number;
+  /** Another leader has moved a checkpoint, so the track must be loaded again. */
+  isOvertaken = false;
+  /** Set when a step has met an event that this node's model does not know. */
+  unknownEvent: { aggregateType: string; error: RingfoldError } | undefined;
+  /** When the views last had no expired total. */
+  sweptAtMs = Number.NEGATIVE_INFINITY;
+  /** The views may still have rows of customers that a split has moved away. */
+  mayHaveMoved = true;
+  private readonly context: DeriveContext;
+  private feed: CursorFeed;
+  private savedIndex: number;
+  private unsavedSteps = 0;
+  private changedAtMs: number;
+
+  constructor(context: DeriveContext, views: Map<Derived, CheckpointRecord | undefined>, cursor: Cursor) {
+    this.context = context;
+    this.views = views;
+    this.feed = this.openFeed(cursor);
+    this.countedIndex = cursor.fromIndex;
+    this.savedIndex = cursor.fromIndex;
+    this.changedAtMs = context.scope.clock.monotonicMs();
+  }
+
+  /** The feed has passed all events up to this index. */
+  get readIndex(): number {
+    return this.feed.cursor.fromIndex;
+  }
+
+  /** The share of the partition's past that is counted, from 0 to 1. A scan goes in the order of the hashes. */
+  get progress(): number {
+    const { fromIndex, scan } = this.feed.cursor;
+    if (scan === undefined) return fromIndex === 0 ? 0 : 1;
+    const { start, end } = this.context.scope.range;
+    return scan.last === undefined ? 0 : (customerHash('', scan.last.customerId) - start) / (end - start);
+  }
+
+  get isCaughtUp(): boolean {
+    return !this.feed.isBehind;
+  }
+
+  isBehind(index: number): boolean {
+    return this.feed.isBehind && (this.feed.cursor.scan !== undefined || this.readIndex < index);
+  }
+
+  get isUnsaved(): boolean {
+    return this.savedIndex < this.context.scope.appliedIndex;
+  }
+
+  get isIdle(): boolean {
+    return this.context.scope.clock.monotonicMs() - this.changedAtMs >= IDLE_MS;
+  }
+
+  /** Counts the next events. If there are none, saves the checkpoint. */
+  async advance(): Promise<void> {
+    const { scope } = this.context;
+    const derivedAtIndex = scope.appliedIndex;
+    const wasCaughtUp = this.isCaughtUp;
+    const events = await this.feed.step();
+    // Readers see an append whole or not at all, however many steps it takes.
+    while (isAmidAppend(this.feed.cursor)) events.push(...(await this.feed.step()));
+    this.putBackAfter(derivedAtIndex, events);
+    const changes = await this.derive(events);
+    if (events.length > 0) this.changedAtMs = scope.clock.monotonicMs();
+    const hasChanges = changes.some((change) => changesRows(change) || change.counter === 0);
+    this.unsavedSteps++;
+    if (hasChanges || wasCaughtUp || this.unsavedSteps >= UNSAVED_STEPS_MAX)
+      await this.save(changes, derivedAtIndex);
+    if (!this.isOvertaken) this.countedIndex = this.readIndex;
+  }
+
+  /** Changes rows without moving the cursor. Returns false if `amendmentOf` found nothing to change. */
+  async amend(
+    amendmentOf: (view: Derived, record: CheckpointRecord) => Promise<Amendment>,
+  ): Promise<boolean> {
+    // Keys may be customers that are removed while the rows are read.
+    const derivedAtIndex = this.context.scope.appliedIndex;
+    const changes: CheckpointChange[] = [];
+    for (const [view, record] of this.views)
+      changes.push({ ...noChangeOf(view, record), ...(record && (await amendmentOf(view, record))) });
+    if (!changes.some(changesRows)) return false;
+    await this.save(changes, derivedAtIndex);
+    return true;
+  }
+
+  /** Takes over the views of a track that stands at the same cursor. */
+  absorb(other: Track): void {
+    for (const [view, record] of other.views) this.views.set(view, record);
+    this.savedIndex = Math.min(this.savedIndex, other.savedIndex);
+    other.close();
+    this.restartAt(this.feed.cursor);
+  }
+
+  close(): void {
+    this.feed.close();
+  }
+
+  /** Leaves later events to the next step. A removal may precede them, and an entry derived at `index` would hide it. */
+  private putBackAfter(index: number, events: FedEvent[]): void {
+    const isLive = (cursor: Cursor) => cursor.scan === undefined || isAmidAppend(cursor);
+    const first = events.findIndex(({ after }) => isLive(after) && reachedIndex(after) > index);
+    if (first < 1) return;
+    this.restartAt(events[first - 1]!.after);
+    events.length = first;
+  }
+
+  /** Returns what the events change. Events that do not fit into one entry are left to the next step. */
+  private async derive(events: readonly FedEvent[]): Promise<CheckpointChange[]> {
+    const { scope, environment } = this.context;
+    const step = new DeriveStep(this.context, this.views, this.progress < 1);
+    for (const [at, { event, after }] of events.entries()) {
+      if (!step.isOfInterest(event)) continue;
+      if (at === 0 || environment.timeSlice.isOver) await scope.wait(environment.timeSlice.next());
+      try {
+        const added = step.add(event);
+        if (added !== undefined) await added;
+      } catch (thrown) {
+        const error = RingfoldError.from(thrown);
+        if (error.code === 'MODEL_OUTDATED')
+          this.unknownEvent = { aggregateType: event.aggregateType, error };
+        throw error;
+      }
+      if (!step.isFull || at === events.length - 1) continue;
+      if (isAmidAppend(after) && !step.isOverfull) continue;
+      this.restartAt(after);
+      break;
+    }
+    return step.result();
+  }
+
+  private async save(keepers: CheckpointChange[], derivedAtIndex: number): Promise<void> {
+    const { scope, environment } = this.context;
+    checkFeatureLevel(environment.featureLevel(), FEATURE_LEVELS.keepers, 'keep indexes');
+    const { cursor } = this.feed;
+    const dropped = cursor.scan === undefined ? this.replacedVersions() : [];
+    if (!(await saveCheckpoints(scope, cursor, { keepers, derivedAtIndex, dropped }))) {
+      this.isOvertaken = true;
+      return;
+    }
+    const records = new Map(scope.checkpoints().keepers.map((record) => [record.id, record]));
+    for (const view of this.views.keys()) this.views.set(view, records.get(idOf(view)));
+    const [record] = this.views.values();
+    assert(record !== undefined, 'a view has a checkpoint once it is saved');
+    this.savedIndex = decodeCursor(record.cursor).fromIndex;
+    this.unsavedSteps = 0;
+  }
+
+  /** The ids of earlier versions of the track's views, unless the model still has them. */
+  private replacedVersions(): string[] {
+    const { scope, environment } = this.context;
+    const { indexes, projections } = environment.model;
+    const inUse = [...indexes, ...projections].filter((view) => isInUse(view, environment.featureLevel()));
+    const known = new Set(inUse.map(idOf));
+    return scope
+      .checkpoints()
+      .keepers.map(({ id }) => id)
+      .filter((id) => !known.has(id) && [...this.views.keys()].some((view) => isEarlierVersion(id, view)));
+  }
+
+  private restartAt(cursor: Cursor): void {
+    this.feed.close();
+    this.feed = this.openFeed(cursor);
+  }
+
+  private openFeed(cursor: Cursor): CursorFeed {
+    const { scope, environment } = this.context;
+    return new CursorFeed(scope, environment.model, filterOf([...this.views.keys()]), cursor);
+  }
+}
+
+export function isEarlierVersion(id: string, { kind, name, version }: Derived): boolean {
+  return id.startsWith(`${kind}/${name}/`) && Number(id.slice(id.lastIndexOf('/') + 1)) < version;
+}
+
+function changesRows({ customers, totals }: CheckpointChange): boolean {
+  return customers.length > 0 || totals.length > 0;
+}
+
+/** A scan of a single entry is amid a write to several streams. A longer scan is not visible to readers until it ends. */
+function isAmidAppend({ fromIndex, sentEvents, scan }: Cursor): boolean {
+  return scan === undefined ? sentEvents > 0 : scan.toIndex === fromIndex + 1;
+}
+
+function filterOf(views: readonly Derived[]): FeedFilter {
+  const wantsAllTypes = views.some(({ eventTypes }) => eventTypes.size === 0);
+  return {
+    aggregateTypes: new Set(views.map(({ aggregateType }) => aggregateType)),
+    eventTypes: new Set(wantsAllTypes ? [] : views.flatMap(({ eventTypes }) => [...eventTypes])),
+    asStored: true,
+  };
+}

@@ -1,0 +1,68 @@
+import type { DerivedStatus } from '../../core/cluster-admin.js';
+import type { RingfoldError } from '../../core/errors.js';
+import type { Index, Projection } from '../../core/model/derived.js';
+import { messageForLog } from '../../core/model/failure-for-log.js';
+import type { Logger } from '../../ports/logger.js';
+
+type View = Index | Projection;
+type Problems = Pick<DerivedStatus, 'failures' | 'lastFailure' | 'isChanged' | 'slowestMs'>;
+
+const NO_PROBLEMS: Problems = { failures: 0, lastFailure: '', isChanged: false, slowestMs: 0 };
+
+/**
+ * What is wrong with the views of a node's model, for `ringfold status`. Each kind of problem is logged once per view,
+ * because the same function may fail for a million customers.
+ */
+export class ViewProblems {
+  private readonly logger: Logger;
+  private readonly byView = new Map<View, Problems>();
+
+  constructor(logger: Logger) {
+    this.logger = logger;
+  }
+
+  /** The views that have problems. */
+  get views(): View[] {
+    return [...this.byView.keys()];
+  }
+
+  of(view: View): Problems {
+    return this.byView.get(view) ?? NO_PROBLEMS;
+  }
+
+  /** A function of the view failed for an event or a customer, which is left out. */
+  recordFailure(view: View, error: RingfoldError): void {
+    const known = this.of(view);
+    this.byView.set(view, { ...known, failures: known.failures + 1, lastFailure: error.message });
+    if (known.failures > 0) return;
+    this.warn(
+      view,
+      `left out an event or a customer: ${messageForLog(error)}. \`ringfold status\` has the details`,
+    );
+  }
+
+  /** A function of the view blocked the node for one event. */
+  recordSlow(view: View, durationMs: number): void {
+    const known = this.of(view);
+    const wholeMs = Math.ceil(durationMs);
+    this.byView.set(view, { ...known, slowestMs: Math.max(known.slowestMs, wholeMs) });
+    if (known.slowestMs > 0) return;
+    this.warn(view, `took ${wholeMs} ms for one event, while the node could do nothing else`);
+  }
+
+  /** The view's functions or options were changed without a new version. */
+  recordChanged(view: View): void {
+    const known = this.of(view);
+    this.byView.set(view, { ...known, isChanged: true });
+    if (known.isChanged) return;
+    this.warn(
+      view,
+      `was changed since it was begun, but still has version ${view.version}: what was counted before ` +
+        'stays as it was. Raise its version to count everything again',
+    );
+  }
+
+  private warn({ kind, name, version }: View, problem: string): void {
+    this.logger.warn({ [kind]: name, version }, `${kind} '${name}' ${problem}`);
+  }
+}

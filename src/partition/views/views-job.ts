@@ -1,0 +1,123 @@
+import type { CallContext } from '../../core/customer-store.js';
+import { FEATURE_LEVELS } from '../../core/feature-levels.js';
+import type { KeyPage, KeyQuery } from '../../core/key-pages.js';
+import type { Projection } from '../../core/model/derived.js';
+import { WakeUp } from '../../lib/wake-up.js';
+import type { PartitionCopy } from '../copy.js';
+import type { Job } from '../jobs.js';
+import type { Lookups } from '../read/lookup.js';
+import { PartitionScope } from '../scope.js';
+import type { Derived, ViewEnvironment } from './derive-step.js';
+import { Deriver } from './deriver.js';
+import { findOne, listCustomers, readPostings, readTotals } from './read-keys.js';
+import type { KeyLifetime } from './stale-rows.js';
+
+export interface ViewQuery extends KeyQuery {
+  /** Undefined: all customers are listed. */
+  readonly definition: Derived | undefined;
+  /** Set if a single key is asked for. */
+  readonly equals: Uint8Array | undefined;
+  /** How long to wait for a view that is still being built. */
+  readonly patienceMs: number;
+}
+
+/** Keeps a partition's indexes and projections up with its events, and answers queries from them. */
+export class ViewsJob implements Job {
+  readonly name = 'views';
+  readonly on = 'leader';
+  readonly retryMs = 100;
+  private readonly copy: PartitionCopy;
+  private readonly lookups: Lookups;
+  private readonly environment: ViewEnvironment;
+  private latest: Deriver | undefined;
+
+  constructor(copy: PartitionCopy, lookups: Lookups, environment: ViewEnvironment) {
+    this.copy = copy;
+    this.lookups = lookups;
+    this.environment = environment;
+  }
+
+  async run(scope: PartitionScope): Promise<void> {
+    const { environment } = this;
+    const deriver = this.open(scope);
+    const backlog = new WakeUp();
+    // Under load a round begins early, while the new events are still in the tail.
+    scope.follow(() => {
+      if (deriver.hasBacklog) backlog.ring();
+    });
+    for (;;) {
+      await scope.nextRound(environment.deriveIntervalMs, backlog);
+      if (environment.featureLevel() < FEATURE_LEVELS.keepers) continue;
+      while (!(await deriver.count())) await scope.sleep(0);
+      backlog.reset();
+    }
+  }
+
+  async settle(scope: PartitionScope): Promise<void> {
+    if (this.latest?.hasBegun) await this.open(scope).settle();
+  }
+
+  /**
+   * A page as of some moment after the call. One key of an index is found synchronously if nothing has to be waited
+   * for, because a query asks every partition of the node.
+   * @throws NOT_OWNER, MODEL_OUTDATED; UNAVAILABLE also while the view is being built
+   */
+  read(query: ViewQuery, context: CallContext): KeyPage | Promise<KeyPage> {
+    const scope = new PartitionScope(this.copy);
+    return scope.read(() => {
+      const index = scope.readIndex();
+      const { definition, equals, after } = query;
+      const oneKey = definition?.kind === 'index' && after === undefined ? equals : undefined;
+      const record =
+        oneKey && typeof index === 'number' ? this.deriver.counted(definition!, index) : undefined;
+      return (
+        (record && findOne(scope, record.number, oneKey!)) ??
+        this.readPage(scope, query, oneKey, context, index)
+      );
+    });
+  }
+
+  /** As `Deriver.compactTotals`. */
+  async compactTotals(projection: Projection, lifetimes: readonly KeyLifetime[]): Promise<void> {
+    await new PartitionScope(this.copy).read(() => this.deriver.compactTotals(projection, lifetimes));
+  }
+
+  /** As `Deriver.progress`. */
+  progress(): ReadonlyMap<Derived, number> {
+    return this.latest?.progress() ?? new Map();
+  }
+
+  /** Whether a view of the aggregate is still counting the events that were stored before it began. */
+  isBuilding(aggregateType: string): boolean {
+    return [...this.progress()].some(([view, share]) => view.aggregateType === aggregateType && share < 1);
+  }
+
+  /** The job's deriver. Queries do not depend on the job, so they get one of their own while it pauses after a failure. */
+  private get deriver(): Deriver {
+    return this.latest?.isOpen ? this.latest : this.open(new PartitionScope(this.copy));
+  }
+
+  private open(scope: PartitionScope): Deriver {
+    this.latest?.close();
+    this.latest = new Deriver({ scope, lookups: this.lookups, environment: this.environment });
+    return this.latest;
+  }
+
+  private async readPage(
+    scope: PartitionScope,
+    query: ViewQuery,
+    oneKey: Uint8Array | undefined,
+    { deadlineMs }: CallContext,
+    readIndex: number | Promise<number>,
+  ): Promise<KeyPage> {
+    const index = await readIndex;
+    const { definition } = query;
+    if (definition === undefined) return await listCustomers(scope, query);
+    const untilMs = Math.min(deadlineMs, scope.clock.monotonicMs() + query.patienceMs);
+    const record = await this.deriver.reach(definition, index, untilMs);
+    if (definition.kind === 'projection') return await readTotals(scope, record, query);
+    return (
+      (oneKey && findOne(scope, record.number, oneKey)) ?? (await readPostings(scope, record.number, query))
+    );
+  }
+}
