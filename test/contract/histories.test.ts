@@ -5,9 +5,9 @@ import { customerModel, defineAggregate, z } from '../../src/core/model/index.js
 import { hexText, NO_BYTES } from '../../src/lib/bytes.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import { ManualClock } from '../support/manual-clock.js';
-import { anyCall, openTestNode } from '../support/open-node.js';
+import { anyCall } from '../support/open-node.js';
 import { anAppend, appendIdOf } from '../support/store-requests.js';
-import { type Database, type NodeOptions, newDatabase, openNode } from './engine.js';
+import { openNode } from './engine.js';
 
 const nodes: RingfoldNode[] = [];
 afterEach(async () => {

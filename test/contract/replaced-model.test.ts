@@ -1,10 +1,9 @@
 import { expect, it } from 'vitest';
-import { MemoryStore } from '../../src/adapters/memory/memory-store.js';
 import { builtInModel } from '../../src/core/model/built-in-model.js';
 import { defineAggregate, type Model, z } from '../../src/core/model/index.js';
-import { anyCall, openTestNode } from '../support/open-node.js';
+import { anyCall } from '../support/open-node.js';
 import { anAppend, anEvent, stateOf } from '../support/store-requests.js';
-import { type Database, type NodeOptions, newDatabase, openNode } from './engine.js';
+import { newDatabase, openNode } from './engine.js';
 
 const aggregateType = 'activity';
 const EVENTS = 20;
