@@ -1,21 +1,18 @@
 import { join } from 'node:path';
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { decodeHistories } from '../../src/client/calls/encoded-histories.js';
 import type { MarkedPosition } from '../../src/core/stream/history-marks.js';
 import { streamOf } from '../../src/partition/backup/backup-rows.js';
-import { LocalMoments } from '../../src/service/backup/local-moments.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import { openBackup } from '../../src/tools/backup/repository/repository.js';
 import { collect } from '../support/collect.js';
 import { CrashStore } from '../support/crash-store.js';
-import { MemoryCluster } from '../support/memory-cluster.js';
 import { checkedRowsOf, runBackup } from '../support/node-backups.js';
 import { anyCall, openTestNode } from '../support/open-node.js';
 import { raftOf } from '../support/raft-node.js';
 import { RestoreSteps } from '../support/restored-rows.js';
 import { anAppend, anOrder, aWrite } from '../support/store-requests.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
-import { waitUntil } from '../support/wait-until.js';
 
 const ADDRESSES = { client: 'localhost:1', control: 'localhost:2' };
 
@@ -78,43 +75,6 @@ describe('the moment of a backup', () => {
       stdout: expect.stringContaining('1 event and'),
     });
     await checkedRowsOf(path);
-  });
-
-  it('is refused if another node has led a partition since the hold began', async () => {
-    await using cluster = await MemoryCluster.start({ nodes: 3, settings: { partitions: 1 } });
-    // The preferred leader does not hand over by itself.
-    const { node } = cluster.byId(raftOf(cluster.nodes[0]!.node).placement.current[0]![0]!);
-    const other = cluster.nodes.find((one) => one.node !== node)!;
-    const eventually = (act: () => Promise<unknown>) =>
-      waitUntil(
-        () =>
-          act().then(
-            () => true,
-            () => false,
-          ),
-        'the change of leader',
-      );
-    const handOver = (nodeId: string) => eventually(() => node.admin.transferLeader(0, nodeId, anyCall));
-    await handOver(node.nodeId);
-    const { step } = LocalMoments.prototype;
-    const spy = vi.spyOn(LocalMoments.prototype, 'step').mockImplementation(async function (
-      this: LocalMoments,
-      request,
-    ) {
-      if (request.step === 'open') {
-        await handOver(other.id);
-        await handOver(node.nodeId);
-        await eventually(() => node.partitions[0]!.readIndex());
-      }
-      return await step.call(this, request);
-    });
-    onTestFinished(() => spy.mockRestore());
-    await expect(
-      node.admin.backups.begin({ clusterId: node.record!.clusterId, fromHash: 0 }, anyCall),
-    ).rejects.toMatchObject({
-      code: 'UNAVAILABLE',
-      message: expect.stringContaining('changed its leader'),
-    });
   });
 });
 

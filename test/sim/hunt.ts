@@ -1,6 +1,7 @@
-/** A program that simulates seeds until one shows a bug. Its argument is a `Hunt` and its output a `Finding[]`, as JSON. */
+// A child process that simulates seeds until one shows a bug. Its argument is a `Hunt`, as JSON.
+import { once } from 'node:events';
 import { type WorldName, worldNamed } from './named-worlds.js';
-import { ringfoldSubject } from './ringfold-subject.js';
+import { type FoundedCluster, ringfoldSubject } from './ringfold-subject.js';
 import { simulate } from './simulation.js';
 import { TOY_SUBJECTS } from './toy-subjects.js';
 
@@ -18,8 +19,18 @@ export interface Finding {
   readonly checker: string;
 }
 
+/** The parent answers `nodeCount` with a `FoundedCluster`. The findings are the last message. */
+export type HuntMessage = { nodeCount: number } | { findings: Finding[] };
+
+/** The parent's nodes have no bug, and it founds each cluster once for all hunts. */
+async function askForCluster(nodeCount: number): Promise<FoundedCluster> {
+  process.send!({ nodeCount } satisfies HuntMessage);
+  const [cluster] = await once(process, 'message');
+  return cluster;
+}
+
 const { toy, world, caughtBy, seedsMax }: Hunt = JSON.parse(process.argv[2]!);
-const createSubject = toy === undefined ? ringfoldSubject : TOY_SUBJECTS[toy];
+const createSubject = toy === undefined ? () => ringfoldSubject({}, askForCluster) : TOY_SUBJECTS[toy];
 const adjust = world && worldNamed(world);
 const findings: Finding[] = [];
 for (let seed = 1; seed <= seedsMax; seed++) {
@@ -28,4 +39,4 @@ for (let seed = 1; seed <= seedsMax; seed++) {
   findings.push({ seed, checker: failure.checker });
   if (caughtBy.includes(failure.checker)) break;
 }
-console.log(JSON.stringify(findings));
+process.send!({ findings } satisfies HuntMessage, () => process.exit(0));

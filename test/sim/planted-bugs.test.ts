@@ -1,15 +1,14 @@
-import { execFile } from 'node:child_process';
+import { fork } from 'node:child_process';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { describe, expect, it } from 'vitest';
 import type { Mutant } from '../mutants/mutant.js';
 import { mutantsNamed, PLANTED_BUGS } from '../mutants/mutants.js';
 import { buildMutated } from '../mutants/mutated-build.js';
 import { times } from '../support/thorough.js';
-import type { Finding, Hunt } from './hunt.js';
+import type { Finding, Hunt, HuntMessage } from './hunt.js';
 import { type WorldName, worldNamed } from './named-worlds.js';
 import { raftSubject } from './raft-replica.js';
-import { ringfoldSubject } from './ringfold-subject.js';
+import { foundedCluster, ringfoldSubject } from './ringfold-subject.js';
 import type { Subject } from './sim-node.js';
 import { simulate } from './simulation.js';
 import { failureText } from './simulation-result.js';
@@ -47,11 +46,19 @@ function titleOf(name: string | undefined, { seedsMax, world }: Hunt): string {
 /** Hunts in a process of its own, which runs a build with the mutants. */
 async function expectCaught(hunt: Hunt, mutants: readonly Mutant[], signal: AbortSignal): Promise<void> {
   const program = join(await buildMutated(['test/sim/hunt.ts'], mutants), 'hunt.js');
-  const args = [...WORKER_OPTIONS, program, JSON.stringify(hunt)];
-  const { stdout } = await promisify(execFile)(process.execPath, args, { signal });
-  const findings: Finding[] = JSON.parse(stdout);
+  const options = { execArgv: WORKER_OPTIONS, serialization: 'advanced', signal } as const;
+  const child = fork(program, [JSON.stringify(hunt)], options);
+  const findings = await new Promise<Finding[]>((resolve, reject) => {
+    child
+      .on('error', reject)
+      .on('close', (code) => reject(new Error(`the hunt ended with exit code ${code}`)));
+    child.on('message', (message: HuntMessage) => {
+      if ('findings' in message) resolve(message.findings);
+      else foundedCluster(message.nodeCount).then((cluster) => child.send(cluster), reject);
+    });
+  });
   const last = findings.at(-1);
-  expect(last?.checker, `the failed seeds are ${stdout}`).toBeOneOf([...hunt.caughtBy]);
+  expect(last?.checker, `the failed seeds are ${JSON.stringify(findings)}`).toBeOneOf([...hunt.caughtBy]);
   console.log(`caught after ${last?.seed} seeds, by ${last?.checker}`);
 }
 

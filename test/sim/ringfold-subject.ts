@@ -9,9 +9,9 @@ import { patchGetter, patchMethod } from './patch-method.js';
 import { RingfoldSimNode } from './ringfold-sim-node.js';
 import type { SimTuning, Subject } from './sim-node.js';
 import { WHOLE_NODE } from './simulation-result.js';
-import { StateDigests } from './state-digests.js';
+import { type DigestsByGroup, StateDigests } from './state-digests.js';
 
-/** What a cluster of whole nodes is like. */
+/** The settings of a simulated cluster of whole nodes. */
 export interface RingfoldOptions {
   name: string;
   partitions: number;
@@ -19,11 +19,11 @@ export interface RingfoldOptions {
   heartbeatMs: number;
   electionTimeoutMs: number;
   replaceAfterMs: number;
-  /** Nodes that those who join are told of: so many, from the first one on. */
+  /** A joining node gets the addresses of at most this many nodes, counted from the first. */
   seedsMax: number;
 }
 
-/** Streams of clients are few; they fall into two partitions. Everybody holds everything in the end. */
+/** The clients use few streams, so two partitions are enough. */
 const SMALL_AND_QUICK: RingfoldOptions = {
   name: WHOLE_NODE,
   partitions: 2,
@@ -34,18 +34,22 @@ const SMALL_AND_QUICK: RingfoldOptions = {
   seedsMax: Number.POSITIVE_INFINITY,
 };
 
-/** The whole node as the simulation's subject: joining, placement, replication, snapshots, reads. For one run. */
-export function ringfoldSubject(options: Partial<RingfoldOptions> = {}): Subject {
+/**
+ * Returns whole nodes as the subject of one run.
+ * @param found supplies the cluster of a run that begins with a founded one
+ */
+export function ringfoldSubject(
+  options: Partial<RingfoldOptions> = {},
+  found = (nodeCount: number) => foundedCluster(nodeCount, options),
+): Subject {
   const all = { ...SMALL_AND_QUICK, ...options };
-  const { name: _name, ...shape } = all;
-  let founded: StateDigests | undefined;
   let digests = new StateDigests();
   return {
     name: all.name,
     comesTogether: true,
     comeTogether: async (nodeCount) => {
-      const cluster = await foundedCluster(shape, nodeCount);
-      founded = cluster.digests;
+      const cluster = await found(nodeCount);
+      digests = new StateDigests(cluster.digests);
       return cluster.disks;
     },
     groupCount: all.partitions + 1,
@@ -55,33 +59,34 @@ export function ringfoldSubject(options: Partial<RingfoldOptions> = {}): Subject
       partitionCount: all.partitions,
       partitionOf: (key) => findKeyRange(equalKeyRanges(all.partitions), customerHash('', key)),
     },
-    prepare: (tuning) => {
-      digests = new StateDigests(founded);
-      return boundMessages(tuning);
-    },
+    prepare: boundMessages,
     createNode: (ports) => new RingfoldSimNode(ports, all, digests),
   };
 }
 
-interface FoundedCluster {
+/** Plain data, which can be sent to another process. */
+export interface FoundedCluster {
   disks: readonly StoreImage[];
-  digests: StateDigests;
+  digests: DigestsByGroup;
 }
 
 const foundedClusters = new Map<string, Promise<FoundedCluster>>();
 
 /** Runs with the same options share one founded cluster. */
-function foundedCluster(shape: Omit<RingfoldOptions, 'name'>, nodeCount: number): Promise<FoundedCluster> {
-  const key = `${JSON.stringify(shape)} ${nodeCount}`;
+export function foundedCluster(
+  nodeCount: number,
+  own: Partial<RingfoldOptions> = {},
+): Promise<FoundedCluster> {
+  const key = `${JSON.stringify(own)} ${nodeCount}`;
   const known = foundedClusters.get(key);
   if (known !== undefined) return known;
-  const options = { ...SMALL_AND_QUICK, ...shape };
+  const options = { ...SMALL_AND_QUICK, ...own };
   const digests = new StateDigests();
   const subject: Subject = {
     name: options.name,
     createNode: (ports) => new RingfoldSimNode(ports, options, digests),
   };
-  const founded = foundCluster(subject, nodeCount).then((disks) => ({ disks, digests }));
+  const founded = foundCluster(subject, nodeCount).then((disks) => ({ disks, digests: digests.byGroup }));
   foundedClusters.set(key, founded);
   return founded;
 }

@@ -5,50 +5,52 @@ import type { ReplicaObserver as NodeObserver } from '../../src/engines/raft/rep
 import { NO_BYTES } from '../../src/lib/bytes.js';
 import type { ReplicaObserver } from './sim-node.js';
 
+/** The digests of each group, by log index. */
+export type DigestsByGroup = Map<number, (string | undefined)[]>;
+
 /**
- * What is known of the states that replicas went through, by group and index: a state is told by the chain of what its
- * entries became; after a snapshot by the chain of the others. One for all nodes of a run.
+ * Digests of the states that replicas went through. Each is chained from the entries and their outcomes. After a
+ * snapshot, a replica continues the chain of the others. All nodes of a run share one instance.
  */
 export class StateDigests {
-  /** Of each group, by index. */
-  private readonly digests: Map<number, (string | undefined)[]>;
+  readonly byGroup: DigestsByGroup;
 
-  /** @param known of nodes that went through these states before */
-  constructor(known?: StateDigests) {
-    this.digests = new Map([...(known?.digests ?? [])].map(([group, digests]) => [group, [...digests]]));
+  /** @param known the states that the nodes went through before this run */
+  constructor(known: DigestsByGroup = new Map()) {
+    this.byGroup = new Map([...known].map(([group, digests]) => [group, [...digests]]));
   }
 
   private digestsOf(group: number): (string | undefined)[] {
-    const known = this.digests.get(group);
+    const known = this.byGroup.get(group);
     if (known !== undefined) return known;
     const digests: (string | undefined)[] = [];
-    this.digests.set(group, digests);
+    this.byGroup.set(group, digests);
     return digests;
   }
 
-  /** Tells the simulation of what a node's replicas do. */
-  observer(told: ReplicaObserver): NodeObserver {
+  /** Reports to the simulation what a node's replicas do. */
+  observer(simulation: ReplicaObserver): NodeObserver {
     return {
       restored: (group, replicaId, hardState, lastIndex) =>
-        told.restored(group, replicaId, hardState, lastIndex),
-      undone: (group, replicaId, term) => told.undone?.(group, replicaId, term),
+        simulation.restored(group, replicaId, hardState, lastIndex),
+      undone: (group, replicaId, term) => simulation.undone?.(group, replicaId, term),
       applied: (group, _replicaId, entry, outcome) => {
         const { index, term, kind } = entry;
         if (entry.kind === 'command' && (outcome as { isApplied?: boolean } | undefined)?.isApplied)
-          told.tookEffect?.(group, entry.payload.value as LogEntry);
+          simulation.tookEffect?.(group, entry.payload.value as LogEntry);
         const digests = this.digestsOf(group);
-        // Of a group that was split off from another one the chain begins later.
+        // The chain of a group that was split off begins at a later index.
         if (digests.length === 0) digests[index - 1] = 'nothing';
         const before = digests[index - 1];
         if (before === undefined && index > 1) {
-          told.appliedUntold?.(group, entry);
+          simulation.appliedUntold?.(group, entry);
           return;
         }
-        // 64 bits of what replicas do alike by mistake or not at all: nobody forges it.
+        // Two checksums are enough, because replicas differ by accident, not by design.
         const text = `${before} ${term} ${kind} ${JSON.stringify(outcome ?? null)}`;
         const content = encodedContent(entry) ?? NO_BYTES;
         const digest = `${crc32(text)}.${crc32(content)}`;
-        told.applied(group, { index, term, digest });
+        simulation.applied(group, { index, term, digest });
         digests[index] ??= digest;
       },
     };
