@@ -9,7 +9,6 @@ import { collect } from '../support/collect.js';
 import { CrashStore } from '../support/crash-store.js';
 import { checkedRowsOf, runBackup } from '../support/node-backups.js';
 import { anyCall, openTestNode } from '../support/open-node.js';
-import { raftOf } from '../support/raft-node.js';
 import { RestoreSteps } from '../support/restored-rows.js';
 import { anAppend, anOrder, aWrite } from '../support/store-requests.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';

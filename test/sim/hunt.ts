@@ -5,13 +5,18 @@ import { type FoundedCluster, ringfoldSubject } from './ringfold-subject.js';
 import { simulate } from './simulation.js';
 import { TOY_SUBJECTS } from './toy-subjects.js';
 
+/**
+ * Most bugs show within three seeds, and the rarest in about one of fifteen. Any change of the code gives seeds another
+ * course, so the range is wide enough that such a bug is missed only once in a thousand times.
+ */
+const SEEDS_MAX = 100;
+
 export interface Hunt {
   /** Simulates toy replicas instead of whole nodes. */
   readonly toy?: keyof typeof TOY_SUBJECTS;
   readonly world?: WorldName;
   /** The hunt ends when one of these checkers fails. */
   readonly caughtBy: readonly string[];
-  readonly seedsMax: number;
 }
 
 export interface Finding {
@@ -29,11 +34,11 @@ async function askForCluster(nodeCount: number): Promise<FoundedCluster> {
   return cluster;
 }
 
-const { toy, world, caughtBy, seedsMax }: Hunt = JSON.parse(process.argv[2]!);
+const { toy, world, caughtBy }: Hunt = JSON.parse(process.argv[2]!);
 const createSubject = toy === undefined ? () => ringfoldSubject({}, askForCluster) : TOY_SUBJECTS[toy];
 const adjust = world && worldNamed(world);
 const findings: Finding[] = [];
-for (let seed = 1; seed <= seedsMax; seed++) {
+for (let seed = 1; seed <= SEEDS_MAX; seed++) {
   const { failure } = await simulate(seed, { subject: createSubject(), adjust });
   if (failure === undefined) continue;
   findings.push({ seed, checker: failure.checker });

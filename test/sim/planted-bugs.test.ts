@@ -19,28 +19,26 @@ const TWO_CHANGES = 'a second configuration change begins before the first has c
 
 /** A toy replica is the Raft core with little around it. The bug is either in the toy, or planted in the core. */
 const TOY_HUNTS: readonly (Hunt & { planted?: string })[] = [
-  { toy: 'votes leave before they are on disk', caughtBy: ['promises-kept'], seedsMax: 15 },
-  { toy: 'everything is answered before it is on disk', caughtBy: ['promises-kept'], seedsMax: 15 },
+  { toy: 'votes leave before they are on disk', caughtBy: ['promises-kept'] },
+  { toy: 'everything is answered before it is on disk', caughtBy: ['promises-kept'] },
   {
     toy: 'a leader reads without asking whether it still leads',
     caughtBy: ['reads-fresh'],
-    seedsMax: 50,
     world: 'sleepyNodes',
   },
-  { toy: 'correct', planted: OLD_TERMS, caughtBy: ['leader-commits'], seedsMax: 15 },
-  { toy: 'correct', planted: OLD_TERMS, caughtBy: ['leader-commits'], seedsMax: 15, world: 'leaderHunt' },
-  { toy: 'correct', planted: TWO_CHANGES, caughtBy: ['leader-commits'], seedsMax: 15 },
+  { toy: 'correct', planted: OLD_TERMS, caughtBy: ['leader-commits'] },
+  { toy: 'correct', planted: OLD_TERMS, caughtBy: ['leader-commits'], world: 'leaderHunt' },
+  { toy: 'correct', planted: TWO_CHANGES, caughtBy: ['leader-commits'] },
   {
     toy: 'correct',
     planted: TWO_CHANGES,
     caughtBy: ['leader-commits'],
-    seedsMax: 5,
     world: 'restlessConfiguration',
   },
 ];
 
-function titleOf(name: string | undefined, { seedsMax, world }: Hunt): string {
-  return `${name}: within ${seedsMax} seeds${world ? ` of ${world}` : ''}`;
+function titleOf(name: string | undefined, { world }: Hunt): string {
+  return `${name}${world ? `, in ${world}` : ''}`;
 }
 
 /** Hunts in a process of its own, which runs a build with the mutants. */

@@ -13,7 +13,6 @@ export const CONSUMER_BUGS: readonly PlantedBug[] = [
       ),
     ],
     caughtBy: ['consumed'],
-    seedsMax: 10,
     world: 'manyConsumers',
   },
   {
@@ -26,7 +25,6 @@ export const CONSUMER_BUGS: readonly PlantedBug[] = [
       ),
     ],
     caughtBy: ['consumed'],
-    seedsMax: 10,
     world: 'manyConsumers',
   },
   {
@@ -39,7 +37,6 @@ export const CONSUMER_BUGS: readonly PlantedBug[] = [
       ),
     ],
     caughtBy: ['consumed'],
-    seedsMax: 20,
     world: 'manyConsumers',
   },
   {
@@ -48,7 +45,6 @@ export const CONSUMER_BUGS: readonly PlantedBug[] = [
       insertAfter('src/partition/consumers/consumption.ts', 'resumeAll(): Promise<void> {', 'return;'),
     ],
     caughtBy: ['consumed'],
-    seedsMax: 20,
     world: 'manyConsumers',
   },
   {
@@ -61,7 +57,6 @@ export const CONSUMER_BUGS: readonly PlantedBug[] = [
       ),
     ],
     caughtBy: ['consumed', 'crash', 'assertion'],
-    seedsMax: 10,
     world: 'manyConsumers',
   },
   {
@@ -74,7 +69,6 @@ export const CONSUMER_BUGS: readonly PlantedBug[] = [
       ),
     ],
     caughtBy: ['consumed'],
-    seedsMax: 10,
     world: 'manyConsumers',
   },
   {
@@ -87,7 +81,6 @@ export const CONSUMER_BUGS: readonly PlantedBug[] = [
       ),
     ],
     caughtBy: ['consumed'],
-    seedsMax: 20,
     world: 'manyConsumers',
   },
 ];

@@ -13,8 +13,6 @@ import { insertAfter, type Mutant, type Patch } from '../mutant.js';
 export interface PlantedBug extends Mutant {
   /** One of these checkers must report it. */
   readonly caughtBy: readonly string[];
-  /** The hunt tries the seeds from 1 to this one, and stops at the first that shows the bug. */
-  readonly seedsMax: number;
   /** For a bug that takes too long to show under the faults that seeds draw. */
   readonly world?: WorldName;
 }

@@ -13,7 +13,6 @@ export const RAFT_BUGS: readonly PlantedBug[] = [
       ),
     ],
     caughtBy: ['promises-kept'],
-    seedsMax: 20,
     world: 'slowDisks',
   },
   {
@@ -26,7 +25,6 @@ export const RAFT_BUGS: readonly PlantedBug[] = [
       ),
     ],
     caughtBy: ['promises-kept'],
-    seedsMax: 20,
   },
   {
     name: 'a replica votes twice in a term',
@@ -38,7 +36,6 @@ export const RAFT_BUGS: readonly PlantedBug[] = [
       ),
     ],
     caughtBy: ['promises-kept', 'one-leader-per-term', 'assertion'],
-    seedsMax: 20,
   },
   {
     name: 'a candidate with an old log gets votes',
@@ -50,7 +47,6 @@ export const RAFT_BUGS: readonly PlantedBug[] = [
       ),
     ],
     caughtBy: ['leader-commits', 'same-state', 'log-matching'],
-    seedsMax: 20,
   },
   // Figure 8 of the Raft paper.
   {
@@ -59,7 +55,6 @@ export const RAFT_BUGS: readonly PlantedBug[] = [
       replace('src/engines/raft/consensus/leadership.ts', '|| state.log.termAt(index) !== state.term', ''),
     ],
     caughtBy: ['leader-commits'],
-    seedsMax: 20,
     world: 'leaderHunt',
   },
   {
@@ -72,7 +67,6 @@ export const RAFT_BUGS: readonly PlantedBug[] = [
       ),
     ],
     caughtBy: ['same-state', 'log-matching'],
-    seedsMax: 20,
   },
   {
     name: 'a late append drops the entries after it',
@@ -84,7 +78,6 @@ export const RAFT_BUGS: readonly PlantedBug[] = [
       ),
     ],
     caughtBy: ['promises-kept', 'leader-commits', 'liveness'],
-    seedsMax: 20,
     world: 'wildFrames',
   },
   {
@@ -97,7 +90,6 @@ export const RAFT_BUGS: readonly PlantedBug[] = [
       ),
     ],
     caughtBy: ['liveness', 'log-matching', 'leader-commits'],
-    seedsMax: 20,
   },
   {
     name: 'a leader counts itself before its own disk',
@@ -109,14 +101,12 @@ export const RAFT_BUGS: readonly PlantedBug[] = [
       ),
     ],
     caughtBy: ['same-state', 'leader-commits', 'appends-kept'],
-    seedsMax: 30,
     world: 'slowDisks',
   },
   {
     name: 'a follower acknowledges before its disk',
     patches: [replace('src/engines/raft/consensus/outbox.ts', 'if (index <= durableIndex)', 'if (true)')],
     caughtBy: ['promises-kept', 'leader-commits'],
-    seedsMax: 20,
     world: 'slowDisks',
   },
   {
@@ -130,7 +120,6 @@ export const RAFT_BUGS: readonly PlantedBug[] = [
       replace('test/sim/ringfold-sim-node.ts', 'this.ports.store', 'new UnsyncedDisk(this.ports.store)'),
     ],
     caughtBy: ['promises-kept', 'same-state'],
-    seedsMax: 20,
   },
   {
     name: 'a second configuration change begins before the first has committed',
@@ -142,7 +131,6 @@ export const RAFT_BUGS: readonly PlantedBug[] = [
       ),
     ],
     caughtBy: ['leader-commits'],
-    seedsMax: 25,
     world: 'joiningInCuts',
   },
   {
@@ -155,7 +143,6 @@ export const RAFT_BUGS: readonly PlantedBug[] = [
       ),
     ],
     caughtBy: ['appends-kept', 'promises-kept', 'reads-fresh'],
-    seedsMax: 20,
   },
   {
     name: 'callers are answered by whatever is committed at their index',
@@ -168,7 +155,6 @@ export const RAFT_BUGS: readonly PlantedBug[] = [
       replace('src/engines/raft/replica/proposals.ts', '&& placed.term === term', ''),
     ],
     caughtBy: ['appends-kept'],
-    seedsMax: 20,
     world: 'leaderHunt',
   },
 ];

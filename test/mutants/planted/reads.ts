@@ -13,7 +13,6 @@ export const READ_BUGS: readonly PlantedBug[] = [
       ),
     ],
     caughtBy: ['reads-fresh'],
-    seedsMax: 30,
     world: 'sleepyWholeNodes',
   },
   {
@@ -26,7 +25,6 @@ export const READ_BUGS: readonly PlantedBug[] = [
       ),
     ],
     caughtBy: ['reads-fresh', 'leader-commits'],
-    seedsMax: 30,
     world: 'manyReaders',
   },
   {
@@ -39,7 +37,6 @@ export const READ_BUGS: readonly PlantedBug[] = [
       ),
     ],
     caughtBy: ['reads-fresh'],
-    seedsMax: 30,
     world: 'slowDisks',
   },
   {
@@ -52,7 +49,6 @@ export const READ_BUGS: readonly PlantedBug[] = [
       ),
     ],
     caughtBy: ['reads-fresh'],
-    seedsMax: 20,
   },
   {
     name: 'a cached state outlives the events that come after it',
@@ -60,7 +56,6 @@ export const READ_BUGS: readonly PlantedBug[] = [
       replace('src/partition/read/fold-cache.ts', 'if (state !== undefined) state.current = false;', ''),
     ],
     caughtBy: ['reads-fresh'],
-    seedsMax: 20,
   },
   {
     name: 'a follower answers linearizable reads',
@@ -72,6 +67,5 @@ export const READ_BUGS: readonly PlantedBug[] = [
       ),
     ],
     caughtBy: ['reads-fresh'],
-    seedsMax: 20,
   },
 ];

@@ -13,7 +13,6 @@ export const REMOVAL_BUGS: readonly PlantedBug[] = [
       ),
     ],
     caughtBy: ['removed-stays-removed'],
-    seedsMax: 20,
     world: 'manyRemovals',
   },
   {
@@ -36,21 +35,18 @@ export const REMOVAL_BUGS: readonly PlantedBug[] = [
       ),
     ],
     caughtBy: ['removed-stays-removed', 'appends-kept'],
-    seedsMax: 20,
     world: 'manyRemovals',
   },
   {
     name: 'tombstones are left out of snapshots',
     patches: [leftOutOfSnapshots('tombstone')],
     caughtBy: ['removed-stays-removed', 'same-state', 'reads-fresh', 'appends-kept'],
-    seedsMax: 30,
     world: 'removalsInSnapshots',
   },
   {
     name: 'removed data stays in the log',
     patches: [insertAfter('src/engines/raft/replica/replicated-log.ts', 'dropApplied(): void {', 'return;')],
     caughtBy: ['removed-stays-removed'],
-    seedsMax: 20,
     world: 'manyRemovals',
   },
   {
@@ -63,7 +59,6 @@ export const REMOVAL_BUGS: readonly PlantedBug[] = [
       ),
     ],
     caughtBy: ['removed-stays-removed'],
-    seedsMax: 20,
     world: 'manyRemovals',
   },
 ];

@@ -7,7 +7,6 @@ export const RETENTION_BUGS: readonly PlantedBug[] = [
     name: 'the states of truncated streams are left out of snapshots',
     patches: [leftOutOfSnapshots('cut')],
     caughtBy: ['reads-fresh', 'same-state', 'appends-kept'],
-    seedsMax: 30,
     world: 'cutsInSnapshots',
   },
   {
@@ -20,7 +19,6 @@ export const RETENTION_BUGS: readonly PlantedBug[] = [
       ),
     ],
     caughtBy: ['reads-fresh', 'appends-kept'],
-    seedsMax: 20,
     world: 'manyCuts',
   },
 ];

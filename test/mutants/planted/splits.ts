@@ -8,21 +8,18 @@ export const SPLIT_BUGS: readonly PlantedBug[] = [
     name: 'a new partition does not know the append ids of its customers',
     patches: [leftOutOfSplits('appendId')],
     caughtBy: ['appends-kept'],
-    seedsMax: 20,
     world: 'manyPartitionSplits',
   },
   {
     name: 'a new partition does not know who was removed',
     patches: [leftOutOfSplits('tombstone')],
     caughtBy: ['removed-stays-removed', 'appends-kept', 'reads-fresh'],
-    seedsMax: 20,
     world: 'removalsAndPartitionSplits',
   },
   {
     name: 'both sides of a split serve the customers that moved',
     patches: [insertAfter('src/partition/copy.ts', 'narrow(range: KeyRange): void {', 'return;')],
     caughtBy: ['appends-kept', 'reads-fresh', 'same-state', 'values-kept'],
-    seedsMax: 20,
     world: 'manyPartitionSplits',
   },
   {
@@ -35,7 +32,6 @@ export const SPLIT_BUGS: readonly PlantedBug[] = [
       ),
     ],
     caughtBy: ['appends-kept', 'reads-fresh', 'same-state', 'values-kept'],
-    seedsMax: 20,
     world: 'manyPartitionSplits',
   },
   {
@@ -53,7 +49,6 @@ export const SPLIT_BUGS: readonly PlantedBug[] = [
       ),
     ],
     caughtBy: ['liveness'],
-    seedsMax: 40,
     world: 'manyPartitionSplits',
   },
   {
@@ -66,7 +61,6 @@ export const SPLIT_BUGS: readonly PlantedBug[] = [
       ),
     ],
     caughtBy: ['subscriptions'],
-    seedsMax: 20,
     world: 'subscribersAndPartitionSplits',
   },
   {
@@ -79,7 +73,6 @@ export const SPLIT_BUGS: readonly PlantedBug[] = [
       ),
     ],
     caughtBy: ['questions', 'kept-rows'],
-    seedsMax: 40,
     world: 'questionsAndPartitionSplits',
   },
 ];

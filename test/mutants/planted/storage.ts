@@ -13,7 +13,6 @@ export const STORAGE_BUGS: readonly PlantedBug[] = [
       ),
     ],
     caughtBy: ['appends-kept'],
-    seedsMax: 20,
   },
   {
     name: 'after a start all append ids count as new',
@@ -25,7 +24,6 @@ export const STORAGE_BUGS: readonly PlantedBug[] = [
       ),
     ],
     caughtBy: ['appends-kept', 'same-state'],
-    seedsMax: 30,
   },
   {
     name: 'the time of the latest append id is not stored',
@@ -37,7 +35,6 @@ export const STORAGE_BUGS: readonly PlantedBug[] = [
       ),
     ],
     caughtBy: ['appends-kept', 'same-state'],
-    seedsMax: 30,
   },
   {
     name: 'after a snapshot all append ids count as new',
@@ -49,14 +46,12 @@ export const STORAGE_BUGS: readonly PlantedBug[] = [
       ),
     ],
     caughtBy: ['appends-kept', 'same-state'],
-    seedsMax: 30,
     world: 'manySnapshots',
   },
   {
     name: 'append ids are left out of snapshots',
     patches: [leftOutOfSnapshots('appendId')],
     caughtBy: ['appends-kept', 'same-state'],
-    seedsMax: 30,
   },
   {
     name: 'a forwarded append gets another id',
@@ -68,7 +63,6 @@ export const STORAGE_BUGS: readonly PlantedBug[] = [
       ),
     ],
     caughtBy: ['appends-kept'],
-    seedsMax: 20,
   },
   {
     name: 'expected revisions are not checked',
@@ -80,7 +74,6 @@ export const STORAGE_BUGS: readonly PlantedBug[] = [
       ),
     ],
     caughtBy: ['appends-kept'],
-    seedsMax: 20,
   },
   {
     name: 'the rows of an entry are written after it counts as applied',
@@ -98,13 +91,11 @@ export const STORAGE_BUGS: readonly PlantedBug[] = [
       ),
     ],
     caughtBy: ['reads-fresh', 'appends-kept', 'same-state'],
-    seedsMax: 20,
   },
   {
     name: 'a retry is not recognised while the first attempt is being written',
     patches: [replace('src/partition/rows/customer-rows.ts', '?? this.sealed.append(text)', '')],
     caughtBy: ['appends-kept', 'same-state'],
-    seedsMax: 60,
     world: 'slowDisks',
   },
   {
@@ -117,7 +108,6 @@ export const STORAGE_BUGS: readonly PlantedBug[] = [
       ),
     ],
     caughtBy: ['appends-kept', 'same-state'],
-    seedsMax: 20,
     world: 'slowDisks',
   },
   {
@@ -130,7 +120,6 @@ export const STORAGE_BUGS: readonly PlantedBug[] = [
       ),
     ],
     caughtBy: ['liveness', 'reads-fresh', 'crash', 'same-state'],
-    seedsMax: 20,
     world: 'slowDisks',
   },
   {
@@ -148,7 +137,6 @@ export const STORAGE_BUGS: readonly PlantedBug[] = [
       ),
     ],
     caughtBy: ['same-state', 'appends-kept', 'reads-fresh', 'crash'],
-    seedsMax: 30,
     world: 'manySnapshots',
   },
   {
@@ -161,7 +149,6 @@ export const STORAGE_BUGS: readonly PlantedBug[] = [
       ),
     ],
     caughtBy: ['same-state', 'promises-kept', 'appends-kept'],
-    seedsMax: 20,
     world: 'fullDisks',
   },
 ];

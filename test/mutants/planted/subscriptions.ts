@@ -7,14 +7,12 @@ export const SUBSCRIPTION_BUGS: readonly PlantedBug[] = [
     name: 'a resumed subscription repeats the commit at its checkpoint',
     patches: [feedsBeginOffBy(-1)],
     caughtBy: ['subscriptions'],
-    seedsMax: 10,
     world: 'manySubscribers',
   },
   {
     name: 'a resumed subscription skips the commit after its checkpoint',
     patches: [feedsBeginOffBy(1)],
     caughtBy: ['subscriptions'],
-    seedsMax: 10,
     world: 'manySubscribers',
   },
   {
@@ -27,7 +25,6 @@ export const SUBSCRIPTION_BUGS: readonly PlantedBug[] = [
       ),
     ],
     caughtBy: ['subscriptions'],
-    seedsMax: 10,
     world: 'manySubscribers',
   },
   {
@@ -40,14 +37,12 @@ export const SUBSCRIPTION_BUGS: readonly PlantedBug[] = [
       ),
     ],
     caughtBy: ['subscriptions'],
-    seedsMax: 10,
     world: 'manySubscribers',
   },
   {
     name: 'a feed that is behind the commits in memory does not scan',
     patches: [insertAfter('src/partition/feed/feed.ts', 'get needsScan(): boolean {', 'return false;')],
     caughtBy: ['subscriptions'],
-    seedsMax: 10,
     world: 'manySubscribers',
   },
   {
@@ -56,7 +51,6 @@ export const SUBSCRIPTION_BUGS: readonly PlantedBug[] = [
       insertAfter('src/service/subscribe/routed-subscription.ts', 'isCaughtUp(): boolean {', 'return true;'),
     ],
     caughtBy: ['subscriptions'],
-    seedsMax: 10,
     world: 'manySubscribers',
   },
   {
@@ -69,7 +63,6 @@ export const SUBSCRIPTION_BUGS: readonly PlantedBug[] = [
       ),
     ],
     caughtBy: ['told-removals'],
-    seedsMax: 10,
     world: 'subscribersAndRemovals',
   },
 ];

@@ -17,7 +17,6 @@ export const VALUE_BUGS: readonly PlantedBug[] = [
       ),
     ],
     caughtBy: ['values-kept'],
-    seedsMax: 10,
     world: 'manyValues',
   },
   {
@@ -26,7 +25,6 @@ export const VALUE_BUGS: readonly PlantedBug[] = [
       replace('src/partition/rows/customer-rows.ts', 'if (isEmpty && !record.hasTombstone)', 'if (false)'),
     ],
     caughtBy: ['values-kept'],
-    seedsMax: 20,
     world: 'manyValues',
   },
 ];

@@ -13,21 +13,18 @@ export const VIEW_BUGS: readonly PlantedBug[] = [
       ),
     ],
     caughtBy: ['questions', 'kept-rows'],
-    seedsMax: 40,
     world: 'questionsToManyLeaders',
   },
   {
     name: 'a new leader counts the last event again',
     patches: [viewsBeginOffBy(-1)],
     caughtBy: ['questions', 'kept-rows'],
-    seedsMax: 10,
     world: 'manyQuestions',
   },
   {
     name: 'a new leader leaves out the next event',
     patches: [viewsBeginOffBy(1)],
     caughtBy: ['questions', 'kept-rows'],
-    seedsMax: 10,
     world: 'manyQuestions',
   },
   {
@@ -40,7 +37,6 @@ export const VIEW_BUGS: readonly PlantedBug[] = [
       ),
     ],
     caughtBy: ['questions'],
-    seedsMax: 10,
     world: 'manyQuestions',
   },
   {
@@ -53,7 +49,6 @@ export const VIEW_BUGS: readonly PlantedBug[] = [
       ),
     ],
     caughtBy: ['questions', 'kept-rows', 'removed-stays-removed'],
-    seedsMax: 20,
     world: 'questionsAndRemovals',
   },
   {
@@ -66,7 +61,6 @@ export const VIEW_BUGS: readonly PlantedBug[] = [
       ),
     ],
     caughtBy: ['questions', 'kept-rows', 'removed-stays-removed'],
-    seedsMax: 10,
     world: 'questionsAndRemovals',
   },
   {
@@ -79,14 +73,12 @@ export const VIEW_BUGS: readonly PlantedBug[] = [
       ),
     ],
     caughtBy: ['questions', 'kept-rows'],
-    seedsMax: 30,
     world: 'questionsAndRemovals',
   },
   {
     name: 'totals are left out of snapshots',
     patches: [leftOutOfSnapshots('total')],
     caughtBy: ['questions', 'kept-rows'],
-    seedsMax: 20,
     world: 'questionsInSnapshots',
   },
 ];
