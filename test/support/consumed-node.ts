@@ -11,7 +11,7 @@ import type {
 } from '../../src/core/consumers.js';
 import type { AppendRequest } from '../../src/core/customer-store.js';
 import type { RingfoldError } from '../../src/core/errors.js';
-import { ClusterLevel } from '../../src/engines/raft/cluster/cluster-level.js';
+import { KnownCluster } from '../../src/engines/raft/cluster/known-cluster.js';
 import type { Consumers } from '../../src/service/consumers/consumers.js';
 import { RingfoldNode } from '../../src/service/node.js';
 import { anyCall, openTestNode, type TestNodeOptions } from './open-node.js';
@@ -38,7 +38,7 @@ export function nameOf({ subject }: Delivery): string {
 /** Until the test ends, or the returned function is called, all nodes act as before `ringfold upgrade`. */
 export function stayAtFeatureLevel(level: number): () => void {
   const recordOf = Object.getOwnPropertyDescriptor(RingfoldNode.prototype, 'record')!.get!;
-  const used = vi.spyOn(ClusterLevel.prototype, 'known', 'get').mockReturnValue(level);
+  const used = vi.spyOn(KnownCluster.prototype, 'featureLevel', 'get').mockReturnValue(level);
   const shown = vi.spyOn(RingfoldNode.prototype, 'record', 'get').mockImplementation(function (
     this: RingfoldNode,
   ) {

@@ -1,14 +1,19 @@
 import { CheckedStorage } from '../../src/adapters/checked-storage.js';
+import { systemRandom } from '../../src/adapters/system-random.js';
 import { encodeConfiguration } from '../../src/codec/replica-rows.js';
 import { encodeApplied } from '../../src/codec/rows.js';
 import { RingfoldError } from '../../src/core/errors.js';
-import type { ReplicaFailure } from '../../src/core/raft/frame.js';
+import type { GroupMessage, ReplicaFailure } from '../../src/core/raft/frame.js';
 import type { Configuration, Message, MessageBody, SnapshotMetadata } from '../../src/core/raft/types.js';
 import { BackgroundWriter } from '../../src/engines/raft/commit/background-writer.js';
 import { GroupCommit } from '../../src/engines/raft/commit/group-commit.js';
+import { OutgoingFrames } from '../../src/engines/raft/commit/outgoing-frames.js';
+import { ReadRounds } from '../../src/engines/raft/commit/read-rounds.js';
 import type { Command, CommandCodec } from '../../src/engines/raft/replica/command.js';
 import { RaftTiming } from '../../src/engines/raft/replica/raft-timing.js';
 import type { Replica, ReplicatedMachine } from '../../src/engines/raft/replica/replica.js';
+import { ReplicaBelonging } from '../../src/engines/raft/replica/replica-belonging.js';
+import { ReplicaMessages } from '../../src/engines/raft/replica/replica-messages.js';
 import { Replicas } from '../../src/engines/raft/replica/replicas.js';
 import { SlotRegistry } from '../../src/engines/raft/replica/slot-registry.js';
 import { utf8Bytes, utf8Text } from '../../src/lib/bytes.js';
@@ -16,7 +21,9 @@ import { SlotKeys } from '../../src/partition/rows/keys.js';
 import { SLOT_KINDS } from '../../src/partition/rows/row-kinds.js';
 import type { RowBatch, Storage } from '../../src/ports/storage.js';
 import { CrashStore } from './crash-store.js';
+import { knownCluster } from './known-cluster.js';
 import { ManualClock } from './manual-clock.js';
+import { nobody } from './nobody.js';
 import { RecordingLogger } from './recording-logger.js';
 import { waitUntil } from './wait-until.js';
 
@@ -73,7 +80,10 @@ export class ReplicasAlone {
   readonly logger = new RecordingLogger();
   readonly slots: SlotRegistry;
   readonly writes: BackgroundWriter;
+  readonly cluster = knownCluster('self');
   readonly replicas: Replicas;
+  readonly messages: ReplicaMessages;
+  readonly belonging: ReplicaBelonging;
   readonly sent: { nodeId: string; message: Message<Command<unknown>> }[] = [];
   readonly troubles: { nodeId: string; trouble: ReplicaFailure }[] = [];
   readonly clock = new ManualClock();
@@ -100,46 +110,67 @@ export class ReplicasAlone {
   private constructor(store: CrashStore, storage: Storage) {
     this.store = store;
     this.current = storage;
-    const { clock } = this;
+    const { clock, cluster } = this;
     const shown = this.shownStorage();
-    this.loop = new GroupCommit({
-      storage: shown,
-      clock,
-      batchSizeBytesMax: 1e6,
-      onFailure: () => undefined,
-    });
-    const { loop } = this;
-    this.writes = new BackgroundWriter({
-      wake: () => loop.wake(this.writes),
-      stoppedBy: () => loop.stoppedBy,
-    });
-    loop.addBackground(this.writes);
+    const frames = this.recordingFrames();
+    const open = new Map<number, Replica>();
+    const supervised = { batch: shown.batch, commit: shown.commit, handleFailure: () => undefined };
+    this.loop = new GroupCommit({ storage: supervised, clock, batchSizeBytesMax: 1e6, frames });
+    this.writes = new BackgroundWriter(this.loop);
     this.slots = new SlotRegistry(shown, this.writes);
-    this.replicas = new Replicas({
-      isMember: () => true,
-      hasMissedSplit: () => true,
-      newMark: () => undefined,
-      nodeId: 'self',
+    const replicas = new Replicas({
+      ...{ cluster, open, frames, clock },
+      rounds: new ReadRounds({
+        clock,
+        frames,
+        replicas: open,
+        roundTimeoutMs: 150,
+        waitMaxMs: 2000,
+        firstRound: 1,
+      }),
       storage: shown,
       writes: this.writes,
-      groupCommit: loop,
+      groupCommit: this.loop,
       slots: this.slots,
-      clock,
+      random: systemRandom,
       logger: this.logger,
       timing: new RaftTiming({ tickMs: 50, heartbeatMs: 100, electionTimeoutMs: 500, seed: 1 }),
       logTailBytesPerGroup: 1e6,
       machineOf: (_, slot) => (this.isRecordKnown ? new Words(slot) : undefined),
-      send: (nodeId, { message }) => this.sent.push({ nodeId, message }),
-      sendFailure: (nodeId, trouble) => this.troubles.push({ nodeId, trouble }),
-      sendLeaderUpdate: (nodeId) => this.toldOfLeader.push(nodeId),
-      confirmLeadership: async () => undefined,
-      onChange: (group) => {
-        if (group === GROUP) this.announcedSlot = this.replica?.slot;
-      },
-      onSnapshotOffer: () => undefined,
-      onQuarantined: () => undefined,
-      notOwner: () => new RingfoldError('NOT_OWNER', 'for a test'),
     });
+    replicas.follow((group) => {
+      if (group === GROUP) this.announcedSlot = this.replica?.slot;
+    });
+    this.replicas = replicas;
+    const snapshots = { fetch: () => undefined };
+    this.messages = new ReplicaMessages({
+      clock,
+      cluster,
+      replicas,
+      frames,
+      snapshots,
+      hasMissedSplit: () => true,
+    });
+    this.belonging = new ReplicaBelonging(cluster, replicas, frames);
+  }
+
+  /** Records what would be sent, as soon as it is handed over. */
+  private recordingFrames(): OutgoingFrames {
+    const { sent, troubles, toldOfLeader } = this;
+    class RecordingFrames extends OutgoingFrames {
+      override message(nodeId: string, { message }: GroupMessage<Command<unknown>>): void {
+        sent.push({ nodeId, message });
+      }
+
+      override failure(nodeId: string, trouble: ReplicaFailure): void {
+        troubles.push({ nodeId, trouble });
+      }
+
+      override leaders(nodeId: string): void {
+        toldOfLeader.push(nodeId);
+      }
+    }
+    return new RecordingFrames({ clock: this.clock, peers: nobody });
   }
 
   get replica(): Replica | undefined {
@@ -163,7 +194,7 @@ export class ReplicasAlone {
   hear(to: number, body: MessageBody<string>, group = GROUP, isToLearner = true): void {
     const message = { ...body, from: LEADER.id, to, term: TERM } as unknown as Message<Command<unknown>>;
     const frame = { messages: [{ group, message, isToLearner }], troubles: [], leaders: [] };
-    this.replicas.messages.receive(LEADER.nodeId, frame);
+    this.messages.receive(LEADER.nodeId, frame);
   }
 
   /** A learner that has nothing yet. */

@@ -14,7 +14,13 @@ let batch: RowBatch & { sizeBytes: number };
 
 beforeEach(() => {
   [stoppedBy, woken] = [undefined, 0];
-  writer = new BackgroundWriter({ wake: () => void woken++, stoppedBy: () => stoppedBy });
+  writer = new BackgroundWriter({
+    wake: () => void woken++,
+    addBackground: () => undefined,
+    get stoppedBy() {
+      return stoppedBy;
+    },
+  });
   batch = { put: () => undefined, delete: () => undefined, sizeBytes: 0 };
 });
 

@@ -1,7 +1,6 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { encodeClusterCommand } from '../../src/codec/cluster-record.js';
 import { encodeClusterProposalAnswer } from '../../src/codec/peer-request.js';
-import type { ClusterRecord } from '../../src/core/cluster/record.js';
 import { type ErrorCode, RingfoldError } from '../../src/core/errors.js';
 import {
   ClusterProposals,
@@ -30,9 +29,7 @@ beforeEach(() => {
   proposals = new ClusterProposals({
     clock: new ManualClock(),
     peers: { call },
-    log: () => ({ propose }),
-    record: () => answer as unknown as ClusterRecord,
-    leaderNodeId: () => leader,
+    cluster: { replica: { log: { propose } }, record: answer, otherLeader: () => leader },
   } as unknown as ClusterProposalsOptions);
 });
 

@@ -2,10 +2,15 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import type { ClusterCommand } from '../../src/core/cluster/commands.js';
 import type { MemberStatus } from '../../src/core/cluster/record.js';
 import { RingfoldError } from '../../src/core/errors.js';
+import { equalKeyRanges } from '../../src/core/key-range.js';
+import { PartitionMap } from '../../src/core/partition-map.js';
 import type { LeaderUpdate } from '../../src/core/raft/frame.js';
 import { ClusterWatch } from '../../src/engines/raft/cluster/cluster-watch.js';
+import type { KnownCluster } from '../../src/engines/raft/cluster/known-cluster.js';
 import { FEATURE_LEVEL, member, recordOf } from '../support/cluster-records.js';
+import { knownCluster } from '../support/known-cluster.js';
 import { ManualClock } from '../support/manual-clock.js';
+import { nobodyKnown } from '../support/nobody.js';
 import { RecordingLogger } from '../support/recording-logger.js';
 
 const REPLACE_AFTER_MS = 60_000;
@@ -17,7 +22,7 @@ let isLeading: boolean;
 let statusOfB: MemberStatus;
 let levelOfB: number;
 let heardMs: number | undefined;
-let groups: (LeaderUpdate | undefined)[];
+let cluster: KnownCluster;
 let proposed: ClusterCommand[];
 let refusal: RingfoldError | undefined;
 let watch: ClusterWatch;
@@ -31,22 +36,32 @@ beforeEach(() => {
   clock = new ManualClock();
   [isLeading, statusOfB, heardMs, refusal] = [true, 'active', undefined, undefined];
   levelOfB = FEATURE_LEVEL;
-  [groups, proposed] = [[updateOf(0, 'a'), updateOf(1, 'a')], []];
+  proposed = [];
+  cluster = knownCluster('a', () =>
+    recordOf([member('a'), member('b', { status: statusOfB, featureLevelMax: levelOfB })]),
+  );
   watch = new ClusterWatch({
     clock,
     logger: new RecordingLogger(),
-    ownNodeId: 'a',
-    replaceAfterMs: REPLACE_AFTER_MS,
-    isLeading: () => isLeading,
-    record: () => recordOf([member('a'), member('b', { status: statusOfB, featureLevelMax: levelOfB })]),
-    lastHeardMs: () => heardMs,
-    groups: () => groups,
-    propose: async (command) => {
-      proposed.push(command);
-      if (refusal !== undefined) throw refusal;
+    cluster,
+    ownership: { map: new PartitionMap(equalKeyRanges(1)) },
+    groups: { leads: () => isLeading, lastHeardMs: () => heardMs },
+    membership: nobodyKnown,
+    proposals: {
+      propose: async (command) => {
+        proposed.push(command);
+        if (refusal !== undefined) throw refusal;
+      },
     },
+    replaceAfterMs: REPLACE_AFTER_MS,
   });
 });
+
+let term = 0;
+
+function announce(updates: readonly (LeaderUpdate | undefined)[]): void {
+  for (const update of updates) if (update !== undefined) cluster.table.update({ ...update, term: ++term });
+}
 
 /** Looks once a second. */
 async function lookFor(durationMs: number): Promise<void> {
@@ -127,7 +142,7 @@ describe('the leader of the cluster group', () => {
     ['may hold what nothing is known of', [updateOf(0, 'a'), undefined], false],
   ])('with a member that is to leave and %s: removes it %#', async (_, known, isRemoved) => {
     statusOfB = 'draining';
-    groups = known;
+    announce(known);
     watch.poll();
     await lookFor(EMPTY_FOR_MS - 1000);
     expect(proposed).toEqual([]);
@@ -137,12 +152,13 @@ describe('the leader of the cluster group', () => {
 
   it('removes nobody who held something in between, or while it did not lead', async () => {
     statusOfB = 'draining';
-    const nothing = groups;
+    const nothing = [updateOf(0, 'a'), updateOf(1, 'a')];
+    announce(nothing);
     watch.poll();
     await lookFor(EMPTY_FOR_MS - 1000);
-    groups = [updateOf(0, 'a'), updateOf(1, 'b')];
+    announce([updateOf(1, 'b')]);
     await lookFor(1000);
-    groups = nothing;
+    announce(nothing);
     await lookFor(EMPTY_FOR_MS);
     expect(proposed).toEqual([]);
     isLeading = false;

@@ -27,7 +27,7 @@ const nextTry = () => clock.advance(READ_AGAIN_MS);
 
 describe('a replica that a failed read has stopped', () => {
   it('is opened again and again until it can be read, and then no more', async () => {
-    reads.note(GROUP);
+    reads.retryLater(GROUP);
     expect(opened).toEqual([]);
     await nextTry();
     await nextTry();
@@ -40,20 +40,20 @@ describe('a replica that a failed read has stopped', () => {
   });
 
   it('is forgotten when it has left: its successor is not lost by its failures', async () => {
-    reads.note(GROUP);
+    reads.retryLater(GROUP);
     for (let tries = 0; tries < READ_TRIES_MAX; tries++) await nextTry();
     expect(reads.mayPass(GROUP)).toBe(false);
     reads.forget(GROUP);
     const before = opened.length;
     await nextTry();
     expect(opened.length).toBe(before);
-    reads.note(GROUP);
+    reads.retryLater(GROUP);
     expect(reads.mayPass(GROUP)).toBe(true);
   });
 
   it('may pass so many tries long, and is lost after one more', async () => {
     expect(reads.mayPass(GROUP)).toBe(false);
-    reads.note(GROUP);
+    reads.retryLater(GROUP);
     for (let tries = 1; tries < READ_TRIES_MAX; tries++) await nextTry();
     expect(reads.mayPass(GROUP)).toBe(true);
     await nextTry();
@@ -64,21 +64,21 @@ describe('a replica that a failed read has stopped', () => {
   it('counts anew when it was well for long, and not when it was only opened', async () => {
     isReadable = true;
     for (let tries = 0; tries <= READ_TRIES_MAX; tries++) {
-      reads.note(GROUP);
+      reads.retryLater(GROUP);
       await nextTry();
     }
-    reads.note(GROUP);
+    reads.retryLater(GROUP);
     expect(reads.mayPass(GROUP)).toBe(false);
     await nextTry();
     await clock.advance(LONG_MS);
-    reads.note(GROUP);
+    reads.retryLater(GROUP);
     expect(reads.mayPass(GROUP)).toBe(true);
   });
 
   it('is left alone when the node ends', async () => {
-    reads.note(GROUP);
+    reads.retryLater(GROUP);
     reads.close();
-    reads.note(GROUP);
+    reads.retryLater(GROUP);
     await nextTry();
     expect(opened).toEqual([]);
   });

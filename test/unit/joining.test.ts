@@ -1,8 +1,10 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { RingfoldError } from '../../src/core/errors.js';
-import { Joining, type JoiningOptions } from '../../src/engines/raft/cluster/joining.js';
+import { Joining } from '../../src/engines/raft/cluster/joining.js';
 import type { GossipMember } from '../../src/ports/membership.js';
 import type { PeerTarget } from '../../src/ports/peer-transport.js';
+import { member } from '../support/cluster-records.js';
+import { anIdentity } from '../support/known-cluster.js';
 import { ManualClock } from '../support/manual-clock.js';
 import { nobodyKnown } from '../support/nobody.js';
 import { RecordingLogger } from '../support/recording-logger.js';
@@ -28,7 +30,6 @@ class Joiner {
   readonly clock = new ManualClock();
   readonly logger = new RecordingLogger();
   others: readonly Other[] = [];
-  unresolved: readonly string[] = [];
   /** What it has come to. */
   outcome = 'none';
   private readonly joining: Joining;
@@ -36,29 +37,32 @@ class Joiner {
 
   constructor(seeds: readonly string[], isBootstrapping = true) {
     this.joining = new Joining({
-      clock: this.clock,
-      logger: this.logger,
-      membership: { ...nobodyKnown, members: () => this.others.map(gossiped) },
-      ownNodeId: 'm',
-      ownAddress: async () => OWN_ADDRESS,
-      seeds: async () => ({ resolved: seeds, unresolved: this.unresolved }),
-      isBootstrapping,
-      joinCommand: () => ({ kind: 'remove', nodeId: 'not looked at' }),
-      proposeAt: async (target) => ({ clusterId: this.at(target).clusterId ?? '', index: 1 }),
-      identityOf: async (target) => {
-        const { nodeId, clusterId = '', ownClusterId = clusterId, isBootstrapping = true } = this.at(target);
-        return {
-          nodeId,
-          clusterId: ownClusterId,
-          isBootstrapping,
-          askerIsRemoved: false,
-          gossipAddress: '',
-          model: [],
-        };
+      parts: {
+        clock: this.clock,
+        logger: this.logger,
+        advertised: () => OWN_ADDRESS,
+        resolve: async (address) => (address.startsWith('nowhere') ? undefined : address),
       },
-      found: async () => this.end('founded'),
-      joined: async (clusterId) => this.end(`joined ${clusterId}`),
-    } satisfies JoiningOptions);
+      settings: { join: seeds, bootstrap: isBootstrapping },
+      membership: { ...nobodyKnown, members: () => this.others.map(gossiped) },
+      proposals: { proposeAt: async (target) => ({ clusterId: this.at(target).clusterId ?? '', index: 1 }) },
+      introductions: {
+        profile: member('m'),
+        ask: async (target) => {
+          const {
+            nodeId,
+            clusterId = '',
+            ownClusterId = clusterId,
+            isBootstrapping = true,
+          } = this.at(target);
+          return anIdentity(nodeId, { clusterId: ownClusterId, isBootstrapping });
+        },
+      },
+      enrollment: {
+        found: async () => this.end('founded'),
+        join: async (clusterId) => this.end(`joined ${clusterId}`),
+      },
+    });
     onTestFinished(() => this.joining.stop());
   }
 
@@ -115,8 +119,7 @@ describe('a node that may found', () => {
   });
 
   it('does not while a name has no address', async () => {
-    const joiner = new Joiner([OWN_ADDRESS]);
-    joiner.unresolved = ['nowhere:7403'];
+    const joiner = new Joiner([OWN_ADDRESS, 'nowhere:7403']);
     expect(await joiner.wait()).toBe('none');
     expect(joiner.logger.lines).toContainEqual(expect.stringContaining('waiting for nowhere:7403'));
   });

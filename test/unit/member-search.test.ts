@@ -3,7 +3,8 @@ import type { IdentityAnswer } from '../../src/codec/peer-request.js';
 import type { Member } from '../../src/core/cluster/record.js';
 import { MemberSearch } from '../../src/engines/raft/cluster/member-search.js';
 import type { Membership } from '../../src/ports/membership.js';
-import { member } from '../support/cluster-records.js';
+import { member, recordOf } from '../support/cluster-records.js';
+import { anIdentity, knownCluster } from '../support/known-cluster.js';
 import { ManualClock } from '../support/manual-clock.js';
 import { RecordingLogger } from '../support/recording-logger.js';
 
@@ -18,28 +19,30 @@ let sought: string[];
 let answers: Record<string, Partial<IdentityAnswer>>;
 let search: MemberSearch;
 let members: readonly Member[] | undefined;
-let own: { recorded: string; current: string };
+let ownAddress: string;
 
 beforeEach(() => {
   [clock, logger, heard, asked, sought, answers] = [new ManualClock(), new RecordingLogger(), [], [], [], {}];
   members = OTHERS.map((nodeId) => member(nodeId));
-  own = { recorded: 'own:3', current: 'own:3' };
+  ownAddress = 'own:3';
   const membership = {
     members: () => heard.map((nodeId) => ({ nodeId, health: 'alive' })),
     seek: (addresses: readonly string[]) => sought.push(...addresses),
   } as unknown as Membership;
   search = new MemberSearch({
     ...{ clock, logger, membership },
-    clusterId: () => 'c',
-    members: () => members,
-    ownPlaces: () => own,
-    identityOf: async (address) => {
-      const nodeId = address.replace(/:3$/, '');
-      asked.push(nodeId);
-      const answer = answers[nodeId];
-      if (answer === undefined) throw new Error('nobody is there');
-      const like = { nodeId, clusterId: 'c', isBootstrapping: false, askerIsRemoved: false, model: [] };
-      return { ...like, gossipAddress: `${nodeId}:4`, ...answer };
+    cluster: knownCluster('own', () => members && recordOf([member('own'), ...members])),
+    introductions: {
+      get profile() {
+        return { ...member('own'), addresses: { client: '', control: '', peer: ownAddress } };
+      },
+      ask: async (target) => {
+        const nodeId = (target as { address: string }).address.replace(/:3$/, '');
+        asked.push(nodeId);
+        const answer = answers[nodeId];
+        if (answer === undefined) throw new Error('nobody is there');
+        return anIdentity(nodeId, { gossipAddress: `${nodeId}:4`, ...answer });
+      },
     },
   });
 });
@@ -66,7 +69,7 @@ it('asks all that gossip does not hear, some at a time, and gossips with those t
 
 it('asks where it was itself, and not where it is now, when members have got the addresses of each other', async () => {
   members = [member('node-00'), member('node-01')];
-  own = { recorded: 'own:3', current: 'node-00:3' };
+  ownAddress = 'node-00:3';
   answers = { own: {} };
   await poll();
   expect(asked.toSorted()).toEqual(['node-01', 'own']);

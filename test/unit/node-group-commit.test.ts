@@ -25,9 +25,14 @@ beforeEach(async () => {
   failures = [];
   told = [];
   writers = [];
-  const onFailure = ({ code }: RingfoldError) => void failures.push(code);
+  const handleFailure = ({ code }: RingfoldError) => void failures.push(code);
   const current = { batch: () => storage!.batch(), commit: (batch: RowBatch) => storage!.commit(batch) };
-  loop = new GroupCommit({ storage: current as Storage, clock, batchSizeBytesMax: 1000, onFailure });
+  loop = new GroupCommit({
+    storage: { ...current, handleFailure },
+    clock,
+    batchSizeBytesMax: 1000,
+    frames: { flush: () => undefined },
+  });
 });
 
 async function reopen(): Promise<void> {
@@ -92,13 +97,12 @@ describe('a batch of several members', () => {
 
   it('sends before it is written, and again when no other batch follows', async () => {
     loop = new GroupCommit({
-      storage: storage!,
+      storage: Object.assign(storage!, { handleFailure: () => undefined }),
       clock,
       batchSizeBytesMax: 1000,
-      onFailure: ({ code }) => failures.push(code),
-      onCommit: (_ms, _bytes, rowCount) => told.push(`${rowCount} written`),
-      flush: () => told.push('sent'),
+      frames: { flush: () => told.push('sent') },
     });
+    loop.meter = (_ms, _bytes, rowCount) => told.push(`${rowCount} written`);
     new Writer(0, 2);
     new Writer(1, 1);
     await turn();

@@ -1,12 +1,15 @@
 import { expect, it } from 'vitest';
 import { CheckedStorage } from '../../src/adapters/checked-storage.js';
+import { systemRandom } from '../../src/adapters/system-random.js';
 import { decodePeerFrame, encodePeerFrame } from '../../src/codec/peer-frame.js';
 import type { PeerFrame } from '../../src/core/raft/frame.js';
 import { BackgroundWriter } from '../../src/engines/raft/commit/background-writer.js';
 import { GroupCommit } from '../../src/engines/raft/commit/group-commit.js';
+import { OutgoingFrames } from '../../src/engines/raft/commit/outgoing-frames.js';
 import { GroupRuntime } from '../../src/engines/raft/replica/group-runtime.js';
 import { SlotRegistry } from '../../src/engines/raft/replica/slot-registry.js';
 import { CrashStore } from '../support/crash-store.js';
+import { knownCluster } from '../support/known-cluster.js';
 import { ManualClock } from '../support/manual-clock.js';
 import { nobody } from '../support/nobody.js';
 import { silentLogger } from '../support/open-node.js';
@@ -20,24 +23,27 @@ const LEADER = 'leader';
 async function openRuntime(store: CrashStore) {
   const { storage } = await CheckedStorage.open(store, { unmergedSizeBytesMax: 1024 * 1024 });
   const clock = new ManualClock();
-  const groupCommit = new GroupCommit({ storage, clock, batchSizeBytesMax: 1e6, onFailure: () => undefined });
-  const writes = new BackgroundWriter({ wake: () => groupCommit.wake(writes), stoppedBy: () => undefined });
-  groupCommit.addBackground(writes);
   const sent: string[] = [];
   const send = (nodeId: string, frame: Uint8Array) => {
     const { messages } = decodePeerFrame(frame, (_group, encoded) => ({ encoded }));
     for (const { message } of messages) sent.push(`${message.kind} to replica ${message.to} at ${nodeId}`);
     return true;
   };
+  const peers = { ...nobody, send };
+  const frames = new OutgoingFrames({ clock, peers });
+  const supervised = Object.assign(storage, { handleFailure: () => undefined });
+  const groupCommit = new GroupCommit({ storage: supervised, clock, batchSizeBytesMax: 1e6, frames });
+  const writes = new BackgroundWriter(groupCommit);
   const runtime = new GroupRuntime({
-    isMember: () => true,
+    cluster: knownCluster('self'),
     hasMissedSplit: () => false,
-    nodeId: 'self',
+    random: systemRandom,
+    frames,
     storage,
     writes,
     groupCommit,
     slots: new SlotRegistry(storage, writes),
-    peers: { ...nobody, send },
+    peers,
     clock,
     logger: silentLogger,
     seed: 1,
@@ -47,10 +53,6 @@ async function openRuntime(store: CrashStore) {
     snapshotBytesPerSecond: 1e9,
     machineOf: (_, slot) => new Words(slot),
     onReplica: () => undefined,
-    onUpdate: () => undefined,
-    onChange: () => undefined,
-    clientAddressOf: () => undefined,
-    newMark: () => undefined,
   });
   const hear = (frame: Partial<PeerFrame<{ encoded: Uint8Array }>>) =>
     runtime.receive(LEADER, encodePeerFrame({ messages: [], troubles: [], leaders: [], ...frame }));

@@ -10,33 +10,37 @@ const SPARED_MS = 20;
 const READS_PER_ROUND_MIN = 16;
 
 /** A node that leads groups 1 to 9, each with replicas 1 (its own), 2 and 3 on nodes b and c. */
-class Leader {
+class Leader implements ReadGroup {
   readonly clock = new ManualClock();
   readonly sent: { nodeId: string; probe: ReadProbe }[] = [];
   term = 5;
-  isLeader = true;
+  readonly replicaId = 1;
+  role: ReadGroup['role'] = 'leader';
   others = ['b', 'c'];
   readonly rounds: ReadRounds;
 
   constructor(firstRound = 1) {
     this.rounds = new ReadRounds({
       clock: this.clock,
-      groupOf: (group) => this.groupOf(group),
-      sendProbe: (nodeId, probe) => this.sent.push({ nodeId, probe }),
+      replicas: new Map([1, 2, 3, 4, 5, 6, 7, 8, 9].map((group) => [group, { activeLog: { raft: this } }])),
+      frames: { readProbe: (nodeId, probe) => this.sent.push({ nodeId, probe }) },
       roundTimeoutMs: ROUND_TIMEOUT_MS,
       waitMaxMs: WAIT_MAX_MS,
       firstRound,
     });
   }
 
-  private groupOf(group: number): ReadGroup | undefined {
-    if (group > 9) return undefined;
-    const { term, isLeader, others } = this;
-    return {
-      ...{ group, replicaId: 1, term, isLeader },
-      isQuorum: (replicas) => new Set(replicas).size * 2 > others.length + 1,
-      voterNodeIds: () => others,
-    };
+  get configuration(): ReadGroup['configuration'] {
+    const replicas = ['a', ...this.others].map((nodeId, at) => ({
+      id: at + 1,
+      nodeId,
+      role: 'voter' as const,
+    }));
+    return { replicas, nextReplicaId: replicas.length + 1 };
+  }
+
+  isQuorum(replicas: Iterable<number>): boolean {
+    return new Set(replicas).size * 2 > this.others.length + 1;
   }
 
   /** What is deferred runs. */
@@ -219,7 +223,7 @@ describe('a read round', () => {
   it('fails its reads when it leads no more in the same term', async () => {
     const read = watch(leader.rounds.confirm(1, 5));
     await leader.turn();
-    leader.isLeader = false;
+    leader.role = 'follower';
     leader.confirm(1, [1]);
     await leader.turn();
     expect(read.state).toBe('UNAVAILABLE');

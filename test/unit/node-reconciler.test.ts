@@ -31,10 +31,17 @@ function look(
   const reconciler = new Reconciler({
     clock: new ManualClock(),
     logger: silentLogger,
-    replicas: { all: () => groups.map(({ replica }) => replica).values() } as never,
-    wantedOf: () => ({ voters: ['a', 'b', 'c'], learners: [] }),
-    health: () => new Map(Object.entries(health)),
-    isQuarantined: () => false,
+    groups: {
+      replicas: {
+        all: () => groups.map(({ replica }) => replica).values(),
+        follow: () => undefined,
+      } as never,
+      isQuarantined: () => false,
+    },
+    placement: { wantedOf: () => ({ voters: ['a', 'b', 'c'], learners: [] }) },
+    membership: {
+      members: () => Object.entries(health).map(([nodeId, health]) => ({ nodeId, health }) as never),
+    },
     concurrentMovesMax: 1,
   });
   reconciler.tick();

@@ -295,9 +295,10 @@ describe('a replica that a failed read keeps from being opened', () => {
     const replicas = [{ id: 1, nodeId: 'other', role: 'voter' as const }];
     const configuration = { replicas, nextReplicaId: LEARNER + 1 };
     const news = { group: GROUP, term: 3, configurationIndex: 4, leaderNodeId: 'other', configuration };
-    node.replicas.askAgain(() => news);
+    node.cluster.table.update(news);
+    node.belonging.askAgain();
     expect(node.sent.at(-1)).toMatchObject({ nodeId: 'other', message: { from: LEARNER, isPreVote: true } });
-    node.replicas.messages.receive('other', {
+    node.messages.receive('other', {
       messages: [],
       troubles: [{ group: GROUP, replica: LEARNER, isQuarantined: false }],
       leaders: [],
@@ -361,9 +362,9 @@ describe('a replica that was added by a change that never committed', () => {
     const asked = () => node.sent.filter(({ message }) => message.kind === 'vote_request');
     const [leader, learner] = configuration.replicas;
     const own = { ...configuration, replicas: [leader!, { ...learner!, nodeId: 'self' }] };
-    node.replicas.askWhetherRemoved({ ...news, configuration: own });
+    node.belonging.askLeader({ ...news, configuration: own });
     expect(asked()).toEqual([]);
-    node.replicas.askWhetherRemoved(news);
+    node.belonging.askLeader(news);
     expect(asked()).toMatchObject([{ nodeId: 'other', message: { from: LEARNER, to: 1 } }]);
   });
 
@@ -384,9 +385,9 @@ describe('a replica that was added by a change that never committed', () => {
     };
     const message = { ...question, from: LEARNER, to: LEARNER + 1, term: 4 } as const;
     const messages = [{ group: GROUP, message: message as Message<never>, isToLearner: false }];
-    node.replicas.messages.receive('third', { messages, troubles: [], leaders: [] });
+    node.messages.receive('third', { messages, troubles: [], leaders: [] });
     expect(node.troubles).toEqual([]);
-    node.replicas.messages.receive('stray', { messages, troubles: [], leaders: [] });
+    node.messages.receive('stray', { messages, troubles: [], leaders: [] });
     const trouble = { group: GROUP, replica: LEARNER, isQuarantined: false };
     expect(node.troubles).toEqual([{ nodeId: 'stray', trouble }]);
   });
@@ -400,7 +401,7 @@ describe('a replica whose addition was undone, under an id that nobody was given
   it('leaves when a later leader does not know of it, and comes when one has added it after all', async () => {
     const { slot } = await node.make(LEARNER);
     await node.append(LEARNER, 3);
-    await node.replicas.leaveIfNeverAdded(news);
+    await node.belonging.leaveIfNeverAdded(news);
     expect(node.replica).toBeUndefined();
     // Not from its rows, which are still there.
     await node.reopen();
@@ -416,7 +417,7 @@ describe('a replica whose addition was undone, under an id that nobody was given
     const { letGo } = await node.holdScan(() => {
       opened = node.replicas.open();
     });
-    await node.replicas.leaveIfNeverAdded(news);
+    await node.belonging.leaveIfNeverAdded(news);
     letGo();
     await opened;
     expect(node.replica).toBeUndefined();
@@ -425,14 +426,14 @@ describe('a replica whose addition was undone, under an id that nobody was given
   it('stays when it has heard of that term, where it may have been added since', async () => {
     const replica = await node.make(LEARNER);
     await node.append(LEARNER, 3);
-    await node.replicas.leaveIfNeverAdded({ ...news, term: 3 });
+    await node.belonging.leaveIfNeverAdded({ ...news, term: 3 });
     expect(node.replica).toBe(replica);
   });
 
   it('stays when it has heard nothing yet: the news may be older than its addition', async () => {
     const replica = await node.make(LEARNER);
     expect(replica.log?.raft.term).toBe(0);
-    await node.replicas.leaveIfNeverAdded(news);
+    await node.belonging.leaveIfNeverAdded(news);
     expect(node.replica).toBe(replica);
   });
 
@@ -451,7 +452,7 @@ describe('a replica whose addition was undone, under an id that nobody was given
     const question = { kind: 'vote_request', isPreVote: true, isTransfer: false, last: metadata };
     const message = { ...question, from: LEARNER + 1, to: LEARNER, term: 4 };
     const messages = [{ group: GROUP, message: message as Message<never>, isToLearner: false }];
-    const ask = () => node.replicas.messages.receive('third', { messages, troubles: [], leaders: [] });
+    const ask = () => node.messages.receive('third', { messages, troubles: [], leaders: [] });
     // A voter that lags behind is asked for its vote by replicas that it does not know yet.
     ask();
     await waitUntil(() => node.sent.some(({ nodeId }) => nodeId === 'third'), 'it answers');
@@ -472,10 +473,10 @@ describe('a replica whose addition was undone, under an id that nobody was given
     await node.replicas.switchTo(replica, slot, metadata);
     const asked = () => node.sent.filter(({ message }) => message.kind === 'vote_request');
     node.hear(LEARNER, { kind: 'heartbeat', commit: 3 });
-    node.replicas.askAgain(() => undefined);
+    node.belonging.askAgain();
     expect(asked()).toEqual([]);
     for (let tick = 0; tick < 100; tick++) node.replicas.tick();
-    node.replicas.askAgain(() => undefined);
+    node.belonging.askAgain();
     expect(asked()).toMatchObject([{ nodeId: 'other', message: { from: LEARNER, to: 1, term: 4 } }]);
     const answer = {
       kind: 'vote_response',
@@ -486,7 +487,7 @@ describe('a replica whose addition was undone, under an id that nobody was given
       isGranted: false,
     };
     const messages = [{ group: GROUP, message: answer as Message<never>, isToLearner: true }];
-    node.replicas.messages.receive('other', { messages, troubles: [], leaders: [] });
+    node.messages.receive('other', { messages, troubles: [], leaders: [] });
     expect(node.replica?.log?.raft.term).toBe(3);
   });
 
@@ -495,7 +496,7 @@ describe('a replica whose addition was undone, under an id that nobody was given
     await node.append(LEARNER, 3);
     const own = { id: LEARNER, nodeId: 'self', role: 'learner' } as const;
     const known = { replicas: [leader, own], nextReplicaId: LEARNER + 1 };
-    await node.replicas.leaveIfNeverAdded({ ...news, configuration: known });
+    await node.belonging.leaveIfNeverAdded({ ...news, configuration: known });
     expect(node.replica).toBe(replica);
   });
 });

@@ -1,10 +1,10 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { decodePeerFrame } from '../../src/codec/peer-frame.js';
 import type { LeaderUpdate, PeerFrame } from '../../src/core/raft/frame.js';
-import { TopologySpread } from '../../src/engines/raft/cluster/topology-spread.js';
-import { OutgoingFrames } from '../../src/engines/raft/commit/outgoing-frames.js';
+import { FRAME_SIZE_BYTES_MAX, OutgoingFrames } from '../../src/engines/raft/commit/outgoing-frames.js';
 import { PartitionTable } from '../../src/engines/raft/replica/partition-table.js';
 import { RaftTiming } from '../../src/engines/raft/replica/raft-timing.js';
+import { TopologySpread } from '../../src/engines/raft/replica/topology-spread.js';
 import { ManualClock } from '../support/manual-clock.js';
 import { nobody } from '../support/nobody.js';
 
@@ -41,18 +41,19 @@ describe('the table of leaders', () => {
 describe('spreading who leads', () => {
   let clock: ManualClock;
   let sent: [string, number[]][];
-  let own: LeaderUpdate[];
+  let own: Map<number, { leaderUpdate: LeaderUpdate | undefined }>;
   let peers: string[];
   let spread: TopologySpread;
   beforeEach(() => {
     clock = new ManualClock();
-    [sent, own, peers] = [[], [updateOf({ group: 4 }), updateOf({ group: 5 })], ['b', 'c', 'd']];
+    [sent, peers] = [[], ['b', 'c', 'd']];
+    own = new Map([4, 5].map((group) => [group, { leaderUpdate: updateOf({ group }) }]));
+    own.set(6, { leaderUpdate: undefined });
     spread = new TopologySpread({
       clock,
-      intervalMs: 1000,
-      ownUpdates: () => own,
-      peers: () => peers,
-      send: (nodeId, news) => void sent.push([nodeId, news.map(({ group }) => group)]),
+      replicas: own,
+      cluster: { otherNodeIds: () => peers },
+      frames: { leaders: (nodeId, updates) => void sent.push([nodeId, updates.map(({ group }) => group)]) },
     });
   });
 
@@ -78,9 +79,10 @@ describe('spreading who leads', () => {
       ['d', [4, 5]],
       ['c', [4, 5]],
     ]);
-    own = [];
+    own.clear();
     await clock.advance(1000);
-    [own, peers] = [[updateOf()], []];
+    own.set(1, { leaderUpdate: updateOf() });
+    peers = [];
     await clock.advance(1000);
     expect(sent).toHaveLength(3);
     spread.stop();
@@ -91,11 +93,10 @@ describe('spreading who leads', () => {
 });
 
 describe('the outbox', () => {
-  const FRAME_SIZE_BYTES_MAX = 1000;
   let clock: ManualClock;
   let frames: { nodeId: string; frame: PeerFrame<Uint8Array> }[];
   let isReachable: boolean;
-  let unsent: [string, number][];
+  let unsent: number[];
   let outbox: OutgoingFrames;
   beforeEach(() => {
     clock = new ManualClock();
@@ -109,9 +110,8 @@ describe('the outbox', () => {
           return isReachable;
         },
       },
-      frameSizeBytesMax: FRAME_SIZE_BYTES_MAX,
-      onUnsent: (nodeId, messages) => void unsent.push([nodeId, messages.length]),
     });
+    outbox.followUnsent(({ group }) => unsent.push(group));
   });
 
   const heartbeat = (group: number) => ({
@@ -141,7 +141,7 @@ describe('the outbox', () => {
     outbox.message('c', heartbeat(2));
     outbox.message('b', append(3, 10));
     outbox.readProbe('b', { round: 1, groups: [{ group: 3, term: 1 }] });
-    outbox.trouble('b', { group: 9, replica: 4, isQuarantined: true });
+    outbox.failure('b', { group: 9, replica: 4, isQuarantined: true });
     outbox.leaders('b', [updateOf()]);
     expect(frames).toEqual([]);
     await clock.advance(0);
@@ -158,10 +158,10 @@ describe('the outbox', () => {
   });
 
   it('begins another frame when entries would be too large for one; one message may be larger alone', async () => {
-    outbox.message('b', append(1, 600));
+    outbox.message('b', append(1, FRAME_SIZE_BYTES_MAX - 400));
     outbox.message('b', append(2, 400));
     outbox.message('b', append(3, 1));
-    outbox.message('b', append(4, 5000));
+    outbox.message('b', append(4, FRAME_SIZE_BYTES_MAX + 1));
     outbox.message('b', heartbeat(5));
     await clock.advance(0);
     const groups = frames.map(({ frame }) => frame.messages.map(({ group }) => group));
@@ -179,7 +179,7 @@ describe('the outbox', () => {
     outbox.message('b', heartbeat(1));
     outbox.message('b', heartbeat(2));
     await clock.advance(0);
-    expect(unsent).toEqual([['b', 2]]);
+    expect(unsent).toEqual([1, 2]);
   });
 });
 

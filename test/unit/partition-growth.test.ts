@@ -23,15 +23,18 @@ const record = {
   ...{ featureLevel: 4, partitions: [{ start: 0, end: HASH_SPACE_SIZE }, ...OTHERS], splits: [] },
   members: [member('a'), member('b'), member('gone', 'removed')],
 };
-const recordWith = (more: object) => ({ record: () => ({ ...record, ...more }) as never });
+const recordWith = (more: object) => ({ record: { ...record, ...more } });
 const replicasOn = (replicas: Record<string, string>) => {
   const there = Object.entries(replicas).map(([nodeId, role]) => ({ nodeId, role }));
-  return { table: { get: () => ({ configuration: { replicas: there } }) as never } };
+  return { table: { get: () => ({ configuration: { replicas: there } }) } };
 };
 const gossip = (health: string) => ({ membership: { members: () => [{ nodeId: 'b', health }] as never } });
 
+/** Options of the growth, and fields of what the node knows about its cluster. */
+type Overrides = Partial<PartitionGrowthOptions> & { record?: object; table?: object };
+
 /** Partitions that are split after a look, of one partition with customers of these sizes at these hashes. */
-async function splitsOf(customers: Record<number, number>, more: Partial<PartitionGrowthOptions> = {}) {
+async function splitsOf(customers: Record<number, number>, more: Overrides = {}) {
   const keys = new SlotKeys(1);
   const partition = { number: 0, keys, range: keys.range, sizeBytes: 0 } as Partition;
   const commits = keys.all('commit');
@@ -45,13 +48,14 @@ async function splitsOf(customers: Record<number, number>, more: Partial<Partiti
   const split: number[] = [];
   const growth = new PartitionGrowth({
     ...{ storage: { sizeBytes } as never, logger: silentLogger, splitSizeBytes: SIZE },
-    ...{ ...recordWith({}), ...gossip('alive'), ...replicasOn({ a: 'voter', b: 'learner' }), ownNodeId: 'a' },
-    ...{ partitions: () => [partition], leads: () => true },
-    wantedOf: () => ({ voters: ['a'], learners: ['b'] }),
-    split: async (number) => split.push(number),
+    ...gossip('alive'),
+    cluster: { nodeId: 'a', record, ...replicasOn({ a: 'voter', b: 'learner' }), ...more } as never,
+    groups: { leads: () => true },
+    placement: { wantedOf: () => ({ voters: ['a'], learners: ['b'] }) },
+    commands: { split: async (number) => ({ child: split.push(number), atHash: 0 }) },
     ...more,
   });
-  await growth.poll();
+  await growth.poll([partition]);
   expect(partition.sizeBytes).toBe(Object.values(customers).reduce((sum, size) => sum + size, 0));
   return split;
 }
@@ -68,8 +72,8 @@ it('a partition is not split for a single customer, which it cannot divide', asy
   expect(await splitsOf({ [LOW]: 1, [HIGH]: 100 * SIZE })).toEqual([]);
 });
 
-it.each<[string, Partial<PartitionGrowthOptions>]>([
-  ['it is not led here', { leads: () => false }],
+it.each<[string, Overrides]>([
+  ['it is not led here', { groups: { leads: () => false } }],
   ['a node is down', gossip('failed')],
   ['a node is stopped', gossip('left')],
   ['a node is to leave', recordWith({ members: [member('a'), member('b', 'draining')] })],

@@ -2,7 +2,7 @@ import { expect, it } from 'vitest';
 import { decodePeerRequest } from '../../src/codec/peer-request.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import { FEATURE_LEVEL } from '../../src/core/feature-levels.js';
-import { FEATURE_LEVEL_MIN } from '../../src/engines/raft/cluster/identity.js';
+import { FEATURE_LEVEL_MIN } from '../../src/engines/raft/cluster/known-cluster.js';
 import {
   SOFTWARE_QUESTION,
   softwareAnswer,

@@ -8,21 +8,21 @@ import { CLUSTER_LIMITS, type ClusterCommand, type MemberProfile } from './comma
 import type { ClusterRecord, Member, MemberStatus } from './record.js';
 
 export type ClusterCommandOutcome =
-  /** Also when it was so before. */
+  /** Includes a command that changed nothing. */
   { readonly kind: 'done' } | { readonly kind: 'refused'; readonly error: RingfoldError };
 
 export interface AppliedClusterCommand {
-  /** The very same object when nothing has changed; undefined as long as no cluster was founded. */
+  /** The same object if nothing changed. Undefined until a cluster is founded. */
   readonly record: ClusterRecord | undefined;
   readonly outcome: ClusterCommandOutcome;
 }
 
 /**
- * The cluster group's state machine: every member applies the same commands in the same order and gets the same
- * record. Whatever a command holds, it is applied or refused; repeating one does no harm.
+ * The cluster group's state machine. Every member applies the same commands in the same order and gets the same record.
+ * Any command is either applied or refused, and repeating one is harmless.
  *
  * @param record undefined before the first `found`
- * @param index of the command's entry
+ * @param index the index of the command's entry
  */
 export function applyClusterCommand(
   record: ClusterRecord | undefined,
@@ -115,7 +115,7 @@ function withFeatureLevel(record: ClusterRecord, featureLevel: number, index: nu
       `the feature level is ${record.featureLevel} and is never lowered, not to ${featureLevel} either`,
     );
   }
-  // A dead one that is too old is refused when it comes back.
+  // A dead member with older software is refused when it returns.
   const tooOldMember = record.members.find(
     ({ status, featureLevelMax }) =>
       (status === 'active' || status === 'draining') && featureLevelMax < featureLevel,
@@ -167,9 +167,9 @@ function withStatus(record: ClusterRecord, command: StatusCommand, index: number
   return withMember(record, { ...member, status }, index);
 }
 
-/** By the status before; undefined: refused. */
+/** The new status by command and previous status. Undefined means that the command is refused. */
 const STATUS_AFTER: Record<StatusCommand['kind'], Record<MemberStatus, MemberStatus | undefined>> = {
-  // Of a dead one: it is not expected back, and goes as soon as it holds nothing any more.
+  // Draining a dead member means that it is not expected back. It is removed as soon as it holds nothing.
   drain: { active: 'draining', draining: 'draining', dead: 'draining', removed: undefined },
   undrain: { active: 'active', draining: 'active', dead: undefined, removed: undefined },
   mark_dead: { active: 'dead', draining: 'dead', dead: 'dead', removed: undefined },
@@ -205,7 +205,7 @@ function newMember(profile: MemberProfile, index: number): Member {
   return { ...copyOf(profile), status: 'active', joinedAtIndex: index };
 }
 
-/** Nothing but what belongs there, and nothing that the caller could change later. */
+/** Copies only the known fields, so the caller cannot change the record later. */
 function copyOf({ nodeId, addresses, zone, featureLevelMax }: MemberProfile): MemberProfile {
   const { client, control, peer } = addresses;
   return { nodeId, addresses: { client, control, peer }, zone, featureLevelMax };

@@ -1,11 +1,11 @@
 import { assert } from '../../lib/assert.js';
 
 /**
- * Of each partition the node that should lead it: the one that it prefers, unless that one should lead `ownedMax`
- * already. There is always a way: if every partition gave each of its s nodes an s-th of itself, no node would have
- * more than an s-th of its replicas, which is at most `ownedMax`; and where shares fit, whole ones do (Hall).
+ * Returns the node that should lead each partition: its preferred node, unless that node already leads `ownedMax`. A
+ * solution always exists. If every partition gave each of its s nodes a share of 1/s, no node would get more than 1/s
+ * of its replicas, which is at most `ownedMax`. Where fractional shares fit, whole ones do too (Hall's theorem).
  *
- * @param replicas of each partition numbers of nodes, the most preferred one first
+ * @param replicas the node numbers of each partition, most preferred first
  */
 export function assignOwners(
   replicas: readonly (readonly number[])[],
@@ -34,7 +34,7 @@ class Owners {
     this.owned = new Array<number>(nodeCount).fill(0);
   }
 
-  /** To those without an owner the node of this preference, where it has room. */
+  /** Gives each partition without an owner its node of this preference, if that node has room. */
   giveBy(preference: number): void {
     this.replicas.forEach((nodes, partition) => {
       const node = nodes[preference]!;
@@ -48,7 +48,7 @@ class Owners {
     });
   }
 
-  /** Breadth first: a full node takes the partition when it can pass one on, to a node that has room or can do so. */
+  /** Searches breadth first for a chain of full nodes that each pass one partition on, ending at a node with room. */
   private giveByPassingOn(partition: number): void {
     const cameFrom = new Map<number, number>();
     const waiting = [partition];

@@ -1,36 +1,36 @@
 import { assert } from '../../lib/assert.js';
 
-/** The numbers of a partition's nodes, the most preferred one first: `count` of them, or all. */
+/** Returns a partition's first `count` node numbers, most preferred first, or all if there are fewer. */
 export type Preferences = (partition: number, count: number) => readonly number[];
 
 export interface ReplicaAssignment {
   readonly partitionCount: number;
   readonly preferences: Preferences;
-  /** Of each node the number of its zone, from 0 without gaps. */
+  /** The zone number of each node. Zones are numbered from 0 without gaps. */
   readonly zones: readonly number[];
-  /** For each partition; at most as many as there are nodes. */
+  /** Replicas per partition. At most the number of nodes. */
   readonly replicaCount: number;
-  /** Replicas that a node is given at most; more than the average, so that not all nodes can be full. */
+  /** The most replicas that a node gets. It is above the average, so some node always has room. */
   readonly loadMax: number;
 }
 
 /**
- * Gives every partition its replicas: numbers of nodes, the most preferred one first. All partitions get one before
- * any gets its second: where zones differ in size, everybody has two zones before somebody has three. A partition
- * takes, of the nodes that are not full, one in whose zone it has fewest, and of these the one that it prefers.
+ * Returns the node numbers of each partition's replicas, most preferred first. Every partition gets one replica before
+ * any gets its second, so with zones of different sizes all have two zones before any has three. Among the nodes with
+ * room, a partition takes its most preferred one from the zones where it has the fewest replicas.
  *
- * It is consistent hashing with bounded loads (Mirrokni, Thorup, Zadimoghaddam: "Consistent Hashing with Bounded
- * Loads", 2018) with zones on top: a node that comes or goes moves its own share, and the few that were displaced.
+ * This is consistent hashing with bounded loads (Mirrokni, Thorup, Zadimoghaddam: "Consistent Hashing with Bounded
+ * Loads", 2018) plus zones. A node that joins or leaves moves its own share and a few displaced replicas.
  */
 export function assignReplicas(assignment: ReplicaAssignment): number[][] {
   const replicas = new Replicas(assignment);
-  for (let turn = 0; turn < assignment.replicaCount; turn++) {
+  for (let round = 0; round < assignment.replicaCount; round++) {
     for (let partition = 0; partition < assignment.partitionCount; partition++) replicas.addTo(partition);
   }
   return replicas.inOrderOfPreference();
 }
 
-/** Preferences that are asked for first: the ring's whole order is dear and seldom needed. */
+/** Preferences requested at first. The ring's full order is expensive and seldom needed. */
 const PREFERENCES_FIRST = 12;
 
 class Replicas {
@@ -38,7 +38,7 @@ class Replicas {
   private readonly zoneCount: number;
   private readonly loads: number[];
   private readonly orders: (readonly number[])[] = [];
-  /** Of each partition the places in its order of preference that are taken. */
+  /** For each partition, the positions in its order of preference that have a replica. */
   private readonly taken: number[][];
 
   constructor(assignment: ReplicaAssignment) {
@@ -62,10 +62,10 @@ class Replicas {
     );
   }
 
-  /** Undefined: the partition has every node that is not full. */
+  /** Returns undefined if the partition already has a replica on every node with room. */
   private bestPlace(partition: number): number | undefined {
     const inZone = this.countByZone(partition);
-    // Nodes do not empty again: a zone with fewer than an even spread had no room left, and has none now.
+    // Loads never shrink, so a zone below an even spread had no room earlier and has none now.
     const fewest = Math.floor(this.taken[partition]!.length / this.zoneCount);
     let best: number | undefined;
     let bestCount = Number.POSITIVE_INFINITY;
@@ -80,8 +80,8 @@ class Replicas {
   }
 
   /**
-   * Frees a place on a full node by moving another partition from there to a node with room. There is always one to
-   * move: the full node holds more partitions than the one with room, so some that the latter does not hold.
+   * Frees a place on a full node by moving another partition from it to a node with room. Such a partition exists,
+   * because the full node holds more partitions than the node with room.
    */
   private makeRoom(partition: number): number {
     const mine = this.taken[partition]!;

@@ -6,7 +6,7 @@ import type { ClusterRecord, ReplicaMove } from './record.js';
 
 type Command<Kind extends ClusterCommand['kind']> = Extract<ClusterCommand, { readonly kind: Kind }>;
 
-/** The new partition has its number, and no hashes yet: everybody knows whom to expect. */
+/** Reserves the new partition's number with an empty range, so that all nodes expect it. */
 export function withSplitBegun(
   record: ClusterRecord,
   { partition, atHash }: Command<'begin_split'>,
@@ -57,7 +57,7 @@ export function withSplitFinished(
   return { ...record, index, partitions: ranges, splits: splits.filter((split) => split !== done) };
 }
 
-/** A move of what was moved before goes on from where the placement would have it. */
+/** Moving an already moved replica replaces the earlier move, and still starts from the node in the placement. */
 export function withReplicaMoved(
   record: ClusterRecord,
   { partition, fromNodeId, toNodeId }: Command<'move_replica'>,

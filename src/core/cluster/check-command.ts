@@ -6,15 +6,15 @@ import { CLUSTER_LIMITS, type ClusterCommand, type MemberProfile } from './comma
 import { ORIGINS_MAX, type Origin } from './origin.js';
 import type { RecordedBackup } from './record.js';
 
-/** Letters, digits, dots, underscores and dashes: ids stand in logs, file names and the ring's keys. */
+/** Ids appear in logs, file names and ring keys, so they use few characters. */
 const NODE_ID = /^[A-Za-z0-9][A-Za-z0-9._-]*$/;
 const FEATURE_LEVEL_MAX = 2 ** 31 - 1;
 
 const encoder = new TextEncoder();
 
 /**
- * What is wrong with a command by itself, whatever the record says; undefined when it is well-formed. Founding comes
- * from a node's options, hence INVALID_CONFIGURATION there and INVALID_ARGUMENT elsewhere.
+ * Checks a command on its own, without the record. Returns undefined if it is well-formed. `found` comes from a node's
+ * options, so it fails with INVALID_CONFIGURATION. Other commands fail with INVALID_ARGUMENT.
  */
 export function whatIsWrongWith(command: ClusterCommand): RingfoldError | undefined {
   const wrong = wrongIn(command);
@@ -97,7 +97,7 @@ function wrongNodeId(nodeId: string): string | undefined {
   return `a node id consists of letters, digits, '.', '_' and '-' and begins with a letter or digit; ${JSON.stringify(nodeId)} does not`;
 }
 
-/** A node that founds has no addresses before it has started; it says them after. */
+/** A founding node has no addresses until it starts, and reports them then. */
 function wrongAddress(what: string, address: string): string | undefined {
   if (address === '') return undefined;
   const wrong = wrongText(`a ${what} address`, address, CLUSTER_LIMITS.addressBytesMax);

@@ -2,10 +2,12 @@ import type { WantedReplicas } from './placement.js';
 import type { ClusterRecord, Member } from './record.js';
 
 /**
- * Which members vote in the cluster group: one of one or two active members, three from three, five from
- * five; all others learn, as long as they are not dead. Not by the ring but by seniority, spread over zones: a node that
- * comes does not change who votes (unless it brings a new zone or the number grows), and the founder votes until it
- * leaves. Dead members count for how many vote, and keep votes that no active member could take: failure takes none.
+ * Chooses the voters of the cluster group: one for up to two members, three for three or four, and five for more. All
+ * other members are learners unless they are dead. Voters are chosen by seniority and spread over zones. A new node
+ * therefore changes the voters only if it adds a zone or raises their number, and the founder votes until it leaves.
+ *
+ * Dead members count towards the number of voters, and keep any vote that no active member can take. A failure alone
+ * never reduces the number of votes.
  */
 export function clusterGroupPlacement(record: ClusterRecord): WantedReplicas {
   const active = record.members.filter((member) => member.status === 'active');
@@ -25,7 +27,7 @@ function voterCount(activeCount: number): number {
   return Math.min(1, activeCount);
 }
 
-/** One after the other: of the zones with fewest so far the first member in order. */
+/** Repeatedly picks the first member from the zones that have the fewest chosen members. */
 function spreadOverZones(members: readonly Member[], count: number): Member[] {
   const chosen: Member[] = [];
   while (chosen.length < count) {

@@ -3,7 +3,7 @@ import type { Account } from '../access/account.js';
 import type { Origin } from './origin.js';
 import type { MemberAddresses, RecordedBackup, ReplicaMove } from './record.js';
 
-/** Bounds of what a cluster agrees on; past them a command is refused. */
+/** Limits of the cluster record. A command that exceeds one is refused. */
 export const CLUSTER_LIMITS = {
   /**
    * The ids of removed nodes are kept, so that none of them can rejoin.
@@ -15,7 +15,7 @@ export const CLUSTER_LIMITS = {
   nodeIdBytesMax: 64,
   /** @limit cluster Size of a zone name. The node does not start. */
   zoneBytesMax: 64,
-  /** A name of the longest kind that DNS has, a colon and a port. */
+  /** The longest DNS name, a colon and a port. */
   addressBytesMax: 261,
   replicationFactorMax: 9,
   backupIdBytesMax: 64,
@@ -23,19 +23,19 @@ export const CLUSTER_LIMITS = {
   backupLocationBytesMax: 4096,
 } as const;
 
-/** What a node says of itself when it becomes a member, and whenever that has changed. */
+/** What a node reports about itself when it joins, and whenever that changes. */
 export interface MemberProfile {
   readonly nodeId: string;
   readonly addresses: MemberAddresses;
-  /** Nodes of one zone fail together; empty: a zone of its own. */
+  /** Nodes in one zone can fail together. A node without a zone counts as its own zone. */
   readonly zone: string;
-  /** The highest feature level that its software knows. */
+  /** The highest feature level that the node's software supports. */
   readonly featureLevelMax: number;
 }
 
 /**
- * What the cluster group's log holds. They say what has been found out or asked for; what becomes of it is decided
- * at apply (`applyClusterCommand`), by every member alike.
+ * The entries of the cluster group's log. Each states an observation or a request. Every member decides its effect in
+ * the same way, in `applyClusterCommand`.
  */
 export type ClusterCommand =
   | {
@@ -46,26 +46,28 @@ export type ClusterCommand =
       readonly featureLevel: number;
       readonly member: MemberProfile;
     }
-  /** Of one that is a member already: as `update_member`. */
+  /** Acts as `update_member` for an existing member. */
   | { readonly kind: 'join'; readonly member: MemberProfile }
   | { readonly kind: 'update_member'; readonly member: MemberProfile }
-  /** Its replicas are to move elsewhere; it is removed when that is done. */
+  /** Moves the node's replicas elsewhere. The node is removed afterwards. */
   | { readonly kind: 'drain'; readonly nodeId: string }
   | { readonly kind: 'undrain'; readonly nodeId: string }
-  /** Nothing was heard of it for so long that its replicas are to be replaced. */
+  /** The node has been silent for so long that its replicas must be replaced. */
   | { readonly kind: 'mark_dead'; readonly nodeId: string }
-  /** A dead one is back. */
+  /** A dead node has returned. */
   | { readonly kind: 'mark_alive'; readonly nodeId: string }
-  /** For good. The record does not know who holds what: propose it for a draining node only when it holds nothing. */
+  /**
+   * Removes a node permanently. The record does not track replicas, so propose this only once a draining node has none.
+   */
   | { readonly kind: 'remove'; readonly nodeId: string }
   | { readonly kind: 'set_replication_factor'; readonly replicationFactor: number }
   | { readonly kind: 'raise_feature_level'; readonly featureLevel: number }
   /** Reserves the number of the partition that takes the hashes from `atHash` on. */
   | { readonly kind: 'begin_split'; readonly partition: number; readonly atHash: number }
-  /** The new partition has a leader, and takes what its range says. */
+  /** The new partition has a leader and takes over its range. */
   | { readonly kind: 'finish_split'; readonly child: number }
   | ({ readonly kind: 'move_replica' } & ReplicaMove)
-  /** All partitions have the rows of a backup. The accounts are taken unless the cluster has its own. */
+  /** All partitions have the rows of a backup. The cluster takes the backup's accounts unless it has its own. */
   | {
       readonly kind: 'finish_restore';
       readonly restoreId: string;

@@ -4,43 +4,41 @@ import type { WantedReplicas } from './placement.js';
 
 /** What a group's leader knows when it asks for its next step. */
 export interface GroupView {
-  /** The latest in its log. A node has one replica at most. */
+  /** The latest configuration in the log. A node has at most one replica. */
   readonly configuration: Configuration;
-  /** The one that asks. */
   readonly leader: ReplicaId;
-  /** Of the others; one that is missing has not been heard of. */
+  /** The progress of the other replicas. A missing replica has not responded yet. */
   readonly progress: readonly ReplicaProgress[];
   readonly commitIndex: number;
-  /** From the placement. */
   readonly wanted: WantedReplicas;
-  /** By node id, as the failure detector sees it; one that is missing is unknown. */
+  /** The failure detector's view, by node id. A missing node counts as unknown. */
   readonly health: ReadonlyMap<string, MemberHealth>;
-  /** Replicas that neither vote nor serve because their rows are damaged, as their nodes said. */
+  /** Replicas that their nodes have reported as damaged. They neither vote nor serve. */
   readonly quarantined: ReadonlySet<ReplicaId>;
-  /** A change of the configuration, or a transfer of leadership, is under way. */
+  /** A configuration change or a leadership transfer is in progress. */
   readonly isChangePending: boolean;
   /** An entry of the leader's own term has committed. */
   readonly hasCommittedInTerm: boolean;
-  /** One more replica may begin to move: its node has room for it within its bounds. */
+  /** The node's limit on concurrent moves allows one more. */
   readonly movesAllowed: boolean;
-  /** Monotonic. */
+  /** On the monotonic clock. */
   readonly nowMs: number;
-  /** Since when `preferredLeader` has given this same replica at every look; undefined when it gives none. */
+  /** Since when `preferredLeader` has returned the same replica at every poll. Undefined if it returns none. */
   readonly preferredSinceMs: number | undefined;
 }
 
 /**
- * Entries that a replica may be behind the commit index and still count as caught up: what is under way under load.
+ * Entries that a replica may lag behind the commit index and still count as caught up. Under load, some are in flight.
  */
 export const CAUGHT_UP_LAG_ENTRIES_MAX = 256;
 
-/** A view with the answers that the plan needs. Lists are in an order of their own, not in that of the view. */
+/** Answers the planner's questions about a view. Its lists do not depend on the order of the view's lists. */
 export class Group {
   readonly leader: ReplicaId;
   readonly wanted: WantedReplicas;
   readonly voters: readonly Replica[];
   readonly learners: readonly Replica[];
-  /** Voters that should not be, the leader last and before it those that cannot be missed least. */
+  /** Voters that the placement does not want: first the unreachable ones, then the live ones, then the leader. */
   readonly leaving: readonly Replica[];
   private readonly view: GroupView;
   private readonly progress: ReadonlyMap<ReplicaId, ReplicaProgress>;
@@ -59,7 +57,7 @@ export class Group {
       .sort((one, other) => rank(one) - rank(other) || one.id - other.id);
   }
 
-  /** It votes, as far as the leader knows. What the failure detector says does not count: contact does. */
+  /** Whether the replica can vote. This depends on its contact with the leader, not on the failure detector. */
   isLive({ id }: Replica): boolean {
     if (this.view.quarantined.has(id)) return false;
     return id === this.leader || this.progress.get(id)?.isActive === true;
@@ -69,7 +67,7 @@ export class Group {
     return this.view.quarantined.has(id);
   }
 
-  /** It could vote, or lead, from now on without anybody noticing. */
+  /** Whether the replica could start voting or leading now without causing a delay. */
   isFit(replica: Replica): boolean {
     if (replica.id === this.leader) return this.isLive(replica);
     const progress = this.progress.get(replica.id);
@@ -100,7 +98,7 @@ export class Group {
     return this.wantedReplicas.find((replica) => this.canSucceed(replica));
   }
 
-  /** The one that should lead by placement, when it does not but could. */
+  /** The replica that the placement wants as leader, if it does not lead yet but could. */
   get preferredSuccessor(): Replica | undefined {
     const preferred = this.replicaOn(this.wanted.voters[0] ?? '');
     return preferred !== undefined && this.canSucceed(preferred) ? preferred : undefined;
@@ -114,13 +112,12 @@ export class Group {
     return replica.role === 'voter' && replica.id !== this.leader && this.isFit(replica);
   }
 
-  /** The replicas of nodes that should vote, as far as there are any. */
+  /** The existing replicas on the nodes that should vote. */
   private get wantedReplicas(): Replica[] {
     return this.wanted.voters.flatMap((nodeId) => this.replicaOn(nodeId) ?? []);
   }
 }
 
-/** Voters that have to agree. */
 export function quorumOf(voterCount: number): number {
   return Math.floor(voterCount / 2) + 1;
 }

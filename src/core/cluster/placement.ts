@@ -13,25 +13,22 @@ export type Placement = readonly PartitionPlacement[];
 
 /** What a group's configuration should come to. */
 export interface WantedReplicas {
-  /** The first one should lead. Odd in number. */
+  /** An odd number of nodes. The first should lead. */
   readonly voters: readonly string[];
   readonly learners: readonly string[];
 }
 
-/**
- * No node holds more than this many times the average, nor should lead more; rounded up, since replicas
- * are whole.
- */
+/** No node holds or leads more than this multiple of the average, rounded up. */
 const LOAD_MAX = 1.25;
 
 /**
- * Which nodes should hold which partition: a function of the record and of nothing else, so that all leaders agree
- * on it. Ring preference decides, within the bounds of load; replicas of a partition are spread over zones as evenly
- * as those bounds allow. Only active members are given any: as many as the replication factor says, or all of them.
- * Where these are too few, places are kept for dead members, last in order: failure takes no votes, only
- * draining and removing do.
+ * Decides which nodes should hold each partition. It depends only on the record, so all leaders agree. Ring preference
+ * decides within the load bounds, and a partition's replicas are spread over zones as evenly as those bounds allow.
  *
- * For 4,096 partitions this takes some 100 ms: keep it until `record.index` changes.
+ * Only active members get replicas, up to the replication factor. If they are too few, dead members keep their places,
+ * last in order. Only draining and removal reduce the number of votes, never a failure.
+ *
+ * This takes about 100 ms for 4,096 partitions, so cache the result until `record.index` changes.
  */
 export function placementOf(record: ClusterRecord, makeRing: MakeRing): Placement {
   const nodes = record.members.filter((member) => member.status === 'active');
@@ -54,7 +51,7 @@ export function placementOf(record: ClusterRecord, makeRing: MakeRing): Placemen
   });
 }
 
-/** As operators want it. A move is void while its target is not active. */
+/** Applies the operators' moves. A move has no effect while its target is not active. */
 function moved(nodeIds: readonly string[], partition: number, { moves, members }: ClusterRecord): string[] {
   const after = [...nodeIds];
   for (const { partition: of, fromNodeId, toNodeId } of moves) {
@@ -66,8 +63,8 @@ function moved(nodeIds: readonly string[], partition: number, { moves, members }
 }
 
 /**
- * The dead members that places are kept for: no more than make the voters an odd number, as with them alive. Who has
- * none of a partition's replicas is given none while it is dead; the place is then a vote that nobody is asked for.
+ * Returns the dead members that keep a place: enough to give the odd number of voters that there would be with them
+ * alive. A dead member gets no new replica, so its place can be a vote that is never requested.
  */
 function keptPlaces(record: ClusterRecord, activeCount: number): string[] {
   const dead = record.members.filter(({ status }) => status === 'dead').sort(byNodeId);
@@ -84,8 +81,8 @@ function oddAtMost(count: number): number {
 }
 
 /**
- * The most partitions that one node should lead. As even as the replicas allow: a quarter more than the average is a whole
- * partition where there are few. Nodes of earlier versions do not know this rule, and all must work out the same.
+ * Returns the most partitions that one node should lead. This is as even as the replicas allow, because with few
+ * partitions 25 % above the average is a whole partition. Earlier versions lack this rule, and all nodes must agree.
  */
 function ownedMax(
   { featureLevel, partitions }: ClusterRecord,
@@ -102,14 +99,12 @@ function ownedMax(
   );
 }
 
-/** The most of `total` that one of `nodeCount` nodes is given. */
+/** Returns the largest share of `total` that one of `nodeCount` nodes gets. */
 export function loadMax(total: number, nodeCount: number): number {
   return Math.ceil((total * LOAD_MAX) / nodeCount);
 }
 
-/**
- * An even number of voters tolerates no more failures than one less: of an even number of nodes the last one learns.
- */
+/** An even number of voters tolerates no more failures than one fewer, so the last of an even number is a learner. */
 export function votersOf(placement: PartitionPlacement): WantedReplicas {
   const count = oddAtMost(placement.length);
   return { voters: placement.slice(0, count), learners: placement.slice(count) };
@@ -119,13 +114,13 @@ function preferencesOf(record: ClusterRecord, nodes: readonly Member[], makeRing
   const ring = makeRing(nodes.map((node) => node.nodeId));
   const numbers = new Map(nodes.map((node, number) => [node.nodeId, number]));
   return (partition, count) => {
-    // By where it begins: that stays when other partitions are split and numbers shift.
+    // Keyed by the start of the range, which stays the same when other partitions are split.
     const key = `partition ${record.partitions[partition]!.start / HASH_SPACE_SIZE}`;
     return ring.preference(key, count).map((nodeId) => numbers.get(nodeId)!);
   };
 }
 
-/** Of each node the number of its zone. */
+/** Returns the zone number of each node. */
 function zoneNumbers(nodes: readonly Member[]): number[] {
   const numbers = new Map<string, number>();
   return nodes.map(({ nodeId, zone }) => {

@@ -5,26 +5,26 @@ import { Group, type GroupView, quorumOf } from './group-view.js';
 export type Step = ConfigurationChange | { readonly kind: 'transfer_leadership'; readonly to: ReplicaId };
 
 /**
- * How long the preferred owner must have been fit to lead before leadership goes to it: a node that comes and goes
- * must not take leaderships with it each time.
+ * Time for which the preferred owner must be fit before it gets the leadership. Otherwise a flapping node would take
+ * leaderships with it each time it fails.
  */
 export const LEADERSHIP_SETTLE_MS = 5_000;
 
 /**
- * What a group's leader should do next to get from its configuration to the placement: one safe step, or nothing for
- * now. The same view gives the same step, and where everybody is well the steps end.
+ * Returns the leader's next safe step from its configuration towards the placement, or undefined if there is none now.
+ * The same view gives the same step, and the steps end if all nodes are healthy.
  *
- * What holds at each step:
- * - As many voters are live afterwards as the new quorum needs. With n voters of which a quorum is live this is so
- *   for promoting a live learner, for removing one that is not live, and for removing any one when n is even;
- *   for removing a live one when n is odd it is checked.
- * - Failure takes nobody's vote: a voter goes only when as many remain as the placement wants, or when it is
- *   quarantined, which is as good as gone and must make way for its successor on the same node.
- * - Hence a voter is replaced by promoting the new one first: with four voters, one of whom may be lost, three must
- *   agree, which is no worse than two of the three before it; demoting first would leave two who must both live.
- * - An even number of voters tolerates no more failures than one less: it is entered only when the step that leaves it
- *   can follow at once.
- * - The leader never takes its own vote: it hands over first.
+ * Each step keeps these rules:
+ * - The new configuration has a live quorum. If a quorum of n voters is live, this holds after promoting a live
+ * learner, removing a voter that is not live, or removing any voter when n is even. Removing a live voter when n is odd
+ * needs a check.
+ * - A failure never removes a vote. A voter leaves only if as many remain as the placement wants, or if it is
+ * quarantined and must make way for its successor on the same node.
+ * - A voter is therefore replaced by promoting the new one first. Three of four must then agree, which tolerates one
+ * failure, as two of three did. Demoting first would leave two voters that must both be live.
+ * - An even number of voters tolerates no more failures than one fewer. A step leads there only if the next step can
+ * follow at once.
+ * - The leader never removes its own vote. It hands over first.
  */
 export function nextStep(view: GroupView): Step | undefined {
   if (view.isChangePending || !view.hasCommittedInTerm) return undefined;
@@ -33,7 +33,7 @@ export function nextStep(view: GroupView): Step | undefined {
   // No member is active.
   if (target === 0) return undefined;
   assert(target % 2 === 1, 'a placement has an odd number of voters');
-  // Nothing could be committed; and what could be harmed is worth more than what could be gained.
+  // Without a live quorum nothing can commit, and a change could only do harm.
   if (group.liveCount(group.voters) < quorumOf(group.voters.length)) return undefined;
   return (
     dropLearner(group) ??
@@ -44,12 +44,12 @@ export function nextStep(view: GroupView): Step | undefined {
   );
 }
 
-/** The replica that should lead by placement and could, but does not: to be told to `nextStep` since when. */
+/** Returns the replica that should take over the leadership and could. `nextStep` needs to know since when. */
 export function preferredLeader(view: GroupView): ReplicaId | undefined {
   return new Group(view).preferredSuccessor?.id;
 }
 
-/** Who could lead from now on without anybody noticing; undefined: nobody but the leader. */
+/** Returns a replica that could take over the leadership now, or undefined if there is none. */
 export function successorOf(view: GroupView): ReplicaId | undefined {
   return new Group(view).bestSuccessor?.id;
 }
@@ -63,7 +63,7 @@ function dropLearner(group: Group): Step | undefined {
   return dropped && { kind: 'remove', replica: dropped.id };
 }
 
-/** It is not live, so those who are remain a quorum without it. */
+/** A quarantined voter is not live, so the live voters remain a quorum without it. */
 function dropQuarantinedVoter(group: Group): Step | undefined {
   const dropped = group.voters.filter((voter) => group.isQuarantined(voter));
   const other = dropped.find(({ id }) => id !== group.leader);
@@ -79,15 +79,14 @@ function changeVoters(group: Group): Step | undefined {
     if (ready.length === 0 || group.leaving.length === 0) return undefined;
     return handOverEarly(group) ?? { kind: 'promote', replica: ready[0]!.id };
   }
-  // From an odd number two, one directly after the other.
+  // An odd number of voters grows by two, one directly after the other.
   const enough = count % 2 === 0 ? 1 : 2;
   return ready.length < enough ? undefined : { kind: 'promote', replica: ready[0]!.id };
 }
 
 /**
- * From an odd number of voters two go, one after the other. It waits when those who stay would tolerate fewer failures
- * than now because one of them has failed already. Those who are not live go first, so that a quorum is live after the
- * first of the two as well.
+ * An odd number of voters shrinks by two, one after the other. This waits if a remaining voter has failed and the group
+ * would tolerate fewer failures than now. Voters that are not live leave first, so a quorum is live in between too.
  */
 function mayLoseTwo(group: Group): boolean {
   const { voters, leaving } = group;
@@ -99,7 +98,7 @@ function mayLoseTwo(group: Group): boolean {
   return toleratedThen >= Math.min(toleratedNow, toleratedAtMost);
 }
 
-/** The first of those leaving; the leader comes last, and hands over instead. */
+/** Drops the first leaving voter. The leader comes last, and hands over instead. */
 function dropLeaving(group: Group): Step | undefined {
   const leaving = group.leaving[0];
   if (leaving === undefined) return undefined;
@@ -108,7 +107,9 @@ function dropLeaving(group: Group): Step | undefined {
   return { kind: learns ? 'demote' : 'remove', replica: leaving.id };
 }
 
-/** When only the leader is to be replaced and the preferred owner can lead already: then not with an even number. */
+/**
+ * If only the leader is leaving and the preferred owner can lead, hands over while the number of voters is still odd.
+ */
 function handOverEarly(group: Group): Step | undefined {
   const isLeaderAlone = group.leaving.length === 1 && group.leaving[0]!.id === group.leader;
   return isLeaderAlone ? handTo(group.preferredSuccessor) : undefined;

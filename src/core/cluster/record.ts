@@ -3,21 +3,23 @@ import type { KeyRange } from '../key-range.js';
 import type { Origin } from './origin.js';
 
 /**
- * active: may hold replicas. draining: holds what it has until that is elsewhere. dead: its replicas are to be
- * replaced. removed: gone for good, its id is never taken in again.
+ * - active: can hold replicas.
+ * - draining: keeps its replicas until they have moved.
+ * - dead: its replicas are being replaced.
+ * - removed: gone permanently. Its id cannot join again.
  */
 export type MemberStatus = 'active' | 'draining' | 'dead' | 'removed';
 
 export interface Member {
   readonly nodeId: string;
-  /** `host:port` each. */
+  /** Each is `host:port`. */
   readonly addresses: MemberAddresses;
-  /** Nodes of one zone fail together; empty: a zone of its own. */
+  /** Nodes in one zone can fail together. A node without a zone counts as its own zone. */
   readonly zone: string;
   readonly status: MemberStatus;
-  /** The highest feature level that its software knows, as it last said. */
+  /** The highest feature level that the node's software supports, as last reported. */
   readonly featureLevelMax: number;
-  /** Of the entry that made it a member. */
+  /** The index of the entry that made the node a member. */
   readonly joinedAtIndex: number;
 }
 
@@ -27,15 +29,15 @@ export interface MemberAddresses {
   readonly peer: string;
 }
 
-/** The hashes from `atHash` on leave a partition for a new one. */
+/** Moves the hashes from `atHash` on into a new partition. */
 export interface PartitionSplit {
   readonly partition: number;
-  /** The new one's number. */
+  /** The number of the new partition. */
   readonly child: number;
   readonly atHash: number;
 }
 
-/** Of a partition, one replica is to be on another node than the placement says. */
+/** Puts one replica of a partition on a different node than the placement would. */
 export interface ReplicaMove {
   readonly partition: number;
   readonly fromNodeId: string;
@@ -58,28 +60,28 @@ export interface RecordedBackup {
   readonly takenAtMs: number;
 }
 
-/** What the cluster has agreed on: the state of the cluster group. Gossip only proposes changes to it. */
+/** The state of the cluster group: what the members have agreed on. Gossip only leads to proposals. */
 export interface ClusterRecord {
   readonly clusterId: string;
-  /** Of the last command that changed it. */
+  /** The index of the last command that changed the record. */
   readonly index: number;
-  /** Entries of later kinds are not proposed. */
+  /** Entries that need a higher level are not proposed. */
   readonly featureLevel: number;
-  /** Odd. */
+  /** Always odd. */
   readonly replicationFactor: number;
-  /** In order of their numbers, covering the hash space; those that are about to be split off are empty. */
+  /** The ranges by partition number. They cover the hash space. A partition that is about to be split off is empty. */
   readonly partitions: readonly KeyRange[];
-  /** Partitions that the cluster was founded with, with ranges of equal size. */
+  /** The number of partitions at the founding. Their ranges were of equal size. */
   readonly foundedPartitionCount: number;
-  /** Under way. */
+  /** The splits in progress. */
   readonly splits: readonly PartitionSplit[];
-  /** Where operators want replicas to be, against the placement. */
+  /** The operators' exceptions to the placement. */
   readonly moves: readonly ReplicaMove[];
-  /** In order of their ids. */
+  /** Sorted by node id. */
   readonly members: readonly Member[];
-  /** In order of their names. None: access control is off. */
+  /** Sorted by name. Without accounts, access control is off. */
   readonly accounts: readonly Account[];
-  /** Absent: none was recorded. */
+  /** Absent until a backup is recorded. */
   readonly lastBackup?: RecordedBackup;
   /** The clusters that this one was restored from, the newest first. Absent: it was never restored. */
   readonly origins?: readonly Origin[];

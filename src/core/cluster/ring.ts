@@ -1,8 +1,8 @@
 /** A consistent-hash ring over node ids. */
 export interface Ring {
-  /** The first `count` different nodes clockwise from where `key` falls; all of them when there are fewer. */
+  /** Returns the first `count` distinct nodes clockwise from `key`, or all nodes if there are fewer. */
   preference(key: string, count: number): readonly string[];
 }
 
-/** Equal sets of node ids make equal rings, in whatever order they come. */
+/** The same set of node ids gives the same ring, in any order. */
 export type MakeRing = (nodeIds: readonly string[]) => Ring;

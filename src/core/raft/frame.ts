@@ -1,6 +1,6 @@
 import type { Configuration, Message, ReplicaId } from './types.js';
 
-/** What one turn of a node's event loop has for another node. */
+/** Everything that a node sends to another node in one event loop turn. */
 export interface PeerFrame<Payload> {
   readonly messages: readonly GroupMessage<Payload>[];
   readonly readProbe?: ReadProbe;
@@ -13,11 +13,11 @@ export interface PeerFrame<Payload> {
 export interface GroupMessage<Payload> {
   readonly group: number;
   readonly message: Message<Payload>;
-  /** The receiver is a learner in the sender's configuration: it may be made when it does not exist. */
+  /** The receiver is a learner in the sender's configuration, so it may be created if it does not exist. */
   readonly isToLearner: boolean;
 }
 
-/** Is the sender still the leader of these groups, in these terms? */
+/** Asks whether the sender still leads these groups in these terms. */
 export interface ReadProbe {
   readonly round: number;
   readonly groups: readonly { readonly group: number; readonly term: number }[];
@@ -29,20 +29,20 @@ export interface ReadConfirmation {
   readonly groups: readonly { readonly group: number; readonly replica: ReplicaId }[];
 }
 
-/** A message came for a replica that is not to be had. */
+/** Reports a replica that cannot take part in its group. */
 export interface ReplicaFailure {
   readonly group: number;
   readonly replica: ReplicaId;
-  /** It must be removed and come back under another id. Otherwise it was removed already. */
+  /** If true, the replica must be removed and added again under a new id. If false, it has already been removed. */
   readonly isQuarantined: boolean;
 }
 
-/** Who leads a group. A higher (term, configurationIndex) is newer. */
+/** The leader of a group. An update with a higher (term, configurationIndex) is newer. */
 export interface LeaderUpdate {
   readonly group: number;
   readonly term: number;
   readonly configurationIndex: number;
-  /** Empty: nobody. */
+  /** Empty if there is no leader. */
   readonly leaderNodeId: string;
   readonly configuration: Configuration;
 }

@@ -1,9 +1,9 @@
 /**
- * The words of the Raft core. Everything here is plain data: the core decides, the runtime does.
- * Sources: Ongaro, "Consensus: Bridging Theory and Practice" (2014); the shape of etcd-io/raft.
+ * The types of the Raft core. They are plain data: the core decides, and the runtime acts. Section numbers refer to
+ * Ongaro, "Consensus: Bridging Theory and Practice" (2014). The structure follows etcd-io/raft.
  */
 
-/** A replica's number in its group. Allocated by the group's configuration, never used again. */
+/** A replica's number in its group. The configuration allocates it and never reuses it. */
 export type ReplicaId = number;
 
 export type ReplicaRole = 'voter' | 'learner';
@@ -14,27 +14,27 @@ export interface Replica {
   readonly role: ReplicaRole;
 }
 
-/** Who belongs to a group. In force from the moment its entry is in the log, committed or not (§4.1). */
+/** The replicas of a group. A configuration is in force as soon as its entry is in the log, committed or not (§4.1). */
 export interface Configuration {
   readonly replicas: readonly Replica[];
-  /** The next id to be given away. Only ever grows, so that no id comes back. */
+  /** The next id to allocate. It only grows, so no id is reused. */
   readonly nextReplicaId: ReplicaId;
 }
 
-/** One change at a time (§4.3): every quorum of the old configuration meets every quorum of the new one. */
+/** Changes one replica at a time, so every old quorum overlaps every new quorum (§4.3). */
 export type ConfigurationChange =
   | { readonly kind: 'add_learner'; readonly nodeId: string }
   | { readonly kind: 'promote'; readonly replica: ReplicaId }
   | { readonly kind: 'demote'; readonly replica: ReplicaId }
   | { readonly kind: 'remove'; readonly replica: ReplicaId };
 
-/** What a place in the log holds. `Payload` is opaque to the core. */
+/** The content of a log entry. `Payload` is opaque to the core. */
 export type EntryContent<Payload> =
   | { readonly kind: 'command'; readonly payload: Payload }
   | { readonly kind: 'configuration'; readonly configuration: Configuration }
   /**
-   * What a new leader begins its term with, so that it may commit what came before (§3.6.2). The mark tells this term from
-   * the one of the same number in a copy of the log.
+   * The first entry of a leader's term, which lets it commit earlier entries (§3.6.2). The mark distinguishes this term
+   * from a term with the same number in a copy of the log.
    */
   | { readonly kind: 'empty'; readonly mark?: number };
 
@@ -46,17 +46,17 @@ export interface Position {
   readonly term: number;
 }
 
-/** Must be on disk before any message that depends on it leaves. */
+/** Must be durable before any message that depends on it is sent. */
 export interface HardState {
   readonly term: number;
-  /** 0: nobody in this term. */
+  /** 0 if the replica has not voted in this term. */
   readonly votedFor: ReplicaId | 0;
 }
 
 interface Addressed {
   readonly from: ReplicaId;
   readonly to: ReplicaId;
-  /** The sender's; of a pre-vote request the term that it would campaign in. */
+  /** The sender's term. A pre-vote request carries the term that the sender would campaign in. */
   readonly term: number;
 }
 
@@ -65,7 +65,7 @@ export type MessageBody<Payload> =
       readonly kind: 'vote_request';
       readonly isPreVote: boolean;
       readonly last: Position;
-      /** The leader asked for it: those who hear from that leader vote all the same (§3.10). */
+      /** The leader requested the election, so replicas vote even though they hear from that leader (§3.10). */
       readonly isTransfer: boolean;
     }
   | { readonly kind: 'vote_response'; readonly isPreVote: boolean; readonly isGranted: boolean }
@@ -75,9 +75,9 @@ export type MessageBody<Payload> =
       readonly entries: readonly Entry<Payload>[];
       readonly commit: number;
     }
-  /** Everything up to `matchIndex` is as the leader's, and on disk. */
+  /** The log matches the leader's up to `matchIndex`, and is durable. */
   | { readonly kind: 'append_response'; readonly isRejected: false; readonly matchIndex: number }
-  /** There is no entry `previous` here; the logs may agree at `hint` at the latest. */
+  /** The log has no entry `previous`. `hint` is the last position at which the logs can match. */
   | {
       readonly kind: 'append_response';
       readonly isRejected: true;
@@ -86,49 +86,49 @@ export type MessageBody<Payload> =
     }
   | { readonly kind: 'heartbeat'; readonly commit: number }
   | { readonly kind: 'heartbeat_response' }
-  /** What the receiver needs is no longer in the log: it may fetch a snapshot that goes at least this far. */
+  /** The log no longer has what the receiver needs. It can fetch a snapshot that reaches at least this position. */
   | { readonly kind: 'snapshot_offer'; readonly position: Position }
-  /** The leader would like to be succeeded by the receiver, now (§3.10). */
+  /** The leader asks the receiver to campaign now (§3.10). */
   | { readonly kind: 'timeout_now' };
 
 export type Message<Payload> = Addressed & MessageBody<Payload>;
 
-/** A snapshot's metadata: what the state machine's rows stand for. */
+/** The log position and configuration that a snapshot's rows represent. */
 export interface SnapshotMetadata extends Position {
   /** As of `index`. */
   readonly configuration: Configuration;
 }
 
-/** What is on disk of a replica when it is opened. */
+/** A replica's durable state when it opens. */
 export interface PersistedReplica<Payload> {
   readonly hardState: HardState;
-  /** How far the state machine's rows go, and the configuration there. Term 0, index 0: a new replica. */
+  /** The last applied position and its configuration. A new replica has term 0 and index 0. */
   readonly applied: SnapshotMetadata;
-  /** The position just before `entries[0]`; at most `applied`. */
+  /** The position just before `entries[0]`. It is at most `applied`. */
   readonly logStart: Position;
-  /** Without gaps. Those up to `applied.index` were applied. */
+  /** The entries have no gaps, and are applied up to `applied.index`. */
   readonly entries: readonly Entry<Payload>[];
   /**
-   * Where a group begins that goes on from another one's log. A replica with less has missed what was acknowledged before:
-   * it does not lead, and nobody votes for one. Default 0.
+   * The index at which a group that was split off continues its parent's log. A replica with a shorter log has missed
+   * acknowledged entries, so it neither campaigns nor receives votes. Default 0.
    */
   readonly beginIndex?: number;
 }
 
 /**
- * What is to be done, in this order: write `hardState`, `truncateFrom`, `entries` and the rows of `committed` in one
- * atomic, durable batch; then send `messages`. `Raft.persisted()` afterwards.
+ * Work for the runtime, in this order: write `hardState`, `truncateFrom`, `entries` and the rows of `committed` in one
+ * atomic, durable batch, send `messages`, then call `Raft.persisted()`.
  */
 export interface Ready<Payload> {
-  /** When it has changed. */
+  /** Undefined if it has not changed. */
   readonly hardState: HardState | undefined;
-  /** Log rows from this index on are void: they conflicted with the leader's. To be deleted in the same batch. */
+  /** Log rows from this index on conflict with the leader's, and must be deleted in the same batch. */
   readonly truncateFrom: number | undefined;
-  /** To be appended to the log. */
+  /** Entries to append to the log. */
   readonly entries: readonly Entry<Payload>[];
-  /** To be applied, in order. Contains some of `entries` only when this replica is the only voter. */
+  /** Entries to apply, in order. They overlap `entries` only when this replica is the only voter. */
   readonly committed: readonly Entry<Payload>[];
-  /** To be sent only once the batch is durable. */
+  /** Messages to send once the batch is durable. */
   readonly messages: readonly Message<Payload>[];
 }
 
@@ -137,9 +137,9 @@ export type RaftRole = 'follower' | 'pre_candidate' | 'candidate' | 'leader';
 /** How a leader sees another replica. */
 export interface ReplicaProgress {
   readonly replica: Replica;
-  /** Known to be on its disk. */
+  /** The last index known to be durable on the replica. */
   readonly matchIndex: number;
-  /** It has answered within the last election timeout. */
+  /** The replica has responded within the last election timeout. */
   readonly isActive: boolean;
   readonly state: 'probing' | 'replicating' | 'snapshot';
 }

@@ -2,13 +2,13 @@ import {
   decodePeerRequest,
   encodeClusterProposalAnswer,
   encodeIdentityAnswer,
-  type IdentityAnswer,
   type PeerRequest,
 } from '../../codec/peer-request.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { PeerCallContext, PeerHandlers } from '../../ports/peer-transport.js';
 import type { PeerCalls } from '../peer-calls.js';
 import type { ClusterProposals } from './cluster/cluster-proposals.js';
+import type { Introductions } from './cluster/introductions.js';
 import type { PartitionCommands } from './cluster/partition-commands.js';
 import type { GroupRuntime } from './replica/group-runtime.js';
 
@@ -17,7 +17,7 @@ export interface PeerServiceOptions {
   groups: GroupRuntime;
   proposals: ClusterProposals;
   commands: PartitionCommands;
-  identity: (askerNodeId: string) => IdentityAnswer;
+  introductions: Introductions;
 }
 
 const NOTHING = new Uint8Array(0);
@@ -39,13 +39,13 @@ export class PeerService implements PeerHandlers {
   }
 
   async onCall(bytes: Uint8Array, context: PeerCallContext): Promise<Uint8Array> {
-    const { calls, identity, proposals, commands } = this.options;
+    const { calls, introductions, proposals, commands } = this.options;
     const request = decodeRequest(bytes);
     switch (request.kind) {
       case 'customer_call':
         return await calls.answer(request, context);
       case 'identity':
-        return encodeIdentityAnswer(identity(context.fromNodeId));
+        return encodeIdentityAnswer(introductions.answer(context.fromNodeId));
       case 'proposal':
         return encodeClusterProposalAnswer(await proposals.serve(request.command, request.isForwarded));
       case 'transfer':

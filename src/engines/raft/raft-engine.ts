@@ -1,36 +1,34 @@
 import type { Founding } from '../../codec/rows.js';
 import type { ClusterRecord } from '../../core/cluster/record.js';
 import { RingfoldError } from '../../core/errors.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { summaryOf } from '../../core/model/model-summary.js';
-import { markOf } from '../../core/stream/history-marks.js';
 import { assert } from '../../lib/assert.js';
 import type { LocalPartitions } from '../../partition/local-partitions.js';
-import type { PartitionSplits } from '../../partition/partition.js';
 import { SlotKeys } from '../../partition/rows/keys.js';
 import { sleep } from '../../ports/clock.js';
-import type { Catalog, Engine, ServiceAddresses } from '../../ports/engine.js';
+import type { Engine, ServiceAddresses } from '../../ports/engine.js';
 import type { Membership } from '../../ports/membership.js';
 import type { Metrics } from '../../ports/metrics.js';
 import type { PeerTransport } from '../../ports/peer-transport.js';
 import { Ticker } from '../../ports/ticker.js';
-import { ClusterLevel } from './cluster/cluster-level.js';
 import { ClusterMembership } from './cluster/cluster-membership.js';
 import { ClusterProposals } from './cluster/cluster-proposals.js';
 import { ClusterState } from './cluster/cluster-state.js';
 import { ClusterWatch } from './cluster/cluster-watch.js';
-import { foundCluster, identityAtStart } from './cluster/identity.js';
+import { identityAtStart } from './cluster/identity.js';
+import { KnownCluster } from './cluster/known-cluster.js';
 import { PartitionCommands } from './cluster/partition-commands.js';
 import { PlacementInForce } from './cluster/placement-in-force.js';
 import { RaftAdmin, statusOf } from './cluster/raft-admin.js';
+import { RaftCatalog } from './cluster/raft-catalog.js';
 import { RaftOwnership } from './cluster/raft-ownership.js';
 import { RaftPeers } from './cluster/raft-peers.js';
 import { Reconciler } from './cluster/reconciler.js';
 import { SOFTWARE_QUESTION, softwareAnswer } from './cluster/software-levels.js';
-import { TopologySpread } from './cluster/topology-spread.js';
 import { BackgroundWriter } from './commit/background-writer.js';
-import { type CommitMeter, commitMeter } from './commit/commit-meter.js';
+import { commitMeter } from './commit/commit-meter.js';
 import { GroupCommit } from './commit/group-commit.js';
+import { OutgoingFrames } from './commit/outgoing-frames.js';
 import { StorageSupervisor } from './commit/storage-supervisor.js';
 import { CLUSTER_GROUP, groupOf, partitionOf } from './groups.js';
 import { PeerService } from './peer-service.js';
@@ -45,7 +43,6 @@ import { type RaftNumbers, reportRaft } from './report-raft.js';
 import { PartitionGrowth, pollIntervalMs } from './split/partition-growth.js';
 import { COPY_QUESTION, PartitionSplitter } from './split/partition-splitter.js';
 
-const ANTI_ENTROPY_INTERVAL_MS = 1000;
 const WATCH_INTERVAL_MS = 500;
 const ASK_MEMBERS_INTERVAL_MS = 2000;
 const SPLIT_INTERVAL_MS = 200;
@@ -54,7 +51,7 @@ const HAND_OVER_POLL_MS = 10;
 /** The engine that replicates each partition with Raft, into a local store on every node. */
 export class RaftEngine implements Engine<LocalPartitions> {
   readonly nodeId: string;
-  readonly catalog: Catalog;
+  readonly catalog: RaftCatalog;
   readonly ownership: RaftOwnership;
   readonly peers: RaftPeers;
   readonly storage: StorageSupervisor;
@@ -64,6 +61,7 @@ export class RaftEngine implements Engine<LocalPartitions> {
   readonly placement: PlacementInForce;
   private readonly parts: RaftParts;
   private readonly settings: RaftSettings;
+  private readonly cluster: KnownCluster;
   private readonly groupCommit: GroupCommit;
   private readonly slots: SlotRegistry;
   private readonly opening: OpeningReplicas;
@@ -71,25 +69,17 @@ export class RaftEngine implements Engine<LocalPartitions> {
   private readonly transport: PeerTransport;
   private readonly membership: Membership;
   private readonly service: PeerService;
-  private readonly spread: TopologySpread;
   private readonly reconciler: Reconciler;
   private readonly splitter: PartitionSplitter;
-  private readonly seat: ClusterMembership;
-  private readonly level: ClusterLevel;
-  private readonly proposals: ClusterProposals;
+  private readonly member: ClusterMembership;
   private readonly watch: ClusterWatch;
   private readonly tickers: readonly Ticker[];
   private readonly stopping = new AbortController();
-  private readonly recordListeners = new Set<(record: ClusterRecord) => void>();
   /** Whether the node started with an empty data directory. */
   private readonly isNew: boolean;
-  /** Empty until the node gossips. */
-  private advertisedGossip = '';
   private localPartitions: LocalPartitions | undefined;
-  private clusterState: ClusterState | undefined;
-  private commitMeter: CommitMeter | undefined;
 
-  /** @throws NODE_REMOVED, STORAGE_DAMAGED when the founding row is, STORAGE_FULL, STORAGE_FAILED */
+  /** @throws NODE_REMOVED, STORAGE_DAMAGED, STORAGE_FULL, STORAGE_FAILED */
   static async create(parts: RaftParts, settings: RaftSettings): Promise<RaftEngine> {
     return new RaftEngine(parts, settings, await identityAtStart(parts, settings));
   }
@@ -97,216 +87,98 @@ export class RaftEngine implements Engine<LocalPartitions> {
   private constructor(parts: RaftParts, settings: RaftSettings, identity: Founding) {
     const { clock, logger, random } = parts;
     const { nodeId } = identity;
-    const model = summaryOf(parts.model);
+    const cluster = new KnownCluster(identity);
+    const self: NodeSelf = { nodeId, clusterId: () => cluster.clusterId, zone: settings.zone };
+    const peers = parts.peers(self);
+    const membership = parts.membership(self);
     this.nodeId = nodeId;
     this.isNew = identity.clusterId === '';
     this.parts = parts;
     this.settings = settings;
-    this.storage = new StorageSupervisor(parts.storage, { ...parts, onReopened: () => this.resume() });
-    this.groupCommit = new GroupCommit({
-      storage: this.storage,
-      clock,
-      batchSizeBytesMax: settings.batchBytesMax,
-      onFailure: (error) => this.storage.handleFailure(error),
-      onCommit: (...batch) => this.commitMeter?.(...batch),
-      flush: () => this.groups.frames.flush(),
-    });
-    this.writes = new BackgroundWriter({
-      wake: () => this.groupCommit.wake(this.writes),
-      stoppedBy: () => this.groupCommit.stoppedBy,
-    });
-    this.groupCommit.addBackground(this.writes);
-    this.slots = new SlotRegistry(this.storage, this.writes);
+    this.cluster = cluster;
+    this.transport = peers;
+    this.membership = membership;
 
-    const self: NodeSelf = {
-      nodeId: identity.nodeId,
-      clusterId: () => this.seat.clusterId,
-      zone: settings.zone,
-    };
-    this.transport = parts.peers(self);
-    this.membership = parts.membership(self);
-    this.level = new ClusterLevel({
+    // The store and its write loop.
+    const storage = new StorageSupervisor(parts.storage, { ...parts, onReopened: () => this.resume() });
+    const frames = new OutgoingFrames({ clock, peers });
+    const groupCommit = new GroupCommit({
+      storage,
       clock,
-      peers: this.transport,
-      leaderNodeId: () => this.otherClusterLeader(),
-      log: () => this.clusterState?.log,
-      otherMembers: () => this.seat.otherMembers(),
+      frames,
+      batchSizeBytesMax: settings.batchBytesMax,
     });
-    const seed = Buffer.from(random.uuid()).readUInt32BE();
-    this.groups = new GroupRuntime({
+    const writes = new BackgroundWriter(groupCommit);
+    const slots = new SlotRegistry(storage, writes);
+    const common = { clock, logger, cluster, peers, membership, storage, writes, slots };
+    this.storage = storage;
+    this.groupCommit = groupCommit;
+    this.writes = writes;
+    this.slots = slots;
+
+    // The Raft groups.
+    const groups = new GroupRuntime({
       ...settings,
-      isMember: () => this.seat.clusterId !== '',
-      nodeId: identity.nodeId,
-      clientAddressOf: (nodeId) =>
-        this.record?.members.find((one) => one.nodeId === nodeId)?.addresses.client,
-      storage: this.storage,
-      writes: this.writes,
-      groupCommit: this.groupCommit,
-      slots: this.slots,
-      peers: this.transport,
-      clock,
-      logger,
-      seed,
+      ...common,
+      ...{ groupCommit, frames, random, observer: parts.observer },
+      seed: Buffer.from(random.uuid()).readUInt32BE(),
       logTailBytesPerGroup: settings.logTailBytesPerPartition,
       machineOf: (group, slot) => this.machineOf(group, slot),
       onReplica: (group, replica) => this.applyReplica(group, replica),
-      onChange: () => this.reconciler.markChanged(),
-      onUpdate: (news) => this.spread.send(news),
-      newMark: () => (this.featureLevel >= FEATURE_LEVELS.historyMarks ? markOf(random.uuid()) : undefined),
       hasMissedSplit: (group) => this.splitter.hasMissed(group),
-      observer: parts.observer,
     });
-    this.opening = new OpeningReplicas({
-      replicas: this.groups.replicas,
-      clock,
-      isStoreStopped: () => this.groupCommit.stoppedBy !== undefined,
-      onFatal: (error) => parts.onFatal(error),
-    });
-    this.placement = new PlacementInForce(() => this.record, parts.makeRing);
-    this.ownership = new RaftOwnership({
-      nodeId,
-      groups: this.groups,
-      gossip: this.membership,
-      placement: this.placement,
-    });
-    this.proposals = new ClusterProposals({
-      clock,
-      peers: this.transport,
-      log: () => this.clusterState?.log,
-      record: () => this.record,
-      leaderNodeId: () => this.otherClusterLeader(),
-    });
-    const commands = new PartitionCommands({
-      clock,
-      groups: this.groups,
-      proposals: this.proposals,
-      level: this.level,
-      map: () => this.ownership.map,
-    });
-    this.seat = new ClusterMembership({
-      parts,
-      settings,
-      identity,
-      model,
-      writes: this.writes,
-      peers: this.transport,
-      membership: this.membership,
-      proposals: this.proposals,
-      record: () => this.record,
-      found: (unfounded) => this.found(unfounded),
-      onFounded: () => this.openFounded(),
-    });
-    this.peers = new RaftPeers({
-      transport: this.transport,
-      gossip: this.membership,
-      member: this.seat,
-      groups: this.groups,
-    });
-    this.peers.handle(SOFTWARE_QUESTION, () => softwareAnswer(this.featureLevel));
-    this.peers.handle(COPY_QUESTION, (question) => this.splitter.answer(question));
-    const engine = this;
-    this.catalog = {
-      get clusterId() {
-        return engine.seat.clusterId;
-      },
-      get record() {
-        return engine.record;
-      },
-      get featureLevel() {
-        return engine.level.known;
-      },
-      follow: (listener) => {
-        this.recordListeners.add(listener);
-        return () => this.recordListeners.delete(listener);
-      },
-      propose: (command) => this.proposals.agreeOn(command),
-      requireLevel: (level, what) => this.level.require(level, what),
-      confirmRefusal: (error) => this.level.confirmRefusal(error),
-    };
-    this.service = new PeerService({
-      ...{ calls: this.peers, groups: this.groups, proposals: this.proposals, commands },
-      identity: (asker) => ({
-        ...this.seat.identity,
-        isBootstrapping: settings.bootstrap,
-        askerIsRemoved: this.seat.hasRemoved(asker),
-        gossipAddress: this.advertisedGossip,
-        model,
-      }),
-    });
-    this.spread = new TopologySpread({
-      clock,
-      intervalMs: ANTI_ENTROPY_INTERVAL_MS,
-      ownUpdates: () => this.groups.ownUpdates(),
-      peers: () => this.seat.otherMembers(),
-      send: (nodeId, news) => this.groups.send(nodeId, news),
-    });
-    this.watch = new ClusterWatch({
-      clock,
-      logger,
-      ownNodeId: identity.nodeId,
-      replaceAfterMs: settings.replaceAfterMs,
-      isLeading: () => this.leads(CLUSTER_GROUP),
-      record: () => this.record,
-      lastHeardMs: (nodeId) => this.lastHeardMs(nodeId),
-      groups: () =>
-        Array.from({ length: this.ownership.map.ranges.length + 1 }, (_, group) =>
-          this.groups.table.get(group),
-        ),
-      propose: (command) => this.proposals.propose(command),
-    });
-    this.reconciler = new Reconciler({
-      clock,
-      logger,
-      replicas: this.groups.replicas,
-      wantedOf: (group) => this.placement.wantedOf(group),
-      health: () => new Map(this.membership.members().map(({ nodeId, health }) => [nodeId, health])),
-      isQuarantined: (group, replica) => this.groups.isQuarantined(group, replica),
-      concurrentMovesMax: settings.concurrentMoves,
-    });
-    this.peers.follow(() => this.reconciler.markChanged());
+    const { replicas, snapshots } = groups;
+    const opening = new OpeningReplicas({ replicas, clock, onFatal: parts.onFatal });
+    this.groups = groups;
+    this.opening = opening;
+
+    // The cluster.
+    const placement = new PlacementInForce(cluster, parts.makeRing);
+    const ownership = new RaftOwnership({ nodeId, groups, gossip: membership, placement });
+    const proposals = new ClusterProposals(common);
+    const catalog = new RaftCatalog({ ...common, proposals });
+    const commands = new PartitionCommands({ clock, groups, proposals, catalog, ownership });
+    const model = summaryOf(parts.model);
+    const member = new ClusterMembership({ ...common, parts, settings, model, opening, proposals });
+    const { replaceAfterMs, concurrentMoves, splitSizeBytes } = settings;
+    const reconciler = new Reconciler({ ...common, groups, placement, concurrentMovesMax: concurrentMoves });
+    this.placement = placement;
+    this.ownership = ownership;
+    this.catalog = catalog;
+    this.member = member;
+    this.reconciler = reconciler;
+    this.watch = new ClusterWatch({ ...common, groups, ownership, proposals, replaceAfterMs });
     this.admin = new RaftAdmin({
-      ...{ nodeId, clock, commands, catalog: this.catalog, ownership: this.ownership },
-      ...{ groups: this.groups, gossip: this.membership, transport: this.transport },
-      ...{ placement: this.placement, reconciler: this.reconciler, level: this.level },
-      stopping: this.stopping.signal,
+      ...{ nodeId, clock, commands, catalog, ownership, groups, placement, reconciler },
+      ...{ gossip: membership, transport: peers, stopping: this.stopping.signal },
     });
+
+    // Splits.
+    const growth = new PartitionGrowth({ ...common, groups, placement, commands, splitSizeBytes });
     this.splitter = new PartitionSplitter({
-      storage: this.storage,
-      clock,
-      logger,
-      ownNodeId: identity.nodeId,
-      record: () => this.record,
+      ...common,
+      ...{ replicas, snapshots, proposals, ownership },
       partitions: () => this.partitions.all(),
-      replicas: this.groups.replicas,
-      slots: this.slots,
-      writes: this.writes,
-      peers: this.transport,
       bytesPerSecond: settings.snapshotBytesPerSecond,
-      isFetchingSnapshot: (partition) => this.groups.snapshots.isFetching(groupOf(partition)),
-      propose: (command) => this.proposals.propose(command),
-      onSplit: (split) => {
-        this.ownership.recordSplit(split);
-        this.groups.table.touch();
-      },
     });
-    const growth = new PartitionGrowth({
-      ...{ storage: this.storage, logger, splitSizeBytes: settings.splitSizeBytes },
-      ...{ ownNodeId: identity.nodeId, membership: this.membership, table: this.groups.table },
-      record: () => this.record,
-      partitions: () => this.partitions.served(),
-      leads: (partition) => this.leads(groupOf(partition)),
-      wantedOf: (partition) => this.placement.wantedOf(groupOf(partition)),
-      split: (partition) => commands.split(partition, undefined),
-    });
+
+    // Calls from other nodes.
+    this.peers = new RaftPeers({ transport: peers, gossip: membership, cluster, member, groups });
+    this.peers.handle(SOFTWARE_QUESTION, () => softwareAnswer(cluster.featureLevel));
+    this.peers.handle(COPY_QUESTION, (question) => this.splitter.answer(question));
+    this.peers.follow(() => reconciler.markChanged());
+    const { introductions } = member;
+    this.service = new PeerService({ calls: this.peers, groups, proposals, commands, introductions });
+
     this.tickers = [
       new Ticker(clock, SPLIT_INTERVAL_MS, () => this.splitter.poll()),
-      new Ticker(clock, pollIntervalMs(identity.nodeId), () => void growth.poll()),
+      new Ticker(clock, pollIntervalMs(identity.nodeId), () => void growth.poll(this.partitions.served())),
       new Ticker(clock, this.groups.timing.tickMs, () => {
         this.groups.tick();
         this.reconciler.tick();
       }),
       new Ticker(clock, WATCH_INTERVAL_MS, () => this.checkCluster()),
-      new Ticker(clock, ASK_MEMBERS_INTERVAL_MS, () => this.seat.askMembers()),
+      new Ticker(clock, ASK_MEMBERS_INTERVAL_MS, () => this.member.askMembers()),
     ];
     this.eraseSchedule = new EraseSchedule({
       partitions: () => this.partitions.all(),
@@ -323,10 +195,10 @@ export class RaftEngine implements Engine<LocalPartitions> {
   // ---- state
 
   get founding(): Founding {
-    return this.seat.identity;
+    return this.cluster.identity;
   }
 
-  /** Where other nodes send frames and calls. Only after `start`. */
+  /** Where other nodes send frames and calls. Available after `start`. */
   get peerAddress(): string {
     return this.transport.address;
   }
@@ -356,7 +228,7 @@ export class RaftEngine implements Engine<LocalPartitions> {
 
   /** A node that has lost its disk joins under a new id, while its old id still counts as a voter. */
   private votingPredecessors(): string[] {
-    const members = this.record?.members ?? [];
+    const members = this.cluster.record?.members ?? [];
     const own = members.find(({ nodeId }) => nodeId === this.nodeId);
     if (!this.isNew || own === undefined) return [];
     const groups = [CLUSTER_GROUP, ...this.ownership.map.inOrder.map(groupOf)];
@@ -377,21 +249,13 @@ export class RaftEngine implements Engine<LocalPartitions> {
     return this.localPartitions;
   }
 
-  private get record(): ClusterRecord | undefined {
-    return this.clusterState?.record;
-  }
-
-  private get featureLevel(): number {
-    return this.level.known;
-  }
-
   private get leaderlessPartitions(): number {
     return this.ownership.map.inOrder.filter((partition) => !this.groups.hasLeader(groupOf(partition)))
       .length;
   }
 
   meter(metrics: Metrics): void {
-    this.commitMeter = commitMeter(metrics);
+    this.groupCommit.meter = commitMeter(metrics);
     metrics.onScrape((report) => reportRaft(report, this.numbers()));
   }
 
@@ -399,7 +263,7 @@ export class RaftEngine implements Engine<LocalPartitions> {
     const { groups } = this;
     const clusterReplica = groups.replicas.get(CLUSTER_GROUP);
     return {
-      leaderlessPartitions: this.record && this.leaderlessPartitions,
+      leaderlessPartitions: this.cluster.record && this.leaderlessPartitions,
       isStoreStopped: this.groupCommit.stoppedBy !== undefined,
       storeFreeBytes: this.parts.freeBytes?.(),
       mailboxes: [...groups.replicas.all()].map(({ log }) => log?.waitingCount ?? 0),
@@ -430,28 +294,28 @@ export class RaftEngine implements Engine<LocalPartitions> {
     }
   }
 
-  /** Before `start`. @throws DATA_DIRECTORY_IN_USE when another process runs with a copy of this node's data */
+  /** Call it before `start`. @throws DATA_DIRECTORY_IN_USE when another process runs with a copy of this node's data */
   refuseTwin(): Promise<void> {
-    return this.seat.refuseTwin();
+    return this.member.refuseTwin();
   }
 
   async start(addresses: ServiceAddresses): Promise<void> {
-    const { transport, membership, seat } = this;
+    const { transport, membership, member } = this;
     await transport.start(this.service);
-    seat.start(addresses);
+    member.start(addresses);
     await membership.start();
-    this.advertisedGossip = this.parts.advertised(membership.address);
+    member.introductions.gossipAddress = this.parts.advertised(membership.address);
     membership.follow(() => this.peers.refresh());
-    // Who is known already is no news to be told; without a record nothing else says where others are.
+    // Gossip does not report members that it already knows, and without a record nothing else has their addresses.
     this.peers.refresh();
     membership.seek(this.settings.join);
-    // Others find this node by what the record says of it.
+    // Other nodes find this one by its addresses in the record.
     this.checkCluster();
-    seat.askMembers();
+    member.askMembers();
     for (const ticker of this.tickers) ticker.start();
-    this.spread.start();
+    this.groups.spread.start();
     this.eraseSchedule.start();
-    seat.joinIfNeeded();
+    member.joinIfNeeded();
   }
 
   async handOver(withinMs: number): Promise<void> {
@@ -466,8 +330,8 @@ export class RaftEngine implements Engine<LocalPartitions> {
     if (this.stopping.signal.aborted) return;
     this.stopping.abort();
     this.opening.close();
-    this.seat.stop();
-    this.spread.stop();
+    this.member.stop();
+    this.groups.spread.stop();
     for (const ticker of this.tickers) ticker.stop();
     await this.eraseSchedule.stop();
     await this.membership.close();
@@ -478,13 +342,13 @@ export class RaftEngine implements Engine<LocalPartitions> {
     await this.storage.close();
   }
 
-  /** The store was opened anew after a failure: what memory says of it is void. */
+  /** Discards all cached state after the store was reopened, because a failed batch may have been lost. */
   private resume(): void {
     if (this.stopping.signal.aborted) return;
     this.partitions.clearCaches();
     this.slots.reload();
     this.groupCommit.resume();
-    this.opening.beginAnew();
+    this.opening.reopenAll();
   }
 
   // ---- replicas
@@ -493,71 +357,40 @@ export class RaftEngine implements Engine<LocalPartitions> {
     if (group === CLUSTER_GROUP)
       return new ClusterState(this.storage, new SlotKeys(slot), (record) => this.applyRecord(record));
     if (this.ownership.map.isEmpty) return undefined;
-    const splits: PartitionSplits = {
-      splitOffAt: (...split) => this.splitter.splitOffAt(...split),
-      putReplica: (...split) => this.splitter.putReplica(...split),
-      open: (partition, child) => this.splitter.open(partition, child),
-    };
     const stopLog = (error: RingfoldError) => this.groups.replicas.get(group)?.log?.stop(error);
-    const partition = this.partitions.create(partitionOf(group), slot, splits, stopLog);
+    const partition = this.partitions.create(partitionOf(group), slot, this.splitter, stopLog);
     return new PartitionMachine(partition, this.settings.mailboxRequestsMax);
   }
 
   private applyReplica(group: number, replica: Replica | undefined): void {
-    const subject = replica?.subject;
+    const state = replica?.state;
     if (group === CLUSTER_GROUP) {
-      this.clusterState = subject instanceof ClusterState ? subject : undefined;
-      if (this.record !== undefined) this.applyRecord(this.record);
+      this.cluster.replica = state instanceof ClusterState ? state : undefined;
+      if (this.cluster.record !== undefined) this.applyRecord(this.cluster.record);
     } else {
       this.partitions.set(
         partitionOf(group),
-        subject instanceof PartitionMachine ? subject.partition : undefined,
+        state instanceof PartitionMachine ? state.partition : undefined,
       );
     }
-  }
-
-  private leads(group: number): boolean {
-    return this.groups.replicas.get(group)?.isLeader === true;
   }
 
   // ---- the cluster
 
   private applyRecord(record: ClusterRecord): void {
     const isFirst = this.ownership.map.isEmpty;
-    this.level.learn(record);
+    this.cluster.learn(record);
     this.ownership.learn(record);
     this.peers.refresh();
-    for (const listener of this.recordListeners) listener(record);
-    if (isFirst) this.opening.goOn();
-    for (const nodeId of this.seat.otherMembers()) this.spread.sendAllTo(nodeId);
-    this.seat.applyRecord(record);
-  }
-
-  private otherClusterLeader(): string | undefined {
-    const leader = this.groups.table.leaderNodeId(CLUSTER_GROUP);
-    return leader === this.nodeId ? undefined : leader;
-  }
-
-  /** Not while a batch is under way: these rows are written past the loop, once in a node's life. */
-  private async found(unfounded: Founding): Promise<Founding> {
-    const { parts, settings, storage } = this;
-    const options = { ...parts, ...settings, storage, partitionCount: settings.partitions };
-    return await foundCluster(options, unfounded);
-  }
-
-  private async openFounded(): Promise<void> {
-    this.slots.reload();
-    await this.opening.begin();
+    this.catalog.publish(record);
+    if (isFirst) this.opening.openNew();
+    for (const nodeId of this.cluster.otherNodeIds()) this.groups.spread.sendAllTo(nodeId);
+    this.member.applyRecord(record);
   }
 
   private checkCluster(): void {
-    this.seat.keepRecordTrue();
-    this.seat.keepOlderSoftwareOut();
+    this.member.keepRecordTrue();
+    this.member.keepOlderSoftwareOut();
     this.watch.poll();
-  }
-
-  private lastHeardMs(nodeId: string): number | undefined {
-    const gossiped = this.membership.members().some((one) => one.nodeId === nodeId && one.health === 'alive');
-    return gossiped ? this.parts.clock.monotonicMs() : this.groups.lastHeardMs(nodeId);
   }
 }

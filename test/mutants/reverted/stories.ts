@@ -86,12 +86,12 @@ export const REVERTED_STORY_FIXES: readonly RevertedFix[] = [
     patches: [
       {
         file: 'src/engines/raft/replica/replicas.ts',
-        find: `child = putMissedSplit(batch, storage, replica, subject.keys);
+        find: `child = putMissedSplit(batch, storage, replica, state.keys);
           slots.switchOn(batch, slot);
           slots.discard(batch, replica.slot);`,
         replace: `slots.switchOn(batch, slot);
           slots.discard(batch, replica.slot);
-          child = putMissedSplit(batch, storage, replica, subject.keys);`,
+          child = putMissedSplit(batch, storage, replica, state.keys);`,
       },
     ],
   },
@@ -111,10 +111,10 @@ export const REVERTED_STORY_FIXES: readonly RevertedFix[] = [
     scenario: 'test/scenarios/missed-leader-update.test.ts',
     patches: [
       {
-        file: 'src/engines/raft/cluster/topology-spread.ts',
+        file: 'src/engines/raft/replica/topology-spread.ts',
         find: 'if (at % 2 === half)',
         // The old code chose the node at random. Taking them in turn is the best that it could do.
-        replace: 'if (at === this.turn % this.options.peers().length)',
+        replace: 'if (at === this.intervals % this.options.cluster.otherNodeIds().length)',
       },
     ],
   },

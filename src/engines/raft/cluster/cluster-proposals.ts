@@ -4,29 +4,25 @@ import {
   decodeClusterProposalAnswer,
   encodePeerRequest,
 } from '../../../codec/peer-request.js';
-import type { ClusterCommandOutcome } from '../../../core/cluster/apply-command.js';
 import type { ClusterCommand } from '../../../core/cluster/commands.js';
-import type { ClusterRecord } from '../../../core/cluster/record.js';
 import { type ErrorCode, RingfoldError } from '../../../core/errors.js';
 import type { Clock } from '../../../ports/clock.js';
-import type { PartitionLog } from '../../../ports/partition-log.js';
 import type { PeerTarget, PeerTransport } from '../../../ports/peer-transport.js';
+import { CLUSTER_GROUP } from '../groups.js';
+import type { KnownCluster } from './known-cluster.js';
 
 export interface ClusterProposalsOptions {
   clock: Clock;
   peers: PeerTransport;
-  log: () => PartitionLog<ClusterCommand, ClusterCommandOutcome> | undefined;
-  record: () => ClusterRecord | undefined;
-  /** The node that leads the cluster group, if known and not this one. */
-  leaderNodeId: () => string | undefined;
+  cluster: KnownCluster;
 }
 
 /** @limit cluster Time for the cluster to agree on a change, such as `ringfold drain`. The request fails. */
 const TIMEOUT_MS = 5000;
 
 /**
- * Says nothing of what the leader makes of a change. A replica that has just come may not have heard of the leader; the
- * partition table may. One that is hurt concerns the others even less, nor those who want to join at them.
+ * Errors that concern only the local replica, so the leader may still accept the change. A new replica may not know the
+ * leader although the table does, and local damage must not block other members or joining nodes.
  */
 const NOT_DECIDED_HERE: ReadonlySet<ErrorCode> = new Set([
   'NOT_OWNER',
@@ -35,7 +31,7 @@ const NOT_DECIDED_HERE: ReadonlySet<ErrorCode> = new Set([
   'STORAGE_FULL',
 ]);
 
-/** Changes to the cluster record: to the cluster group here when it leads, else to the node that does. */
+/** Proposes changes to the cluster record: locally if this node leads the cluster group, otherwise at the leader. */
 export class ClusterProposals {
   private readonly options: ClusterProposalsOptions;
 
@@ -44,27 +40,27 @@ export class ClusterProposals {
   }
 
   /**
-   * Resolves when the change is agreed on.
-   * @throws what the record refuses it with; UNAVAILABLE when the cluster group cannot be reached
+   * Resolves when the change is committed.
+   * @throws the state machine's refusal, or UNAVAILABLE if the cluster group cannot be reached
    */
   async propose(command: ClusterCommand): Promise<void> {
     await this.agreeOn(command);
   }
 
-  /** As `propose`. Returns the index of a record that has the change. */
+  /** Like `propose`, but returns the index of a record that includes the change. */
   async agreeOn(command: ClusterCommand): Promise<number> {
     try {
       return await this.proposeHere(command);
     } catch (thrown) {
       const error = RingfoldError.from(thrown);
       if (!NOT_DECIDED_HERE.has(error.code)) throw error;
-      const nodeId = this.options.leaderNodeId();
+      const nodeId = this.options.cluster.otherLeader(CLUSTER_GROUP);
       if (nodeId === undefined) throw error.code === 'NOT_OWNER' ? noLeader() : error;
       return (await this.proposeAt({ nodeId }, command)).index;
     }
   }
 
-  /** At a node that may lead the cluster group or know who does: for those who are not members yet. */
+  /** Sends a proposal to another node. A joining node names it by address, and that node forwards it to the leader. */
   async proposeAt(
     target: PeerTarget,
     command: ClusterCommand,
@@ -76,34 +72,34 @@ export class ClusterProposals {
     return decodeClusterProposalAnswer(answer);
   }
 
-  /** A proposal of another node. @throws as `propose`, but for what is wrong with this node's own disk: UNAVAILABLE */
+  /** Handles another node's proposal. @throws like `propose`, but UNAVAILABLE for a failure of this node's disk */
   async serve(encoded: Uint8Array, isForwarded: boolean): Promise<ClusterProposalAnswer> {
     const command = decodeClusterCommand(encoded);
     try {
       if (isForwarded) await this.proposeHere(command);
       else await this.propose(command);
     } catch (thrown) {
-      throw toldToOther(RingfoldError.from(thrown));
+      throw errorForPeer(RingfoldError.from(thrown));
     }
-    const record = this.options.record();
+    const record = this.options.cluster.record;
     if (record === undefined) throw noLeader();
     return { clusterId: record.clusterId, index: record.index };
   }
 
   private async proposeHere(command: ClusterCommand): Promise<number> {
-    const log = this.options.log();
+    const log = this.options.cluster.replica?.log;
     if (log === undefined) throw noLeader();
     const deadlineMs = this.options.clock.monotonicMs() + TIMEOUT_MS;
     const outcome = await log.propose(command, { deadlineMs });
     if (outcome.kind === 'refused') throw outcome.error;
-    // A leader answers before it has written the record. Whoever changes accounts goes on to read them.
+    // A leader answers before it has written the record, and a caller that changes accounts reads them next.
     if (command.kind === 'change_access' || command.kind === 'finish_restore') await log.readBarrier();
-    return this.options.record()?.index ?? 0;
+    return this.options.cluster.record?.index ?? 0;
   }
 }
 
-/** Another node may do better later, and must not take this one's trouble for its own. */
-function toldToOther(error: RingfoldError): RingfoldError {
+/** The other node should retry, and must not mistake this node's disk failure for its own. */
+function errorForPeer(error: RingfoldError): RingfoldError {
   if (error.code !== 'STORAGE_DAMAGED' && error.code !== 'STORAGE_FAILED') return error;
   const message =
     'the copy of the cluster record at the node that was asked is hurt; try again, or another node';

@@ -14,7 +14,7 @@ import type { RowBatch, Storage } from '../../../ports/storage.js';
 import type { CommandCodec } from '../replica/command.js';
 import type { ReplicatedMachine } from '../replica/replica.js';
 
-/** Commands that may wait in the cluster group: people and failure detectors are slow. */
+/** Commands that can wait in the cluster group. Operators and failure detectors produce few. */
 const WAITING_MAX = 1000;
 
 const CODEC: CommandCodec<ClusterCommand> = {
@@ -23,7 +23,7 @@ const CODEC: CommandCodec<ClusterCommand> = {
   sizeBytes: () => 200,
 };
 
-/** The cluster record as this node has applied it: one row. */
+/** The state machine of the cluster group. It stores the cluster record in one row. */
 export class ClusterState implements ReplicatedMachine<ClusterCommand, ClusterCommandOutcome> {
   readonly codec = CODEC;
   readonly waitingMax = WAITING_MAX;
@@ -45,7 +45,7 @@ export class ClusterState implements ReplicatedMachine<ClusterCommand, ClusterCo
       this.current = row === undefined ? undefined : decodeClusterRecord(row);
     } catch (thrown) {
       const error = RingfoldError.from(thrown);
-      // What cannot be read now may well be there: nothing may go on as if there were no record.
+      // A record that cannot be read now may still exist, so the node must not continue without it.
       if (error.code !== 'STORAGE_DAMAGED') throw error;
       this.quarantine = error;
     }
@@ -65,7 +65,7 @@ export class ClusterState implements ReplicatedMachine<ClusterCommand, ClusterCo
     };
   }
 
-  /** Undefined until the node has heard of its cluster. */
+  /** Undefined until the node has received the record. */
   get record(): ClusterRecord | undefined {
     return this.current;
   }

@@ -1,27 +1,30 @@
 import type { ClusterCommand } from '../../../core/cluster/commands.js';
-import type { ClusterRecord, Member } from '../../../core/cluster/record.js';
+import type { Member } from '../../../core/cluster/record.js';
 import { RingfoldError } from '../../../core/errors.js';
-import type { LeaderUpdate } from '../../../core/raft/frame.js';
 import type { Clock } from '../../../ports/clock.js';
+import type { Ownership } from '../../../ports/engine.js';
 import type { Logger } from '../../../ports/logger.js';
+import type { Membership } from '../../../ports/membership.js';
+import { CLUSTER_GROUP } from '../groups.js';
+import type { GroupRuntime } from '../replica/group-runtime.js';
+import type { ClusterProposals } from './cluster-proposals.js';
+import type { KnownCluster } from './known-cluster.js';
 
 export interface ClusterWatchOptions {
   clock: Clock;
   logger: Logger;
-  ownNodeId: string;
+  cluster: KnownCluster;
+  ownership: Pick<Ownership, 'map'>;
+  groups: Pick<GroupRuntime, 'leads' | 'lastHeardMs'>;
+  membership: Pick<Membership, 'members'>;
+  proposals: Pick<ClusterProposals, 'propose'>;
   replaceAfterMs: number;
-  isLeading: () => boolean;
-  record: () => ClusterRecord | undefined;
-  /** When a node was last heard, by gossip or from its port; on the monotonic clock. */
-  lastHeardMs: (nodeId: string) => number | undefined;
-  /** What is known of every group, the cluster group included. Undefined for those nothing is known of. */
-  groups: () => Iterable<LeaderUpdate | undefined>;
-  propose: (command: ClusterCommand) => Promise<void>;
 }
 
 /**
- * What the cluster group's leader proposes by itself: who was silent for too long is dead, who is back is
- * active, who was to leave and holds nothing any more is removed. Gossip only hints; the record says.
+ * Proposes status changes while this node leads the cluster group. A member that is silent for too long becomes dead,
+ * one that returns becomes active, and a draining one without replicas is removed. Gossip only hints: the record
+ * decides.
  */
 export class ClusterWatch {
   private readonly options: ClusterWatchOptions;
@@ -33,18 +36,17 @@ export class ClusterWatch {
     this.options = options;
   }
 
-  /** Looks around. Called now and then. */
+  /** Called periodically. */
   poll(): void {
-    const { isLeading, clock, record } = this.options;
-    if (!isLeading()) {
+    const { groups, clock, cluster } = this.options;
+    if (!groups.leads(CLUSTER_GROUP)) {
       this.leadingSinceMs = undefined;
-      // Nobody has looked meanwhile.
+      // These observations would be stale when this node leads again.
       this.emptySinceMs.clear();
       return;
     }
     this.leadingSinceMs ??= clock.monotonicMs();
-    const current = record();
-    for (const member of current?.members ?? []) {
+    for (const member of cluster.record?.members ?? []) {
       const command = this.commandFor(member);
       if (command !== undefined) this.propose(command);
     }
@@ -52,13 +54,13 @@ export class ClusterWatch {
 
   private commandFor(member: Member): MemberCommand | undefined {
     const { nodeId, status } = member;
-    if (nodeId === this.options.ownNodeId) return undefined;
+    if (nodeId === this.options.cluster.nodeId) return undefined;
     switch (status) {
       case 'active':
         return this.isSilent(nodeId) ? { kind: 'mark_dead', nodeId } : undefined;
       case 'dead':
-        // Refused while it runs older software than the cluster was upgraded to.
-        if (member.featureLevelMax < (this.options.record()?.featureLevel ?? 0)) return undefined;
+        // The command would be refused while the member's software is too old for the cluster.
+        if (member.featureLevelMax < (this.options.cluster.record?.featureLevel ?? 0)) return undefined;
         return this.wasHeardLately(nodeId) ? { kind: 'mark_alive', nodeId } : undefined;
       case 'draining':
         return this.hasLeft(nodeId) ? { kind: 'remove', nodeId } : undefined;
@@ -67,19 +69,26 @@ export class ClusterWatch {
     }
   }
 
-  /** A new leader gives everybody the whole time: it does not know whom the last one had heard. */
+  /** A new leader restarts every member's timeout, because it does not know what the previous leader heard. */
   private isSilent(nodeId: string): boolean {
-    const { clock, lastHeardMs, replaceAfterMs } = this.options;
-    const since = Math.max(lastHeardMs(nodeId) ?? 0, this.leadingSinceMs!);
+    const { clock, replaceAfterMs } = this.options;
+    const since = Math.max(this.lastHeardMs(nodeId) ?? 0, this.leadingSinceMs!);
     return clock.monotonicMs() - since >= replaceAfterMs;
   }
 
+  /** When gossip or a frame last showed that the node runs, on the monotonic clock. */
+  private lastHeardMs(nodeId: string): number | undefined {
+    const { membership, clock, groups } = this.options;
+    const isAlive = membership.members().some((one) => one.nodeId === nodeId && one.health === 'alive');
+    return isAlive ? clock.monotonicMs() : groups.lastHeardMs(nodeId);
+  }
+
   private wasHeardLately(nodeId: string): boolean {
-    const heardMs = this.options.lastHeardMs(nodeId);
+    const heardMs = this.lastHeardMs(nodeId);
     return heardMs !== undefined && this.options.clock.monotonicMs() - heardMs < HEARD_LATELY_MS;
   }
 
-  /** Leaders tell of configurations that may yet be undone: only what stays so is believed. */
+  /** Leaders announce configurations that can still be undone, so the node must stay empty for a while. */
   private hasLeft(nodeId: string): boolean {
     if (!this.holdsNothing(nodeId)) {
       this.emptySinceMs.delete(nodeId);
@@ -91,12 +100,14 @@ export class ClusterWatch {
     return nowMs - sinceMs >= EMPTY_FOR_MS;
   }
 
-  /** The cluster group may keep it as a learner to the end, so that it hears of its removal. */
+  /** The node can remain a learner of the cluster group to the end, so that it learns of its removal. */
   private holdsNothing(nodeId: string): boolean {
-    for (const news of this.options.groups()) {
-      if (news === undefined) return false;
-      const replica = news.configuration.replicas.find((one) => one.nodeId === nodeId);
-      if (replica !== undefined && (news.group !== 0 || replica.role === 'voter')) return false;
+    const { cluster, ownership } = this.options;
+    for (let group = 0; group <= ownership.map.ranges.length; group++) {
+      const update = cluster.table.get(group);
+      if (update === undefined) return false;
+      const replica = update.configuration.replicas.find((one) => one.nodeId === nodeId);
+      if (replica !== undefined && (group !== CLUSTER_GROUP || replica.role === 'voter')) return false;
     }
     return true;
   }
@@ -105,7 +116,7 @@ export class ClusterWatch {
     const { nodeId, kind } = command;
     if (this.proposed.has(nodeId)) return;
     this.proposed.add(nodeId);
-    this.options
+    this.options.proposals
       .propose(command)
       .then(() => this.options.logger.warn({ node: nodeId }, MEANING[kind] ?? kind))
       .catch((thrown: unknown) => {
@@ -116,7 +127,7 @@ export class ClusterWatch {
 }
 
 const HEARD_LATELY_MS = 3000;
-/** Longer than a change of configuration takes to commit, or to be undone. */
+/** Longer than a configuration change takes to commit or be undone. */
 const EMPTY_FOR_MS = 3000;
 
 type MemberCommand = Extract<ClusterCommand, { readonly nodeId: string }>;

@@ -30,9 +30,7 @@ import type { ByteRange, RowBatch, Storage } from '../../../ports/storage.js';
 import { CLUSTER_GROUP } from '../groups.js';
 import type { RaftParts, RaftSettings } from '../raft-parts.js';
 import { refusalToStart } from '../replica/essential-rows.js';
-
-/** What every released version knows; in force while the cluster's record is not known. */
-export const FEATURE_LEVEL_MIN = 1;
+import { FEATURE_LEVEL_MIN } from './known-cluster.js';
 
 export interface IdentityOptions {
   storage: Storage;
@@ -46,14 +44,14 @@ export interface FoundingOptions extends IdentityOptions {
   zone: string;
 }
 
-/** The storage's own rows, of its batches, come before these. */
+/** Skips the storage layer's own rows, which number its batches. */
 const ALL_BUT_OWN_ROWS: ByteRange = {
   start: Buffer.of(FORMAT_VERSION, ROW_KINDS.quarantine),
   end: Buffer.of(0xff),
 };
 
 /**
- * Whose node the store is: as it says, or as a new one that waits for others, or that has founded a cluster.
+ * Returns the store's identity. A new node gets one here: it either waits to join a cluster or founds its own.
  * @throws NODE_REMOVED, STORAGE_DAMAGED, STORAGE_FULL, STORAGE_FAILED
  */
 export async function identityAtStart(parts: RaftParts, settings: RaftSettings): Promise<Founding> {
@@ -74,7 +72,7 @@ export async function identityAtStart(parts: RaftParts, settings: RaftSettings):
   return identity;
 }
 
-/** What the store says that this node is; undefined when it is new. @throws STORAGE_DAMAGED */
+/** Returns undefined for a new store. @throws STORAGE_DAMAGED */
 export function readIdentity(storage: Storage): Founding | undefined {
   try {
     const row = storage.getSync(FOUNDING_KEY);
@@ -84,7 +82,7 @@ export function readIdentity(storage: Storage): Founding | undefined {
   }
 }
 
-/** A store with data has an identity: a new one would take what is there for its own. @throws STORAGE_DAMAGED */
+/** A store with data must have an identity, or a new one would adopt that data. @throws STORAGE_DAMAGED */
 async function refuseUnlessEmpty(storage: Storage): Promise<void> {
   const scan = storage.scan(ALL_BUT_OWN_ROWS, { limit: 1 });
   const rows = await scan.next(1).finally(() => scan.close());
@@ -106,7 +104,7 @@ export async function makeIdentity({ storage, clock, random }: IdentityOptions):
   return identity;
 }
 
-/** Written down before the node takes part in anything: it must not forget whose it is. */
+/** Stores the cluster id. It must be durable before the node takes part in any group. */
 export async function joinCluster(
   writes: BackgroundWrites,
   identity: Founding,
@@ -114,17 +112,16 @@ export async function joinCluster(
 ): Promise<Founding> {
   assert(identity.clusterId === '', 'a node belongs to one cluster all its life');
   const joined = { ...identity, clusterId };
-  // The loop is running.
+  // The group commit is running, so the row must go through it.
   await writes.write((batch) => batch.put(FOUNDING_KEY, encodeFounding(joined)));
   return joined;
 }
 
-/** Written down before the node stops: what is here must not come back as a member. */
+/** Marks the store as removed before the node stops, so that it cannot return as a member. */
 export async function leaveCluster(writes: BackgroundWrites, identity: Founding): Promise<void> {
   await writes.write((batch) => batch.put(FOUNDING_KEY, encodeFounding({ ...identity, isRemoved: true })));
 }
 
-/** What to say when this node is not, or will not be, started. */
 export function nodeRemoved({ nodeId, clusterId }: Founding): RingfoldError {
   return new RingfoldError(
     'NODE_REMOVED',
@@ -135,7 +132,6 @@ export function nodeRemoved({ nodeId, clusterId }: Founding): RingfoldError {
   );
 }
 
-/** What to say when the cluster uses what this node's software does not know. */
 export function softwareTooOld(featureLevel: number): RingfoldError {
   return new RingfoldError(
     'DATA_DIRECTORY_UNSUPPORTED',
@@ -152,8 +148,8 @@ async function writeIdentity(storage: Storage, identity: Founding): Promise<void
 }
 
 /**
- * Makes a cluster of this node alone, in one batch: the cluster group and all partitions, each with one replica. What
- * partitions of an earlier one-node store have applied stays theirs.
+ * Creates a one-node cluster in one batch: the cluster group and all partitions, each with one replica. The partitions
+ * of an earlier one-node store keep what they have applied.
  */
 export async function foundCluster(
   options: FoundingOptions,
@@ -173,12 +169,12 @@ export async function foundCluster(
   batch.put(FOUNDING_KEY, encodeFounding(founding));
   batch.put(SLOTS_KEY, encodeSlots({ nextSlot: clusterSlot + 1, discardedSlots: [] }));
   for (const number of equalKeyRanges(partitionCount).keys()) {
-    // Slot 0 is the store's own.
+    // Slot 0 holds the store's own rows.
     putReplica(batch, storage, number + 1, number + 1, nodeId);
   }
   putReplica(batch, storage, CLUSTER_GROUP, clusterSlot, nodeId);
   const { replicationFactor } = options;
-  // A store that was there before stays one that the software which made it can open.
+  // An existing store stays readable by the software that created it.
   const featureLevel =
     identity !== undefined && identity.partitionCount > 0 ? FEATURE_LEVEL_MIN : FEATURE_LEVEL;
   const cluster = { clusterId, nodeId, partitionCount, replicationFactor, zone, featureLevel };
@@ -188,7 +184,7 @@ export async function foundCluster(
   return founding;
 }
 
-/** What a cluster of one node agrees on. @param index of the entry that it is to stand for */
+/** Returns the record of a new one-node cluster. @param index the log index that the record represents */
 export function foundingRecord(
   cluster: Pick<FoundingOptions, 'partitionCount' | 'replicationFactor' | 'zone'> & {
     clusterId: string;
@@ -219,7 +215,7 @@ export function foundingRecord(
   return record;
 }
 
-/** A store of a founded node without replicas was written before nodes formed clusters. */
+/** A founded store without replicas was written by a version that had no clusters. */
 export async function hasReplicas(storage: Storage): Promise<boolean> {
   const scan = storage.scan(REPLICA_KEYS, { limit: 1 });
   try {
@@ -233,7 +229,7 @@ export async function hasReplicas(storage: Storage): Promise<boolean> {
 
 const FIRST_REPLICA = 1;
 
-/** The group's only replica, a voter. */
+/** Writes the group's only replica, a voter. */
 function putReplica(batch: RowBatch, storage: Storage, group: number, slot: number, nodeId: string): void {
   const keys = new SlotKeys(slot);
   const applied = appliedOf(storage, keys);
@@ -254,7 +250,7 @@ function appliedOf(storage: Storage, keys: SlotKeys): Position {
     const row = storage.getSync(keys.applied());
     return row === undefined ? { index: 0, term: 0 } : decodeApplied(row);
   } catch {
-    // Damaged: the partition will be found so when it is opened.
+    // The damage is reported when the partition opens.
     return { index: 0, term: 0 };
   }
 }

@@ -1,36 +1,32 @@
-import type { ClusterProposalAnswer, IdentityAnswer } from '../../../codec/peer-request.js';
-import type { ClusterCommand } from '../../../core/cluster/commands.js';
 import { RingfoldError } from '../../../core/errors.js';
-import type { Clock } from '../../../ports/clock.js';
-import type { Logger } from '../../../ports/logger.js';
+import { sleep } from '../../../ports/clock.js';
 import type { GossipMember, Membership } from '../../../ports/membership.js';
-import type { PeerTarget } from '../../../ports/peer-transport.js';
+import type { RaftParts, RaftSettings } from '../raft-parts.js';
+import type { ClusterProposals } from './cluster-proposals.js';
+import type { Introductions } from './introductions.js';
+
+/** The two ways in which a node gets a cluster. Both store the result before they resolve. */
+export interface Enrollment {
+  found(): Promise<void>;
+  join(clusterId: string): Promise<void>;
+}
 
 export interface JoiningOptions {
-  clock: Clock;
-  logger: Logger;
+  parts: Pick<RaftParts, 'clock' | 'logger' | 'resolve' | 'advertised'>;
+  settings: Pick<RaftSettings, 'join' | 'bootstrap'>;
   membership: Membership;
-  ownNodeId: string;
-  /** Where others gossip with this node, as `ip:port`. */
-  ownAddress: () => Promise<string | undefined>;
-  /** Gossip addresses that the operator named, as `ip:port`; those that cannot be resolved are left out. */
-  seeds: () => Promise<{ resolved: readonly string[]; unresolved: readonly string[] }>;
-  /** May found the cluster when nobody else has. */
-  isBootstrapping: boolean;
-  joinCommand: () => ClusterCommand;
-  proposeAt: (target: PeerTarget, command: ClusterCommand) => Promise<ClusterProposalAnswer>;
-  identityOf: (target: PeerTarget) => Promise<IdentityAnswer>;
-  found: () => Promise<void>;
-  joined: (clusterId: string) => Promise<void>;
+  introductions: Pick<Introductions, 'profile' | 'ask'>;
+  proposals: Pick<ClusterProposals, 'proposeAt'>;
+  enrollment: Enrollment;
 }
 
 const RETRY_INTERVAL_MS = 200;
-/** How often somebody who waits is told what for. */
+/** Interval at which a waiting node logs what it waits for. */
 const NOTICE_INTERVAL_MS = 10_000;
 
 /**
- * How a node without a cluster gets one: it asks whoever gossip says belongs to one. Only with
- * `--bootstrap`, and only when every named node is there and has none either, the one with the lowest id founds.
+ * Finds a cluster for a node that has none, by asking the nodes that gossip lists as members. With `--bootstrap`, if
+ * all named nodes are present and none has a cluster, the one with the lowest id founds it.
  */
 export class Joining {
   private readonly options: JoiningOptions;
@@ -42,9 +38,9 @@ export class Joining {
     this.options = options;
   }
 
-  /** Resolves when the node has a cluster, or was stopped. */
+  /** Resolves when the node has a cluster or is stopped. */
   async run(): Promise<void> {
-    const { clock, logger } = this.options;
+    const { clock, logger } = this.options.parts;
     while (!this.isStopped) {
       try {
         if (await this.attempt()) return;
@@ -53,7 +49,7 @@ export class Joining {
         if (!error.retryable) throw error;
         logger.debug({}, `cannot join yet: ${error.message}`);
       }
-      await new Promise<void>((resolve) => clock.schedule(RETRY_INTERVAL_MS, resolve));
+      await sleep(clock, RETRY_INTERVAL_MS);
     }
   }
 
@@ -62,25 +58,26 @@ export class Joining {
   }
 
   private async attempt(): Promise<boolean> {
-    const { membership, joinCommand, proposeAt, joined, logger } = this.options;
+    const { parts, settings, membership, introductions, proposals, enrollment } = this.options;
     const members = membership.members().filter(({ health }) => health === 'alive');
     const founded = members.filter(({ clusterId }) => clusterId !== '');
     let failure: RingfoldError | undefined;
     for (const { peerAddress } of founded) {
-      // One that has just joined itself may not know yet who leads.
-      const answer = await proposeAt({ address: peerAddress }, joinCommand()).catch((thrown: unknown) => {
+      // A member that has just joined may not know the leader yet, so try each one.
+      const command = { kind: 'join', member: introductions.profile } as const;
+      const answer = await proposals.proposeAt({ address: peerAddress }, command).catch((thrown: unknown) => {
         failure = RingfoldError.from(thrown);
         if (!failure.retryable) throw failure;
       });
       if (answer === undefined) continue;
       const { clusterId } = answer;
-      await joined(clusterId);
-      logger.info({ cluster: clusterId }, 'joined the cluster');
+      await enrollment.join(clusterId);
+      parts.logger.info({ cluster: clusterId }, 'joined the cluster');
       return true;
     }
     if (failure !== undefined) throw failure;
-    if (!this.options.isBootstrapping) {
-      const { resolved, unresolved } = await this.options.seeds();
+    if (!settings.bootstrap) {
+      const { resolved, unresolved } = await this.seeds();
       const unknown = unresolved.map((address) => `${address} (cannot be resolved)`);
       const asked = [...resolved, ...unknown].join(', ');
       this.notice(`no member of a cluster answers at ${asked}; still trying`);
@@ -90,29 +87,30 @@ export class Joining {
   }
 
   private async foundIfFirst(members: readonly GossipMember[]): Promise<boolean> {
-    const { seeds, ownAddress, found, logger } = this.options;
-    const { resolved, unresolved } = await seeds();
-    const present = new Set([await ownAddress(), ...members.map(({ gossipAddress }) => gossipAddress)]);
+    const { parts, membership, enrollment } = this.options;
+    const { resolved, unresolved } = await this.seeds();
+    const ownAddress = await parts.resolve(parts.advertised(membership.address));
+    const present = new Set([ownAddress, ...members.map(({ gossipAddress }) => gossipAddress)]);
     const missing = [...unresolved, ...resolved.filter((address) => !present.has(address))];
     if (missing.length > 0) {
       this.notice(`waiting for ${missing.join(', ')} to create the cluster`);
       return false;
     }
     if (!(await this.allLeaveItToThisNode(members))) return false;
-    await found();
-    logger.info({}, 'founded a new cluster');
+    await enrollment.found();
+    parts.logger.info({}, 'founded a new cluster');
     return true;
   }
 
-  /** By their own words: gossip may be out of date, and does not tell who may found. */
+  /** Asks the nodes directly, because gossip can be stale and does not say which nodes may found. */
   private async allLeaveItToThisNode(members: readonly GossipMember[]): Promise<boolean> {
-    const { identityOf, ownNodeId } = this.options;
+    const { introductions } = this.options;
     for (const { nodeId, peerAddress } of members) {
       try {
-        const { clusterId, isBootstrapping } = await identityOf({ address: peerAddress });
-        // Gossip will say so as well; then it is joined.
+        const { clusterId, isBootstrapping } = await introductions.ask({ address: peerAddress });
+        // Gossip will soon say so too, and then this node joins that cluster.
         if (clusterId !== '') return false;
-        if (isBootstrapping && nodeId < ownNodeId) {
+        if (isBootstrapping && nodeId < introductions.profile.nodeId) {
           this.notice(`node ${nodeId} founds the cluster`);
           return false;
         }
@@ -125,12 +123,24 @@ export class Joining {
     return true;
   }
 
-  /** At once when it is something else than the last time. */
+  /** Resolves the addresses of `--join` to `ip:port`, the form in which gossip names nodes. */
+  private async seeds(): Promise<{ resolved: string[]; unresolved: string[] }> {
+    const { parts, settings } = this.options;
+    const found = await Promise.all(
+      settings.join.map(async (address) => ({ address, resolved: await parts.resolve(address) })),
+    );
+    return {
+      resolved: found.flatMap(({ resolved }) => resolved ?? []),
+      unresolved: found.filter(({ resolved }) => resolved === undefined).map(({ address }) => address),
+    };
+  }
+
+  /** Logs a new message at once, and a repeated one at intervals. */
   private notice(what: string): void {
-    const nowMs = this.options.clock.monotonicMs();
+    const nowMs = this.options.parts.clock.monotonicMs();
     if (what === this.noticed && nowMs - this.noticedAtMs < NOTICE_INTERVAL_MS) return;
     this.noticed = what;
     this.noticedAtMs = nowMs;
-    this.options.logger.info({}, `joining: ${what}`);
+    this.options.parts.logger.info({}, `joining: ${what}`);
   }
 }

@@ -1,82 +1,81 @@
-import type { IdentityAnswer } from '../../../codec/peer-request.js';
 import type { Member } from '../../../core/cluster/record.js';
 import type { Clock } from '../../../ports/clock.js';
 import type { Logger } from '../../../ports/logger.js';
 import type { Membership } from '../../../ports/membership.js';
+import type { Introductions } from './introductions.js';
+import type { KnownCluster } from './known-cluster.js';
 
 export interface MemberSearchOptions {
   clock: Clock;
   logger: Logger;
   membership: Membership;
-  clusterId: () => string;
-  /** The others, as the record knows them; undefined: the node has joined, and not been told of them yet. */
-  members: () => readonly Member[] | undefined;
-  /** Where the record has this node, and where it is. */
-  ownPlaces: () => { recorded: string | undefined; current: string };
-  /** @param address of whoever is there for other nodes */
-  identityOf: (address: string) => Promise<IdentityAnswer>;
+  cluster: KnownCluster;
+  introductions: Pick<Introductions, 'profile' | 'ask'>;
 }
 
-/** Addresses that are asked in one look. */
+/** Addresses asked per poll. */
 const ASKED_AT_ONCE_MAX = 8;
-/** A node that finds nobody for so long tells its operator. */
+/** A node that finds no other member for this long logs a warning. */
 const ALONE_MS_MAX = 10_000;
 
 /**
- * Finds members that gossip does not hear. The cluster record has their node-to-node addresses, so a node that has moved
- * asks there where to gossip, and the others learn its new address by that. Any member may answer: when machines get
- * their addresses anew, they often get each other's.
+ * Finds members that gossip has lost. The cluster record has their peer addresses, so a node that has moved asks there
+ * for a gossip address, and the others learn its new address from its gossip. Any member may answer, because machines
+ * that get new addresses often get each other's.
  */
 export class MemberSearch {
   private readonly options: MemberSearchOptions;
   private isAsking = false;
-  private turn = 0;
-  /** Infinity once the operator was told. */
+  private askedCount = 0;
+  /** Infinity once the warning is logged. */
   private aloneSinceMs: number | undefined;
 
   constructor(options: MemberSearchOptions) {
     this.options = options;
   }
 
-  /** Called now and then. */
+  /** Called periodically. */
   poll(): void {
-    const { membership, members } = this.options;
+    const { membership, cluster } = this.options;
     const heard = new Set(
       membership.members().flatMap(({ nodeId, health }) => (health === 'alive' ? nodeId : [])),
     );
-    const all = members();
+    // Undefined if the node has joined but has not received the record yet.
+    const all = cluster.record && cluster.others();
     const missing = (all ?? []).filter(({ nodeId }) => !heard.has(nodeId));
     this.warnWhenAlone(heard.size === 0 && all?.length !== 0, missing);
     if (this.isAsking || missing.length === 0) return;
-    const places = this.placesOf(missing);
-    const first = this.turn % places.length;
-    this.turn += ASKED_AT_ONCE_MAX;
-    const asked = [...places.slice(first), ...places.slice(0, first)].slice(0, ASKED_AT_ONCE_MAX);
+    const candidates = this.addressesOf(missing);
+    const first = this.askedCount % candidates.length;
+    this.askedCount += ASKED_AT_ONCE_MAX;
+    const asked = [...candidates.slice(first), ...candidates.slice(0, first)].slice(0, ASKED_AT_ONCE_MAX);
     this.isAsking = true;
-    // One that does not answer is asked again later.
+    // A later poll asks again if there is no answer.
     void Promise.allSettled(asked.map((address) => this.ask(address))).then(() => {
       this.isAsking = false;
     });
   }
 
-  /** Where members may be: also where this node was before, and not where it is now. */
-  private placesOf(missing: readonly Member[]): string[] {
-    const { recorded = '', current } = this.options.ownPlaces();
-    const places = new Set([...missing.map(({ addresses }) => addresses.peer), recorded]);
-    return [...places].filter((address) => address !== '' && address !== current);
+  /** Returns the addresses where members may be. They include this node's old address, but not its current one. */
+  private addressesOf(missing: readonly Member[]): string[] {
+    const { cluster, introductions } = this.options;
+    const recorded = cluster.member(cluster.nodeId)?.addresses.peer ?? '';
+    const current = introductions.profile.addresses.peer;
+    const candidates = new Set([...missing.map(({ addresses }) => addresses.peer), recorded]);
+    return [...candidates].filter((address) => address !== '' && address !== current);
   }
 
   private async ask(address: string): Promise<void> {
-    const { identityOf, membership, clusterId } = this.options;
-    const answer = await identityOf(address);
-    if (answer.clusterId === clusterId() && answer.gossipAddress !== '')
+    const { introductions, membership, cluster } = this.options;
+    const answer = await introductions.ask({ address });
+    if (answer.clusterId === cluster.clusterId && answer.gossipAddress !== '')
       membership.seek([answer.gossipAddress]);
   }
 
   private warnWhenAlone(isAlone: boolean, missing: readonly Member[]): void {
-    const { clock, logger, clusterId } = this.options;
+    const { clock, logger, cluster } = this.options;
     const nowMs = clock.monotonicMs();
-    if (isAlone && clusterId() !== '') this.aloneSinceMs ??= nowMs;
+    if (isAlone && cluster.clusterId !== '') this.aloneSinceMs ??= nowMs;
     else this.aloneSinceMs = undefined;
     if (this.aloneSinceMs === undefined || nowMs - this.aloneSinceMs < ALONE_MS_MAX) return;
     this.aloneSinceMs = Number.POSITIVE_INFINITY;

@@ -2,25 +2,24 @@ import type { ReplicaMove } from '../../../core/cluster/record.js';
 import { RingfoldError } from '../../../core/errors.js';
 import { FEATURE_LEVELS } from '../../../core/feature-levels.js';
 import type { KeyRange } from '../../../core/key-range.js';
-import type { PartitionMap } from '../../../core/partition-map.js';
-import type { Clock } from '../../../ports/clock.js';
+import { type Clock, sleep } from '../../../ports/clock.js';
+import type { Catalog, Ownership } from '../../../ports/engine.js';
 import type { GroupRuntime } from '../replica/group-runtime.js';
-import type { ClusterLevel } from './cluster-level.js';
 import type { ClusterProposals } from './cluster-proposals.js';
 
 export interface PartitionCommandsOptions {
   clock: Clock;
   groups: GroupRuntime;
   proposals: ClusterProposals;
-  level: Pick<ClusterLevel, 'require'>;
-  map: () => PartitionMap;
+  catalog: Pick<Catalog, 'requireLevel'>;
+  ownership: Pick<Ownership, 'map'>;
 }
 
-/** How long whoever asks for a split waits for its number. */
+/** A split request polls this often for the new partition's number. */
 const SPLIT_POLL_MS = 20;
 const SPLIT_POLLS_MAX = 250;
 
-/** What an operator can do to a partition: split it, move a replica, choose its leader. */
+/** The operator's commands for a partition: split it, move a replica, transfer its leadership. */
 export class PartitionCommands {
   private readonly options: PartitionCommandsOptions;
 
@@ -28,18 +27,18 @@ export class PartitionCommands {
     this.options = options;
   }
 
-  /** Answers when it is agreed on. Without a hash: in the middle. */
+  /** Resolves when the cluster has reserved the split. Without a hash, it splits in the middle. */
   async split(partition: number, asked: number | undefined): Promise<{ child: number; atHash: number }> {
-    await this.options.level.require(FEATURE_LEVELS.partitionSplits, 'split partitions');
-    const { start, end } = this.options.map().ranges[partition] ?? { start: 0, end: 0 };
+    await this.options.catalog.requireLevel(FEATURE_LEVELS.partitionSplits, 'split partitions');
+    const { start, end } = this.options.ownership.map.ranges[partition] ?? { start: 0, end: 0 };
     const atHash = asked ?? Math.floor((start + end) / 2);
     await this.options.proposals.propose({ kind: 'begin_split', partition, atHash });
     const isChild = ({ start }: KeyRange, number: number) => number !== partition && start === atHash;
-    // It is agreed on; this node may hear of it a moment later.
+    // The command is committed, but this node's record can lag for a moment.
     for (let polls = 0; polls < SPLIT_POLLS_MAX; polls++) {
-      const child = this.options.map().ranges.findIndex(isChild);
+      const child = this.options.ownership.map.ranges.findIndex(isChild);
       if (child !== -1) return { child, atHash };
-      await new Promise<void>((resolve) => void this.options.clock.schedule(SPLIT_POLL_MS, resolve));
+      await sleep(this.options.clock, SPLIT_POLL_MS);
     }
     throw new RingfoldError(
       'UNAVAILABLE',
@@ -48,7 +47,7 @@ export class PartitionCommands {
   }
 
   async move(move: ReplicaMove): Promise<void> {
-    await this.options.level.require(FEATURE_LEVELS.partitionSplits, 'move partitions by hand');
+    await this.options.catalog.requireLevel(FEATURE_LEVELS.partitionSplits, 'move partitions by hand');
     await this.options.proposals.propose({ kind: 'move_replica', ...move });
   }
 

@@ -8,6 +8,7 @@ import {
 import type { ClusterRecord } from '../../../core/cluster/record.js';
 import type { MakeRing } from '../../../ports/ring.js';
 import { CLUSTER_GROUP, partitionOf } from '../groups.js';
+import type { KnownCluster } from './known-cluster.js';
 
 interface Placed {
   readonly record: ClusterRecord;
@@ -15,26 +16,26 @@ interface Placed {
   readonly clusterGroup: WantedReplicas;
 }
 
-/** Where replicas should be by the record as it is: worked out once for each record. */
+/** The placement that the current record implies, computed once per record. */
 export class PlacementInForce {
-  private readonly record: () => ClusterRecord | undefined;
+  private readonly cluster: KnownCluster;
   private readonly makeRing: MakeRing;
   private placed: Placed | undefined;
 
-  constructor(record: () => ClusterRecord | undefined, makeRing: MakeRing) {
-    this.record = record;
+  constructor(cluster: KnownCluster, makeRing: MakeRing) {
+    this.cluster = cluster;
     this.makeRing = makeRing;
   }
 
-  /** Of the partitions. */
+  /** The placement of the partitions. */
   get current(): Placement {
-    const record = this.record();
+    const { record } = this.cluster;
     return record === undefined ? [] : this.placedBy(record).placement;
   }
 
-  /** What a group should come to; undefined while that is not known. */
+  /** Returns the replicas that a group should have, or undefined while that is unknown. */
   wantedOf(group: number): WantedReplicas | undefined {
-    const record = this.record();
+    const { record } = this.cluster;
     if (record === undefined) return undefined;
     const { placement, clusterGroup } = this.placedBy(record);
     if (group === CLUSTER_GROUP) return clusterGroup;

@@ -14,23 +14,23 @@ import { RingfoldError } from '../../../core/errors.js';
 import { FEATURE_LEVEL } from '../../../core/feature-levels.js';
 import { checkStillWanted } from '../../../ports/call-checks.js';
 import { type Clock, sleep } from '../../../ports/clock.js';
-import type { Catalog, EngineAdmin, Ownership } from '../../../ports/engine.js';
+import type { EngineAdmin, Ownership } from '../../../ports/engine.js';
 import type { Membership } from '../../../ports/membership.js';
 import type { PeerTransport } from '../../../ports/peer-transport.js';
 import { CLUSTER_GROUP, groupOf, partitionOf } from '../groups.js';
 import type { GroupRuntime } from '../replica/group-runtime.js';
 import { PartitionMachine } from '../replica/partition-machine.js';
 import type { Replica } from '../replica/replica.js';
-import type { ClusterLevel } from './cluster-level.js';
 import type { PartitionCommands } from './partition-commands.js';
 import type { PlacementInForce } from './placement-in-force.js';
+import type { RaftCatalog } from './raft-catalog.js';
 import type { Reconciler } from './reconciler.js';
 import { softwareLevels } from './software-levels.js';
 
 export interface RaftAdminOptions {
   nodeId: string;
   clock: Clock;
-  catalog: Catalog;
+  catalog: RaftCatalog;
   ownership: Ownership;
   groups: GroupRuntime;
   gossip: Membership;
@@ -38,7 +38,6 @@ export interface RaftAdminOptions {
   placement: PlacementInForce;
   reconciler: Reconciler;
   commands: PartitionCommands;
-  level: ClusterLevel;
   stopping: AbortSignal;
 }
 
@@ -141,7 +140,7 @@ export class RaftAdmin implements EngineAdmin {
   }
 
   async upgrade({ checkOnly }: UpgradeRequest, context: CallContext): Promise<UpgradeView> {
-    const { catalog, level, nodeId: ownNodeId, clock, transport } = this.options;
+    const { catalog, nodeId: ownNodeId, clock, transport } = this.options;
     const { featureLevel, members } = catalog.record!;
     const present = members.filter(({ status }) => status === 'active' || status === 'draining');
     const levels = await softwareLevels(present, { ownNodeId, clock, peers: transport }, context);
@@ -158,7 +157,7 @@ export class RaftAdmin implements EngineAdmin {
         await catalog.propose({ kind: 'update_member', member: { ...member, featureLevelMax } });
     }
     await catalog.propose({ kind: 'raise_feature_level', featureLevel: FEATURE_LEVEL });
-    await level.awaitSpread(FEATURE_LEVEL);
+    await catalog.awaitSpread(FEATURE_LEVEL);
     return { ...view, featureLevel: FEATURE_LEVEL };
   }
 
@@ -199,11 +198,11 @@ export class RaftAdmin implements EngineAdmin {
 }
 
 /** How a replica is doing, for status and metrics. */
-export function statusOf({ group, replicaId, log, subject }: Replica): ReplicaStatus {
+export function statusOf({ group, replicaId, log, state }: Replica): ReplicaStatus {
   const partition = partitionOf(group);
-  const stopped = subject.quarantine ?? log?.stopped;
+  const stopped = state.quarantine ?? log?.stopped;
   const { sizeBytes, operations } =
-    subject instanceof PartitionMachine ? subject.partition : { sizeBytes: 0, operations: 0 };
+    state instanceof PartitionMachine ? state.partition : { sizeBytes: 0, operations: 0 };
   if (log === undefined || stopped !== undefined) {
     const problem = stopped?.message ?? 'it could not be opened';
     const indexes = { term: 0, commitIndex: 0, appliedIndex: 0, lagEntries: 0 };
@@ -222,8 +221,8 @@ export function statusOf({ group, replicaId, log, subject }: Replica): ReplicaSt
     problem: '',
     sizeBytes,
     operations,
-    ...(subject instanceof PartitionMachine &&
-      subject.partition.restoration.isClosed && { isBeingRestored: true }),
+    ...(state instanceof PartitionMachine &&
+      state.partition.restoration.isClosed && { isBeingRestored: true }),
   };
 }
 

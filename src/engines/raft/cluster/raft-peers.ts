@@ -5,10 +5,12 @@ import type { PeerTransport } from '../../../ports/peer-transport.js';
 import { PeerCalls } from '../../peer-calls.js';
 import type { GroupRuntime } from '../replica/group-runtime.js';
 import type { ClusterMembership } from './cluster-membership.js';
+import type { KnownCluster } from './known-cluster.js';
 
 export interface RaftPeersOptions {
   transport: PeerTransport;
   gossip: Membership;
+  cluster: KnownCluster;
   member: ClusterMembership;
   groups: GroupRuntime;
 }
@@ -25,7 +27,7 @@ export class RaftPeers extends PeerCalls implements Peers {
   }
 
   otherNodeIds(): string[] {
-    return this.options.member.otherMembers();
+    return this.options.cluster.otherNodeIds();
   }
 
   seemsFailed(nodeId: string): boolean {

@@ -1,37 +1,35 @@
 import type { GroupView } from '../../../core/cluster/group-view.js';
-import type { WantedReplicas } from '../../../core/cluster/placement.js';
 import { nextStep, preferredLeader, type Step, successorOf } from '../../../core/cluster/plan.js';
 import type { MemberHealth } from '../../../core/cluster-admin.js';
 import type { ReplicaId } from '../../../core/raft/types.js';
 import type { Clock } from '../../../ports/clock.js';
 import type { Logger } from '../../../ports/logger.js';
+import type { Membership } from '../../../ports/membership.js';
 import { CLUSTER_GROUP } from '../groups.js';
+import type { GroupRuntime } from '../replica/group-runtime.js';
 import type { Replica } from '../replica/replica.js';
-import type { Replicas } from '../replica/replicas.js';
+import type { PlacementInForce } from './placement-in-force.js';
 
 export interface ReconcilerOptions {
   clock: Clock;
   logger: Logger;
-  replicas: Replicas;
-  /** What the group should come to; undefined while that is not known. */
-  wantedOf: (group: number) => WantedReplicas | undefined;
-  health: () => ReadonlyMap<string, MemberHealth>;
-  isQuarantined: (group: number, replica: ReplicaId) => boolean;
-  /** Groups led here that may have a replica on its way at once. */
+  groups: Pick<GroupRuntime, 'replicas' | 'isQuarantined'>;
+  placement: Pick<PlacementInForce, 'wantedOf'>;
+  membership: Pick<Membership, 'members'>;
+  /** Groups led by this node that can have a replica catching up at the same time. */
   concurrentMovesMax: number;
 }
 
-/** Time itself is a reason for a step: a leadership has settled, a quarantine was long ago. */
+/** Time alone can make a step due, when a preferred leader has settled or a quarantine report has expired. */
 const POLL_INTERVAL_MS = 1000;
 
 /**
- * Each leader takes its group one safe step at a time toward the placement. Looks at all groups that are
- * led here when something has changed, and all the time while replicas are catching up; what a step leads to is seen
- * at the next look.
+ * Moves each group that this node leads towards the placement, one safe step per poll. It polls when something has
+ * changed, and on every tick while replicas are catching up.
  */
 export class Reconciler {
   private readonly options: ReconcilerOptions;
-  /** Since when the same replica would be the better leader, by group. */
+  /** The replica that should lead each group, and since when. */
   private readonly preferred = new Map<number, { replica: ReplicaId; sinceMs: number }>();
   /** Groups led here with a replica that is catching up. */
   movesInProgress = 0;
@@ -40,9 +38,10 @@ export class Reconciler {
 
   constructor(options: ReconcilerOptions) {
     this.options = options;
+    options.groups.replicas.follow(() => this.markChanged());
   }
 
-  /** Of a group, of the placement, or of who is well. */
+  /** Reports a change of a group, of the placement, or of a member's health. */
   markChanged(): void {
     this.isDue = true;
   }
@@ -53,14 +52,14 @@ export class Reconciler {
   }
 
   private poll(): void {
-    const { replicas, concurrentMovesMax, clock } = this.options;
+    const { groups, concurrentMovesMax, clock } = this.options;
     this.isDue = false;
     this.polledAtMs = clock.monotonicMs();
-    const health = this.options.health();
-    const led = [...replicas.all()].filter(isLed);
+    const health = this.health();
+    const led = [...groups.replicas.all()].filter(isLed);
     let moves = led.filter((replica) => isMoving(replica, health)).length;
     for (const replica of led) {
-      // A node can open no partition before it has the record: its replicas would be on their way for ever.
+      // A node cannot open partitions without the record, so the cluster group never waits for other moves.
       const isAllowed = replica.group === CLUSTER_GROUP || moves < concurrentMovesMax;
       const step = this.stepFor(replica, health, isAllowed);
       if (step === undefined) continue;
@@ -71,13 +70,13 @@ export class Reconciler {
   }
 
   /**
-   * Hands over all groups that another node could lead at once. To be called until none is left.
-   * @returns how many are still led here, or by nobody
+   * Starts a transfer for each group that another node could lead now. Call it until it returns 0.
+   * @returns the number of groups that are still being handed over or have no leader
    */
   handOver(): number {
-    const health = this.options.health();
+    const health = this.health();
     let count = 0;
-    for (const replica of this.options.replicas.all()) {
+    for (const replica of this.options.groups.replicas.all()) {
       if (replica.log?.stopped === undefined && replica.log?.raft.leader === 0) count++;
       const view = isLed(replica) ? this.viewOf(replica, health) : undefined;
       const successor = view && successorOf(view);
@@ -88,6 +87,10 @@ export class Reconciler {
     return count;
   }
 
+  private health(): GroupView['health'] {
+    return new Map(this.options.membership.members().map(({ nodeId, health }) => [nodeId, health]));
+  }
+
   private stepFor(replica: Replica, health: GroupView['health'], movesAllowed: boolean): Step | undefined {
     const view = this.viewOf(replica, health);
     if (view === undefined) return undefined;
@@ -96,13 +99,13 @@ export class Reconciler {
   }
 
   private viewOf({ group, log }: Replica, health: GroupView['health']): GroupView | undefined {
-    const { clock, wantedOf, isQuarantined } = this.options;
+    const { clock, placement, groups } = this.options;
     const { raft } = log!;
-    const wanted = wantedOf(group);
+    const wanted = placement.wantedOf(group);
     if (wanted === undefined) return undefined;
     const { configuration } = raft;
     const quarantined = configuration.replicas
-      .filter(({ id }) => isQuarantined(group, id))
+      .filter(({ id }) => groups.isQuarantined(group, id))
       .map(({ id }) => id);
     return {
       configuration,
@@ -149,7 +152,7 @@ function isLed({ log }: Replica): boolean {
   return log !== undefined && log.stopped === undefined && log.raft.role === 'leader';
 }
 
-/** A replica of it is catching up. One whose node is gone is not: it must not keep others from moving. */
+/** Whether a learner is catching up. A learner on a failed node does not count, or it would block other moves. */
 function isMoving({ log }: Replica, health: GroupView['health']): boolean {
   const { raft } = log!;
   return raft.progress().some(({ replica, state, matchIndex }) => {

@@ -6,16 +6,16 @@ import { RingfoldError } from '../../../core/errors.js';
 import { FEATURE_LEVEL } from '../../../core/feature-levels.js';
 import type { Clock } from '../../../ports/clock.js';
 import type { PeerTransport } from '../../../ports/peer-transport.js';
-import { FEATURE_LEVEL_MIN } from './identity.js';
+import { FEATURE_LEVEL_MIN } from './known-cluster.js';
 
-/** The call by which nodes ask each other: that of operators, which only tells. */
+/** Nodes ask each other with the operator's `Upgrade` call in its check-only form. */
 export const SOFTWARE_QUESTION = 'Upgrade';
-/** A node that is there answers at once. */
+/** A running node answers at once. */
 const ANSWER_MS_MAX = 2000;
 
 const { requestSerialize, responseSerialize, responseDeserialize } = CONTROL_CALLS.upgrade;
 
-/** What this node's software knows, for another node that asks. */
+/** Encodes this node's answer to `SOFTWARE_QUESTION`. */
 export function softwareAnswer(featureLevel: number): Uint8Array {
   return responseSerialize({ featureLevel, featureLevelMax: FEATURE_LEVEL, inTheWay: [] });
 }
@@ -27,8 +27,8 @@ export interface SoftwareLevelsOptions {
 }
 
 /**
- * The highest feature level that each member's software knows, by its own word. The record may be wrong: software of
- * level 1 that takes the place of newer software does not tell. Of a member that does not answer the record is believed.
+ * Asks each member for the highest feature level that its software supports. The record can be wrong, because level 1
+ * software does not report that it has replaced newer software. For a member that does not answer, the record is used.
  */
 export async function softwareLevels(
   members: readonly Member[],
@@ -64,7 +64,7 @@ export async function askLevels(
     return responseDeserialize(await peers.call({ nodeId }, question, within));
   } catch (thrown) {
     if (RingfoldError.from(thrown).code !== 'INVALID_ARGUMENT') throw thrown;
-    // Only software of the lowest level does not know the question.
+    // Only level 1 software lacks this call.
     return { featureLevel: FEATURE_LEVEL_MIN, featureLevelMax: FEATURE_LEVEL_MIN };
   }
 }

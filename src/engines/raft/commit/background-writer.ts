@@ -2,7 +2,7 @@ import { RingfoldError } from '../../../core/errors.js';
 import { Queue } from '../../../lib/queue.js';
 import type { BackgroundWrites } from '../../../ports/background-writes.js';
 import type { RowBatch } from '../../../ports/storage.js';
-import type { BatchMember } from './group-commit.js';
+import type { BatchMember, GroupCommit } from './group-commit.js';
 
 interface Write {
   fill: (batch: RowBatch) => void;
@@ -10,23 +10,22 @@ interface Write {
   reject: (error: RingfoldError) => void;
 }
 
-/** More than one a partition and the eraser never wait. */
+/** Far more than the background work of all partitions ever queues. */
 const WAITING_MAX = 10_000;
 
-/** Background rows as a member of the group commit (ports/background-writes.ts). */
+/** Adds background writes to the group commit (ports/background-writes.ts). */
 export class BackgroundWriter implements BackgroundWrites, BatchMember {
-  private readonly wake: () => void;
-  private readonly stoppedBy: () => RingfoldError | undefined;
+  private readonly loop: Pick<GroupCommit, 'wake' | 'stoppedBy' | 'addBackground'>;
   private readonly waiting = new Queue<Write>(WAITING_MAX);
   private underWay: Write[] = [];
 
-  constructor(options: { wake: () => void; stoppedBy: () => RingfoldError | undefined }) {
-    this.wake = options.wake;
-    this.stoppedBy = options.stoppedBy;
+  constructor(loop: BackgroundWriter['loop']) {
+    this.loop = loop;
+    loop.addBackground(this);
   }
 
   write(fill: (batch: RowBatch) => void): Promise<void> {
-    const stopped = this.stoppedBy();
+    const stopped = this.loop.stoppedBy;
     if (stopped !== undefined) return Promise.reject(stopped);
     return new Promise((resolve, reject) => {
       if (!this.waiting.push({ fill, resolve, reject })) {
@@ -35,7 +34,7 @@ export class BackgroundWriter implements BackgroundWrites, BatchMember {
         );
         return;
       }
-      this.wake();
+      this.loop.wake(this);
     });
   }
 
@@ -51,7 +50,7 @@ export class BackgroundWriter implements BackgroundWrites, BatchMember {
         write.fill(batch);
         this.underWay.push(write);
       } catch (error) {
-        // It met a damaged row, say. That is its own trouble, not that of all who share the batch.
+        // A failure such as a damaged row fails this write only, not the others in the batch.
         write.reject(RingfoldError.from(error));
       }
     }
@@ -61,7 +60,7 @@ export class BackgroundWriter implements BackgroundWrites, BatchMember {
     const settled = this.underWay;
     this.underWay = [];
     for (const write of settled) write.resolve();
-    if (this.hasWork) this.wake();
+    if (this.hasWork) this.loop.wake(this);
   }
 
   fail(error: RingfoldError): void {

@@ -1,7 +1,7 @@
 import type { Metrics } from '../../../ports/metrics.js';
 import { NODE_METRICS } from '../../../ports/node-metrics.js';
 
-/** Told of each batch that became durable: how long that took, and how large it was. */
+/** Receives the duration and size of each durable batch. */
 export type CommitMeter = (durationMs: number, sizeBytes: number, rowCount: number) => void;
 
 export function commitMeter(metrics: Metrics): CommitMeter {

@@ -1,50 +1,48 @@
 import { RingfoldError } from '../../../core/errors.js';
 import type { Cancel, Clock } from '../../../ports/clock.js';
-import type { RowBatch, Storage } from '../../../ports/storage.js';
+import type { RowBatch } from '../../../ports/storage.js';
+import type { CommitMeter } from './commit-meter.js';
+import type { OutgoingFrames } from './outgoing-frames.js';
+import type { StorageSupervisor } from './storage-supervisor.js';
 
-/** One that has rows to write, in a loop that writes for all: a partition's log, or background work. */
+/** A source of rows for the group commit: a group's log, or background work. */
 export interface BatchMember {
-  /** There is something to put into a batch. */
   readonly hasWork: boolean;
-  /** Puts what there is, and stops when the batch has reached `sizeBytesMax`; the rest waits for the next one. */
+  /** Adds rows until the batch reaches `sizeBytesMax`. The rest waits for the next batch. */
   collect(batch: RowBatch, sizeBytesMax: number): void;
-  /** What `collect` put is durable. Whoever has more asks for another batch. */
+  /** The collected rows are durable. A member with more work must ask for another batch. */
   settle(): void;
-  /** What `collect` put may or may not have become durable. */
+  /** The commit failed. The collected rows may or may not be durable. */
   fail(error: RingfoldError): void;
 }
 
 export interface GroupCommitOptions {
-  storage: Storage;
+  storage: Pick<StorageSupervisor, 'batch' | 'commit' | 'handleFailure'>;
   clock: Clock;
   batchSizeBytesMax: number;
-  /** The store refused a batch: it accepts no more before it was opened anew. */
-  onFailure: (error: RingfoldError) => void;
-  /** Time from handing a batch to the store until it is durable, and its size. */
-  onCommit?: (durationMs: number, sizeBytes: number, rowCount: number) => void;
-  /** Sends what the members have to say to other nodes, without waiting for the next turn of the event loop. */
-  flush?: () => void;
+  /** Flushed around each commit, so that messages do not wait for the next event loop turn. */
+  frames: Pick<OutgoingFrames, 'flush'>;
 }
 
-/** Rows for which nobody waits have a batch of their own when nothing else was written for so long. */
+/** Rows that no caller waits for get their own batch after this long without another write. */
 const PATIENCE_MS = 5;
-/** Under load they let so many batches pass: until then their partition has mostly more to write. */
+/** Under load, such rows skip this many batches. By then their partition usually has more to write. */
 const BATCHES_PASSED_MAX = 4;
-/** A batch of fewer members takes all along who could wait. */
+/** A batch with fewer members also takes all rows that could wait. */
 const SMALL_BATCH_MEMBERS = 3;
 
 /**
- * One loop a node, one fsync a turn: collects the work of all who have some into one batch, makes it
- * durable, then lets them answer. While a batch is under way the next one's work gathers, so load makes batches
- * larger instead of queues longer.
+ * The node's single write loop. It collects the work of all members into one batch, makes it durable with one fsync,
+ * and then lets them answer. Work for the next batch accumulates meanwhile, so load makes batches larger instead of
+ * queues longer.
  */
 export class GroupCommit {
   private readonly options: GroupCommitOptions;
   private readonly members = new Set<BatchMember>();
   private background: BatchMember | undefined;
-  /** They have asked for a batch, in this order: whoever finds no room in one comes first in the next. */
+  /** Members that asked for a batch, in order. One that does not fit into a batch comes first in the next. */
   private readonly due = new Set<BatchMember>();
-  /** They can wait: since that batch, in this order. */
+  /** Members that can wait, in order, each with the batch count at which it started waiting. */
   private readonly patient = new Map<BatchMember, number>();
   private batches = 0;
   private lastMembers = 0;
@@ -52,59 +50,61 @@ export class GroupCommit {
   private isScheduled = false;
   private turn: Promise<void> = Promise.resolve();
   private failure: RingfoldError | undefined;
+  /** Set once the node has metrics. */
+  meter: CommitMeter | undefined;
 
   constructor(options: GroupCommitOptions) {
     this.options = options;
   }
 
-  /** It hears of every failure from now on. */
+  /** Registers a member, which is then notified of every failure. */
   add(member: BatchMember): void {
     this.members.add(member);
   }
 
-  /** It has no more work; of a batch that it is in it still hears the end. */
+  /** Unregisters a member. It is still notified of the outcome of a batch that it is in. */
   remove(member: BatchMember): void {
     this.members.delete(member);
     this.due.delete(member);
     this.patient.delete(member);
   }
 
-  /** The member whose rows come before all others': where both write the same row, the others' stays. */
+  /** Registers the member whose rows come first in a batch. If another member writes the same row, the other's wins. */
   addBackground(member: BatchMember): void {
     this.background = member;
     this.add(member);
   }
 
-  /** Batches have many members: what nobody waits for should cost little. */
+  /** Whether batches have many members. Work that no caller waits for is then postponed. */
   get isUnderLoad(): boolean {
     return this.lastMembers >= SMALL_BATCH_MEMBERS;
   }
 
-  /** Why nothing is written at the moment. */
+  /** The error that has stopped writes, if any. */
   get stoppedBy(): RingfoldError | undefined {
     return this.failure;
   }
 
-  /** A member has work that somebody waits for. What arrives in this turn of the event loop goes into one batch. */
+  /** Requests a batch for work that a caller waits for. Requests of one event loop turn share a batch. */
   wake(member: BatchMember): void {
     this.due.add(member);
     this.begin();
   }
 
-  /** A member has work that nobody waits for. */
+  /** Requests a batch, with no urgency, for work that no caller waits for. */
   wakeSoon(member: BatchMember): void {
     if (this.failure !== undefined || this.due.has(member) || this.patient.has(member)) return;
     this.patient.set(member, this.batches);
     if (!this.isScheduled) this.scheduleNextPatient();
   }
 
-  /** The store was opened anew. */
+  /** Resumes writing after the store was reopened. */
   resume(): void {
     this.failure = undefined;
     this.begin();
   }
 
-  /** Writes what is waiting, then nothing more. */
+  /** Writes what is waiting, then refuses further writes. */
   async close(): Promise<void> {
     for (const member of this.patient.keys()) this.due.add(member);
     this.begin();
@@ -138,7 +138,7 @@ export class GroupCommit {
   private async run(): Promise<void> {
     while (this.failure === undefined && this.due.size > 0) {
       await this.commitOne();
-      // What has arrived meanwhile belongs into the next batch.
+      // Let requests that arrived meanwhile join the next batch.
       if (this.due.size > 0) await new Promise<void>((resolve) => this.options.clock.defer(resolve));
     }
     this.isScheduled = false;
@@ -146,26 +146,26 @@ export class GroupCommit {
   }
 
   private async commitOne(): Promise<void> {
-    const { storage, clock, batchSizeBytesMax, onCommit, flush } = this.options;
+    const { storage, clock, batchSizeBytesMax } = this.options;
     const contributors: BatchMember[] = [];
     try {
       const batch = storage.batch();
       this.collect(batch, batchSizeBytesMax, contributors);
       this.lastMembers = contributors.length;
-      flush?.();
+      this.options.frames.flush();
       const startedAtMs = clock.monotonicMs();
-      // Decisions that changed nothing rest on rows that are durable already, or in this batch.
+      // An empty batch needs no commit: its decisions depend only on rows that are already durable.
       if (batch.sizeBytes > 0) {
         await storage.commit(batch);
-        onCommit?.(clock.monotonicMs() - startedAtMs, batch.sizeBytes, batch.rowCount);
+        this.meter?.(clock.monotonicMs() - startedAtMs, batch.sizeBytes, batch.rowCount);
       }
     } catch (error) {
       this.stop(RingfoldError.from(error), contributors);
       return;
     }
     for (const member of contributors) member.settle();
-    // Otherwise acknowledgements share a frame with the entries of the next batch.
-    if (this.due.size === 0) flush?.();
+    // If another batch is due, acknowledgements share a frame with its entries.
+    if (this.due.size === 0) this.options.frames.flush();
   }
 
   private collect(batch: RowBatch, sizeBytesMax: number, contributors: BatchMember[]): void {
@@ -190,13 +190,13 @@ export class GroupCommit {
     }
   }
 
-  /** Nobody is left waiting, neither those in the batch nor those behind it. */
+  /** Fails all waiting work, both in the batch and behind it. */
   private stop(error: RingfoldError, contributors: readonly BatchMember[]): void {
     this.failure = error;
     this.due.clear();
     this.patient.clear();
-    // One that has been removed while it was in the batch is told as well.
+    // A contributor may have been removed while its batch was in flight.
     for (const member of new Set([...this.members, ...contributors])) member.fail(error);
-    this.options.onFailure(error);
+    this.options.storage.handleFailure(error);
   }
 }

@@ -13,14 +13,13 @@ import type { PeerTransport } from '../../../ports/peer-transport.js';
 export interface OutgoingFramesOptions {
   clock: Clock;
   peers: PeerTransport;
-  /** Frames are cut into several when their entries are larger than this; one message may be more. */
-  frameSizeBytesMax: number;
-  /** A frame could not even be queued: the replicas of these messages are not to be reached. */
-  onUnsent: (nodeId: string, messages: readonly GroupMessage<EncodedPayload>[]) => void;
 }
 
+/** Entries beyond this size go into another frame. A single message may be larger. */
+export const FRAME_SIZE_BYTES_MAX = 1024 * 1024;
+
 interface Draft {
-  /** It waits for the next heartbeat, unless something comes that is in more of a hurry. */
+  /** The draft waits for the next heartbeat, unless an urgent message joins it. */
   isPatient: boolean;
   messages: GroupMessage<EncodedPayload>[];
   entriesSizeBytes: number;
@@ -30,23 +29,28 @@ interface Draft {
   leaders: LeaderUpdate[];
 }
 
-/** What goes to other nodes, gathered in a turn of the event loop: one frame a node, whatever groups it is of. */
+/** Collects the outgoing messages of one event loop turn into one frame per node, across all groups. */
 export class OutgoingFrames {
   private readonly options: OutgoingFramesOptions;
   private readonly drafts = new Map<string, Draft>();
+  private readonly unsentListeners: ((message: GroupMessage<EncodedPayload>) => void)[] = [];
   private isScheduled = false;
 
   constructor(options: OutgoingFramesOptions) {
     this.options = options;
   }
 
+  /** Calls `listener` with each message whose frame could not be queued, because its node is unreachable. */
+  followUnsent(listener: (message: GroupMessage<EncodedPayload>) => void): void {
+    this.unsentListeners.push(listener);
+  }
+
   message(nodeId: string, message: GroupMessage<EncodedPayload>): void {
-    // A leader counts on hearing from its followers within an election timeout, not at once: what both nodes have to
-    // say about their groups travels together.
+    // A leader needs a response only within an election timeout, so it can travel with this node's own heartbeats.
     const draft =
       message.message.kind === 'heartbeat_response' ? this.patientDraft(nodeId) : this.draft(nodeId);
     const sizeBytes = entriesSizeBytes(message);
-    if (draft.entriesSizeBytes + sizeBytes > this.options.frameSizeBytesMax && draft.messages.length > 0) {
+    if (draft.entriesSizeBytes + sizeBytes > FRAME_SIZE_BYTES_MAX && draft.messages.length > 0) {
       this.sendDraft(nodeId);
       this.message(nodeId, message);
       return;
@@ -60,26 +64,26 @@ export class OutgoingFrames {
   }
 
   readConfirmation(nodeId: string, confirmation: ReadConfirmation): void {
-    // Each answers a probe of its own; one a frame.
+    // A frame holds one confirmation, and each probe needs its own.
     if (this.draft(nodeId).readConfirmation !== undefined) this.sendDraft(nodeId);
     this.draft(nodeId).readConfirmation = confirmation;
   }
 
-  trouble(nodeId: string, trouble: ReplicaFailure): void {
-    this.draft(nodeId).troubles.push(trouble);
+  failure(nodeId: string, failure: ReplicaFailure): void {
+    this.draft(nodeId).troubles.push(failure);
   }
 
-  leaders(nodeId: string, news: readonly LeaderUpdate[]): void {
-    this.draft(nodeId).leaders.push(...news);
+  leaders(nodeId: string, updates: readonly LeaderUpdate[]): void {
+    this.draft(nodeId).leaders.push(...updates);
   }
 
-  /** Sends what has waited for this node's own heartbeats. */
+  /** Releases the drafts that waited for this node's heartbeats. */
   beat(): void {
     for (const draft of this.drafts.values()) draft.isPatient = false;
     if (this.drafts.size > 0) this.schedule();
   }
 
-  /** Sends now what would leave in the next turn. */
+  /** Sends the urgent drafts now instead of in the next turn. */
   flush(): void {
     for (const [nodeId, { isPatient }] of [...this.drafts]) if (!isPatient) this.sendDraft(nodeId);
   }
@@ -116,8 +120,8 @@ export class OutgoingFrames {
     if (draft === undefined) return;
     this.drafts.delete(nodeId);
     const frame: PeerFrame<EncodedPayload> = draft;
-    if (!this.options.peers.send(nodeId, encodePeerFrame(frame)))
-      this.options.onUnsent(nodeId, draft.messages);
+    if (this.options.peers.send(nodeId, encodePeerFrame(frame))) return;
+    for (const listener of this.unsentListeners) for (const message of draft.messages) listener(message);
   }
 }
 

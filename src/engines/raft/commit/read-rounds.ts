@@ -2,36 +2,31 @@ import { RingfoldError } from '../../../core/errors.js';
 import type { ReadConfirmation, ReadProbe } from '../../../core/raft/frame.js';
 import type { ReplicaId } from '../../../core/raft/types.js';
 import type { Clock } from '../../../ports/clock.js';
+import type { Raft } from '../consensus/raft.js';
+import type { OutgoingFrames } from './outgoing-frames.js';
 
-/** What a round has to know of a group whose leadership it confirms. */
-export interface ReadGroup {
-  readonly group: number;
-  readonly replicaId: ReplicaId;
-  readonly term: number;
-  readonly isLeader: boolean;
-  isQuorum(replicas: Iterable<ReplicaId>): boolean;
-  /** Nodes of the other voters. */
-  voterNodeIds(): Iterable<string>;
-}
+/** The part of a replica's Raft state that a round reads. */
+export type ReadGroup = Pick<Raft<unknown>, 'replicaId' | 'term' | 'role' | 'configuration' | 'isQuorum'>;
 
 export interface ReadRoundsOptions {
   clock: Clock;
-  groupOf: (group: number) => ReadGroup | undefined;
-  sendProbe: (nodeId: string, probe: ReadProbe) => void;
-  /** A round without enough answers is given up, and those who wait join the next one. */
+  frames: Pick<OutgoingFrames, 'readProbe'>;
+  /** The open replicas of this node, by group. */
+  replicas: ReadonlyMap<number, { readonly activeLog: { readonly raft: ReadGroup } | undefined }>;
+  /** A round without enough answers is abandoned after this long, and its reads join the next round. */
   roundTimeoutMs: number;
-  /** So long those who wait wait at most. */
+  /** A read fails after waiting this long. */
   waitMaxMs: number;
   /**
-   * Unlike those of this node's earlier processes: a node that could not be reached may answer one of their questions
-   * when it is linked again, and that says nothing of the term of today.
+   * Must differ from the round numbers of this node's earlier processes. A node that was unreachable can answer one of
+   * their probes when it reconnects, and that answer proves nothing about the current term.
    */
   firstRound: number;
 }
 
 /** Reads of one group that wait together. */
 interface Waiter {
-  /** Of the first of them. */
+  /** When the first of them arrived. */
   readonly sinceMs: number;
   readonly promise: Promise<void>;
   readonly resolve: () => void;
@@ -42,34 +37,34 @@ interface Pending {
   readonly term: number;
   readonly waiters: Waiter[];
   readonly confirmedBy: Set<ReplicaId>;
-  /** Whom reads join that come before the round begins. */
+  /** The waiter that further reads join until the round begins. */
   joined: Waiter | undefined;
   asked: readonly string[];
-  /** They are asked only when the others do not answer soon. */
+  /** Nodes that are asked only if the others do not answer soon. */
   spared: readonly string[];
 }
 
 interface Round {
   readonly groups: Map<number, Pending>;
-  /** Answers are due any moment. */
+  /** The round is recent, and its answers are expected at any moment. */
   isQuick: boolean;
   cancelTimer: () => void;
 }
 
-/** Rounds that may be on their way at once. */
+/** Rounds in flight at once. */
 const ROUNDS_MAX = 4;
-/** Fewer reads wait until the round before is over: a round costs as much as many reads. */
+/** Fewer reads wait for the previous round to end, because a round costs as much as many reads. */
 const READS_PER_ROUND_MIN = 16;
-/** The nodes that were spared are asked when a round takes longer. */
+/** The spared nodes are asked when a round takes longer than this. */
 const SPARED_MS = 20;
-/** A node that took longer is spared for so long, where others suffice. */
+/** A node that answered slowly is spared for this long, if the others make a quorum. */
 const SLOW_MS = 30_000;
 
 /**
- * Read index for all groups of a node together: a round asks other nodes which of the named (group, term) are still
- * theirs, too. Reads that arrive after a round was sent wait for the next one: only answers to questions asked after
- * their arrival prove that nobody else could have been elected before. A round asks no more nodes than a quorum needs,
- * and the others when those do not answer soon.
+ * Raft's read index, for all groups of a node together. A round asks other nodes whether they are still in the given
+ * term of each group. A read that arrives after a round was sent waits for the next one, because only a later probe
+ * proves that no other leader was elected before the read. A round asks just enough nodes for a quorum, and the rest if
+ * those are slow.
  */
 export class ReadRounds {
   private readonly options: ReadRoundsOptions;
@@ -85,7 +80,7 @@ export class ReadRounds {
     this.lastRound = options.firstRound - 1;
   }
 
-  /** Counted since the start. */
+  /** The number of rounds since the node started. */
   get begun(): number {
     return this.lastRound - this.options.firstRound + 1;
   }
@@ -99,11 +94,11 @@ export class ReadRounds {
     return waiter.promise;
   }
 
-  /** What this node can confirm of another's probe. */
+  /** Confirms the groups of another node's probe whose term matches here. */
   answer(probe: ReadProbe): ReadConfirmation {
     const groups: { group: number; replica: ReplicaId }[] = [];
     for (const { group, term } of probe.groups) {
-      const own = this.options.groupOf(group);
+      const own = this.groupOf(group);
       if (own !== undefined && own.term === term) groups.push({ group, replica: own.replicaId });
     }
     return { round: probe.round, groups };
@@ -114,12 +109,13 @@ export class ReadRounds {
     if (round === undefined) return;
     for (const { group, replica } of groups) {
       const pending = round.groups.get(group);
-      const own = this.options.groupOf(group);
+      const own = this.groupOf(group);
       if (pending === undefined || own === undefined) continue;
       pending.confirmedBy.add(replica);
       if (!own.isQuorum(pending.confirmedBy)) continue;
       round.groups.delete(group);
-      if (own.isLeader && own.term === pending.term) for (const { resolve } of pending.waiters) resolve();
+      if (own.role === 'leader' && own.term === pending.term)
+        for (const { resolve } of pending.waiters) resolve();
       else giveUp(pending.waiters, leaderChanged());
     }
     if (round.groups.size === 0) this.end(number, round);
@@ -132,6 +128,10 @@ export class ReadRounds {
     }
     for (const { waiters } of this.next.values()) giveUp(waiters, error);
     this.next.clear();
+  }
+
+  private groupOf(group: number): ReadGroup | undefined {
+    return this.options.replicas.get(group)?.activeLog?.raft;
   }
 
   private pendingOf(group: number, term: number): Pending {
@@ -180,21 +180,21 @@ export class ReadRounds {
     this.nextReads = 0;
     const probes: Probes = new Map();
     for (const [group, pending] of groups) {
-      const own = this.options.groupOf(group);
-      if (own === undefined || !own.isLeader || own.term !== pending.term) {
+      const own = this.groupOf(group);
+      if (own === undefined || own.role !== 'leader' || own.term !== pending.term) {
         groups.delete(group);
         giveUp(pending.waiters, leaderChanged());
         continue;
       }
       pending.confirmedBy.add(own.replicaId);
-      // The last other voter may have left since: nobody would answer.
+      // The last other voter may have left meanwhile, and then no answer would come.
       if (own.isQuorum(pending.confirmedBy)) {
         groups.delete(group);
         for (const { resolve } of pending.waiters) resolve();
         continue;
       }
-      const others = this.bestFirst([...own.voterNodeIds()], probes);
-      // With this node, they are a majority.
+      const others = this.bestFirst(otherVoterNodeIds(own), probes);
+      // These make a majority together with this node.
       pending.asked = others.splice(0, Math.ceil(others.length / 2));
       pending.spared = others;
       for (const nodeId of pending.asked) askAbout(probes, nodeId, group, pending.term);
@@ -203,13 +203,13 @@ export class ReadRounds {
     this.lastRound++;
     const number = this.lastRound;
     const { clock } = this.options;
-    // Answers may wait in the event loop behind this timer.
+    // Defer once more, because answers may be queued in the event loop behind this timer.
     const cancelTimer = clock.schedule(SPARED_MS, () => clock.defer(() => this.askSpared(number)));
     this.rounds.set(number, { groups, isQuick: true, cancelTimer });
     this.send(number, probes);
   }
 
-  /** Quick ones before slow ones, and few for all groups together; all in turn. */
+  /** Prefers fast nodes, then nodes that this round already asks. Rotates among equals. */
   private bestFirst(nodeIds: string[], probes: Probes): string[] {
     const nowMs = this.options.clock.monotonicMs();
     const rankOf = (nodeId: string) =>
@@ -235,10 +235,10 @@ export class ReadRounds {
   }
 
   private send(round: number, probes: Probes): void {
-    for (const [nodeId, groups] of probes) this.options.sendProbe(nodeId, { round, groups });
+    for (const [nodeId, groups] of probes) this.options.frames.readProbe(nodeId, { round, groups });
   }
 
-  /** Frames may be lost: those who wait are asked for once more. */
+  /** Frames can be lost, so the waiting reads join the next round. */
   private retry(number: number): void {
     const round = this.rounds.get(number);
     if (round === undefined) return;
@@ -262,8 +262,14 @@ export class ReadRounds {
   }
 }
 
-/** What each node is asked. */
+/** The groups to ask about, by node. */
 type Probes = Map<string, { group: number; term: number }[]>;
+
+function otherVoterNodeIds({ configuration, replicaId }: ReadGroup): string[] {
+  return configuration.replicas
+    .filter(({ id, role }) => role === 'voter' && id !== replicaId)
+    .map(({ nodeId }) => nodeId);
+}
 
 function askAbout(probes: Probes, nodeId: string, group: number, term: number): void {
   const groups = probes.get(nodeId);
@@ -274,6 +280,7 @@ function askAbout(probes: Probes, nodeId: string, group: number, term: number): 
 function giveUp(waiters: readonly Waiter[], error: RingfoldError): void {
   for (const { reject } of waiters) reject(error);
 }
+
 function leaderChanged(): RingfoldError {
   return new RingfoldError('UNAVAILABLE', 'the partition has changed its leader; try again');
 }

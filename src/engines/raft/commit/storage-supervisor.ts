@@ -14,22 +14,22 @@ import type {
 export interface StorageSupervisorOptions {
   clock: Clock;
   logger: Logger;
-  /** Opens the store anew, after it was closed. */
+  /** Opens the store again after it was closed. */
   reopen: () => Promise<Storage>;
-  /** There is room again for a reopen and some writes. */
+  /** Whether the disk has room to reopen the store and write. */
   hasRoom: () => Promise<boolean>;
-  /** The new handle is in place; writes are accepted again when this returns. */
+  /** Called when the new handle is in place. Writes are accepted again once it returns. */
   onReopened: () => void;
-  /** The disk failed: this process must not go on. */
+  /** Called when the disk has failed and the process must end. */
   onFatal: (error: RingfoldError) => void;
 }
 
 const ROOM_CHECK_INTERVAL_MS = 500;
 
 /**
- * The storage that everything else holds on to, whatever becomes of the handle behind it. A full disk:
- * reads go on from the old handle; when there is room, it is closed and opened anew, since LevelDB would lose
- * what it acknowledges after a failed write. Any other failure of a write is the end.
+ * A stable `Storage` in front of a handle that can be replaced. When the disk is full, reads continue on the old
+ * handle. Once there is room, the store is closed and reopened, because LevelDB would lose writes that it acknowledges
+ * after a failed one. Any other write failure is fatal.
  */
 export class StorageSupervisor implements Storage {
   private readonly options: StorageSupervisorOptions;
@@ -43,7 +43,7 @@ export class StorageSupervisor implements Storage {
     this.options = options;
   }
 
-  /** To be called when a commit has failed. */
+  /** Handles a failed commit. */
   handleFailure(error: RingfoldError): void {
     const { logger, onFatal } = this.options;
     if (error.code !== 'STORAGE_FULL') {
@@ -115,7 +115,7 @@ export class StorageSupervisor implements Storage {
     }
   }
 
-  /** Waits for an opening under way, so that nothing holds the files afterwards. */
+  /** Waits for a reopen in progress, so that nothing holds the files afterwards. */
   async close(): Promise<void> {
     this.isClosed = true;
     this.stopWaiting?.();
@@ -143,14 +143,14 @@ export class StorageSupervisor implements Storage {
       logger.info({}, 'there is room again: the store was opened anew, appends are accepted');
     } catch (thrown) {
       const error = RingfoldError.from(thrown);
-      // Still too full even to open it: that passes. What else may be wrong does not.
+      // A disk that is too full to open the store can recover. Other errors are fatal.
       if (error.code !== 'STORAGE_FULL') return this.handleFailure(error);
       logger.warn({ reason: error.message }, 'the store could not be opened again yet');
       this.waitForRoom();
     }
   }
 
-  /** Between closing and opening nothing can be read, which passes. */
+  /** Reads fail between closing and reopening, so that error becomes a retryable one. */
   private translate(thrown: unknown): RingfoldError {
     const error = RingfoldError.from(thrown);
     if (error.code !== 'CLOSED' || this.isClosed) return error;

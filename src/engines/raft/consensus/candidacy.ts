@@ -6,19 +6,19 @@ export type VoteRequest<Payload> = Extract<Message<Payload>, { kind: 'vote_reque
 export type VoteResponse<Payload> = Extract<Message<Payload>, { kind: 'vote_response' }>;
 
 interface CandidacyOptions {
-  /** Would a majority vote for this replica? Nothing changes for anybody until it says so (§9.6). */
+  /** A pre-vote asks whether a majority would vote for this replica, and changes no state (§9.6). */
   readonly isPreVote: boolean;
-  /** The leader asked for it. */
+  /** The leader requested this election. */
   readonly isTransfer: boolean;
 }
 
-/** A replica's attempt to lead: one round of questions to all voters, and their answers. */
+/** One round of vote requests to all voters, and their responses. */
 export class Candidacy<Payload> {
   readonly isPreVote: boolean;
   private readonly state: ReplicaState<Payload>;
   private readonly votes = new VoteCount();
 
-  /** Asks all others. */
+  /** Sends a vote request to every other voter. */
   constructor(state: ReplicaState<Payload>, { isPreVote, isTransfer }: CandidacyOptions) {
     this.state = state;
     this.isPreVote = isPreVote;
@@ -33,7 +33,7 @@ export class Candidacy<Payload> {
 
   take({ from, term, isPreVote, isGranted }: VoteResponse<Payload>): void {
     if (isPreVote !== this.isPreVote) return;
-    // A pre-vote is granted in the term that was asked for, and refused in the voter's own.
+    // A granted pre-vote carries the requested term. A refused one carries the voter's own term.
     if (isPreVote && isGranted && term !== this.state.term + 1) return;
     this.votes.record(from, isGranted);
   }
@@ -43,7 +43,7 @@ export class Candidacy<Payload> {
   }
 }
 
-/** Figure 2: RequestVote, receiver. True when this replica has given its vote away by it. */
+/** Handles RequestVote (figure 2). Returns true if this replica cast its vote. */
 export function answerVoteRequest<Payload>(
   state: ReplicaState<Payload>,
   { from, term, isPreVote, last }: VoteRequest<Payload>,
@@ -67,7 +67,7 @@ export function answerVoteRequest<Payload>(
   return isVote;
 }
 
-/** Of a message from an older term: a leader should step down, a candidate try again in the newer one. */
+/** Answers a message from an older term, so that a stale leader steps down and a stale candidate catches up. */
 export function answerOldTerm<Payload>(
   { id, term, outbox }: ReplicaState<Payload>,
   message: Message<Payload>,

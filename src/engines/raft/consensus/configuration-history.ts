@@ -9,8 +9,8 @@ interface Version {
 }
 
 /**
- * The configuration in force is the last one in the log, committed or not (§4.1). Those before it are remembered
- * for as long as a new leader may still truncate its entry.
+ * The last configuration in the log is in force, committed or not (§4.1). Earlier ones are kept for as long as a new
+ * leader can still truncate its entry.
  */
 export class ConfigurationHistory {
   private versions: Version[];
@@ -23,7 +23,7 @@ export class ConfigurationHistory {
     return this.last.configuration;
   }
 
-  /** Of its entry; or of what the replica was opened with. */
+  /** The index of the current configuration's entry, or the applied index that the replica opened with. */
   get currentIndex(): number {
     return this.last.index;
   }
@@ -36,14 +36,13 @@ export class ConfigurationHistory {
     return this.voters.includes(id);
   }
 
-  /** All that is decided is decided by this one alone. */
   isOnlyVoter(id: ReplicaId): boolean {
     return this.voters.length === 1 && this.voters[0] === id;
   }
 
   /**
-   * A voter, or one that ceases to be one by a change that is not committed: only its log may have the change, and
-   * then nobody else can be elected (§4.2.2). Its own vote counts only where it is a voter.
+   * A voter may campaign, and so may a replica whose removal is not committed yet: if only its log has that change, no
+   * other replica can be elected (§4.2.2). Its own vote counts only while it is a voter.
    */
   mayCampaign(id: ReplicaId, commit: number): boolean {
     if (this.isVoter(id)) return true;
@@ -56,13 +55,13 @@ export class ConfigurationHistory {
     this.versions.push(version(index, configuration));
   }
 
-  /** The entries from this index on are gone, and with them what they had put in force. */
+  /** Drops the configurations of the entries from this index on. */
   truncate(fromIndex: number): void {
     while (this.versions.length > 1 && this.currentIndex >= fromIndex) this.versions.pop();
     assert(this.currentIndex < fromIndex, 'the configuration in force stands in the log before its end');
   }
 
-  /** Committed entries are not undone, so what was in force before them is of no interest. */
+  /** Drops configurations that a committed one has replaced. */
   forgetBefore(commit: number): void {
     while (this.versions.length > 1 && this.versions[1]!.index <= commit) this.versions.shift();
   }

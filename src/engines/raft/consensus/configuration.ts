@@ -1,4 +1,4 @@
-/** From one configuration to the next, one replica at a time (§4.3). */
+/** Configuration changes, one replica at a time (§4.3). */
 
 import type {
   Configuration,
@@ -9,17 +9,17 @@ import type {
 } from '../../../core/raft/types.js';
 import { unreachable } from '../../../lib/assert.js';
 
-/** Replicas of one group. The cluster's own group has one on every node. */
+/** Replicas per group. The cluster group has one on every node. */
 export const REPLICAS_MAX = 1024;
 
-/** Why a change makes no sense, whoever leads. */
+/** Why a change is invalid, regardless of who leads. */
 export type InvalidChange =
   | 'unknown_replica'
   | 'not_a_learner'
   | 'not_a_voter'
-  /** The node has a replica of the group already. */
+  /** The node already has a replica of the group. */
   | 'node_has_replica'
-  /** Nobody would be left to decide anything. */
+  /** The change would leave the group without a voter. */
   | 'last_voter'
   | 'too_many_replicas';
 

@@ -7,8 +7,8 @@ export class ElectionTimer {
   private sinceLeader: number;
 
   /**
-   * @param mayHaveHeard before a restart a leader may have been heard, and what was promised by hearing it holds:
-   *   no vote for another within the minimum timeout
+   * @param mayHaveHeard the replica may have heard from a leader before it restarted, so it must still refuse its vote
+   * for the minimum timeout
    */
   constructor(random: () => number, ticks: { min: number; max: number }, mayHaveHeard: boolean) {
     this.random = random;
@@ -17,7 +17,7 @@ export class ElectionTimer {
     this.restart();
   }
 
-  /** No election is due, and none will be for a while that nobody else knows. */
+  /** Starts a new, random timeout. */
   restart(): void {
     this.elapsed = 0;
     this.timeout = this.ticks.min + Math.floor(this.random() * (this.ticks.max - this.ticks.min + 1));
@@ -28,12 +28,15 @@ export class ElectionTimer {
     this.sinceLeader = 0;
   }
 
-  /** The leader gave up, or made room for another. */
+  /** Allows votes again, because the leader has resigned or handed over. */
   forgetLeader(): void {
     this.sinceLeader = this.ticks.min;
   }
 
-  /** The leader has probably stopped: the election is due soon, for each replica still at a moment of its own. */
+  /**
+   * Shortens the timeout after the leader has probably stopped. It stays random, so that replicas do not campaign at
+   * once.
+   */
   hasten(): void {
     this.forgetLeader();
     const soon = 1 + Math.floor((this.random() * this.ticks.min) / 2);
@@ -44,7 +47,7 @@ export class ElectionTimer {
     return this.sinceLeader < this.ticks.min;
   }
 
-  /** True when an election is due. */
+  /** Returns true when an election is due. */
   tick(): boolean {
     this.elapsed++;
     this.sinceLeader++;

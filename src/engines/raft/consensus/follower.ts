@@ -1,4 +1,4 @@
-/** What a replica does with what its leader tells it. */
+/** How a follower handles the messages of its leader. */
 
 import type { Entry, Message, Position, ReplicaId } from '../../../core/raft/types.js';
 import { assert } from '../../../lib/assert.js';
@@ -6,12 +6,12 @@ import type { ReplicaState } from './replica-state.js';
 
 type MessageOf<Payload, Kind> = Extract<Message<Payload>, { kind: Kind }>;
 
-/** §3.5, figure 2: AppendEntries, receiver. */
+/** Handles AppendEntries (§3.5, figure 2). */
 export function takeAppend<Payload>(
   state: ReplicaState<Payload>,
   { from, previous, entries, commit }: MessageOf<Payload, 'append_request'>,
 ): void {
-  // What is committed is the same in both logs, whether it is still in this one or not.
+  // Committed entries match in both logs, even if this log has compacted them.
   const isCommitted = previous.index < state.commit;
   if (!isCommitted && !state.log.has(previous)) {
     reject(state, from, previous);
@@ -23,7 +23,7 @@ export function takeAppend<Payload>(
   state.outbox.acknowledge(from, lastIndex, state.log.durableIndex);
 }
 
-/** Appends what is not there, and drops what is there instead. */
+/** Appends a missing entry, after truncating any entries that conflict with it. */
 function takeEntry<Payload>(state: ReplicaState<Payload>, entry: Entry<Payload>): void {
   if (entry.index <= state.commit || state.log.has(entry)) return;
   if (entry.index <= state.log.lastIndex) state.truncate(entry.index);
@@ -38,8 +38,8 @@ function reject<Payload>(state: ReplicaState<Payload>, to: ReplicaId, previous: 
 }
 
 /**
- * The latest position of this log that may be in the leader's: none of a newer term than the leader has at
- * `previous`, so that a whole term is skipped in one answer. Everything committed is there for certain.
+ * Returns the last position of this log that can match the leader's. It skips entries newer than the term of
+ * `previous`, so one response skips a whole term. Committed entries always match.
  */
 function agreementHint<Payload>({ log, commit }: ReplicaState<Payload>, previous: Position): Position {
   const upToIndex = Math.min(previous.index, log.lastIndex);
@@ -56,7 +56,7 @@ export function takeHeartbeat<Payload>(
   outbox.send({ kind: 'heartbeat_response', from: id, to: from, term });
 }
 
-/** True when there is no other way. Else what was offered is here already, and the leader is told so. */
+/** Returns true if the replica needs the snapshot. Otherwise it acknowledges the entries that it already has. */
 export function takeOffer<Payload>(
   state: ReplicaState<Payload>,
   { from, position }: MessageOf<Payload, 'snapshot_offer'>,
@@ -67,7 +67,7 @@ export function takeOffer<Payload>(
   return false;
 }
 
-/** Entries on disk are never given up for a snapshot: they may have been acknowledged. */
+/** A snapshot never replaces durable entries, because they may have been acknowledged. */
 export function wantsSnapshot<Payload>({ log, commit }: ReplicaState<Payload>, position: Position): boolean {
   return position.index > commit && !(position.index <= log.durableIndex && log.has(position));
 }

@@ -1,6 +1,6 @@
 import type { HardState, ReplicaId } from '../../../core/raft/types.js';
 
-/** Term and vote: as they are, as they were handed out to be written, and as they are on disk. */
+/** Tracks three versions of the term and vote: current, handed out for writing, and durable. */
 export class HardStateTracker {
   term: number;
   votedFor: ReplicaId | 0;
@@ -22,14 +22,14 @@ export class HardStateTracker {
     return this.term !== this.handedOut.term || this.votedFor !== this.handedOut.votedFor;
   }
 
-  /** What is to be written, when it has changed. */
+  /** Returns the state to write, or undefined if it has not changed. */
   take(): HardState | undefined {
     if (!this.hasUpdates) return undefined;
     this.handedOut = { term: this.term, votedFor: this.votedFor };
     return this.handedOut;
   }
 
-  /** What was taken is durable. */
+  /** Marks the state from the last `take` as durable. */
   settle(): void {
     this.onDisk = this.handedOut;
   }

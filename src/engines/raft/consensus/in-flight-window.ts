@@ -1,4 +1,4 @@
-/** Messages on their way to one replica, oldest first, bounded by their number and by their size. */
+/** Unacknowledged messages to one replica, oldest first, bounded by count and size. */
 export class InFlightWindow {
   private readonly messagesMax: number;
   private readonly bytesMax: number;
@@ -22,14 +22,14 @@ export class InFlightWindow {
     this.sizeBytes += sizeBytes;
   }
 
-  /** Messages whose entries end here or before have arrived. */
+  /** Releases the messages whose entries end at or before this index. */
   arrivedThrough(index: number): void {
     while (this.first < this.lastIndexes.length && this.lastIndexes[this.first]! <= index) {
       this.sizeBytes -= this.sizesBytes[this.first]!;
       this.first++;
     }
     if (this.first === this.lastIndexes.length) this.clear();
-    else if (this.first >= this.messagesMax) this.cut();
+    else if (this.first >= this.messagesMax) this.dropArrived();
   }
 
   clear(): void {
@@ -39,8 +39,8 @@ export class InFlightWindow {
     this.sizeBytes = 0;
   }
 
-  /** Cut off rarely, so that it costs next to nothing a message. */
-  private cut(): void {
+  /** Runs rarely, so the cost per message is negligible. */
+  private dropArrived(): void {
     this.lastIndexes = this.lastIndexes.slice(this.first);
     this.sizesBytes = this.sizesBytes.slice(this.first);
     this.first = 0;

@@ -17,7 +17,7 @@ interface Transfer {
   isAsked: boolean;
 }
 
-/** What a replica knows and does while it leads; a new one with each term. */
+/** The state and behaviour of a leader. Each term gets a new instance. */
 export class Leadership<Payload> {
   private readonly state: ReplicaState<Payload>;
   private progresses: Progress[] = [];
@@ -25,7 +25,7 @@ export class Leadership<Payload> {
   private readonly firstIndex: number;
   private tickNumber = 0;
   private transfer: Transfer | undefined;
-  /** Something may be there for others: entries, room in a window, a later commit. */
+  /** Set when there may be something to send: new entries, room in a window or a later commit index. */
   private hasUpdates = true;
   private readonly matchIndexes: number[] = [];
 
@@ -46,7 +46,7 @@ export class Leadership<Payload> {
     return this.transfer !== undefined;
   }
 
-  /** Answers the index of the first one. */
+  /** Returns the index of the first new entry. */
   appendCommands(payloads: readonly Payload[]): number {
     const { term, log } = this.state;
     const firstIndex = log.lastIndex + 1;
@@ -81,11 +81,11 @@ export class Leadership<Payload> {
     }
   }
 
-  /** CheckQuorum: a leader that no quorum answers may have been succeeded without hearing of it. */
+  /** CheckQuorum: a leader that hears from no quorum may have been replaced without knowing it. */
   get hasLostQuorum(): boolean {
     if (this.tickNumber < this.state.options.electionTicks.min) return false;
     const { voters } = this.state.configurations;
-    // Without lists: this runs with every tick.
+    // This runs on every tick, so it allocates nothing.
     let activeCount = 0;
     for (const voter of voters) if (voter === this.state.id || this.isVoterActive(voter)) activeCount++;
     return activeCount < quorumSize(voters.length);
@@ -131,7 +131,9 @@ export class Leadership<Payload> {
     }
   }
 
-  /** §3.6.2, §5.4.2: only an entry of the own term is committed by counting; those before it with it. */
+  /**
+   * Only an entry of the current term commits by counting replicas. Earlier entries commit with it (§3.6.2, §5.4.2).
+   */
   advanceCommit(): void {
     const { state, matchIndexes } = this;
     const { voters } = state.configurations;
@@ -175,13 +177,16 @@ export class Leadership<Payload> {
     this.hasUpdates = true;
   }
 
-  /** Some know less than could be told them. */
+  /** Whether a follower has not been sent the latest commit index that it can use. */
   get hasCommitToSend(): boolean {
     for (const progress of this.progresses) if (this.commitFor(progress) > progress.sentCommit) return true;
     return false;
   }
 
-  /** Sends everybody what there is and what fits. @param sendsCommit also when there are no entries to go with it */
+  /**
+   * Sends each follower the entries that fit its window.
+   * @param sendsCommit also send a new commit index when there are no entries to carry it
+   */
   replicate(sendsCommit: boolean): void {
     if (!this.hasUpdates && !(sendsCommit && this.hasCommitToSend)) return;
     this.hasUpdates = false;
@@ -195,7 +200,7 @@ export class Leadership<Payload> {
     }
   }
 
-  /** At most up to `lastIndex`; nothing but the question when it is before the next entry. */
+  /** Sends entries up to `lastIndex`. If there are none, the empty request checks whether the logs match. */
   private sendAppend(progress: Progress, lastIndex: number): void {
     const { id, term, log, commit, options, outbox } = this.state;
     const previousIndex = progress.nextIndex - 1;
@@ -228,7 +233,7 @@ export class Leadership<Payload> {
     outbox.send({ kind: 'heartbeat', from: id, to: progress.replica.id, term, commit });
   }
 
-  /** Not further than its log is known to agree: a heartbeat says nothing of the entries. */
+  /** Caps the commit index at the follower's match index, because a heartbeat does not check that the logs match. */
   private commitFor(progress: Progress): number {
     return Math.min(progress.matchIndex, this.state.commit);
   }
@@ -239,7 +244,7 @@ export class Leadership<Payload> {
     outbox.send({ kind: 'snapshot_offer', from: id, to: progress.replica.id, term, position: log.start });
   }
 
-  /** Once it has everything it is asked, once. */
+  /** Sends `timeout_now` once, when the transferee has the whole log. */
   private askTransferee(): void {
     const { transfer } = this;
     if (transfer === undefined || transfer.isAsked) return;
@@ -263,7 +268,7 @@ export class Leadership<Payload> {
     return undefined;
   }
 
-  /** Another configuration is in force: its replicas, with what is known of them. */
+  /** Tracks the replicas of a new configuration, and keeps the progress of known ones. */
   private followConfiguration(): void {
     const others = this.state.configuration.replicas.filter(({ id }) => id !== this.state.id);
     this.progresses = others.map((replica) => {

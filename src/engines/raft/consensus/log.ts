@@ -1,22 +1,22 @@
 import type { Entry, Position } from '../../../core/raft/types.js';
 import { assert } from '../../../lib/assert.js';
 
-/** What an entry takes besides its payload, about. */
+/** The approximate size of an entry without its payload. */
 export const ENTRY_OVERHEAD_BYTES = 32;
 const REPLICA_BYTES = 64;
 
 /**
- * The end of a log, in memory: the entries after a start position. Indexes run
- * `start ≤ durable ≤ handed out ≤ last`; what is handed out is being written.
+ * The tail of a log in memory: the entries after a start position. The indexes satisfy `start ≤ durable ≤ handed out ≤
+ * last`. Entries that are handed out are being written.
  */
 export class RaftLog<Payload> {
   private readonly payloadSizeBytes: (payload: Payload) => number;
   private startPosition: Position;
   private entries: Entry<Payload>[] = [];
-  /** Of each entry, its size and that of all before it: any stretch's size is a subtraction. */
+  /** The cumulative size up to each entry, so the size of any range is one subtraction. */
   private endBytes: number[] = [];
   private startBytes = 0;
-  /** So many of the arrays' items were compacted; they are cut off when they are the most. */
+  /** Compacted items at the start of the arrays. They are dropped once they make up half. */
   private skipped = 0;
   private durable: number;
   private handedOut: number;
@@ -44,12 +44,11 @@ export class RaftLog<Payload> {
       : this.startPosition.term;
   }
 
-  /** On disk up to here. */
   get durableIndex(): number {
     return this.durable;
   }
 
-  /** Undefined before the start and after the end. */
+  /** Returns undefined before the start and after the end. */
   termAt(index: number): number | undefined {
     if (index === this.startPosition.index) return this.startPosition.term;
     if (index < this.startPosition.index) return undefined;
@@ -60,7 +59,7 @@ export class RaftLog<Payload> {
     return this.termAt(position.index) === position.term;
   }
 
-  /** Both ends included. */
+  /** Both ends are inclusive. */
   slice(fromIndex: number, toIndex: number): Entry<Payload>[] {
     assert(
       fromIndex > this.startPosition.index && toIndex <= this.lastIndex,
@@ -69,7 +68,7 @@ export class RaftLog<Payload> {
     return this.entries.slice(this.slot(fromIndex), this.slot(toIndex) + 1);
   }
 
-  /** Of the entries after `index`. */
+  /** Returns the size of the entries after `index`. */
   bytesAfter(index: number): number {
     return this.bytesThrough(this.lastIndex) - this.bytesThrough(index);
   }
@@ -78,7 +77,9 @@ export class RaftLog<Payload> {
     return this.bytesThrough(throughIndex) - this.bytesThrough(afterIndex);
   }
 
-  /** How far entries from `fromIndex` on go within the size: one at least, if there is one. */
+  /**
+   * Returns the last index at which the entries from `fromIndex` fit the size. It includes at least one entry, if any.
+   */
   lastIndexWithin(fromIndex: number, sizeBytesMax: number): number {
     const base = this.bytesThrough(fromIndex - 1);
     const lastIndex = this.lastIndex;
@@ -88,8 +89,8 @@ export class RaftLog<Payload> {
   }
 
   /**
-   * The last index up to `index` with a term up to `term`: where two logs may agree at the latest, when one has
-   * nothing newer there. Terms only grow along a log, so it is found by halving. Below the start it stops there.
+   * Returns the last index up to `index` whose term is at most `term`, which is the last place where two logs can
+   * match. Terms only grow along a log, so this is a binary search. It does not search before the start.
    */
   lastIndexUpTo(index: number, term: number): number {
     const startIndex = this.startPosition.index;
@@ -112,7 +113,7 @@ export class RaftLog<Payload> {
     this.entries.push(entry);
   }
 
-  /** Drops the entries from here on. Their rows, where they have some, are void. */
+  /** Drops the entries from this index on. Rows already written for them must be deleted. */
   truncate(fromIndex: number): void {
     assert(fromIndex > this.startPosition.index, 'what was compacted is not truncated');
     if (fromIndex > this.lastIndex) return;
@@ -123,7 +124,7 @@ export class RaftLog<Payload> {
     this.durable = Math.min(this.durable, fromIndex - 1);
   }
 
-  /** Forgets the entries up to here. */
+  /** Drops the entries up to this index. */
   compact(index: number): void {
     if (index <= this.startPosition.index) return;
     assert(index <= this.durable, 'only what is on disk is compacted');
@@ -137,7 +138,7 @@ export class RaftLog<Payload> {
     this.skipped = 0;
   }
 
-  /** An empty log that begins here, with nothing to be written. */
+  /** Empties the log and restarts it at `start`, with nothing left to write. */
   reset(start: Position): void {
     this.startPosition = start;
     this.entries = [];
@@ -153,7 +154,7 @@ export class RaftLog<Payload> {
     return this.handedOut < this.lastIndex || this.voidFrom !== undefined;
   }
 
-  /** Where rows are void, when some are; before `takeUnwritten`. */
+  /** Returns the index from which rows must be deleted, if any. Call it before `takeUnwritten`. */
   takeTruncation(): number | undefined {
     const fromIndex = this.voidFrom;
     this.voidFrom = undefined;
@@ -167,7 +168,7 @@ export class RaftLog<Payload> {
     return entries;
   }
 
-  /** What was taken is durable, save what was truncated since. */
+  /** Marks the entries handed out as durable, except any that were truncated since. */
   settle(): void {
     this.durable = this.handedOut;
   }

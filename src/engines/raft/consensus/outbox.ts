@@ -1,13 +1,13 @@
 import type { Message, ReplicaId } from '../../../core/raft/types.js';
 import type { HardStateTracker } from './hard-state-tracker.js';
 
-/** Further ones are lost, as any message may be. Only a disk that does not answer lets so many gather. */
+/** Further messages are dropped, which Raft tolerates. Only a stalled disk lets so many accumulate. */
 export const OUTBOX_MESSAGES_MAX = 4096;
 
 /**
- * What is to be sent, and when it may leave. A message speaks for its sender's term and vote, so all wait while
- * these are not on disk. An acknowledgement waits for its entries as well; one is enough for all of them, since
- * entries are acknowledged in order and to the term's one leader.
+ * Holds outgoing messages until they may be sent. A message vouches for its sender's term and vote, so all messages
+ * wait until those are durable. An acknowledgement also waits for its entries. Only the latest one is kept, because
+ * entries are acknowledged in order and a term has one leader.
  */
 export class Outbox<Payload> {
   private readonly from: ReplicaId;
@@ -29,7 +29,7 @@ export class Outbox<Payload> {
     if (this.messages.length < OUTBOX_MESSAGES_MAX) this.messages.push(message);
   }
 
-  /** Everything up to `index` is as the leader's: says so once it is on disk. */
+  /** Acknowledges the entries up to `index` as soon as they are durable. */
   acknowledge(to: ReplicaId, index: number, durableIndex: number): void {
     if (index <= durableIndex) {
       this.sendAcknowledgement(to, index);
@@ -39,18 +39,18 @@ export class Outbox<Payload> {
     this.acknowledgedIndex = Math.max(index, this.acknowledgedIndex);
   }
 
-  /** In another term, or after the log was replaced, nobody waits for the acknowledgement. */
+  /** Drops the pending acknowledgement after the term has changed or the log was replaced. */
   forgetAcknowledgement(): void {
     this.acknowledgedTo = 0;
     this.acknowledgedIndex = 0;
   }
 
-  /** More of the log is on disk. */
+  /** Releases the pending acknowledgement if its entries are durable now. */
   settle(durableIndex: number): void {
     if (this.acknowledgedIndex <= durableIndex) this.sendWaitingAcknowledgement();
   }
 
-  /** Those that wait for nothing. */
+  /** Returns the messages that can be sent now. */
   take(): readonly Message<Payload>[] {
     if (!this.hasMessages) return [];
     const messages = this.messages;
@@ -58,7 +58,7 @@ export class Outbox<Payload> {
     return messages;
   }
 
-  /** Those that wait for the batch that writes everything there is to write now. Before it is handed out. */
+  /** Returns the messages that must wait for the next batch. Call it before that batch is handed out. */
   takeWaiting(): readonly Message<Payload>[] {
     const isOnDisk = this.hardState.isOnDisk;
     const others = this.messages;

@@ -3,20 +3,20 @@ import type { InFlightWindow } from './in-flight-window.js';
 
 /**
  * A leader's view of another replica.
- * - probing: where the logs agree is not known; one append_request at a time.
- * - replicating: known; append_requests follow one another without waiting, within a window.
- * - snapshot: it needs what the log no longer has; nothing is sent until it has caught up by a snapshot.
+ * - probing: the point where the logs match is unknown. One append request is sent at a time.
+ * - replicating: the point is known. Append requests are pipelined within a window.
+ * - snapshot: the replica needs compacted entries. Nothing is sent until it has installed a snapshot.
  */
 export class Progress {
   replica: Replica;
   state: ReplicaProgress['state'] = 'probing';
   matchIndex = 0;
   nextIndex: number;
-  /** In probing: an answer is awaited. */
+  /** While probing: a response is outstanding. */
   isProbeSent = false;
-  /** The highest commit index it was told. */
+  /** The highest commit index sent to the replica. */
   sentCommit = 0;
-  /** Of the leader's ticks; -Infinity: has not answered yet. */
+  /** In the leader's ticks. -Infinity until the replica first responds. */
   heardAtTick = -Infinity;
   offeredAtTick = 0;
   readonly window: InFlightWindow;
@@ -28,7 +28,7 @@ export class Progress {
     this.window = window;
   }
 
-  /** An append_request has left. Probing stays where it is until the answer. */
+  /** Records a sent append request. A probe does not advance until its response arrives. */
   sent(lastIndex: number, sizeBytes: number): void {
     if (this.state === 'probing') {
       this.isProbeSent = true;
@@ -39,8 +39,8 @@ export class Progress {
   }
 
   /**
-   * Its log agrees up to here, durably. True when that was news.
-   * @param logStartIndex one that waits for a snapshot is past it from here on
+   * Records that the replica's log durably matches up to `matchIndex`. Returns true if the progress changed.
+   * @param logStartIndex a replica that has reached this index no longer needs a snapshot
    */
   acknowledge(matchIndex: number, logStartIndex: number): boolean {
     const isAhead = matchIndex > this.matchIndex;
@@ -57,8 +57,8 @@ export class Progress {
   }
 
   /**
-   * It has no such entry. True when that was the answer that was waited for, and not an old one.
-   * @param agreementIndex where the logs may agree at the latest
+   * Records that the replica lacks an entry. Returns false for a stale response.
+   * @param agreementIndex the last index at which the logs can match
    */
   reject(rejectedIndex: number, agreementIndex: number): boolean {
     if (this.state === 'snapshot' || rejectedIndex <= this.matchIndex) return false;
@@ -72,7 +72,7 @@ export class Progress {
     return true;
   }
 
-  /** What was sent may be lost: from what is known to have arrived, one at a time again. */
+  /** Goes back to probing from the match index, because sent messages may be lost. */
   probe(): void {
     this.state = 'probing';
     this.nextIndex = this.matchIndex + 1;
@@ -87,8 +87,8 @@ export class Progress {
   }
 
   /**
-   * It lives. True when it has not come further since it last said so: what it was sent may be lost, and nothing
-   * but a question will tell.
+   * Records a heartbeat response. Returns true if the replica has not advanced since its previous one: messages may be
+   * lost, and only another append request can find out.
    */
   isStalledAtHeartbeat(): boolean {
     const isStalled = this.matchAtHeartbeat === this.matchIndex;

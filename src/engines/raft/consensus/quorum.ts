@@ -1,4 +1,4 @@
-/** Majorities. An empty configuration has none. */
+/** Majority arithmetic. An empty configuration has no quorum. */
 import type { ReplicaId } from '../../../core/raft/types.js';
 
 export function quorumSize(voterCount: number): number {
@@ -6,8 +6,8 @@ export function quorumSize(voterCount: number): number {
 }
 
 /**
- * The highest index that a majority has reached. Sorts `indexes`, one of each voter, in place.
- * Insertion sort: voters are few, and this runs with every acknowledgement.
+ * Returns the highest index that a majority has reached. Sorts `indexes`, one per voter, in place. It uses insertion
+ * sort because voters are few and this runs on every acknowledgement.
  */
 export function indexOnQuorum(indexes: number[]): number {
   if (indexes.length === 0) return 0;
@@ -20,7 +20,7 @@ export function indexOnQuorum(indexes: number[]): number {
   return indexes[quorumSize(indexes.length) - 1]!;
 }
 
-/** Others than voters count for nothing, and nobody twice. */
+/** Ignores duplicates and replicas that are not voters. */
 export function isQuorumOf(voters: readonly ReplicaId[], replicaIds: Iterable<ReplicaId>): boolean {
   const present = new Set(replicaIds);
   const count = voters.filter((voter) => present.has(voter)).length;
@@ -29,7 +29,7 @@ export function isQuorumOf(voters: readonly ReplicaId[], replicaIds: Iterable<Re
 
 export type VoteResult = 'won' | 'lost' | 'pending';
 
-/** Who has answered what in one round of votes; a replica's first answer stands. */
+/** The responses in one round of votes. A replica's first response stands. */
 export class VoteCount {
   private readonly answers = new Map<ReplicaId, boolean>();
 
@@ -37,7 +37,7 @@ export class VoteCount {
     if (!this.answers.has(from)) this.answers.set(from, isGranted);
   }
 
-  /** Only voters of the configuration count, whoever answered. */
+  /** Counts only the responses of the given voters. */
   result(voters: readonly ReplicaId[]): VoteResult {
     const granted = voters.filter((voter) => this.answers.get(voter) === true).length;
     const refused = voters.filter((voter) => this.answers.get(voter) === false).length;

@@ -25,16 +25,17 @@ import { ReplicaState } from './replica-state.js';
 /** A snapshot that the leader says this replica needs. */
 export interface SnapshotOffer {
   readonly from: ReplicaId;
-  /** It goes at least this far. */
+  /** The snapshot reaches at least this position. */
   readonly position: Position;
 }
 
 /**
- * One replica of a group, as a pure step function: messages and ticks go in, and what is to be written, sent and
- * applied comes out (`takeMessages`, `takeCommitted`, `ready`). One batch at a time is on its way to the disk, from
- * `ready` to `persisted`; everything else goes on meanwhile.
- * Sources: Ongaro, "Consensus: Bridging Theory and Practice" (2014), whose sections are named here; etcd-io/raft
- * for PreVote, CheckQuorum and the flow of replication.
+ * One replica of a group, as a pure step function. Messages and ticks go in. What must be sent, applied and written
+ * comes out of `takeMessages`, `takeCommitted` and `ready`. One batch at a time is in flight to the disk, from `ready`
+ * to `persisted`, and everything else continues meanwhile.
+ *
+ * Section numbers refer to Ongaro, "Consensus: Bridging Theory and Practice" (2014). PreVote, CheckQuorum and flow
+ * control follow etcd-io/raft.
  */
 export class Raft<Payload> {
   private readonly state: ReplicaState<Payload>;
@@ -62,7 +63,7 @@ export class Raft<Payload> {
     return this.state.id;
   }
 
-  /** As it is now, on disk or not yet. */
+  /** The current term and vote, which may not be durable yet. */
   get hardState(): HardState {
     const { term, votedFor } = this.state.hardState;
     return { term, votedFor };
@@ -78,7 +79,7 @@ export class Raft<Payload> {
     return this.state.term;
   }
 
-  /** As far as known; 0: nobody. */
+  /** 0 when no leader is known. */
   get leader(): ReplicaId | 0 {
     return this.state.leader;
   }
@@ -87,7 +88,7 @@ export class Raft<Payload> {
     return this.state.commit;
   }
 
-  /** Durably so. */
+  /** The last index whose rows are durable. */
   get applied(): number {
     return this.state.applied;
   }
@@ -101,12 +102,12 @@ export class Raft<Payload> {
     return this.state.log.start;
   }
 
-  /** In force, committed or not. */
+  /** The configuration in force, committed or not. */
   get configuration(): Configuration {
     return this.state.configuration;
   }
 
-  /** Of the entry that put the configuration in force. */
+  /** The index of the entry that holds the configuration in force. */
   get configurationIndex(): number {
     return this.state.configurations.currentIndex;
   }
@@ -120,12 +121,11 @@ export class Raft<Payload> {
     return this.state.isVoter;
   }
 
-  /** All that is decided is decided by this replica alone. */
   get isOnlyVoter(): boolean {
     return this.state.configurations.isOnlyVoter(this.state.id);
   }
 
-  /** It leads, and knows therefore everything that was committed before its term. */
+  /** Whether this replica leads and has committed an entry of its term, so it knows all earlier commits. */
   get hasCommittedInTerm(): boolean {
     return this.leadership?.hasCommittedInTerm ?? false;
   }
@@ -134,7 +134,7 @@ export class Raft<Payload> {
     return this.leadership?.isTransferring ?? false;
   }
 
-  /** The other replicas as a leader sees them; nothing when this one does not lead. */
+  /** Returns the leader's view of the other replicas. Empty unless this replica leads. */
   progress(): ReplicaProgress[] {
     return this.leadership?.progress() ?? [];
   }
@@ -143,7 +143,7 @@ export class Raft<Payload> {
     if (message.to !== this.state.id || !this.admits(message)) return;
     switch (message.kind) {
       case 'vote_request':
-        // Asked again by the one who won meanwhile, nothing is new.
+        // A repeated request from a candidate that has already won changes nothing.
         if (answerVoteRequest(this.state, message) && this.state.leader === 0) this.awaitLeader();
         break;
       case 'vote_response':
@@ -182,7 +182,7 @@ export class Raft<Payload> {
     if (this.leadership !== undefined) {
       this.leadership.tick();
       if (this.leadership.hasLostQuorum) {
-        // It may be deaf rather than cut off. Then the others need not wait until they miss it.
+        // This leader may still be able to send. Then the others need not wait for an election timeout.
         const request = this.leadership.successorRequest();
         if (request !== undefined) this.state.outbox.send(request);
         this.resign();
@@ -193,14 +193,14 @@ export class Raft<Payload> {
     }
   }
 
-  /** As if the election timeout had passed. An only voter leads at once. */
+  /** Campaigns as if the election timeout had passed. An only voter leads at once. */
   campaign(): void {
     if (this.leadership === undefined && this.state.mayCampaign) this.preElect();
   }
 
   /**
-   * Leads a group that was just split off, in the term that it begins with: all its replicas were made with their vote for
-   * this one, so nobody else can be elected in that term.
+   * Leads the first term of a group that was just split off. All its replicas were created with a vote for this
+   * replica, so no other can be elected in that term.
    */
   takeUpLeadership(): void {
     const { state } = this;
@@ -212,7 +212,7 @@ export class Raft<Payload> {
     if (this.leadership === undefined) this.lead();
   }
 
-  /** Why `propose` would append nothing, if so. */
+  /** Why `propose` would refuse, or undefined if it would not. */
   get proposalRefusal(): ProposalRefusal | undefined {
     const { leadership, state } = this;
     if (leadership === undefined) return 'not_leader';
@@ -221,7 +221,7 @@ export class Raft<Payload> {
     return uncommittedBytes >= state.options.uncommittedBytesMax ? 'too_much_uncommitted' : undefined;
   }
 
-  /** The position of the first one, the others follow; or why nothing was appended. */
+  /** Appends the payloads. Returns the position of the first, or why nothing was appended. */
   propose(payloads: readonly Payload[]): Position | ProposalRefusal {
     const refusal = this.proposalRefusal;
     if (refusal !== undefined) return refusal;
@@ -230,7 +230,7 @@ export class Raft<Payload> {
     return { index: leadership.appendCommands(payloads), term: this.state.term };
   }
 
-  /** The position of the change's entry, which is in force from now on; or why nothing was appended (§4). */
+  /** Appends a change, which takes effect at once (§4). Returns its position, or why nothing was appended. */
   proposeChange(change: ConfigurationChange): Position | RaftRefusal {
     const { leadership } = this;
     if (leadership === undefined) return 'not_leader';
@@ -243,8 +243,8 @@ export class Raft<Payload> {
   }
 
   /**
-   * Hands leadership over once the other has everything (§3.10). Proposals are refused until it is done or, after
-   * an election timeout, given up.
+   * Hands leadership over once the target has the whole log (§3.10). Proposals are refused until the transfer
+   * completes, or is abandoned after an election timeout.
    */
   transferLeadership(to: ReplicaId): TransferRefusal | undefined {
     const { leadership, state } = this;
@@ -263,43 +263,43 @@ export class Raft<Payload> {
     return this.leadership?.successorRequest();
   }
 
-  /** What was sent to this replica lately may be lost. */
+  /** Reports that recent messages to the replica may be lost. */
   reportUnreachable(replica: ReplicaId): void {
     this.leadership?.reportUnreachable(replica);
   }
 
   /**
-   * The replica's process seems to have ended. If it led, this one neither waits out the election timeout nor keeps its
-   * vote from others; where that is an error, the leader is followed again as soon as it is heard. Whoever has not
-   * noticed anything votes for nobody, so that one broken connection deposes no leader.
+   * Reports that the replica's process seems to have ended. If it was the leader, this replica shortens its election
+   * timeout and stops refusing votes. After a false report, it follows the leader again at its next message. Replicas
+   * without such a report still refuse their votes, so one broken connection cannot depose a leader.
    */
   reportGone(replica: ReplicaId): void {
     if (this.leadership !== undefined) this.leadership.reportUnreachable(replica);
     else if (this.state.leader === replica) this.timer.hasten();
   }
 
-  /** There is something for a batch. Not while one is in flight: what came meanwhile waits for `persisted`. */
+  /** Whether there is something to write. False while a batch is in flight: new work waits for `persisted`. */
   get hasReady(): boolean {
     const { state } = this;
     if (this.isBatchInFlight) return false;
     return this.isReadyDue || state.hasUnwrittenRows || state.hasApplicable(this.isDecidingAlone);
   }
 
-  /** Others wait for what the batch would have: entries, term or vote. */
+  /** Whether other replicas wait for the next batch, because it has entries, a term or a vote. */
   get isReadyDue(): boolean {
     const { state } = this;
     return !this.isBatchInFlight && (state.log.hasUnwritten || state.hardState.hasUpdates);
   }
 
   /**
-   * Entries to be applied now, in order, without waiting for `ready`. What they become belongs into the next batch; the
-   * log has them on a majority's disks, and on this one.
+   * Returns entries to apply now, in order, without waiting for `ready`. They are durable on a majority and on this
+   * replica. Their rows belong in the next batch.
    */
   takeCommitted(): readonly Entry<Payload>[] {
     return this.state.takeApplicable(this.state.applicableIndex(false));
   }
 
-  /** The next batch. `persisted` must follow before the next call. */
+  /** Returns the next batch. `persisted` must follow before the next call. */
   ready(): Ready<Payload> {
     assert(!this.isBatchInFlight, 'one batch at a time is on its way to the disk');
     this.isBatchInFlight = true;
@@ -316,7 +316,7 @@ export class Raft<Payload> {
     return ready;
   }
 
-  /** The batch of the last `ready` is durable, with the rows of all entries that had been taken by then. */
+  /** Reports that the batch of the last `ready` is durable, including the rows of all entries taken until then. */
   persisted(): void {
     assert(this.isBatchInFlight, 'what is durable was handed out');
     this.isBatchInFlight = false;
@@ -326,8 +326,8 @@ export class Raft<Payload> {
   }
 
   /**
-   * Messages that depend on nothing that is not on disk: they may leave at once.
-   * @param sendsCommit false: followers hear what is committed with the next entries, or when this is called again
+   * Returns the messages that depend only on durable state, and can be sent at once.
+   * @param sendsCommit if false, a new commit index waits for the next entries or the next call
    */
   takeMessages(sendsCommit = true): readonly Message<Payload>[] {
     if (!this.state.hardState.isOnDisk) return [];
@@ -335,39 +335,38 @@ export class Raft<Payload> {
     return this.state.outbox.take();
   }
 
-  /** Followers that have committed entries do not know yet that they are. */
+  /** Whether a follower has entries that it does not yet know to be committed. */
   get hasCommitToSend(): boolean {
     return this.leadership?.hasCommitToSend ?? false;
   }
 
   /**
-   * What a linearizable read must see, if this replica still leads in this term after the call: ask a quorum whether
-   * it `confirmsTerm`, then wait until `index` is applied (§6.4). Undefined when it does not lead or does not know
-   * yet what was committed before its term.
+   * Starts a linearizable read (§6.4). The caller asks a quorum whether it `confirmsTerm`, then waits until `index` is
+   * applied. Returns undefined if this replica does not lead, or has not yet committed an entry of its term.
    */
   startRead(): { index: number; term: number } | undefined {
     if (!this.hasCommittedInTerm) return undefined;
     return { index: this.state.commit, term: this.state.term };
   }
 
-  /** This replica has voted in no later term, so that its vote was not for a later leader. */
+  /** Whether this replica is still in the term, and so has not voted for a later leader. */
   confirmsTerm(term: number): boolean {
     return this.state.term === term;
   }
 
-  /** Of the configuration in force. A leader counts itself by naming itself. */
+  /** Uses the configuration in force. A leader must include its own id to be counted. */
   isQuorum(replicaIds: Iterable<ReplicaId>): boolean {
     return isQuorumOf(this.state.configurations.voters, replicaIds);
   }
 
-  /** Forgets entries up to here, which are applied; answers where the log begins now. */
+  /** Drops the applied entries up to this index. Returns the new start of the log. */
   compact(index: number): Position {
     assert(index <= this.state.applied, 'only what is applied is compacted');
     this.state.log.compact(index);
     return this.state.log.start;
   }
 
-  /** A snapshot that goes as far as `position` would help. To be asked again just before it is switched on. */
+  /** Whether a snapshot up to `position` would help. Ask again just before switching to it. */
   wantsSnapshot(position: Position): boolean {
     return this.leadership === undefined && wantsSnapshot(this.state, position);
   }
@@ -377,7 +376,7 @@ export class Raft<Payload> {
     return this.lastOffered !== undefined && this.wantsSnapshot(this.lastOffered);
   }
 
-  /** What a leader offered and is still wanted; once. */
+  /** Returns the latest offer once, if it is still wanted. */
   takeSnapshotOffer(): SnapshotOffer | undefined {
     const { offer } = this;
     this.offer = undefined;
@@ -385,8 +384,8 @@ export class Raft<Payload> {
   }
 
   /**
-   * A newer snapshot has durably replaced the state machine, together with the whole log: no row of an entry is
-   * left. `wantsSnapshot` must have been true since no later than the last `persisted`, with no `ready` between.
+   * Reports that a newer snapshot has durably replaced the state machine and all log rows. `wantsSnapshot` must have
+   * returned true after the last `persisted`, with no `ready` since.
    */
   restore(metadata: SnapshotMetadata): void {
     const { state } = this;
@@ -395,13 +394,16 @@ export class Raft<Payload> {
       'a snapshot is switched on between batches',
     );
     assertRestorable(state, metadata);
-    // The rows may be of a later term than the offer that led to them.
+    // The snapshot can be from a later term than its offer.
     if (metadata.term > state.term) this.followTerm(metadata.term);
     state.restore(metadata);
     if (state.leader !== 0) state.outbox.acknowledge(state.leader, metadata.index, metadata.index);
   }
 
-  /** The rules of all servers about terms, with those of PreVote and CheckQuorum. False: it is done with. */
+  /**
+   * Applies the term rules of all servers, PreVote and CheckQuorum. Returns false if the message needs no more
+   * handling.
+   */
   private admits(message: Message<Payload>): boolean {
     if (message.term === this.state.term) return true;
     if (message.term < this.state.term) {
@@ -409,7 +411,7 @@ export class Raft<Payload> {
       return false;
     }
     if (message.kind === 'vote_request') {
-      // Whoever hears from a leader helps nobody to depose it, nor follows into a new term (§4.2.3).
+      // A replica that hears from a leader neither grants its vote nor adopts the new term (§4.2.3).
       if (!message.isTransfer && (this.leadership !== undefined || this.timer.isLeaderFresh)) return false;
       if (message.isPreVote) return true;
     }
@@ -434,7 +436,7 @@ export class Raft<Payload> {
     const isNew = leader === 0 || currentIndex !== this.timerConfigurationIndex;
     this.timerConfigurationIndex = currentIndex;
     this.follow(from);
-    // Timeouts are spread over those who may succeed it.
+    // Timeouts are staggered over the possible successors, so a new leader or configuration needs a new one.
     if (isNew) this.timer.restart();
     this.timer.heardLeader();
   }
@@ -445,28 +447,28 @@ export class Raft<Payload> {
     this.state.leader = leader;
   }
 
-  /** Of the one that got this replica's vote. */
+  /** Waits for the candidate that received this replica's vote. */
   private awaitLeader(): void {
     this.timer.restart();
     this.follow(0);
   }
 
-  /** Gives up leading, in the same term. */
+  /** Steps down without changing the term. */
   private resign(): void {
     this.follow(0);
     this.timer.restart();
     this.timer.forgetLeader();
   }
 
-  /** A leader that belongs no more has led as long as it takes to commit that (§4.2.2). */
+  /** A leader that is no longer a voter leads until that change commits (§4.2.2). */
   private resignIfRemoved(): void {
     if (this.leadership === undefined || this.state.isVoter || this.isConfigurationPending) return;
-    // The others learn that it is committed before they need a leader for it.
+    // Send the commit index first, or the others would need a new leader to learn it.
     if (this.state.hardState.isOnDisk) this.leadership.replicate(true);
     this.resign();
   }
 
-  /** One that has no say waits on, but knows that there is no leader to be named. */
+  /** A replica that may not campaign forgets its leader and keeps waiting. */
   private missLeader(): void {
     this.state.leader = 0;
     this.timer.restart();
@@ -504,7 +506,7 @@ export class Raft<Payload> {
     this.leadership = new Leadership(this.state);
   }
 
-  /** What this replica writes is thereby committed. */
+  /** Whether writing an entry also commits it. */
   private get isDecidingAlone(): boolean {
     return this.leadership !== undefined && this.state.configurations.isOnlyVoter(this.state.id);
   }

@@ -1,9 +1,9 @@
 import type { InvalidChange } from './configuration.js';
 
-/** Why a proposal was not taken. Nothing of it is in the log. */
+/** Why a proposal was refused. Nothing was appended. */
 export type ProposalRefusal = 'not_leader' | 'transferring' | 'too_much_uncommitted';
 
-/** Why a change of the configuration was not taken. */
+/** Why a configuration change was refused. */
 export type RaftRefusal =
   | 'not_leader'
   | 'transferring'
@@ -13,5 +13,5 @@ export type RaftRefusal =
   | 'change_in_flight'
   | InvalidChange;
 
-/** Why leadership is not handed over. */
+/** Why a leadership transfer was refused. */
 export type TransferRefusal = 'not_leader' | 'transferring' | 'unknown_replica' | 'not_a_voter';

@@ -12,7 +12,7 @@ import { RaftLog } from './log.js';
 import type { RaftOptions } from './options.js';
 import { Outbox } from './outbox.js';
 
-/** What every replica has, whatever its role of the moment. */
+/** The state that a replica has in every role. */
 export class ReplicaState<Payload> {
   readonly options: RaftOptions<Payload>;
   readonly id: ReplicaId;
@@ -20,14 +20,14 @@ export class ReplicaState<Payload> {
   readonly log: RaftLog<Payload>;
   readonly configurations: ConfigurationHistory;
   readonly outbox: Outbox<Payload>;
-  /** Of this term; 0 when nobody is known to be. */
+  /** The leader of this term, or 0 if none is known. */
   leader: ReplicaId | 0 = 0;
   readonly beginIndex: number;
   private commitIndex: number;
   private appliedIndex: number;
-  /** Handed out to be applied. */
+  /** The last index handed out to be applied. */
   private applyingIndex: number;
-  /** What these entries become is in the batch that is on its way to the disk. */
+  /** The last index whose rows are in the batch in flight. */
   private writingIndex: number;
 
   constructor(options: RaftOptions<Payload>) {
@@ -73,8 +73,8 @@ export class ReplicaState<Payload> {
   }
 
   /**
-   * No replica is behind its own log. One can be found so after a snapshot, which may be of a later term than the
-   * hard state on disk; nobody was voted for in that term then, or it would be there.
+   * Raises the term. A snapshot can leave the log in a later term than the durable hard state. The replica has not
+   * voted in that term, or the vote would be on disk.
    */
   reachTerm(term: number): void {
     if (term <= this.hardState.term) return;
@@ -110,8 +110,8 @@ export class ReplicaState<Payload> {
   }
 
   /**
-   * How far entries may be applied in the next batch. They are applied once committed and on disk; where this
-   * replica alone decides, the batch that writes an entry commits it, so that it may be applied in the same one.
+   * Returns the last index that the next batch may apply. An entry must be committed and durable first. For an only
+   * voter, the batch that writes an entry also commits it, so the same batch may apply it.
    */
   applicableIndex(isDecidedAlone: boolean): number {
     return isDecidedAlone ? this.log.lastIndex : Math.min(this.commitIndex, this.log.durableIndex);
@@ -121,7 +121,7 @@ export class ReplicaState<Payload> {
     return this.applicableIndex(isDecidedAlone) > this.applyingIndex;
   }
 
-  /** `upToIndex` is from before the batch's entries were taken. */
+  /** `upToIndex` must be computed before the batch's entries are taken. */
   takeApplicable(upToIndex: number): readonly Entry<Payload>[] {
     if (upToIndex <= this.applyingIndex) return [];
     const entries = this.log.slice(this.applyingIndex + 1, upToIndex);
@@ -129,17 +129,17 @@ export class ReplicaState<Payload> {
     return entries;
   }
 
-  /** What some entries became is not in a batch yet. */
+  /** Whether some applied entries have rows that are not durable yet. */
   get hasUnwrittenRows(): boolean {
     return this.applyingIndex > this.appliedIndex;
   }
 
-  /** The batch has the rows of all entries that were handed out. */
+  /** Records that the next batch has the rows of all entries handed out. */
   beginWrite(): void {
     this.writingIndex = this.applyingIndex;
   }
 
-  /** The batch is durable. */
+  /** Records that the batch is durable. */
   settle(): void {
     this.hardState.settle();
     this.log.settle();
@@ -148,7 +148,7 @@ export class ReplicaState<Payload> {
     this.outbox.settle(this.log.durableIndex);
   }
 
-  /** The rows were replaced; the log begins anew. */
+  /** Restarts the log after a snapshot has replaced the rows. */
   restore({ index, term, configuration }: SnapshotMetadata): void {
     this.log.reset({ index, term });
     this.configurations.reset(index, configuration);

@@ -15,17 +15,17 @@ import { consumerOf } from '../../../partition/consumers/consumer-checkpoints.js
 import { customerAddress, parseDerivedKey, type SlotKeys } from '../../../partition/rows/keys.js';
 import { DERIVED_ROW_KINDS } from '../../../partition/rows/row-kinds.js';
 import type { FoundRow } from '../../../ports/recoverable-storage.js';
-import { type Recovery, understood } from './recovery.js';
+import { decodeIntact, type Recovery } from './recovery.js';
 
 /**
- * Checks and mends the keepers of one partition. Indexes and projections are dropped, and the node counts them again.
- * Consumers are kept: no event says what they have handled, or which timers they have set.
+ * Checks and mends the views and consumers of one partition. Indexes and projections are dropped, and the node rebuilds
+ * them. Consumers are kept, because no event records what they have handled or which timers they have set.
  */
 export class CheckpointRecovery {
   private readonly recovery: Recovery;
   private readonly keys: SlotKeys;
   private readonly where: string;
-  /** The consumers' records alone. */
+  /** The checkpoints of consumers only. */
   private kept: Checkpoints = NO_CHECKPOINTS;
 
   constructor(recovery: Recovery, keys: SlotKeys, where: string) {
@@ -79,7 +79,7 @@ export class CheckpointRecovery {
 
   private async mendConsumed(row: FoundRow, { aggregateType }: CheckpointRecord): Promise<void> {
     const { recovery, keys } = this;
-    const found = understood(row, (value) => ({
+    const found = decodeIntact(row, (value) => ({
       customerId: String(decodeKey(parseDerivedKey(row.key).rest).key),
       stream: decodeConsumedStream(decodeTotal(value).value),
     }));
@@ -106,7 +106,7 @@ export class CheckpointRecovery {
   }
 }
 
-/** New events get the revisions of lost ones, and the consumer must not take them for events that it knows. */
+/** New events reuse the revisions of lost ones, and the consumer must not skip them as already handled. */
 function withoutLostEvents(stream: ConsumedStream, lastRevision: number): ConsumedStream {
   if (stream.nextRevision <= lastRevision) return stream;
   const parked = stream.parked.filter(

@@ -31,7 +31,7 @@ import type { Digest } from '../../../ports/digest.js';
 import type { FoundRow } from '../../../ports/recoverable-storage.js';
 import type { Recovery } from './recovery.js';
 
-/** The kinds that together say what is known of a customer. */
+/** The row kinds that together describe a customer. */
 const KINDS = kindsWhere('recover', 'judged');
 
 /** A commit row that was found intact, without its events. */
@@ -40,7 +40,7 @@ export interface FoundCommit {
   lastRevision: number;
   index: number;
   recordedAtMs: number;
-  /** In hexadecimal, to be looked up by. */
+  /** In hexadecimal, for use as a map key. */
   appendIdHex: string;
 }
 
@@ -59,7 +59,7 @@ export interface FoundAppend {
 export interface CustomerEvidence {
   hash: number;
   digest: Buffer;
-  /** Undefined when only rows were found that know the customer by digest. */
+  /** Undefined if all rows found identify the customer by digest only. */
   name: { space: string; customerId: string } | undefined;
   record: CustomerRecord | undefined;
   tombstone: Tombstone | undefined;
@@ -72,18 +72,18 @@ export interface CustomerEvidence {
   erasures: Map<string, number>;
   /** The states that stand for truncated events, by aggregate type. */
   cuts: Map<string, { revision: number; recordedAtMs: number }>;
-  /** Of the rows with their bytes, by name. */
+  /** The value rows, by name. */
   values: Map<string, FoundValue>;
-  /** Values that were put before this index may have been removed, and be still on disk. */
+  /** Values written before this index may have been removed but still be on disk. */
   valuesErasedTo: number;
 }
 
 /**
- * All customers of a partition. The keys of all their rows begin with the hash of the customer, so cursors over the kinds
- * that advance together bring together what belongs to one. What is held in memory is a page of rows of each kind, and
- * about 200 bytes for each commit of the customer.
+ * Yields all customers of a partition. Every key begins with the customer's hash, so one cursor per row kind, advanced
+ * in step, collects the rows of each customer. Memory holds one page per kind and about 200 bytes per commit of a
+ * customer.
  *
- * @param onUseless told of rows that say nothing: damaged, or intact and yet not what their key says
+ * @param onUseless called for a row that is damaged, or is intact but does not match its key
  */
 export async function* customersOf(
   recovery: Recovery,
@@ -121,7 +121,7 @@ class HashCursor {
     this.pages = pages;
   }
 
-  /** Of the row that is taken next; infinite at the end. */
+  /** Returns the hash of the next row, or infinity at the end. */
   async nextHash(): Promise<number> {
     if (this.place === this.page.length) {
       this.page = (await this.pages.next()).value ?? [];
@@ -136,12 +136,12 @@ class HashCursor {
   }
 }
 
-/** Sorts the rows of one hash by customer: nearly always one, but hashes may collide. */
+/** Groups the rows of one hash by customer. There is nearly always one, but hashes can collide. */
 class CustomersOfHash {
   private readonly hash: number;
   private readonly digest: Digest;
   private readonly byDigest = new Map<string, CustomerEvidence>();
-  /** Commits of one customer stand together, so the last name mostly is the next one, too. */
+  /** The commits of a customer are adjacent, so the next row usually belongs to the same customer. */
   private latest: CustomerEvidence | undefined;
 
   constructor(hash: number, digest: Digest) {
@@ -153,18 +153,18 @@ class CustomersOfHash {
     return this.byDigest.values();
   }
 
-  /** False when the row says nothing. */
+  /** Returns false if the row is unusable. */
   add(kind: RowKind, { key, value, damaged }: FoundRow): boolean {
     try {
-      if (!damaged && this.note(kind, key, value)) return true;
+      if (!damaged && this.recordRow(kind, key, value)) return true;
     } catch {
-      // Decoding throws on bytes that are no such row.
+      // Decoding throws if the bytes are not a row of this kind.
     }
     if (kind === 'tombstone' && isDigestKey(key)) this.ofKey(key).tombstoneIsDamaged = true;
     return false;
   }
 
-  private note(kind: RowKind, key: Uint8Array, value: Uint8Array): boolean {
+  private recordRow(kind: RowKind, key: Uint8Array, value: Uint8Array): boolean {
     if (kind === 'commit') return this.recordCommit(key, value);
     if (kind === 'customer') {
       const customer = parseCustomerKey(key);

@@ -5,10 +5,10 @@ import { type CustomerVerdict, countEvents, type StreamVerdict } from './judge-c
 import type { RecoveryLog } from './recovery-log.js';
 
 const SHOWN_ID_LENGTH_MAX = 100;
-/** Gaps of one stream that are named. */
+/** Gaps listed per stream. */
 const SHOWN_SPANS_MAX = 5;
 
-/** Tells the operator what is wrong with a customer, and counts what is lost. Says nothing of a healthy one. */
+/** Reports what is wrong with a customer and counts the losses. Reports nothing for a healthy customer. */
 export function describeCustomer(verdict: CustomerVerdict, partition: number, log: RecoveryLog): void {
   const { streams, tombstoneWas, lostAppends, appendsToRebuild, lostEvents, lostValues } = verdict;
   const where = `partition ${partition}, ${nameOf(verdict.evidence)}`;

@@ -11,8 +11,8 @@ export async function restorationOf(recovery: Recovery, { slot }: FoundReplica):
 }
 
 /**
- * The restore that has filled the cluster. A partition opens only after its restore is finished, so it knows that even
- * if the cluster's record is lost or older. A node serves a restored partition only if its record says so.
+ * Returns the restore that filled the cluster. A partition opens only after its restore has finished, so it proves that
+ * even if the cluster record is lost or older. A node serves a restored partition only if the record names the restore.
  */
 export async function finishedRestoreOf(
   recovery: Recovery,

@@ -11,50 +11,50 @@ import {
 } from '../../../core/stream/records.js';
 import type { CustomerEvidence, FoundAppend, FoundCommit, FoundValue } from './customer-evidence.js';
 
-/** Both ends included. */
+/** Both ends are inclusive. */
 export type RevisionSpan = Pick<FoundCommit, 'firstRevision' | 'lastRevision'>;
 
-/** What becomes of a stream, from what is left of it. */
+/** The outcome for one stream. */
 export interface StreamVerdict {
   aggregateType: string;
-  /** What can be served: the events up to the first gap. Undefined when that is none. */
+  /** Covers the events up to the first gap, which can be served. Undefined if there are none. */
   head: StreamHead | undefined;
   kept: readonly FoundCommit[];
-  /** Revisions that are known to have been there and are not. */
+  /** Revisions that are known to have existed and are missing. */
   lost: readonly RevisionSpan[];
-  /** Readable commits that cannot stay: after a gap, since a stream has none, or of what may have been removed. */
+  /** Readable commits that cannot stay, because they follow a gap or may have been removed. */
   stranded: readonly FoundCommit[];
   strandedBy: 'gap' | 'removal';
-  /** Removed commits that are on disk again, although nothing says that they are still to be cleared. */
+  /** Removed commits that are on disk again, with no pending erasure. */
   resurfaced: readonly FoundCommit[];
 }
 
-/** What becomes of a customer. */
+/** The outcome for one customer. */
 export interface CustomerVerdict {
   evidence: CustomerEvidence;
   streams: readonly StreamVerdict[];
-  /** As it is to be; undefined for none. So is the record. */
+  /** The tombstone to store, or undefined for none. The same goes for `record`. */
   tombstone: Tombstone | undefined;
-  /** What the row said, if it was there. */
+  /** The state in which the tombstone row was found. */
   tombstoneWas: 'right' | 'older' | 'lost';
   record: CustomerRecord | undefined;
   recordWasRight: boolean;
-  /** Append ids whose events are gone, or cannot stay: a retry must not be told that they are there. */
+  /** Append ids whose events are lost or stranded. A retry must not be answered as a duplicate. */
   appendsToForget: readonly FoundAppend[];
-  /** Those of them whose events are nowhere to be found, and of which not even a gap tells. */
+  /** The subset whose events are missing without leaving a gap. */
   lostAppends: readonly FoundAppend[];
-  /** Commits that stay, whose append id has no row, or an older one. */
+  /** Kept commits whose append id row is missing or outdated. */
   appendsToRebuild: readonly FoundCommit[];
   lostEvents: number;
-  /** Names of values that the customer had, and whose bytes are gone. */
+  /** Names of the customer's values whose bytes are lost. */
   lostValues: readonly string[];
-  /** Names of value rows that say nothing any more. */
+  /** Names of outdated value rows. */
   valuesToDelete: readonly string[];
-  /** There were events, and none is left, neither to be served nor to be salvaged. */
+  /** The customer had events, and none can be served or salvaged. */
   isLost: boolean;
 }
 
-/** Decides what of a customer can be served, from all rows that were found intact. Pure: changes nothing. */
+/** Decides from a customer's intact rows what can be served. It changes nothing. */
 export function judgeCustomer(evidence: CustomerEvidence): CustomerVerdict {
   const { commits, appends } = evidence;
   const { tombstone, tombstoneWas } = judgeTombstone(evidence);
@@ -65,8 +65,8 @@ export function judgeCustomer(evidence: CustomerEvidence): CustomerVerdict {
   const hasTombstone = tombstone !== undefined;
   const record = heads.length + values.length === 0 ? undefined : { streams: heads, values, hasTombstone };
 
-  // An append id without a commit is right only when the events were removed since: such rows outlive the events, so
-  // that a late retry brings nothing back.
+  // An append id without a commit is correct only if its events were removed. Such rows outlive their events, so that a
+  // late retry cannot bring them back.
   const kept = streams.flatMap((stream) => stream.kept);
   const stranded = idsOf(streams.flatMap((stream) => stream.stranded));
   const present = idsOf([...commits.values()].flat());
@@ -108,8 +108,8 @@ function isRowOf({ index, firstRevision }: FoundCommit, row: AppendRecord | unde
 }
 
 /**
- * The customer's row and those of its values are written together. So a row of a value that is older than the customer's
- * says is not the value; and one that the customer's row does not know of, or only an older one, tells that this is older.
+ * The customer row and its value rows are written together. A value row with an older version than the customer row
+ * names is therefore outdated. A value row that is newer, or not named at all, shows that the customer row is outdated.
  */
 function judgeValues({ record, values: found, valuesErasedTo }: CustomerEvidence): {
   values: readonly ValueHead[];
@@ -131,8 +131,8 @@ function judgeValues({ record, values: found, valuesErasedTo }: CustomerEvidence
 }
 
 /**
- * Puts together what is known of a customer's removed streams. What must not happen is that a removed event is served
- * again, or its revision used again, so of two rows that disagree the one that knows of a later removal is right.
+ * Collects what is known about a customer's removed streams. A removed event must never be served again, nor its
+ * revision reused, so when two rows disagree, the later removal wins.
  */
 function judgeTombstone(evidence: CustomerEvidence): Pick<CustomerVerdict, 'tombstone' | 'tombstoneWas'> {
   const { tombstone, tombstoneIsDamaged, record, appends, erasures, commits, values } = evidence;
@@ -150,7 +150,7 @@ function judgeTombstone(evidence: CustomerEvidence): Pick<CustomerVerdict, 'tomb
     const removed = appends.filter((append) => append.record.lastRevision <= lastRevision);
     const gone = { ...removalOf(aggregateType, removed), lastRevision };
     const state = evidence.cuts.get(aggregateType);
-    // A truncation must not pass for a removal: backups would lose the stream to the ledger.
+    // A truncation must not be taken for a removal, or the removal ledger would delete the stream from backups.
     if (state !== undefined && lastRevision <= state.revision)
       cuts.set(aggregateType, {
         ...gone,
@@ -160,7 +160,7 @@ function judgeTombstone(evidence: CustomerEvidence): Pick<CustomerVerdict, 'tomb
     else streams.set(aggregateType, { ...gone, lastRecordedAtMs: known?.lastRecordedAtMs ?? 0 });
     isRaised = true;
   }
-  // Without it, a late retry of a value would bring it back.
+  // Without a tombstone, a late retry would bring a removed value back.
   const hadOnlyValues =
     record === undefined &&
     commits.size + values.size === 0 &&
@@ -168,7 +168,7 @@ function judgeTombstone(evidence: CustomerEvidence): Pick<CustomerVerdict, 'tomb
   const isLost =
     tombstone === undefined && (record?.hasTombstone || tombstoneIsDamaged || isRaised || hadOnlyValues);
   if (!isLost && !isRaised) return { tombstone, tombstoneWas: 'right' };
-  // It may have known of more streams, those of append ids that nothing else explains.
+  // The tombstone may have listed more streams. Append ids that nothing else explains belong to them.
   const present = idsOf([...commits.values()].flat());
   const unexplained = appends.filter(
     (append) =>
@@ -185,7 +185,7 @@ function judgeTombstone(evidence: CustomerEvidence): Pick<CustomerVerdict, 'tomb
   };
 }
 
-/** The removal of these: it came after them, and more is not known of when. */
+/** Returns a removal that covers these appends. All that is known about its index is that it came after them. */
 function removalOf(aggregateType: string, removed: readonly FoundAppend[]): RemovedStream {
   let [lastRevision, index] = [0, 0];
   for (const { record } of removed) {
@@ -195,7 +195,7 @@ function removalOf(aggregateType: string, removed: readonly FoundAppend[]): Remo
   return { aggregateType, lastRevision, lastRecordedAtMs: 0, index };
 }
 
-/** Whether an append id may be one of removed events, or had none: then it is right that none are there. */
+/** Whether an append id may have no commit, because it was restored, had no events, or its events were removed. */
 function isOfRemoved({ record }: FoundAppend, streams: readonly RemovedStream[]): boolean {
   const isRestored = record.index === 0;
   return (
@@ -206,8 +206,8 @@ function isOfRemoved({ record }: FoundAppend, streams: readonly RemovedStream[])
 }
 
 /**
- * Revisions have no gaps, so that a missing commit shows between two others; one at the end shows when the head, which is
- * written with every commit, knows of it.
+ * Revisions are consecutive, so a missing commit shows as a gap. A missing last commit shows in the head, which is
+ * written with every commit.
  */
 function judgeStream(
   aggregateType: string,
@@ -224,7 +224,7 @@ function judgeStream(
   const resurfaced = removed.some(({ lastRevision }) => lastRevision > clearedUpTo) ? removed : [];
   const standing = commits.filter(({ lastRevision }) => lastRevision > removedUpTo);
   const verdict = { aggregateType, head: undefined, kept: [], lost: [], resurfaced };
-  // Rather withheld, for a person to decide, than served although a customer had it removed.
+  // Events that may have been removed are withheld, and a person decides about them.
   if (known === undefined && mayBeRemoved) return { ...verdict, stranded: standing, strandedBy: 'removal' };
 
   const firstRevision = Math.max(known?.firstRevision ?? 0, removedUpTo + 1);
@@ -237,7 +237,7 @@ function judgeStream(
     if (!hasGap) kept.push(commit);
     if (commit.firstRevision > next)
       lost.push({ firstRevision: next, lastRevision: commit.firstRevision - 1 });
-    // Not backwards, where a commit that was given up in an earlier recovery has come back.
+    // Never step back: a commit that an earlier recovery discarded can reappear.
     next = Math.max(next, commit.lastRevision + 1);
   }
   if (known !== undefined && next <= known.lastRevision)
@@ -254,7 +254,7 @@ function headsOf({ record }: CustomerEvidence): readonly StreamHead[] {
   return record?.streams ?? [];
 }
 
-/** Streams that were removed, and oldest events that were not retained. */
+/** Returns the removed streams and the truncated ones. */
 function allGone(tombstone: Tombstone | undefined): readonly RemovedStream[] {
   return [...(tombstone?.streams ?? []), ...(tombstone?.cuts ?? [])];
 }
@@ -263,7 +263,7 @@ function idsOf(commits: readonly FoundCommit[]): Set<string> {
   return new Set(commits.map(({ appendIdHex }) => appendIdHex));
 }
 
-/** As far as lookups and appends go by it. */
+/** Compares the fields that lookups and appends depend on. */
 function isSameRecord(one: CustomerRecord | undefined, other: CustomerRecord | undefined): boolean {
   const heads = (record: CustomerRecord | undefined) =>
     record?.streams
@@ -281,8 +281,8 @@ function isSameRecord(one: CustomerRecord | undefined, other: CustomerRecord | u
 }
 
 /**
- * An append id tells of lost events as well as a gap does, but not of which stream: those that may be the events of a
- * gap must not be counted again.
+ * An append id reveals lost events, as a gap does, but does not name their stream. Events that may lie in a gap must
+ * not be counted twice.
  */
 function isWithin(record: RevisionSpan, gaps: readonly RevisionSpan[]): boolean {
   return gaps.some(

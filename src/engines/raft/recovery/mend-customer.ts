@@ -14,7 +14,7 @@ import { type CustomerAddress, customerAddress, type SlotKeys } from '../../../p
 import type { CustomerVerdict } from './judge-customer.js';
 import type { Recovery } from './recovery.js';
 
-/** Makes a customer's rows what the verdict says. What is readable and cannot stay is salvaged first. */
+/** Rewrites a customer's rows to match the verdict. Readable events that cannot stay are salvaged first. */
 export async function mendCustomer(
   recovery: Recovery,
   verdict: CustomerVerdict,
@@ -29,7 +29,7 @@ export async function mendCustomer(
   const appendKey = (appendIdHex: string) => keys.appendId(hash, digest, Buffer.from(appendIdHex, 'hex'));
   for (const { appendIdHex } of verdict.appendsToForget) recovery.delete(appendKey(appendIdHex));
   for (const { appendIdHex, firstRevision, lastRevision, index } of verdict.appendsToRebuild) {
-    // The commit does not tell what the caller had sent: without a digest, a retry is taken for the same request.
+    // The commit does not hold the original request. Without a digest, any retry counts as the same request.
     const record = { firstRevision, lastRevision, index, requestDigest: NO_BYTES };
     recovery.put(appendKey(appendIdHex), encodeAppendRecord(record));
   }
@@ -51,7 +51,7 @@ async function mendNamed(
         await recovery.parts.salvage.line(salvagedLine(recordedEvent(placed, at)));
       recovery.delete(key);
     }
-    // Deleted at once, and left to the eraser as well, which sees to it that they are gone from disk.
+    // Delete the commits now, and schedule an erasure to clear them from the files.
     for (const { firstRevision } of resurfaced)
       recovery.delete(keys.commit(address, aggregateType, firstRevision));
     const lastGone = resurfaced.at(-1);
@@ -67,7 +67,7 @@ async function mendNamed(
   else recovery.put(keys.customer(address), encodeCustomerRecord(record));
 }
 
-/** One line of JSON for an event, the same that `ringfold export` writes and `ringfold import` reads. */
+/** Returns an event as one line of JSON, in the format of `ringfold export` and `ringfold import`. */
 function salvagedLine(event: RecordedEvent): string {
   return JSON.stringify({
     customerId: event.customerId,

@@ -1,30 +1,30 @@
 import { HASH_SPACE_SIZE } from '../../../core/hash.js';
 import type { KeyRange } from '../../../core/key-range.js';
 
-/** A partition, and which hashes it has as far as something tells. */
+/** A partition and its range, if any row reveals it. */
 export interface KnownRange {
   readonly number: number;
   readonly range: KeyRange | undefined;
 }
 
 /**
- * Which hashes each partition has when a store is all that there is: by number, without a gap or an overlap. A partition
- * keeps where it begins, and only loses what comes after the beginning of another one. So a row from before a split, or
- * none, is put right by the others.
+ * Returns the range of each partition by number, without gaps or overlaps, for a store that is the only copy. A
+ * partition keeps its start and only loses hashes to a partition that starts later. The other partitions therefore
+ * correct a range row that is missing or predates a split.
  *
- * @param here partitions whose rows are in the store
- * @param elsewhere further ones that there were
+ * @param here partitions that have rows in the store
+ * @param elsewhere other partitions that are known to have existed
  */
 export function dividedHashes(here: readonly KnownRange[], elsewhere: readonly KnownRange[]): KeyRange[] {
   const numbers = [...here, ...elsewhere].map(({ number }) => number);
   const ranges: KeyRange[] = Array.from({ length: Math.max(...numbers) + 1 }, () => ({ start: 0, end: 0 }));
-  const homeless = here.filter(({ range }) => range === undefined).map(({ number }) => number);
+  const withoutRange = here.filter(({ range }) => range === undefined).map(({ number }) => number);
   const others = byStart(elsewhere);
-  /** Nothing that is here has these hashes. */
+  /** Assigns hashes that no partition in the store covers. */
   const fill = (start: number, end: number) => {
     const lost = others.filter(({ range }) => range.start >= start && range.start < end);
     const first = lost[0]?.range.start ?? end;
-    if (first > start) ranges[homeless.shift() ?? ranges.length] = { start, end: first };
+    if (first > start) ranges[withoutRange.shift() ?? ranges.length] = { start, end: first };
     for (const [at, { number, range }] of lost.entries())
       ranges[number] = { start: range.start, end: lost[at + 1]?.range.start ?? end };
   };
@@ -39,8 +39,8 @@ export function dividedHashes(here: readonly KnownRange[], elsewhere: readonly K
   return ranges;
 }
 
-function byStart(told: readonly KnownRange[]): { number: number; range: KeyRange }[] {
-  return told
+function byStart(recorded: readonly KnownRange[]): { number: number; range: KeyRange }[] {
+  return recorded
     .flatMap(({ number, range }) => (range === undefined ? [] : [{ number, range }]))
     .sort((one, other) => one.range.start - other.range.start);
 }

@@ -21,10 +21,13 @@ import { type CustomerEvidence, customersOf } from './customer-evidence.js';
 import { describeCustomer } from './describe-customer.js';
 import { countEvents, judgeCustomer } from './judge-customer.js';
 import { mendCustomer } from './mend-customer.js';
-import { type Recovery, understood } from './recovery.js';
+import { decodeIntact, type Recovery } from './recovery.js';
 import type { FoundReplica } from './store-layout.js';
 
-/** Where a log goes on that had this index last. A multiple, so that the jump can be told from what is lost later. */
+/**
+ * Returns the index at which a recovered log continues. It is a multiple, so a later recovery does not count the jump
+ * as loss.
+ */
 export function indexAfterJump(highestIndex: number): number {
   return (Math.floor(highestIndex / INDEXES_SKIPPED) + 2) * INDEXES_SKIPPED;
 }
@@ -32,24 +35,24 @@ export function indexAfterJump(highestIndex: number): number {
 /** How far a restore has filled a partition. */
 type Restored = 'partly' | 'wholly' | undefined;
 
-/** Looks one partition over, and mends it. */
+/** Checks and mends one partition. */
 export class PartitionRecovery {
   private readonly recovery: Recovery;
   private readonly number: number;
   private readonly keys: SlotKeys;
   private readonly useless = new Map<RowKind, number>();
-  /** How many indexes rows tell of, by the stretch of `INDEXES_SKIPPED` that they are in; the first one is 1. */
+  /** The number of indexes found in rows, per block of `INDEXES_SKIPPED` indexes. The first block is 1. */
   private readonly seen = new Map<number, number>();
   private highestIndex = 0;
   /** The highest version of a value that is ahead of the log. Only a restore or an import stores such versions. */
   private highestVersion = 0;
-  /** Entries of its log may be of customers that are in another partition now. */
+  /** After a split, some entries of the log belong to customers of another partition. */
   private readonly wasSplit: boolean;
   private readonly restored: Restored;
-  /** As far as rows tell. */
+  /** The highest term found in rows. */
   private term = 0;
 
-  /** @param range since the partition was split: rows of other hashes are left over from before */
+  /** @param range the range since a split. Rows outside it are leftovers. */
   constructor(
     recovery: Recovery,
     { group, slot, ...rows }: FoundReplica,
@@ -62,12 +65,12 @@ export class PartitionRecovery {
     this.keys = new SlotKeys(slot);
     this.keys.range = range ?? this.keys.range;
     this.wasSplit = range !== undefined;
-    // Entries before that may all be of customers that have left.
+    // All earlier entries may belong to customers that a split has moved.
     this.highestIndex = Math.max(rows.range.value?.index ?? 0, rows.state.value?.logStart.index ?? 0);
   }
 
   /**
-   * @param isSuspect the store as a whole is damaged, so this partition may have lost rows without a trace
+   * @param isSuspect the whole store is damaged, so this partition may have lost rows without a trace
    * @param mark is stored if the partition is mended, so that no earlier backup is continued
    */
   async run(isSuspect: boolean, mark: number | undefined): Promise<RecoveredPartition> {
@@ -88,12 +91,12 @@ export class PartitionRecovery {
     else
       for await (const customer of customersOf(recovery, keys, recordUseless))
         await this.recoverCustomer(customer);
-    // Whoever meets a damaged one fails all the same.
+    // These rows do not affect the verdict, but a damaged one would still fail its reader.
     for (const kind of kindsWhere('recover', 'kept', 'rebuilt'))
       for await (const page of recovery.pages(keys.all(kind)))
         for (const { key, damaged } of page) if (damaged) recordUseless(kind, key);
-    const keepers = new CheckpointRecovery(recovery, keys, this.where);
-    await keepers.check();
+    const checkpoints = new CheckpointRecovery(recovery, keys, this.where);
+    await checkpoints.check();
     await this.checkLeftovers();
     await this.checkApplied();
     this.countMissingEntries();
@@ -105,7 +108,7 @@ export class PartitionRecovery {
       else log.damage(this.where, rows);
     }
     const isDamaged = log.problems > before.problems;
-    if (isDamaged || isSuspect) await this.mend(keepers, mark);
+    if (isDamaged || isSuspect) await this.mend(checkpoints, mark);
     const mended = recovery.parts.acceptsLoss ? 'recovered' : 'damaged';
     return {
       partition,
@@ -127,7 +130,7 @@ export class PartitionRecovery {
         for (const { key, damaged } of page) if (damaged) recordUseless(kind, key);
   }
 
-  /** The node deletes what customers left behind when they went to another partition, but stops at a damaged row. */
+  /** The node deletes the rows that a split leaves behind, but it would stop at a damaged one. */
   private async checkLeftovers(): Promise<void> {
     const { recovery, keys } = this;
     const { start, end } = keys.range;
@@ -167,7 +170,7 @@ export class PartitionRecovery {
     await mendCustomer(recovery, verdict, this.keys);
   }
 
-  /** All rows of an entry are of one customer. */
+  /** All rows of an entry belong to one customer, so no index is counted twice. */
   private recordIndexes({ commits, appends, tombstone }: CustomerEvidence): void {
     const indexes = new Set<number>();
     for (const ofStream of commits.values()) for (const { index } of ofStream) indexes.add(index);
@@ -181,12 +184,12 @@ export class PartitionRecovery {
   }
 
   private recordVersions({ values, appends, tombstone }: CustomerEvidence): void {
-    const note = (version: number, index: number) => {
+    const raise = (version: number, index: number) => {
       if (version > index) this.highestVersion = Math.max(this.highestVersion, version);
     };
-    for (const { head, index } of values.values()) note(head.version, index);
-    for (const { record } of appends) note(record.valueVersion ?? 0, record.index);
-    note(removedValueVersion(tombstone), tombstone?.customerRemovedIndex ?? 0);
+    for (const { head, index } of values.values()) raise(head.version, index);
+    for (const { record } of appends) raise(record.valueVersion ?? 0, record.index);
+    raise(removedValueVersion(tombstone), tombstone?.customerRemovedIndex ?? 0);
   }
 
   /** If the offset's row is lost, new versions must still be above all that were given out. */
@@ -212,18 +215,17 @@ export class PartitionRecovery {
   }
 
   /**
-   * Rows of one entry stand in several tables, but in one batch: only when batches are missing do entries go without
-   * a trace but the index that they had. (So do removals that a later one of the same stream has
-   * replaced, and deletions of expired values.) What was lost
-   * before the last jump was told then. Of a partition that was split or restored nothing can be told.
+   * Counts entries that left no rows. All rows of an entry are written in one batch, so this happens only when batches
+   * are missing. (A superseded removal and the deletion of an expired value leave no rows either.) Losses before the
+   * last jump were reported at that time. Nothing can be counted in a partition that was split or restored.
    */
   private countMissingEntries(): void {
     const { log } = this.recovery;
     if (log.lost.batches === undefined || this.wasSplit || this.restored !== undefined) return;
     let stretch = Math.floor(this.highestIndex / INDEXES_SKIPPED);
     const inLast = (this.highestIndex % INDEXES_SKIPPED) - (this.seen.get(stretch + 1) ?? 0);
-    // Each leader begins its term with an entry that leaves no row, and a lone node leads in every term: `mend` sees to it
-    // that the term tells how many there were since the jump.
+    // Each term begins with an entry that leaves no row, and a lone node leads every term. `mend` rounds the term up,
+    // so its remainder is the number of terms since the jump.
     let missing = inLast - (this.term % INDEXES_SKIPPED);
     for (let seen = this.seen.get(stretch); seen; seen = this.seen.get(--stretch))
       missing += INDEXES_SKIPPED - seen;
@@ -233,18 +235,18 @@ export class PartitionRecovery {
     log.damage(this.where, `nothing but the place in the log is left of ${entries}`);
   }
 
-  private async mend(keepers: CheckpointRecovery, mark: number | undefined): Promise<void> {
+  private async mend(checkpoints: CheckpointRecovery, mark: number | undefined): Promise<void> {
     const { recovery, keys } = this;
-    await keepers.mend();
-    // All of them: which ones were made from what is gone is not worth finding out.
+    await checkpoints.mend();
+    // Delete them all: it is not worth finding out which were derived from lost rows.
     for (const kind of kindsWhere('recover', 'rebuilt'))
       for await (const page of recovery.pages(keys.all(kind)))
         for (const { key } of page) recovery.delete(key);
-    // Each value that ends has an expiry row.
+    // Every value that expires needs an expiry row.
     for await (const page of recovery.pages(keys.all('value'))) {
       for (const row of page) {
         const place = parseStreamKey(row.key);
-        const { expiresAtMs = 0 } = understood(row, decodeStoredValue) ?? {};
+        const { expiresAtMs = 0 } = decodeIntact(row, decodeStoredValue) ?? {};
         if (place === undefined || expiresAtMs === 0) continue;
         const address = customerAddress(place.space, place.customerId, place.hash);
         recovery.put(keys.expiry(address, place.aggregateType, expiresAtMs), NO_BYTES);

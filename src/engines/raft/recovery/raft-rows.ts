@@ -28,24 +28,25 @@ import type { ByteRange } from '../../../ports/storage.js';
 import { foundingRecord } from '../cluster/identity.js';
 import { CLUSTER_GROUP, partitionOf } from '../groups.js';
 import { finishedRestoreOf } from './found-restore.js';
-import { type Reading, type Recovery, understood } from './recovery.js';
+import { decodeIntact, type Reading, type Recovery } from './recovery.js';
 import type { FoundReplica, StoreLayout } from './store-layout.js';
 
-/** What a node is told when it founds a cluster, where nothing tells what it was. */
+/** The default replication factor, used when the original one is unknown. */
 const USUAL_REPLICATION_FACTOR = 3;
 
 const NO_POSITION = { index: 0, term: 0 };
 const NOTHING_LOST = "no customer's data is lost with that";
 
 /**
- * alone: what is here is nowhere else. member: other nodes have replicas of the same groups. leaving: what is here is
- * to become a cluster of its own.
+ * - alone: this store is the only copy.
+ * - member: other nodes have replicas of the same groups.
+ * - leaving: this store becomes a new cluster.
  */
 export type Standing = 'alone' | 'member' | 'leaving';
 
-// ---- what is wrong
+// ---- checking
 
-/** Looks at what the groups keep for themselves: places, terms, votes, members, and logs. */
+/** Checks the groups' own rows: places, terms, votes, configurations and logs. */
 export async function checkRaftRows(
   recovery: Recovery,
   layout: StoreLayout,
@@ -94,7 +95,7 @@ async function checkReplica(
   if (place === 'found')
     damage(`the row that says where its rows are is lost; they are in slot ${slot}, so ${NOTHING_LOST}`);
   const check = (what: string, row: Reading<unknown>) => {
-    // A replica that has just been made, of a group with others, has little yet.
+    // A new replica of a group with other replicas may not have these rows yet.
     if (row.isDamaged || (row.value === undefined && standing === 'alone'))
       damage(`the row with ${what} is lost; ${NOTHING_LOST}`);
   };
@@ -102,11 +103,11 @@ async function checkReplica(
   check('term and vote of its replica', state);
   if (group === CLUSTER_GROUP) {
     check("the cluster's record", record);
-    // Partitions' are looked at with their customers.
+    // A partition's applied row is checked together with its customers.
     if (applied.isDamaged || appliedIndex < (record.value?.index ?? 0))
       damage(`how far its log was applied is not known; ${NOTHING_LOST}`);
   }
-  // A replica that others bring up to date may have applied more than its own term; a lone one cannot.
+  // A replica that has received a snapshot can be ahead of its own term. A lone replica cannot.
   const term = state.value?.hardState.term ?? appliedTerm;
   if (standing === 'alone' && appliedTerm > term)
     damage(`its term is said to be ${term}, but entries of term ${appliedTerm} are applied; ${NOTHING_LOST}`);
@@ -117,13 +118,13 @@ async function checkReplica(
   const log = await readLog(recovery, replica);
   if (log.damaged > 0) damage(`entries of its log are damaged: ${log.damaged}`);
   if (log.cutOff === 0 || standing === 'member') return;
-  // What the cluster has agreed on is void in a new one.
+  // A new cluster discards the old cluster's record anyway.
   if (standing === 'leaving' && group === CLUSTER_GROUP) return;
   recovery.log.lose('unappliedEntries', log.cutOff);
   damage(`entries after a gap in its log, which may have been acknowledged, are given up: ${log.cutOff}`);
 }
 
-/** @param due what its row is to say; undefined: there is to be none */
+/** @param due the range that the row should hold, or undefined if there should be no row */
 async function checkSplits(
   recovery: Recovery,
   { range, splitCopy }: FoundReplica,
@@ -132,7 +133,7 @@ async function checkSplits(
   damage: (what: string) => void,
 ): Promise<void> {
   const isAsDue = due === undefined ? range.value === undefined : isSameRange(due, range.value);
-  // Others may have told a node of one part of a partition before the other.
+  // A member may have received one half of a split partition before the other.
   if (range.isDamaged || (standing === 'alone' && !isAsDue))
     damage(`the row that says which hashes it has is lost; ${NOTHING_LOST}`);
   if (splitCopy.isDamaged)
@@ -145,7 +146,7 @@ async function checkSplits(
     damage(`rows of the part that is to be split off are damaged: ${damaged}; ${NOTHING_LOST}`);
 }
 
-/** The record may still be to hear that a split is done. */
+/** Compares the record with the ranges. The record may still list a finished split as in progress. */
 function isDividedSo(record: ClusterRecord, divided: readonly KeyRange[]): boolean {
   let { partitions } = record;
   for (const { partition, child, atHash } of record.splits) {
@@ -159,9 +160,9 @@ function isDividedSo(record: ClusterRecord, divided: readonly KeyRange[]): boole
 }
 
 interface FoundLog {
-  /** Commands that follow what is applied: the node applies them when it starts. */
+  /** Commands after the applied index. The node applies them when it starts. */
   unapplied: { term: number; payload: Uint8Array }[];
-  /** Further entries, after one that is damaged or missing. */
+  /** The number of entries after a damaged or missing one. */
   cutOff: number;
   damaged: number;
 }
@@ -169,12 +170,12 @@ interface FoundLog {
 async function readLog(recovery: Recovery, { group, slot, applied }: FoundReplica): Promise<FoundLog> {
   const keys = new SlotKeys(slot);
   const appliedIndex = applied.value?.index ?? 0;
-  // A cluster's record is rebuilt from what is applied. Where that is not known, nothing tells what comes next.
+  // The cluster record is rebuilt from its applied state only. Without an applied index, the next entry is unknown.
   let next = group === CLUSTER_GROUP || applied.value === undefined ? 0 : appliedIndex + 1;
   const found: FoundLog = { unapplied: [], cutOff: 0, damaged: 0 };
   for await (const page of recovery.pages(keys.all('entry'))) {
     for (const row of page) {
-      const entry = understood(row, (value) => entryOf(group, keys, row.key, value));
+      const entry = decodeIntact(row, (value) => entryOf(group, keys, row.key, value));
       if (entry === undefined) found.damaged++;
       else if (entry.index === next) {
         next++;
@@ -185,7 +186,7 @@ async function readLog(recovery: Recovery, { group, slot, applied }: FoundReplic
   return found;
 }
 
-/** @throws for what is none. A node that cannot read a command does not start. */
+/** @throws if the row is not a readable entry, which would keep the node from starting */
 function entryOf(group: number, keys: SlotKeys, key: Uint8Array, value: Uint8Array) {
   if (key.length !== keys.entry(0).length) throw new RangeError('not the key of an entry');
   const entry = decodeEntryRow(indexOfEntryKey(key), value);
@@ -193,12 +194,12 @@ function entryOf(group: number, keys: SlotKeys, key: Uint8Array, value: Uint8Arr
   return entry;
 }
 
-/** Such an entry goes by copies that are not kept: the split is done anew. */
+/** A split entry depends on copies that recovery discards, so the split is done again. */
 function isSplit(group: number, payload: Uint8Array): boolean {
   return group !== CLUSTER_GROUP && decodeLogEntry(payload).kind === 'split';
 }
 
-/** Rows with a wrong checksum, and those that `read` throws on. */
+/** Counts the rows that have a wrong checksum or that make `read` throw. */
 async function countDamaged(
   recovery: Recovery,
   range: ByteRange,
@@ -206,19 +207,19 @@ async function countDamaged(
 ): Promise<number> {
   let damaged = 0;
   for await (const page of recovery.pages(range)) {
-    for (const row of page) if (!understood(row, () => [read(row)])) damaged++;
+    for (const row of page) if (!decodeIntact(row, () => [read(row)])) damaged++;
   }
   return damaged;
 }
 
-// ---- and mended
+// ---- mending
 
 /**
- * Makes every replica the only one of its group, where its rows are. That is less than to let the node found itself
- * anew: what the cluster has agreed on (removed nodes, the replication factor) stays, and no row of a partition has
- * to move. After all partitions were mended.
+ * Makes every replica the only one of its group, in its current slot. This changes less than founding a new cluster:
+ * the record (removed nodes, the replication factor) stays, and no partition row moves. Call it after all partitions
+ * are mended.
  *
- * @param isNewCluster what the cluster had agreed on is void
+ * @param isNewCluster discard the old cluster's record
  */
 export async function mendRaftRows(
   recovery: Recovery,
@@ -226,10 +227,10 @@ export async function mendRaftRows(
   founding: Founding,
   isNewCluster: boolean,
 ): Promise<void> {
-  // Damaged ones; in a new cluster also what is remembered of replicas that have left.
+  // Delete damaged places. A new cluster also forgets its removed replicas.
   for await (const page of recovery.pages(REPLICA_KEYS)) {
     for (const row of page)
-      if (isNewCluster || understood(row, decodeReplicaPlace) === undefined) recovery.delete(row.key);
+      if (isNewCluster || decodeIntact(row, decodeReplicaPlace) === undefined) recovery.delete(row.key);
   }
   await recovery.flush();
   const { replicas, record, nextSlot, unusedSlots } = layout;
@@ -243,7 +244,7 @@ export async function mendRaftRows(
       const keys = new SlotKeys(slot);
       if (due === undefined) recovery.delete(keys.rangeRow());
       else recovery.put(keys.rangeRow(), encodeRange({ ...due, index: range.value?.index ?? appliedIndex }));
-      // The part that is to be split off is copied anew: its slot is cleared like all that hold no replica.
+      // A split copies its part again. The old copy's slot is cleared like any slot without a replica.
       recovery.delete(keys.splitCopy());
       continue;
     }
@@ -259,22 +260,22 @@ export async function mendRaftRows(
       partitionCount: layout.foundedCount,
       replicationFactor: record?.replicationFactor ?? USUAL_REPLICATION_FACTOR,
       featureLevel: record?.featureLevel ?? FEATURE_LEVEL,
-      // The node tells at its next start.
+      // The node reports its zone at its next start.
       zone: '',
     };
-    const anew = record === undefined || isNewCluster ? foundingRecord(cluster, appliedIndex) : record;
-    const partitions = divided.length === 0 ? anew.partitions : divided;
+    const renewed = record === undefined || isNewCluster ? foundingRecord(cluster, appliedIndex) : record;
+    const partitions = divided.length === 0 ? renewed.partitions : divided;
     recovery.put(
       new SlotKeys(replica.slot).record(),
-      encodeClusterRecord({ ...anew, partitions, splits: [], restore, accounts: record?.accounts ?? [] }),
+      encodeClusterRecord({ ...renewed, partitions, splits: [], restore, accounts: record?.accounts ?? [] }),
     );
   }
-  // The node clears them when it runs.
+  // The node clears the discarded slots when it runs.
   recovery.put(SLOTS_KEY, encodeSlots({ nextSlot, discardedSlots: unusedSlots }));
   await recovery.flush();
 }
 
-/** Returns up to where the group's log is applied. */
+/** Returns the group's applied index. */
 async function mendReplica(
   recovery: Recovery,
   replica: FoundReplica,
@@ -287,13 +288,13 @@ async function mendReplica(
   for await (const page of recovery.pages(keys.all('entry')))
     for (const { key } of page) recovery.delete(key);
   for await (const page of recovery.pages(keys.all('mark'))) {
-    for (const row of page) if (understood(row, decodeMark) === undefined) recovery.delete(row.key);
+    for (const row of page) if (decodeIntact(row, decodeMark) === undefined) recovery.delete(row.key);
   }
   const { value } = await recovery.read(keys.applied(), decodeApplied);
   const knownTerm = state.value?.hardState.term ?? 0;
   let applied = value ?? NO_POSITION;
   if (group === CLUSTER_GROUP) {
-    // What comes next must have a higher index than what the record was last changed by.
+    // The next entry must have a higher index than the record's last change.
     if (applied.index < recordIndex) applied = { index: recordIndex, term: knownTerm };
     recovery.put(keys.applied(), encodeApplied(applied));
     recovery.delete(keys.quarantine());

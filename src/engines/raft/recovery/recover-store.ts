@@ -18,26 +18,26 @@ const WHERE = 'the store';
 const NODE_IDS_LENGTH_MAX = 200;
 
 export interface StoreRecoveryOptions extends RecoveryParts {
-  /** Of the storage as it was opened: why acknowledged batches seem to be missing. */
+  /** Why acknowledged batches seemed to be missing when the storage was opened. */
   suspicion: string | undefined;
-  /** Files that were found damaged. Of each write-ahead file at least one batch is lost. */
+  /** The number of damaged files. Each damaged write-ahead file has lost at least one batch. */
   damagedFiles: { logs: number; tables: number };
-  /** What this node has becomes a cluster of its own, when other nodes are in its cluster. */
+  /** If the node belongs to a cluster with other nodes, its data becomes a new cluster. */
   isNewCluster: boolean;
   random: Random;
 }
 
 /**
- * Looks a copy of a store over, row by row, tells what is damaged and lost, and makes the rest fit to be served. There is
- * no way back: throw the copy away unless the loss is accepted.
+ * Checks a copy of a store row by row, reports damage and losses, and makes the rest fit to serve. This cannot be
+ * undone, so discard the copy unless the loss is accepted.
  *
- * @throws CANCELLED, STORAGE_FULL, STORAGE_FAILED, and INVALID_ARGUMENT when the loss is not to be accepted, since
- *   other nodes have what is damaged here
+ * @throws CANCELLED, STORAGE_FULL, STORAGE_FAILED, or INVALID_ARGUMENT if a loss is accepted although other nodes have
+ * the damaged data
  */
 export async function recoverStore(options: StoreRecoveryOptions): Promise<RecoveryReport> {
   const { storage, log, acceptsLoss } = options;
   await describeMissingBatches(options);
-  // Before anything else, since a store with missing batches refuses to be written to.
+  // This comes first, because a store with missing batches refuses writes.
   await storage.restartSequence();
   const recovery = new Recovery(options);
   const layout = await StoreLayout.read(recovery, options.isNewCluster);
@@ -51,7 +51,7 @@ export async function recoverStore(options: StoreRecoveryOptions): Promise<Recov
   for (const replica of layout.replicas) {
     const { group, place } = replica;
     if (group === CLUSTER_GROUP) continue;
-    // What went with the row that names the slot is not known.
+    // It is unknown what was lost together with the row that names the slot.
     const isUnsure = isSuspect || place === 'new';
     const { phase, restoreId, restoredAtIndex } = await restorationOf(recovery, replica);
     const isUnfinished = phase === 'filling' && restoreId !== restore?.restoreId;
@@ -83,12 +83,12 @@ export async function recoverStore(options: StoreRecoveryOptions): Promise<Recov
   };
 }
 
-/** A hole in the numbers tells of missing batches; of the last ones, damage to a write-ahead file does. */
+/** A gap in the batch numbers reveals missing batches. Only a damaged write-ahead file reveals missing final ones. */
 async function describeMissingBatches(options: StoreRecoveryOptions): Promise<void> {
   const { storage, log, suspicion, damagedFiles } = options;
   const missing = suspicion === undefined ? 0 : await storage.missingBatches();
   if (damagedFiles.logs === 0 && damagedFiles.tables > 0) {
-    // What is in tables has left the write-ahead files: rows were lost there, of any age, but no batch as a whole.
+    // Tables hold rows that have left the write-ahead files. Rows of any age are lost there, but not whole batches.
     if (missing > 0) log.warning(WHERE, `rows that number the batches are lost: ${missing}`);
     return;
   }
@@ -97,7 +97,7 @@ async function describeMissingBatches(options: StoreRecoveryOptions): Promise<vo
   log.damage(WHERE, `acknowledged batches are missing, and not all that was in them is known: ${suspicion}`);
 }
 
-/** What the store is, or is to be: the row that says so is written anew when it is lost, or is to say something else. */
+/** Returns the store's identity. The founding row is rewritten if it is lost or if the node leaves its cluster. */
 function foundingOf(
   recovery: Recovery,
   { founding, record, nodeId, foundedCount: partitionCount }: StoreLayout,
@@ -112,21 +112,21 @@ function foundingOf(
     const what = 'the row that says what it is, is lost; going by its other rows it has';
     recovery.log.damage(WHERE, `${what} ${partitionCount} partitions, ${ids}`);
   } else if (standing !== 'leaving') return founding.value;
-  // Another node, too: nobody who knows this one's id from before shall take what it has now for the same.
+  // A leaving node gets a new node id too, so that its old peers do not mistake it for the same node.
   const known = standing === 'leaving' ? undefined : { clusterId: record?.clusterId, nodeId };
-  const anew = {
+  const renewed = {
     clusterId: known?.clusterId || uuidText(random.uuid()),
     nodeId: known?.nodeId || uuidText(random.uuid()),
     partitionCount,
     foundedAtMs: clock.nowMs(),
   };
-  recovery.put(FOUNDING_KEY, encodeFounding(anew));
-  return anew;
+  recovery.put(FOUNDING_KEY, encodeFounding(renewed));
+  return renewed;
 }
 
 function standingOf(layout: StoreLayout, isNewCluster: boolean): Standing {
   const { founding, record, replicas, otherReplicaNodes, otherMembers } = layout;
-  // It has joined a cluster of which nothing tells any more who is in it.
+  // The node has joined a cluster, but no row names the members any more.
   const isUnknownMember =
     founding.value?.partitionCount === 0 &&
     replicas.length > 0 &&

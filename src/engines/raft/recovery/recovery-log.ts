@@ -1,11 +1,11 @@
 import type { Finding, Losses, Severity } from '../../../core/recovery-report.js';
 
-/** More findings than so are only counted: nobody reads them, and a store can have millions of rows. */
+/** Further findings are only counted, because a store can have millions of rows. */
 const FINDINGS_MAX = 1000;
 
-/** Gathers what is found wrong, for the report. Bounded, however much that is. */
+/** Collects the findings for the report, in bounded memory. */
 export class RecoveryLog {
-  /** How much is gone for good. */
+  /** What is permanently lost. */
   readonly lost: Partial<Losses> = {};
   private readonly kept: Finding[] = [];
   private readonly leftOut: Record<Severity, number> = { damage: 0, warning: 0, note: 0 };
@@ -19,12 +19,12 @@ export class RecoveryLog {
     this.add({ severity: 'warning', where, what });
   }
 
-  /** Not a thing that is wrong. */
+  /** Records a finding that is not a problem. */
   note(where: string, what: string): void {
     this.add({ severity: 'note', where, what });
   }
 
-  /** Things that are wrong, so far. Going up, it tells that something was found since. */
+  /** The number of problems so far. Callers compare two readings to see whether a step found any. */
   get problems(): number {
     return this.wrongCount;
   }

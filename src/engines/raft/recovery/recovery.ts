@@ -16,31 +16,31 @@ export interface RecoveryParts {
   storage: RecoverableStorage;
   digest: Digest;
   log: RecoveryLog;
-  /** Where readable events go that can no longer be served, one line of JSON each, without its end. */
+  /** Receives readable events that can no longer be served, as one line of JSON each, without a line break. */
   salvage: { line(text: string): Promise<void> };
-  /** The store is to be served from afterwards. Otherwise only the report is wanted. */
+  /** If true, the store will be served afterwards. If false, only the report is wanted. */
   acceptsLoss: boolean;
   clock: Clock;
-  /** Told every second how far the work is: a large store takes minutes. */
+  /** Receives the progress every second, because a large store takes minutes. */
   logger: Logger;
   signal?: AbortSignal;
 }
 
-/** A row of which there is one at most. With neither value nor damage there is none. */
+/** The result of reading one row. A row that has no value and is not damaged does not exist. */
 export interface Reading<Value> {
   value: Value | undefined;
-  /** Its checksum is wrong, or it is no such row. */
+  /** The checksum is wrong, or the bytes cannot be decoded. */
   isDamaged: boolean;
 }
 
 /**
- * The store that a recovery works on: a copy that nobody serves from. So damaged rows are read past, and what is written
- * need not be atomic.
+ * The store under recovery. It is a copy that serves no requests, so reads skip past damaged rows and writes need not
+ * be atomic.
  */
 export class Recovery {
   readonly parts: RecoveryParts;
   readonly log: RecoveryLog;
-  /** That can be served, as far as was looked. */
+  /** The customers and events found so far that can be served. */
   customers = 0;
   events = 0;
   private batch: RowBatch | undefined;
@@ -52,7 +52,7 @@ export class Recovery {
     this.reportedAtMs = parts.clock.monotonicMs();
   }
 
-  /** All rows of a range, damaged or not, some at a time. @throws CANCELLED */
+  /** Yields all rows of a range in pages, including damaged ones. @throws CANCELLED */
   async *pages(
     range: ByteRange,
     options?: ScanOptions,
@@ -73,13 +73,13 @@ export class Recovery {
   }
 
   /**
-   * The row with this key. By a scan: `getSync` fails on a damaged row, and on a LevelDB whose tables were put together
-   * by its repair it may find an older state of the row, since it trusts the order of the tables.
+   * Reads one row with a scan. `getSync` fails on a damaged row. After a LevelDB repair it can also return an older
+   * version, because it trusts the order of the tables.
    */
   async read<Value>(key: Uint8Array, decode: (value: Uint8Array) => Value): Promise<Reading<Value>> {
     const range = { start: key, end: Buffer.concat([key, Buffer.of(0)]) };
     for await (const [row] of this.pages(range, { limit: 1 })) {
-      const value = understood(row!, decode);
+      const value = decodeIntact(row!, decode);
       return { value, isDamaged: value === undefined };
     }
     return { value: undefined, isDamaged: false };
@@ -95,7 +95,7 @@ export class Recovery {
     this.batch.delete(key);
   }
 
-  /** Reads find what was put and deleted before. */
+  /** Makes earlier puts and deletes visible to reads. */
   async flush(): Promise<void> {
     const { batch } = this;
     this.batch = undefined;
@@ -113,8 +113,8 @@ export class Recovery {
   }
 }
 
-/** What an intact row says; undefined when it is damaged, or no such row although it is intact. */
-export function understood<Value>(row: FoundRow, decode: (value: Uint8Array) => Value): Value | undefined {
+/** Decodes a row. Returns undefined if it is damaged or cannot be decoded. */
+export function decodeIntact<Value>(row: FoundRow, decode: (value: Uint8Array) => Value): Value | undefined {
   if (row.damaged) return undefined;
   try {
     return decode(row.value);

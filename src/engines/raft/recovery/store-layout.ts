@@ -32,27 +32,27 @@ import type { FoundRow } from '../../../ports/recoverable-storage.js';
 import type { ByteRange } from '../../../ports/storage.js';
 import { CLUSTER_GROUP, groupOf, partitionOf } from '../groups.js';
 import { dividedHashes, type KnownRange } from './partition-ranges.js';
-import { type Reading, type Recovery, understood } from './recovery.js';
+import { decodeIntact, type Reading, type Recovery } from './recovery.js';
 
 const LAST_SLOT = 0xfffffffe;
-/** Of an edge, where only the first intact row counts. */
+/** The page size when only the first intact row of a range is needed. */
 const EDGE_ROWS_PER_PAGE = 8;
-/** What a store is founded with unless it is told otherwise: now, and by the first release. */
+/** The default partition counts of this version and of the first release. */
 const USUAL_PARTITION_COUNTS = [8, 64];
 
-/** What the rows in a slot tell. */
+/** What the rows of a slot reveal. */
 interface SlotContents {
   slot: number;
-  /** The lowest and the highest of each kind of row: those between lie in the same range when these do. */
+  /** The lowest and highest hash of each row kind. If these lie in a range, all rows do. */
   hashes: number[];
   configuration: Reading<Configuration>;
   state: Reading<ReplicaState>;
   applied: Reading<Position>;
-  /** Of the cluster group's slot. */
+  /** Only the cluster group's slot has a record. */
   record: Reading<ClusterRecord>;
-  /** Of a partition that was split, or split off. */
+  /** Only a partition that was split or split off has a range row. */
   range: Reading<RangeRow>;
-  /** Of a partition that is about to be split. */
+  /** Only a partition that is about to be split has this row. */
   splitCopy: Reading<SplitCopyRow>;
 }
 
@@ -60,18 +60,18 @@ interface SlotContents {
 export interface FoundReplica extends SlotContents {
   group: number;
   replicaId: number;
-  /** known: its row says so. found: by the rows in the slot. new: nothing of it is left. */
+  /** known: a place row names the slot. found: inferred from the slot's rows. new: nothing of the replica is left. */
   place: 'known' | 'found' | 'new';
 }
 
-/** What a store is, and whose rows are where, as far as its rows tell. */
+/** The identity of a store and the slot of each replica, as far as its rows reveal them. */
 export class StoreLayout {
   founding: Reading<Founding> = { value: undefined, isDamaged: false };
   slots: Reading<Slots> = { value: undefined, isDamaged: false };
   damagedPlaces = 0;
-  /** Partitions that the cluster was founded with. 0: the store is empty, or its node has not heard of its cluster yet. */
+  /** The number of partitions at the founding. 0 if the store is empty or the node has not received the record yet. */
   foundedCount = 0;
-  /** By number, where this store is all that is left. */
+  /** The ranges by partition number. Set only when this store is the last copy. */
   divided: readonly KeyRange[] | undefined;
   /** No slot from here on was ever used. */
   nextSlot = 1;
@@ -80,11 +80,11 @@ export class StoreLayout {
   private readonly places = new Map<number, ReplicaPlace>();
   private inUse: ReadonlyMap<number, SlotContents> = new Map();
 
-  /** @param isToBeWhole a replica of each partition is to be there, even if nothing of it is left */
+  /** @param isToBeWhole every partition must get a replica, even if nothing of it is left */
   static async read(recovery: Recovery, isToBeWhole: boolean): Promise<StoreLayout> {
     const layout = new StoreLayout(recovery);
     await layout.readKnown();
-    // Copies that others have, too, are not worth a guess.
+    // Do not guess at replicas that other nodes also have.
     if (isToBeWhole || layout.otherReplicaNodes.length === 0)
       await layout.findMissing(isToBeWhole || layout.otherMembers.length === 0);
     return layout;
@@ -98,7 +98,7 @@ export class StoreLayout {
     return this.founding.value === undefined && !this.founding.isDamaged && this.foundedCount === 0;
   }
 
-  /** By group, in order. */
+  /** Sorted by group. */
   get replicas(): FoundReplica[] {
     return [...this.found.values()].sort((one, other) => one.group - other.group);
   }
@@ -107,7 +107,7 @@ export class StoreLayout {
     return (this.found.get(CLUSTER_GROUP) ?? this.slotOfRecord)?.record.value;
   }
 
-  /** Of this node; empty when nothing tells. */
+  /** This node's id, or empty if no row reveals it. */
   get nodeId(): string {
     const own = this.replicas.flatMap(
       ({ configuration, replicaId }) =>
@@ -122,7 +122,6 @@ export class StoreLayout {
     return this.others(replicas.map(({ nodeId }) => nodeId));
   }
 
-  /** Other members of the cluster. */
   get otherMembers(): string[] {
     const members = this.record?.members.filter(({ status }) => status !== 'removed') ?? [];
     return this.others(members.map(({ nodeId }) => nodeId));
@@ -134,7 +133,7 @@ export class StoreLayout {
     return [...new Set([...this.inUse.keys(), ...this.discarded])].filter((slot) => !used.has(slot));
   }
 
-  /** Of those, the ones that nothing accounts for. */
+  /** The unused slots that are neither discarded nor the copy for a split. */
   get straySlots(): number[] {
     return this.freeSlots.map(({ slot }) => slot);
   }
@@ -164,7 +163,7 @@ export class StoreLayout {
     for await (const page of recovery.pages(REPLICA_KEYS)) {
       for (const row of page) {
         const isPlace = row.key.length === replicaKey(0).length;
-        const place = isPlace ? understood(row, decodeReplicaPlace) : undefined;
+        const place = isPlace ? decodeIntact(row, decodeReplicaPlace) : undefined;
         if (place === undefined) this.damagedPlaces++;
         else this.places.set(groupOfReplicaKey(row.key), place);
       }
@@ -176,13 +175,14 @@ export class StoreLayout {
       this.slots.value?.nextSlot ?? 1,
       ...[...this.inUse.keys()].map((slot) => slot + 1),
     );
-    const told = this.founding.value?.partitionCount || this.record?.foundedPartitionCount;
-    this.foundedCount = told || (this.inUse.size + this.places.size === 0 ? 0 : this.likelyFoundedCount());
+    const recorded = this.founding.value?.partitionCount || this.record?.foundedPartitionCount;
+    this.foundedCount =
+      recorded || (this.inUse.size + this.places.size === 0 ? 0 : this.likelyFoundedCount());
   }
 
   /**
-   * From where customers are: each partition had a range of hashes that follows from their number, and still begins there.
-   * Where several numbers fit, each of them puts every row that is there into the right partition.
+   * Infers the founding partition count from the customers' hashes. Each partition still starts where that count put
+   * it. If several counts fit, each of them puts every existing row into the right partition.
    */
   private likelyFoundedCount(): number {
     const partitions = new Map(this.freeSlots.map(({ slot }) => [slot, slot - 1]));
@@ -197,7 +197,7 @@ export class StoreLayout {
         return range === undefined ? isSplit(slot) : couldBeOf(this.inUse.get(slot), range);
       });
     };
-    // The highest replica that is known of mostly is the last partition's.
+    // The highest known replica usually belongs to the last partition.
     const asFounded = [...this.places].filter(([, { slot }]) => !isSplit(slot));
     const countMin = Math.max(1, ...asFounded.map(([group]) => group));
     const all = Array.from({ length: LIMITS.partitionCountMax }, (_, at) => at + 1);
@@ -205,38 +205,38 @@ export class StoreLayout {
     return [...likely, ...all].find((count) => count >= countMin && fits(count)) ?? countMin;
   }
 
-  /** Finds a slot for each group that has none: one whose rows can only be its, or else a new one when that is asked. */
+  /** Finds a slot for each group without one: a slot whose rows fit only that group, or a new slot if `isToBeWhole`. */
   private async findMissing(isToBeWhole: boolean): Promise<void> {
     if (this.foundedCount === 0) return;
     if (!this.found.has(CLUSTER_GROUP) && this.slotOfRecord !== undefined)
       await this.add(CLUSTER_GROUP, this.slotOfRecord.slot, 'found');
-    const told = this.record?.partitions ?? equalKeyRanges(this.foundedCount);
-    for (const [number, range] of told.entries()) {
+    const recorded = this.record?.partitions ?? equalKeyRanges(this.foundedCount);
+    for (const [number, range] of recorded.entries()) {
       const fitting = this.found.has(groupOf(number)) ? undefined : this.slotOfPartition(number, range);
       if (fitting !== undefined) await this.add(groupOf(number), fitting.slot, 'found');
     }
-    // Partitions that were split off, and of which nothing tells but their own rows.
-    let number = told.length;
+    // Partitions that were split off and are known only from their own rows.
+    let number = recorded.length;
     for (const { slot, range } of this.freeSlots) {
       if (range.value === undefined) continue;
       while (this.found.has(groupOf(number))) number++;
       await this.add(groupOf(number), slot, 'found');
     }
-    if (isToBeWhole) await this.makeWhole(told);
+    if (isToBeWhole) await this.makeWhole(recorded);
   }
 
-  private async makeWhole(told: readonly KeyRange[]): Promise<void> {
+  private async makeWhole(recorded: readonly KeyRange[]): Promise<void> {
     const here = this.replicas.flatMap((replica): KnownRange[] => {
       const { group } = replica;
       return group === CLUSTER_GROUP ? [] : [{ number: partitionOf(group), range: this.rangeOf(replica) }];
     });
-    const elsewhere = [...told.entries()].flatMap(([number, range]): KnownRange[] =>
+    const elsewhere = [...recorded.entries()].flatMap(([number, range]): KnownRange[] =>
       this.found.has(groupOf(number)) || range.end === range.start ? [] : [{ number, range }],
     );
     this.divided = dividedHashes(here, elsewhere);
     for (const [number, { start, end }] of this.divided.entries()) {
       const group = groupOf(number);
-      // One that was to learn what another replica here still has.
+      // This replica was waiting for rows that another replica in the store still has.
       if (end === start) this.found.delete(group);
       else if (!this.found.has(group)) await this.add(group, this.nextSlot++, 'new');
     }
@@ -250,32 +250,32 @@ export class StoreLayout {
   private slotOfPartition(partition: number, range: KeyRange): SlotContents | undefined {
     const fitting = this.freeSlots.filter((contents) => {
       const { slot, hashes, record } = contents;
-      // Without customers, it can only be told by the slot that the partition was founded in.
+      // A partition without customers can be recognized only by its founding slot.
       const isFoundedSlot = slot === partition + 1 && partition < this.foundedCount;
       const isKnown = hashes.length > 0 || contents.range.value !== undefined || isFoundedSlot;
       return record.value === undefined && isKnown && couldBeOf(contents, range);
     });
-    // Of several, all but one were to be cleared: the newest copy is the one that was used.
+    // If several slots fit, the newest copy was in use and the others were waiting to be cleared.
     const ageOf = ({ hashes, applied }: SlotContents) =>
       hashes.length === 0 ? -1 : (applied.value?.index ?? 0);
     return fitting.sort((one, other) => ageOf(other) - ageOf(one))[0];
   }
 
-  /** Which hashes a partition's replica has, or is to have; undefined: those that it was founded with. */
+  /** Returns the range that a replica has or should have. Undefined if that is still its founding range. */
   rangeSinceSplit(replica: FoundReplica): KeyRange | undefined {
     const number = partitionOf(replica.group);
     const range = this.divided?.[number] ?? this.rangeOf(replica) ?? { start: 0, end: 0 };
     return isSameRange(range, equalKeyRanges(this.foundedCount)[number]) ? undefined : range;
   }
 
-  /** As its rows say; undefined when nothing tells. */
+  /** Returns the range according to the rows, or undefined if they do not reveal it. */
   private rangeOf({ group, range, applied, hashes }: FoundReplica): KeyRange | undefined {
     const number = partitionOf(group);
     if (range.value !== undefined) return range.value;
     if (number < this.foundedCount) return equalKeyRanges(this.foundedCount)[number];
-    const told = this.record?.partitions[number];
+    const recorded = this.record?.partitions[number];
     const hasRows = applied.value !== undefined || hashes.length > 0;
-    return hasRows && told !== undefined && told.end > told.start ? told : undefined;
+    return hasRows && recorded !== undefined && recorded.end > recorded.start ? recorded : undefined;
   }
 
   private async add(group: number, slot: number, place: FoundReplica['place'], replicaId = 0): Promise<void> {
@@ -287,7 +287,9 @@ export class StoreLayout {
   }
 }
 
-/** Every slot with an intact row, by number. Damage to a key can put a row anywhere, so others tell nothing. */
+/**
+ * Returns every slot that has an intact row. Damaged rows prove nothing, because a damaged key can point to any slot.
+ */
 async function slotsInUse(recovery: Recovery): Promise<Map<number, SlotContents>> {
   const slots = new Map<number, SlotContents>();
   for (const kind of SLOT_KINDS) {
@@ -307,7 +309,7 @@ async function slotsInUse(recovery: Recovery): Promise<Map<number, SlotContents>
   return slots;
 }
 
-/** Without hashes. */
+/** Leaves `hashes` empty. */
 async function contentsOf(recovery: Recovery, slot: number): Promise<SlotContents> {
   const keys = new SlotKeys(slot);
   return {
@@ -322,7 +324,7 @@ async function contentsOf(recovery: Recovery, slot: number): Promise<SlotContent
   };
 }
 
-/** The first row of a range that is not damaged, or the last one. */
+/** Returns the first or last intact row of a range. */
 async function intactEdge(
   recovery: Recovery,
   range: ByteRange,
@@ -335,7 +337,7 @@ async function intactEdge(
   return undefined;
 }
 
-/** A partition keeps where it begins, so rows of its slot may be of hashes that it had once, but of none before that. */
+/** A partition keeps its start. Its slot can hold rows of hashes that it has lost, but none before the start. */
 function couldBeOf(contents: SlotContents | undefined, { start, end }: KeyRange): boolean {
   if (contents?.range.value !== undefined) return contents.range.value.start === start;
   return contents?.hashes.every((hash) => hash >= start && hash < end) ?? true;

@@ -6,17 +6,17 @@ interface Waiter {
   reject: (error: RingfoldError) => void;
 }
 
-/** Somebody waits. */
+/** One caller's wait for an index. */
 export interface Waited {
   readonly promise: Promise<void>;
-  /** Waits no longer; fails with the error unless it was served before. */
+  /** Ends the wait with the error, unless it has already resolved. */
   giveUp(error: RingfoldError): void;
 }
 
-/** More are refused at once: each is looked at whenever something is applied. */
+/** Further waiters are refused, because every advance checks all of them. */
 export const WAITERS_MAX = 10_000;
 
-/** How far a replica has applied its log, and those who wait for it to get further. */
+/** A replica's applied index, and the callers that wait for it to advance. */
 export class AppliedWaiters {
   private readonly waiters = new Set<Waiter>();
   private failure: RingfoldError | undefined;
@@ -30,7 +30,7 @@ export class AppliedWaiters {
     return this.waiters.size > 0;
   }
 
-  /** Undefined when that is applied. */
+  /** Returns undefined if the index is already applied. */
   when(index: number): Waited | undefined {
     if (index <= this.index) return undefined;
     const refusal = this.failure ?? (this.waiters.size < WAITERS_MAX ? undefined : tooMany());
@@ -55,7 +55,7 @@ export class AppliedWaiters {
     }
   }
 
-  /** It gets no further. */
+  /** Fails all current and future waiters. */
   rejectAll(error: RingfoldError): void {
     this.failure = error;
     const waiting = [...this.waiters];

@@ -1,9 +1,9 @@
 import type { Clock } from '../../../ports/clock.js';
 
-/** Lets so many bytes pass in a second; a pause of up to this long is made up for at once. */
+/** Unused bandwidth of up to this long can be spent in one burst. */
 const BURST_MS = 100;
 
-/** A limit on bytes in time, shared by all who ask. */
+/** A limit on bytes per second, shared by all callers. */
 export class Bandwidth {
   private readonly clock: Clock;
   private readonly bytesPerSecond: number;
@@ -14,7 +14,7 @@ export class Bandwidth {
     this.bytesPerSecond = bytesPerSecond;
   }
 
-  /** Resolves when so many bytes may go. */
+  /** Resolves when this many bytes may be sent. */
   async take(sizeBytes: number): Promise<void> {
     const nowMs = this.clock.monotonicMs();
     const startMs = Math.max(this.freeAtMs, nowMs - BURST_MS);

@@ -1,15 +1,15 @@
-/** How a group's commands become bytes, and bytes commands. */
+/** Encodes and decodes the commands of a group. */
 export interface CommandCodec<Value> {
   encode(value: Value): Uint8Array;
   /** @throws for bytes of a kind that this version does not know */
   decode(bytes: Uint8Array): Value;
-  /** About how many bytes `encode` would give, without doing it. */
+  /** Estimates the encoded size without encoding. */
   sizeBytes(value: Value): number;
 }
 
 /**
- * A command on its way through a log: known as a value, as bytes, or both. Each is made from the other when first
- * asked for, so that a log of one replica never encodes, and a follower decodes only what it applies.
+ * A command in a log, held as a value, as bytes, or both. Each form is derived on first use, so a log with one replica
+ * never encodes, and a follower decodes only what it applies.
  */
 export class Command<Value> {
   private readonly codec: CommandCodec<Value>;
@@ -27,7 +27,7 @@ export class Command<Value> {
   }
 
   static fromBytes<Value>(bytes: Uint8Array, codec: CommandCodec<Value>): Command<Value> {
-    // What came over a link is a view into a larger packet, which would be kept as long as the log.
+    // Copy the bytes: they are a view into a larger packet, which would otherwise live as long as the log.
     return new Command(codec, undefined, Buffer.from(bytes));
   }
 
@@ -38,8 +38,8 @@ export class Command<Value> {
   }
 
   /**
-   * The value, to be applied. The log keeps only the bytes from then on: a value is a dozen objects that the garbage
-   * collector would copy, and then sweep.
+   * Returns the value for applying, and keeps only the bytes. A value is a dozen objects that the garbage collector
+   * would otherwise copy and later sweep.
    * @throws as the codec's `decode`
    */
   take(): Value {

@@ -5,7 +5,7 @@ import type { Storage } from '../../../ports/storage.js';
 
 const PAGE_ROWS = 256;
 
-/** What to say of a row without which the node cannot be started. */
+/** Returns the error for a damaged row that the node cannot start without. */
 export function refusalToStart(what: string, thrown: unknown): RingfoldError {
   const error = RingfoldError.from(thrown);
   if (error.code !== 'STORAGE_DAMAGED') return error;
@@ -16,10 +16,10 @@ export function refusalToStart(what: string, thrown: unknown): RingfoldError {
 }
 
 /**
- * A damaged replica of the cluster group waits to be replaced by other nodes. Where there are none, it would wait for
- * ever, in a node that knows nothing of its partitions.
+ * A damaged replica of the cluster group waits for other nodes to replace it. Without other nodes it would wait for
+ * ever, and the node would never learn its partitions.
  *
- * @throws STORAGE_DAMAGED when no group is known to have a replica elsewhere
+ * @throws STORAGE_DAMAGED if no group is known to have a replica elsewhere
  */
 export async function refuseUnlessReplaceable(
   storage: Storage,
@@ -50,7 +50,7 @@ function namesAnother(storage: Storage, keys: SlotKeys, nodeId: string): boolean
       row !== undefined && decodeConfiguration(row).replicas.some((replica) => replica.nodeId !== nodeId)
     );
   } catch {
-    // Damaged: it says nothing.
+    // An unreadable configuration proves nothing.
     return false;
   }
 }

@@ -1,17 +1,17 @@
 import type { Cancel, Clock } from '../../../ports/clock.js';
 
-/** So long after a read has failed what needed it is opened anew: what cannot be read now may be before long. */
+/** Delay before a replica is reopened after a failed read, which may be temporary. */
 export const READ_AGAIN_MS = 2000;
 
-/** Tried in vain so often it is said to be lost, so that the others replace it. */
+/** After this many failed attempts a replica is reported as lost, so that the others replace it. */
 export const READ_TRIES_MAX = 5;
-/** A failure counts as a new one when there was none for so long. */
+/** The count of attempts restarts after this long without a failure. */
 const FORGOTTEN_AFTER_MS = 60_000;
 
 /**
- * Replicas that stopped because a read failed. Nothing is known to be lost, as it is after a failed write, so each is
- * opened anew from what is on disk, until that can be read: several replicas of a group may have stopped, and then nobody
- * else can replace them. Meanwhile its vote is not to be given up: another replica may be gone for good.
+ * Reopens replicas that stopped on a failed read. Unlike a failed write, a failed read loses nothing, so each replica
+ * is reopened from disk until that succeeds. Several replicas of a group may have stopped, and then no other can
+ * replace them. A replica keeps its vote meanwhile, because another one may be lost permanently.
  */
 export class FailedReads {
   private readonly clock: Clock;
@@ -21,7 +21,7 @@ export class FailedReads {
   private readonly tries = new Map<number, { count: number; atMs: number }>();
   private isClosed = false;
 
-  /** @param open what it throws is told to `onFailed`, and it is tried again */
+  /** @param open if it throws, `onFailed` receives the error and the attempt is repeated */
   constructor(
     clock: Clock,
     open: (group: number) => Promise<void>,
@@ -32,7 +32,7 @@ export class FailedReads {
     this.onFailed = onFailed;
   }
 
-  note(group: number): void {
+  retryLater(group: number): void {
     if (this.isClosed) return;
     this.waiting.get(group)?.();
     this.count(group);
@@ -41,29 +41,29 @@ export class FailedReads {
         () => this.waiting.get(group) === cancel && this.waiting.delete(group),
         (error: unknown) => {
           this.onFailed(group, error);
-          this.note(group);
+          this.retryLater(group);
         },
       );
     });
     this.waiting.set(group, cancel);
   }
 
-  /** Another try is to come. */
+  /** Whether another attempt is scheduled. */
   has(group: number): boolean {
     return this.waiting.has(group);
   }
 
-  /** It has stopped, and may be back before long. */
+  /** Whether the replica has stopped but may recover soon. */
   mayPass(group: number): boolean {
     return this.has(group) && !this.isLasting(group);
   }
 
-  /** It was tried often enough; it is tried on, but the others need not wait for it. */
+  /** Whether the others should stop waiting for the replica. Attempts continue. */
   isLasting(group: number): boolean {
     return this.has(group) && this.tries.get(group)!.count > READ_TRIES_MAX;
   }
 
-  /** The replica has left: what failed is not its successor's. */
+  /** Forgets a removed replica, so that its failures do not count against its successor. */
   forget(group: number): void {
     this.waiting.get(group)?.();
     this.waiting.delete(group);

@@ -1,17 +1,17 @@
-/** About what an entry occupies in memory besides its payload. */
+/** The approximate memory of an entry without its payload. */
 const ENTRY_OVERHEAD_BYTES = 400;
-/** Once it is over its size a log is cut to this part of it, so that it is not cut again at once. */
+/** An oversized log is truncated to this share of its limit, so that it is not truncated again at once. */
 const TRUNCATE_TO = 0.75;
-/** A log that is held may grow to so many times its size. */
+/** A held log can grow to this multiple of its limit. */
 const HELD_SIZE_FACTOR = 16;
 
-/** The sizes of the entries that a log still has. Old ones are dropped: the rows hold the whole history. */
+/** Tracks the sizes of a log's entries and decides which to drop. The rows hold the whole history. */
 export class LogTail {
   private readonly sizeBytesMax: number;
   private firstIndex = 0;
   private sizes: number[] = [];
   private sizeBytes = 0;
-  /** Up to here everything is to go, however little it is. */
+  /** Entries up to this index must be dropped regardless of size. */
   private unwantedTo = 0;
   private holders = 0;
 
@@ -37,14 +37,14 @@ export class LogTail {
     this.sizeBytes = 0;
   }
 
-  /** Entries up to this index are to be dropped as soon as they may be. */
+  /** Marks the entries up to this index for dropping as soon as they are applied. */
   dropTo(index: number): void {
     this.unwantedTo = index;
   }
 
   /**
-   * Keeps more for a while: whoever is sent a snapshot needs the entries after it, or it would be out of date when it
-   * has arrived. Returns how to let go.
+   * Raises the size limit until the returned function is called. The receiver of a snapshot needs the entries after it,
+   * or the snapshot would be outdated when it arrives.
    */
   hold(): () => void {
     this.holders++;
@@ -55,18 +55,18 @@ export class LogTail {
     };
   }
 
-  /** There is something to drop that is applied. */
+  /** Whether some applied entries should be dropped. */
   hasSurplus(appliedIndex: number): boolean {
     if (this.sizes.length === 0 || this.firstIndex > appliedIndex) return false;
     return this.isOver || this.hasUnwanted(appliedIndex);
   }
 
-  /** Not all has been dropped yet that was to go. */
+  /** Whether some entries marked by `dropTo` remain. */
   hasUnwanted(appliedIndex: number): boolean {
     return this.sizes.length > 0 && this.firstIndex <= Math.min(appliedIndex, this.unwantedTo);
   }
 
-  /** Up to which index the log is to be dropped; undefined: nothing. The entries count as dropped. */
+  /** Returns the index up to which the log must be dropped, or undefined. Those entries then count as dropped. */
   takeSurplus(appliedIndex: number): number | undefined {
     if (!this.hasSurplus(appliedIndex)) return undefined;
     const { isOver } = this;

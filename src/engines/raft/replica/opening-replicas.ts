@@ -7,16 +7,14 @@ import type { Replicas } from './replicas.js';
 export interface OpeningReplicasOptions {
   replicas: Replicas;
   clock: Clock;
-  /** Nothing can be written at the moment: the store is about to be opened anew, or closed. */
-  isStoreStopped: () => boolean;
-  /** The node cannot go on. */
+  /** Called when the node cannot continue. */
   onFatal: (error: RingfoldError) => void;
 }
 
-/** When the replicas of a node are opened, and what becomes of the node when that fails. */
+/** Opens a node's replicas at the right moments, and decides whether a failure is fatal. */
 export class OpeningReplicas {
   private readonly options: OpeningReplicasOptions;
-  /** Of the store, after failures. */
+  /** Counts the times that the store was reopened after a failure. */
   private storeOpenings = 0;
   private again: Cancel | undefined;
   private isClosed = false;
@@ -25,10 +23,10 @@ export class OpeningReplicas {
     this.options = options;
   }
 
-  /** All that there are, when the node begins. @throws STORAGE_DAMAGED, STORAGE_FULL, STORAGE_FAILED: it does not start */
+  /** Opens all replicas at the start. @throws STORAGE_DAMAGED, STORAGE_FULL, STORAGE_FAILED */
   async begin(): Promise<void> {
     const { replicas } = this.options;
-    // What partitions there are is in the record.
+    // The cluster group comes first, because its record lists the partitions.
     await replicas.open((group) => group === CLUSTER_GROUP);
     await replicas.open();
     for (const { log } of replicas.all()) {
@@ -36,13 +34,13 @@ export class OpeningReplicas {
     }
   }
 
-  /** Those of partitions that the node has just heard of. */
-  goOn(): void {
+  /** Opens the replicas of partitions that the node has just learned of. */
+  openNew(): void {
     this.finish(() => this.options.replicas.openReadable());
   }
 
-  /** All, after the store was opened anew. */
-  beginAnew(): void {
+  /** Opens all replicas again after the store was reopened. */
+  reopenAll(): void {
     this.storeOpenings++;
     this.finish(() => this.options.replicas.reopen());
   }
@@ -53,13 +51,13 @@ export class OpeningReplicas {
   }
 
   /**
-   * What cannot be read may be before long. Any other failure is the end, unless the store was closed meanwhile: for
-   * good, or to be opened anew with all that is in it.
+   * Retries a failed read. Any other failure is fatal, unless the store was closed meanwhile, either for good or to be
+   * reopened with all its replicas.
    */
   private finish(open: () => Promise<void>, triesLeft = READ_TRIES_MAX): void {
-    const { replicas, clock, isStoreStopped, onFatal } = this.options;
+    const { replicas, clock, onFatal } = this.options;
     const { storeOpenings } = this;
-    const isOver = () => this.isClosed || this.storeOpenings !== storeOpenings || isStoreStopped();
+    const isOver = () => this.isClosed || this.storeOpenings !== storeOpenings || replicas.isStoreStopped;
     open().catch((thrown: unknown) => {
       if (isOver()) return;
       const error = RingfoldError.from(thrown);
@@ -71,7 +69,7 @@ export class OpeningReplicas {
   }
 }
 
-/** A node that cannot read what it has does not start: whoever runs it is told, instead of callers. */
+/** A node that cannot read its data does not start, so that the operator sees the error instead of the clients. */
 function refuseToStart(thrown: unknown): never {
   const error = RingfoldError.from(thrown);
   throw error.cause instanceof RingfoldError ? error.cause : error;

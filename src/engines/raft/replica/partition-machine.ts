@@ -13,7 +13,7 @@ const CODEC: CommandCodec<LogEntry> = {
   sizeBytes: logEntrySizeBytes,
 };
 
-/** A partition as what a group's log drives. */
+/** Adapts a partition to the state machine of a Raft group. */
 export class PartitionMachine implements ReplicatedMachine<LogEntry, Outcome> {
   readonly codec = CODEC;
   readonly waitingMax: number;

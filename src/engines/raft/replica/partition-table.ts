@@ -2,8 +2,8 @@ import type { LeaderUpdate } from '../../../core/raft/frame.js';
 import { CLUSTER_GROUP } from '../groups.js';
 
 /**
- * Who leads which group, as far as this node has heard: from its own replicas, and from what leaders tell. It may be
- * out of date, never wrong for good: whoever is asked and does not lead says so.
+ * The leader of each group, as learned from local replicas and from leaders' announcements. It can be stale but
+ * corrects itself, because a node that is asked and does not lead says so.
  */
 export class PartitionTable {
   private readonly rows = new Map<number, LeaderUpdate>();
@@ -19,33 +19,33 @@ export class PartitionTable {
     return this.rows.get(group)?.leaderNodeId || undefined;
   }
 
-  /** Takes the news unless it is old. Returns whether it was new. */
-  update(news: LeaderUpdate): boolean {
-    const known = this.rows.get(news.group);
-    if (known !== undefined && !isNewer(news, known)) return false;
-    this.rows.set(news.group, news);
+  /** Stores the update unless it is outdated. Returns whether it was stored. */
+  update(update: LeaderUpdate): boolean {
+    const known = this.rows.get(update.group);
+    if (known !== undefined && !isNewer(update, known)) return false;
+    this.rows.set(update.group, update);
     this.version++;
-    for (const listener of this.listeners) listener(news.group);
+    for (const listener of this.listeners) listener(update.group);
     return true;
   }
 
-  /** Something else that is told with it is new. */
+  /** Signals a change of something that clients receive with the table, such as the partition map. */
   touch(): void {
     this.version++;
     for (const listener of this.listeners) listener(CLUSTER_GROUP);
   }
 
-  /** Calls `listener` with each group whose row has changed; returns how to stop that. */
+  /** Calls `listener` with each group whose row changes. Returns a function that unsubscribes. */
   follow(listener: (group: number) => void): () => void {
     this.listeners.add(listener);
     return () => this.listeners.delete(listener);
   }
 }
 
-function isNewer(news: LeaderUpdate, known: LeaderUpdate): boolean {
-  if (news.term !== known.term) return news.term > known.term;
-  if (news.configurationIndex !== known.configurationIndex) {
-    return news.configurationIndex > known.configurationIndex;
+function isNewer(update: LeaderUpdate, known: LeaderUpdate): boolean {
+  if (update.term !== known.term) return update.term > known.term;
+  if (update.configurationIndex !== known.configurationIndex) {
+    return update.configurationIndex > known.configurationIndex;
   }
-  return known.leaderNodeId === '' && news.leaderNodeId !== '';
+  return known.leaderNodeId === '' && update.leaderNodeId !== '';
 }

@@ -18,12 +18,12 @@ interface Placed<Value, Outcome> {
   proposal: Proposal<Value, Outcome>;
 }
 
-/** A group's mailbox, and the callers who wait for what is in the log. */
+/** A group's mailbox of proposals, and the proposals that are in the log and wait for their outcome. */
 export class Proposals<Value, Outcome> {
   private readonly clock: Clock;
   private readonly waitingMax: number;
   private readonly waiting: Queue<Proposal<Value, Outcome>>;
-  /** In the order of the log. */
+  /** In log order. */
   private readonly placed = new Queue<Placed<Value, Outcome>>();
 
   constructor(clock: Clock, waitingMax: number) {
@@ -42,7 +42,7 @@ export class Proposals<Value, Outcome> {
     });
   }
 
-  /** Takes what may be executed from the mailbox, up to a size; what is too late is refused. */
+  /** Takes proposals from the mailbox up to a size, and rejects cancelled and expired ones. */
   take(sizeBytesMax: number): Proposal<Value, Outcome>[] {
     const taken: Proposal<Value, Outcome>[] = [];
     const nowMs = this.clock.monotonicMs();
@@ -61,13 +61,13 @@ export class Proposals<Value, Outcome> {
     return taken;
   }
 
-  /** These are in the log, from this index on. */
+  /** Records that these proposals are in the log from this index on. */
   place(proposals: readonly Proposal<Value, Outcome>[], index: number, term: number): void {
     for (let at = 0; at < proposals.length; at++)
       this.placed.push({ index: index + at, term, proposal: proposals[at]! });
   }
 
-  /** Who waits for the entry that was committed at this place. Those whose entries were replaced are told. */
+  /** Returns the proposal of a committed entry, if it came from here. Rejects proposals whose entries were replaced. */
   committed(index: number, term: number): Proposal<Value, Outcome> | undefined {
     for (let placed = this.placed.first; placed !== undefined; placed = this.placed.first) {
       if (placed.index > index) return undefined;
@@ -78,7 +78,6 @@ export class Proposals<Value, Outcome> {
     return undefined;
   }
 
-  /** Nobody is left waiting. */
   rejectAll(error: RingfoldError): void {
     const placed = this.placed.slice();
     this.placed.replace([]);
@@ -86,7 +85,7 @@ export class Proposals<Value, Outcome> {
     this.rejectWaiting(error);
   }
 
-  /** Those who are not in the log yet. */
+  /** Rejects the proposals that are not in the log yet. */
   rejectWaiting(error: RingfoldError): void {
     for (let next = this.waiting.shift(); next !== undefined; next = this.waiting.shift()) next.reject(error);
   }

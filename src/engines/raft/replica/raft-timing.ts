@@ -5,14 +5,14 @@ import type { RaftOptions } from '../consensus/options.js';
 export interface RaftTimingOptions {
   tickMs: number;
   heartbeatMs: number;
-  /** The least time without a leader before a replica asks to become it; the most is half as long again. */
+  /** The shortest time without a leader before a replica campaigns. The longest is 1.5 times this. */
   electionTimeoutMs: number;
   seed: number;
 }
 
 type TimingOfRaft = Omit<RaftOptions<never>, 'replicaId' | 'persisted' | 'payloadSizeBytes'>;
 
-/** A slow or silent follower is sent no more than this before it answers. */
+/** Bounds what a slow or silent follower is sent before it answers. */
 const IN_FLIGHT_MESSAGES_MAX = 64;
 const IN_FLIGHT_BYTES_MAX = 4 * 1024 * 1024;
 const APPEND_BYTES_MAX = 512 * 1024;
@@ -23,14 +23,14 @@ const APPEND_BYTES_MAX = 512 * 1024;
  */
 const UNCOMMITTED_BYTES_MAX = 64 * 1024 * 1024;
 
-/** Time and bounds of all groups on a node. */
+/** The timing and limits that all groups of a node share. */
 export class RaftTiming {
   readonly tickMs: number;
   readonly electionTimeoutMs: number;
   private readonly heartbeatTicks: number;
   private readonly electionTicks: { min: number; max: number };
   private readonly seed: number;
-  /** Ticks of the node so far. */
+  /** Ticks since the node started. */
   ticks = 0;
 
   constructor({ tickMs, heartbeatMs, electionTimeoutMs, seed }: RaftTimingOptions) {
@@ -42,7 +42,7 @@ export class RaftTiming {
     this.seed = seed;
   }
 
-  /** Leaders on this node send heartbeats in this tick. */
+  /** Whether the leaders on this node send heartbeats in this tick. */
   get isBeat(): boolean {
     return this.ticks % this.heartbeatTicks === 0;
   }
@@ -65,7 +65,7 @@ export class RaftTiming {
       random: () => {
         const { configuration, leader } = seen();
         const place = staggered(prng.uint32() / 2 ** 32, group, replicaId, configuration, leader);
-        // Not in the first tick: by then the others have not missed the leader, and refuse their votes.
+        // Skip the first tick: the others have not missed the leader by then, and would refuse their votes.
         const values = this.electionTicks.max - this.electionTicks.min + 1;
         return (1 + place * (values - 1)) / values;
       },
@@ -74,8 +74,8 @@ export class RaftTiming {
 }
 
 /**
- * Draws the election timeout of each voter that may succeed the leader from a part of the range that is its own, so that
- * two seldom campaign at once (docs/internals/decisions/0009). Who comes first differs from group to group.
+ * Gives each possible successor its own part of the timeout range, so that two seldom campaign at once
+ * (docs/internals/decisions/0009). The order differs from group to group.
  */
 function staggered(
   chance: number,
@@ -87,6 +87,6 @@ function staggered(
   const successors = replicas.filter(({ id, role }) => role === 'voter' && id !== leader).map(({ id }) => id);
   const place = successors.sort((a, b) => a - b).indexOf(replicaId);
   if (place === -1) return chance;
-  // The second half of each part stays free: nodes count their ticks from different moments.
+  // The second half of each part stays unused, because nodes count their ticks from different moments.
   return (((place + group) % successors.length) + chance / 2) / successors.length;
 }

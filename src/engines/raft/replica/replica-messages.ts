@@ -1,43 +1,35 @@
 import { decodePeerFrame } from '../../../codec/peer-frame.js';
 import { RingfoldError } from '../../../core/errors.js';
-import type { GroupMessage, PeerFrame, ReplicaFailure } from '../../../core/raft/frame.js';
+import type { GroupMessage, PeerFrame } from '../../../core/raft/frame.js';
 import type { Message } from '../../../core/raft/types.js';
+import type { Clock } from '../../../ports/clock.js';
+import type { KnownCluster } from '../cluster/known-cluster.js';
+import type { OutgoingFrames } from '../commit/outgoing-frames.js';
 import { Command, type CommandCodec } from './command.js';
-import type { FailedReads } from './failed-reads.js';
 import type { Replica } from './replica.js';
 import { isFromRemoved, isFromUndone } from './replica-belonging.js';
-import type { ReplicaPlaces } from './replica-places.js';
+import type { Replicas } from './replicas.js';
 import type { AnyLog } from './replicated-log.js';
+import type { Snapshots } from './snapshots.js';
 
 export interface ReplicaMessagesOptions {
-  nodeId: string;
-  replicaOf: (group: number) => Replica | undefined;
-  places: ReplicaPlaces;
-  failedReads: FailedReads;
-  /** Replicas are made here only when it is written down whose node this is. */
-  isMember: () => boolean;
-  /** Nothing can be written at the moment, or any more. */
-  isStoreStopped: () => boolean;
-  send: (nodeId: string, message: GroupMessage<Command<unknown>>) => void;
-  sendFailure: (nodeId: string, trouble: ReplicaFailure) => void;
-  /** Tells another node what the replica here, which leads, has to tell of its group. */
-  sendLeaderUpdate: (nodeId: string, group: number) => void;
-  /** The group was split off from one that has, or had, a replica here, and none of the new group was made. */
+  clock: Clock;
+  cluster: KnownCluster;
+  replicas: Replicas;
+  snapshots: Pick<Snapshots, 'fetch'>;
+  frames: OutgoingFrames;
+  /** Whether the group was split off without this node creating its replica. */
   hasMissedSplit: (group: number) => boolean;
-  /** A leader offers a snapshot. */
-  onSnapshotOffer: (replica: Replica, fromNodeId: string) => void;
-  onQuarantined: (group: number, nodeId: string, replicaId: number) => void;
-  /** An empty replica is to be made here: a learner, or a voter that missed its split. */
-  onUnknown: (group: number, replicaId: number) => void;
-  /** Another replica says that this one is in its group no more. */
-  onRemoved: (group: number, replicaId: number) => void;
 }
 
-/** The way of messages between the replicas here and those of other nodes. */
+/** Time for which a report of a damaged replica is believed. */
+const QUARANTINE_REPORT_MS = 10_000;
+
+/** Delivers messages from other nodes to the local replicas, and answers for replicas that are missing or stopped. */
 export class ReplicaMessages {
   private readonly options: ReplicaMessagesOptions;
-  /** Where the replicas of each group are, as far as their messages have told. */
-  private readonly senders = new Map<number, Map<number, string>>();
+  /** When each `group/replica` of another node was last reported as damaged. */
+  private readonly quarantinedAtMs = new Map<string, number>();
 
   constructor(options: ReplicaMessagesOptions) {
     this.options = options;
@@ -48,106 +40,97 @@ export class ReplicaMessages {
   }
 
   receive(fromNodeId: string, { messages, troubles }: PeerFrame<Command<unknown>>): void {
-    const { onQuarantined, onRemoved } = this.options;
     for (const message of messages) this.receiveMessage(fromNodeId, message);
     for (const { group, replica, isQuarantined } of troubles) {
-      if (isQuarantined) onQuarantined(group, fromNodeId, replica);
-      else onRemoved(group, replica);
+      if (isQuarantined) this.recordQuarantined(group, fromNodeId, replica);
+      else this.options.replicas.removeInBackground(group, replica);
     }
   }
 
-  send({ group, raft }: AnyLog, message: Message<Command<unknown>>): void {
-    const known = raft.configuration.replicas.find(({ id }) => id === message.to);
-    const nodeId = known?.nodeId ?? this.senders.get(group)?.get(message.to);
-    if (nodeId === undefined || nodeId === this.options.nodeId) return;
-    this.options.send(nodeId, { group, message, isToLearner: known?.role === 'learner' });
+  isQuarantined(group: number, replicaId: number): boolean {
+    const sinceMs = this.quarantinedAtMs.get(`${group}/${replicaId}`);
+    return sinceMs !== undefined && this.options.clock.monotonicMs() - sinceMs < QUARANTINE_REPORT_MS;
   }
 
-  /** Messages could not be sent. */
-  unsent(messages: readonly GroupMessage<unknown>[]): void {
-    for (const { group, message } of messages)
-      this.options.replicaOf(group)?.log?.raft.reportUnreachable(message.to);
+  private recordQuarantined(group: number, nodeId: string, replicaId: number): void {
+    const { replicas, clock } = this.options;
+    const members = replicas.get(group)?.log?.raft.configuration.replicas ?? [];
+    if (members.some((one) => one.id === replicaId && one.nodeId === nodeId))
+      this.quarantinedAtMs.set(`${group}/${replicaId}`, clock.monotonicMs());
   }
 
   private receiveMessage(fromNodeId: string, received: GroupMessage<Command<unknown>>): void {
     const { group, message } = received;
-    const replica = this.options.replicaOf(group);
+    const { replicas, frames } = this.options;
+    const replica = replicas.get(group);
     if (replica === undefined || replica.replicaId !== message.to)
       this.receiveForAnother(fromNodeId, received);
     else if (replica.activeLog === undefined) this.receiveForStopped(fromNodeId, replica);
     else if (isFromRemoved(replica, fromNodeId, message))
-      this.options.sendFailure(fromNodeId, { group, replica: message.from, isQuarantined: false });
-    else if (isFromUndone(replica, message)) this.options.sendLeaderUpdate(fromNodeId, group);
+      frames.failure(fromNodeId, { group, replica: message.from, isQuarantined: false });
+    else if (isFromUndone(replica, message)) frames.leaders(fromNodeId, [replica.leaderUpdate!]);
     else this.step(fromNodeId, replica, replica.activeLog, message);
   }
 
   private step(fromNodeId: string, replica: Replica, log: AnyLog, message: Message<Command<unknown>>): void {
-    // Whoever does not campaign has asked whether it was removed, and was answered by one that does not know. Its term
-    // stays what it was: in a later one it would seem to have been spoken to by the leader of that.
+    // A follower gets this only after asking whether it was removed, from a replica that does not know. It must keep
+    // its term, because in a later one it would seem to have heard from that term's leader.
     if (message.kind === 'vote_response' && log.raft.role === 'follower') return;
-    this.recordSender(replica.group, message.from, fromNodeId);
+    this.options.replicas.logs.recordSender(replica.group, message.from, fromNodeId);
     try {
       log.step(message);
     } catch (thrown) {
-      // What no sound group says: this copy, or the other one, is not what it was. The other groups are not concerned.
+      // A healthy group never sends such a message, so one of the two replicas has lost state. Other groups continue.
       log.stop(notSound(thrown));
       return;
     }
     if (message.kind === 'snapshot_offer' && log.raft.takeSnapshotOffer() !== undefined)
-      this.options.onSnapshotOffer(replica, fromNodeId);
+      this.options.snapshots.fetch(replica, fromNodeId);
   }
 
-  private receiveForStopped(fromNodeId: string, { group, replicaId, subject }: Replica): void {
-    const { isStoreStopped, failedReads, sendFailure } = this.options;
-    // A full disk passes: the store will be opened anew, and nothing is wrong with what is on it. So may a failed read.
-    if (isStoreStopped()) return;
-    if (subject.quarantine === undefined && failedReads.mayPass(group)) return;
-    sendFailure(fromNodeId, { group, replica: replicaId, isQuarantined: true });
+  private receiveForStopped(fromNodeId: string, { group, replicaId, state }: Replica): void {
+    const { replicas, frames } = this.options;
+    // A full disk is temporary, and the store will be reopened intact. A failed read can be temporary too.
+    if (replicas.isStoreStopped) return;
+    if (state.quarantine === undefined && replicas.failedReads.mayPass(group)) return;
+    frames.failure(fromNodeId, { group, replica: replicaId, isQuarantined: true });
   }
 
-  /** The message is for a replica that is not here: it was here once, or it is to be made, or it cannot be opened. */
+  /** Handles a message for a replica that is not open: it was removed, must be created, or cannot be read. */
   private receiveForAnother(
     fromNodeId: string,
     { group, message, isToLearner }: GroupMessage<Command<unknown>>,
   ): void {
-    const { places, failedReads, isMember, isStoreStopped, sendFailure, onUnknown, hasMissedSplit } =
-      this.options;
+    const { replicas, frames, cluster, hasMissedSplit } = this.options;
+    const { places, failedReads } = replicas;
     const { slot, replicaId, removedReplicaId } = places.of(group);
-    if (isStoreStopped() || message.to <= removedReplicaId || message.to < replicaId) return;
+    if (replicas.isStoreStopped || message.to <= removedReplicaId || message.to < replicaId) return;
     if (message.to === replicaId) {
       if (slot !== 0 && failedReads.isLasting(group))
-        sendFailure(fromNodeId, { group, replica: replicaId, isQuarantined: true });
+        frames.failure(fromNodeId, { group, replica: replicaId, isQuarantined: true });
       return;
     }
-    if (!isMember()) return;
-    // A split may have made a replica whose place could not be read yet. A new one would leave its rows on disk for good.
+    // Replicas are created only after the node has stored which cluster it belongs to.
+    if (cluster.clusterId === '') return;
+    // A split may have created a replica whose place cannot be read yet. A new one would orphan its rows.
     if (slot === 0 && failedReads.has(group)) {
       if (!isToLearner && failedReads.isLasting(group))
-        sendFailure(fromNodeId, { group, replica: message.to, isQuarantined: true });
+        frames.failure(fromNodeId, { group, replica: message.to, isQuarantined: true });
       return;
     }
-    // A voter that was lost with its disk must not vote as if it were new. A voter that a split never made here has
-    // promised nothing, so it starts empty and keeps its vote: without it the group would survive one failure less.
+    // A voter that lost its disk must not vote as if it were new. A voter that a split never created here has promised
+    // nothing, so it starts empty and keeps its vote. Without it, the group would survive one failure fewer.
     if (!isToLearner && !(hasMissedSplit(group) && places.wasNeverHere(group))) return;
-    this.recordSender(group, message.from, fromNodeId);
-    onUnknown(group, message.to);
-  }
-
-  private recordSender(group: number, replicaId: number, nodeId: string): void {
-    let senders = this.senders.get(group);
-    if (senders === undefined) {
-      senders = new Map();
-      this.senders.set(group, senders);
-    }
-    senders.set(replicaId, nodeId);
+    replicas.logs.recordSender(group, message.from, fromNodeId);
+    void replicas.make(group, message.to);
   }
 
   private codecOf(group: number): CommandCodec<unknown> {
-    return this.options.replicaOf(group)?.subject.codec ?? UNKNOWN_CODEC;
+    return this.options.replicas.get(group)?.state.codec ?? UNKNOWN_CODEC;
   }
 }
 
-/** Of a group that has no replica here: nothing of it is ever looked at. */
+/** For a group without a local replica. Its commands are never decoded. */
 const UNKNOWN_CODEC: CommandCodec<unknown> = {
   encode: () => new Uint8Array(0),
   decode: () => {
@@ -156,7 +139,7 @@ const UNKNOWN_CODEC: CommandCodec<unknown> = {
   sizeBytes: () => 0,
 };
 
-/** Who asks this copy is to ask another one. */
+/** The error is retryable, so that callers try another replica. */
 function notSound(thrown: unknown): RingfoldError {
   const { message } = RingfoldError.from(thrown);
   return new RingfoldError(

@@ -7,7 +7,7 @@ import { refusalToStart } from './essential-rows.js';
 const NOWHERE: ReplicaPlace = { slot: 0, replicaId: 0, removedReplicaId: 0 };
 const PAGE_ROWS = 256;
 
-/** Where the replica of each group is on this node's disk; slot 0: there is none. */
+/** The slot of each group's replica on this node. Slot 0 means that there is none. */
 export class ReplicaPlaces {
   private readonly storage: Storage;
   private readonly writes: BackgroundWrites;
@@ -22,12 +22,12 @@ export class ReplicaPlaces {
     return this.places.get(group) ?? NOWHERE;
   }
 
-  /** It was written down beside what made the replica. */
-  note(group: number, place: ReplicaPlace): void {
+  /** Caches a place that was written in the batch that created the replica. */
+  remember(group: number, place: ReplicaPlace): void {
     this.places.set(group, place);
   }
 
-  /** As it is on disk. @throws STORAGE_DAMAGED, STORAGE_FAILED */
+  /** Reads the place from disk. @throws STORAGE_DAMAGED, STORAGE_FAILED */
   stored(group: number): ReplicaPlace {
     const row = this.storage.getSync(replicaKey(group));
     return row === undefined ? NOWHERE : decodeReplicaPlace(row);
@@ -47,7 +47,9 @@ export class ReplicaPlaces {
     return [...this.places].filter(([, { slot }]) => slot !== 0).map(([group]) => group);
   }
 
-  /** Reads what is on disk. What is put meanwhile is newer. @throws STORAGE_DAMAGED, STORAGE_FAILED */
+  /**
+   * Reads all places from disk. A place that is put meanwhile takes precedence. @throws STORAGE_DAMAGED, STORAGE_FAILED
+   */
   async load(): Promise<void> {
     const before = new Map(this.places);
     for (const [group, place] of await this.read()) {
@@ -56,8 +58,8 @@ export class ReplicaPlaces {
   }
 
   /**
-   * Writes down where the replica is, beside what makes it so. Known only when it is durable: after a batch that failed
-   * messages to a replica that was not made must make it.
+   * Writes the place in one batch with the rows of `makeSo`. The cache changes only once that is durable: after a
+   * failed batch, a message for the missing replica must create it again.
    */
   async put(group: number, place: ReplicaPlace, makeSo: (batch: RowBatch) => void): Promise<void> {
     await this.writes.write((batch) => {

@@ -1,10 +1,9 @@
 import { RingfoldError } from '../../../core/errors.js';
 import { READ_AGAIN_MS } from './failed-reads.js';
 
-/** Between a step down and the next leader, callers are asked to come again so soon. */
+/** Retry delay while a group is between leaders. */
 const RETRY_ELECTION_MS = 50;
 
-/** What callers of a replica are told that cannot serve them now. */
 export function electionUnderWay(): RingfoldError {
   return new RingfoldError('UNAVAILABLE', 'the partition is electing its leader; try again in a moment', {
     retryAfterMs: RETRY_ELECTION_MS,
@@ -25,7 +24,10 @@ export function fateUnknown(): RingfoldError {
   );
 }
 
-/** Of a replica that has stopped by this error: a failed read passes, or the others replace the copy. */
+/**
+ * Returns the error for callers of a stopped replica. A failed read is retryable, because the replica is reopened or
+ * replaced.
+ */
 export function stoppedBy(error: RingfoldError, isOnlyReplica: boolean): RingfoldError {
   if (error.code !== 'STORAGE_FAILED') return error;
   return new RingfoldError(

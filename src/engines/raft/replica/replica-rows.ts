@@ -24,7 +24,7 @@ import { indexOfEntryKey, type SlotKeys } from '../../../partition/rows/keys.js'
 import type { RowBatch, Storage } from '../../../ports/storage.js';
 import { Command, type CommandCodec } from './command.js';
 
-/** Rows read in one step at open. */
+/** Rows per page when a replica opens. */
 const PAGE_ROWS = 256;
 
 const NO_BYTES = new Uint8Array(0);
@@ -32,18 +32,18 @@ const NO_POSITION: Position = { index: 0, term: 0 };
 const NOTHING_APPLIED: AppliedPosition = { ...NO_POSITION, appendIdsUntilMs: 0 };
 const NO_HARD_STATE: HardState = { term: 0, votedFor: 0 };
 
-/** The rows of a replica that are not its state machine's: log, hard state, configuration, how far it is applied. */
+/** A replica's Raft rows: its log, hard state, configuration and applied position. */
 export class ReplicaRows {
   private readonly storage: Storage;
   private readonly keys: SlotKeys;
-  /** Indexes of the entry rows there are, both included; none when `first` > `last`. */
+  /** The inclusive range of entry rows. It is empty when `firstEntry` > `lastEntry`. */
   private firstEntry = 1;
   private lastEntry = 0;
   private logStart: Position = NO_POSITION;
   private hardState: HardState = NO_HARD_STATE;
-  /** Of what is applied. */
+  /** The marks of the applied terms. */
   marks = new HistoryMarks();
-  /** As in StateMachine, when the rows were read. */
+  /** `StateMachine.appendIdsUntilMs` as it was when the rows were read. */
   appendIdsUntilMs: number | undefined;
 
   constructor(storage: Storage, keys: SlotKeys) {
@@ -70,7 +70,7 @@ export class ReplicaRows {
     const entries = await this.readEntries(state.logStart.index, codec);
     this.marks = await this.readMarks();
     this.logStart = state.logStart;
-    // Entries whose rows were never written are those that were applied in the batch that brought them.
+    // An entry that was applied in the batch that appended it has no row.
     const logStart = entries.length === 0 ? applied : state.logStart;
     this.checkFit(entries, logStart, applied);
     this.hardState = state.hardState;
@@ -84,7 +84,7 @@ export class ReplicaRows {
     };
   }
 
-  /** Deletes what conflicted, then puts what came instead. */
+  /** Deletes the conflicting entries, then writes the new ones. */
   putEntries<Value>(
     batch: RowBatch,
     entries: readonly Entry<Command<Value>>[],
@@ -107,7 +107,6 @@ export class ReplicaRows {
     }
   }
 
-  /** Entries up to this index are no longer needed. */
   deleteEntriesTo(batch: RowBatch, index: number): void {
     const last = Math.min(index, this.lastEntry);
     for (let at = this.firstEntry; at <= last; at++) batch.delete(this.keys.entry(at));
@@ -118,7 +117,7 @@ export class ReplicaRows {
     return this.firstEntry <= this.lastEntry;
   }
 
-  /** Writes term, vote and the start of the log when they have changed. Without entries the start does not matter. */
+  /** Writes the term, vote and log start if they have changed. The start is irrelevant for a log without entries. */
   putState(batch: RowBatch, hardState: HardState | undefined, logStart: Position | undefined): void {
     const isStartNew = logStart !== undefined && logStart.index !== this.logStart.index;
     if (hardState === undefined && !isStartNew) return;
@@ -138,7 +137,7 @@ export class ReplicaRows {
     batch.put(this.keys.configuration(), encodeConfiguration(configuration));
   }
 
-  /** The term that begins at this index is applied. */
+  /** Stores the mark of the applied term that begins at this index. */
   putMark(batch: RowBatch, firstIndex: number, mark: number): void {
     batch.put(this.keys.mark(firstIndex), encodeMark(mark));
     const forgotten = this.marks.add({ firstIndex, mark });
@@ -182,7 +181,7 @@ export class ReplicaRows {
     }
   }
 
-  /** What rotted away leaves gaps, and terms that go back. */
+  /** Lost rows show as gaps or as decreasing terms. */
   private checkFit<Value>(
     entries: readonly Entry<Command<Value>>[],
     logStart: Position,

@@ -1,5 +1,6 @@
 import { encodeReplicaState, type ReplicaPlace } from '../../../codec/replica-rows.js';
 import { RingfoldError } from '../../../core/errors.js';
+import type { LeaderUpdate } from '../../../core/raft/frame.js';
 import type { SnapshotMetadata } from '../../../core/raft/types.js';
 import { assert } from '../../../lib/assert.js';
 import type { SlotKeys } from '../../../partition/rows/keys.js';
@@ -11,50 +12,49 @@ import { Raft } from '../consensus/raft.js';
 import { CLUSTER_GROUP } from '../groups.js';
 import type { Command, CommandCodec } from './command.js';
 import { refuseUnlessReplaceable } from './essential-rows.js';
+import type { LogHost } from './log-host.js';
 import type { RaftTiming } from './raft-timing.js';
 import { ReplicaRows } from './replica-rows.js';
-import { type AnyLog, type LogHost, ReplicatedLog } from './replicated-log.js';
+import { type AnyLog, ReplicatedLog } from './replicated-log.js';
 
-/** What a group's log drives, in one slot. */
+/** The state in one slot that a group's log drives. */
 export interface ReplicatedMachine<Value, Outcome> {
-  /** Of its slot. */
   readonly keys: SlotKeys;
   readonly machine: StateMachine<Value, Outcome>;
   readonly codec: CommandCodec<Value>;
-  /** Proposals that may wait. */
+  /** Proposals that can wait in the mailbox. */
   readonly waitingMax: number;
-  /** Its log; what that has applied already is on disk. */
+  /** Connects the log. Everything that the log has applied so far is on disk. */
   attach(log: PartitionLog<Value, Outcome>): void;
-  /** Why its rows are not to be trusted, as far as is known when it is opened. */
+  /** The damage that makes its rows untrustworthy, if any is known. */
   readonly quarantine: RingfoldError | undefined;
-  /** A row of it was found damaged. Returns what to tell callers. */
+  /** Records a damaged row. Returns the error for callers. */
   reportDamage(error: RingfoldError): RingfoldError;
-  /** Its rows go. Returns the slot of what is to go with them; 0: nothing. */
+  /** Ends a split's copy because the rows are being discarded. Returns the copy's slot, or 0 if there is none. */
   endSplitCopy(): number;
-  /** Another slot or node has taken its place: whoever reads it is told. */
+  /** Fails its readers, because another slot or node has replaced it. */
   retire(error: RingfoldError): void;
 }
 
 // biome-ignore lint/suspicious/noExplicitAny: groups of different kinds live in one registry; each knows its own types
 export type AnyMachine = ReplicatedMachine<any, any>;
 
-/** The node, as all its replicas see it. */
-export interface ReplicaHost extends LogHost {
+/** What all replicas of a node share. */
+export interface ReplicaHost {
   readonly nodeId: string;
   readonly storage: Storage;
   readonly groupCommit: GroupCommit;
   readonly clock: Clock;
   readonly timing: RaftTiming;
   readonly logTailBytesPerGroup: number;
-  /** Of a term that a replica here is to lead; undefined while other members may not know of marks. */
-  readonly newMark: () => number | undefined;
+  readonly logs: LogHost;
 }
 
 /**
  * - `opening`: its rows are being read.
  * - `running`: it takes part in its group.
- * - `switching`: a snapshot is taking the place of its rows. Messages are dropped meanwhile.
- * - `stopped`: its rows are damaged, or the store has failed. It waits to be opened again or replaced.
+ * - `switching`: a snapshot is replacing its rows. Messages are dropped meanwhile.
+ * - `stopped`: its rows are damaged, or the store has failed. It waits to be reopened or replaced.
  * - `gone`: it was removed, or has a successor.
  */
 export type ReplicaPhase = 'opening' | 'running' | 'switching' | 'stopped' | 'gone';
@@ -64,7 +64,7 @@ export class Replica {
   readonly group: number;
   readonly replicaId: number;
   readonly slot: number;
-  readonly subject: AnyMachine;
+  readonly state: AnyMachine;
   private readonly host: ReplicaHost;
   private ownLog: AnyLog | undefined;
   private reached: Exclude<ReplicaPhase, 'stopped'> = 'opening';
@@ -73,14 +73,14 @@ export class Replica {
     host: ReplicaHost,
     group: number,
     place: Pick<ReplicaPlace, 'slot' | 'replicaId'>,
-    subject: AnyMachine,
+    state: AnyMachine,
   ) {
     assert(place.slot !== 0, 'a replica has a slot');
     this.host = host;
     this.group = group;
     this.replicaId = place.replicaId;
     this.slot = place.slot;
-    this.subject = subject;
+    this.state = state;
   }
 
   get phase(): ReplicaPhase {
@@ -89,7 +89,7 @@ export class Replica {
     return log === undefined || log.stopped !== undefined ? 'stopped' : reached;
   }
 
-  /** Undefined: its rows were found damaged when it was opened. */
+  /** Undefined if its rows were found damaged when it opened. */
   get log(): AnyLog | undefined {
     return this.ownLog;
   }
@@ -101,42 +101,49 @@ export class Replica {
   }
 
   get keys(): SlotKeys {
-    return this.subject.keys;
+    return this.state.keys;
   }
 
   get isLeader(): boolean {
     return this.activeLog?.raft.role === 'leader';
   }
 
+  /** What this replica announces to other nodes. Undefined unless it leads. */
+  get leaderUpdate(): LeaderUpdate | undefined {
+    if (!this.isLeader) return undefined;
+    const { term, configurationIndex, configuration } = this.log!.raft;
+    return { group: this.group, term, configurationIndex, leaderNodeId: this.host.nodeId, configuration };
+  }
+
   /**
-   * Reads its rows. If they are damaged it gets no log, and the node's other replicas are still served.
-   * @throws STORAGE_FAILED when something cannot be read, STORAGE_DAMAGED when the node cannot go on without it
+   * Reads the replica's rows. If they are damaged it gets no log, and the node's other replicas still serve.
+   * @throws STORAGE_FAILED if a read fails, STORAGE_DAMAGED if the node cannot run without this replica
    */
   async read(): Promise<void> {
-    const { subject, host } = this;
+    const { state, host } = this;
     try {
-      if (subject.quarantine === undefined) this.ownLog = await this.readLog();
+      if (state.quarantine === undefined) this.ownLog = await this.readLog();
     } catch (thrown) {
       const error = RingfoldError.from(thrown);
       if (error.code !== 'STORAGE_DAMAGED') throw error;
-      subject.reportDamage(error);
+      state.reportDamage(error);
     }
-    if (this.group === CLUSTER_GROUP && subject.quarantine !== undefined)
-      await refuseUnlessReplaceable(host.storage, host.nodeId, subject.quarantine);
+    if (this.group === CLUSTER_GROUP && state.quarantine !== undefined)
+      await refuseUnlessReplaceable(host.storage, host.nodeId, state.quarantine);
   }
 
-  /** Joins the node's loop. */
+  /** Joins the group commit. */
   run(): void {
     assert(this.reached === 'opening', 'a replica begins to run once');
     this.reached = 'running';
     if (this.log === undefined) return;
-    this.subject.attach(this.log);
+    this.state.attach(this.log);
     this.host.groupCommit.add(this.log);
   }
 
   /**
-   * Puts term and vote beside the snapshot that `successor` holds, and rests until `finishSwitch` or `cancelSwitch`.
-   * @throws UNAVAILABLE when the snapshot is of no use any more
+   * Writes the term and vote next to the successor's snapshot, and pauses until `finishSwitch` or `cancelSwitch`.
+   * @throws UNAVAILABLE if the snapshot is no longer useful
    */
   beginSwitch(batch: RowBatch, successor: Replica, snapshot: SnapshotMetadata): void {
     const { log } = this;
@@ -152,39 +159,39 @@ export class Replica {
   }
 
   /**
-   * Hands its log to `successor`, which runs from now on.
-   * @param rows of the successor, read after the batch of `beginSwitch` became durable
-   * @returns false when it has stopped or gone meanwhile
+   * Hands the log to `successor`, which runs from now on.
+   * @param rows the successor's rows, read after the batch of `beginSwitch` became durable
+   * @returns false if this replica has stopped or gone meanwhile
    */
   finishSwitch(successor: Replica, rows: ReplicaRows, snapshot: SnapshotMetadata): boolean {
     if (this.phase !== 'switching') return false;
-    this.subject.retire(new RingfoldError('UNAVAILABLE', 'this copy was replaced by a newer one; try again'));
-    this.log!.switchTo(rows, successor.subject.machine, snapshot);
+    this.state.retire(new RingfoldError('UNAVAILABLE', 'this copy was replaced by a newer one; try again'));
+    this.log!.switchTo(rows, successor.state.machine, snapshot);
     successor.ownLog = this.log;
     successor.run();
     this.reached = 'gone';
     return true;
   }
 
-  /** One of its rows was found damaged: it stops. */
+  /** Stops the replica because one of its rows is damaged. */
   quarantine(error: RingfoldError): void {
-    this.subject.reportDamage(error);
+    this.state.reportDamage(error);
     this.log?.stop(error);
   }
 
-  /** Leaves the node's loop. Whoever waits for it is told to try again, and why. */
+  /** Leaves the group commit, and fails waiting callers with a retryable error. */
   end(reason: string): void {
     const error = new RingfoldError('UNAVAILABLE', `${reason}; try again`);
     this.reached = 'gone';
     this.log?.close(error);
-    this.subject.retire(error);
+    this.state.retire(error);
     if (this.log !== undefined) this.host.groupCommit.remove(this.log);
   }
 
   private async readLog(): Promise<AnyLog> {
-    const { host, group, replicaId, subject } = this;
-    const rows = new ReplicaRows(host.storage, subject.keys);
-    const persisted = await rows.read(subject.codec);
+    const { host, group, replicaId, state } = this;
+    const rows = new ReplicaRows(host.storage, state.keys);
+    const persisted = await rows.read(state.codec);
     const { configuration } = persisted.applied;
     let opened: Raft<Command<unknown>> | undefined;
     const raft = new Raft<Command<unknown>>({
@@ -192,23 +199,23 @@ export class Replica {
       replicaId,
       persisted,
       payloadSizeBytes: (command) => command.sizeBytes,
-      newMark: host.newMark,
+      newMark: () => host.logs.newMark(),
     });
     opened = raft;
-    host.observer?.restored(group, replicaId, persisted.hardState, raft.lastIndex);
+    host.logs.observer?.restored(group, replicaId, persisted.hardState, raft.lastIndex);
     return new ReplicatedLog({
       group,
       raft,
       entries: persisted.entries,
       configuration,
-      codec: subject.codec,
+      codec: state.codec,
       rows,
-      machine: subject.machine,
+      machine: state.machine,
       clock: host.clock,
-      waitingMax: subject.waitingMax,
+      waitingMax: state.waitingMax,
       tailSizeBytesMax: host.logTailBytesPerGroup,
       loop: host.groupCommit,
-      host,
+      host: host.logs,
     });
   }
 }

@@ -1,88 +1,68 @@
 import type { ReplicaPlace } from '../../../codec/replica-rows.js';
 import { decodeSplitCopy } from '../../../codec/replica-rows.js';
 import { RingfoldError } from '../../../core/errors.js';
-import type { GroupMessage, LeaderUpdate, ReplicaFailure } from '../../../core/raft/frame.js';
 import type { SnapshotMetadata } from '../../../core/raft/types.js';
 import { assert } from '../../../lib/assert.js';
 import { SlotKeys } from '../../../partition/rows/keys.js';
 import type { BackgroundWrites } from '../../../ports/background-writes.js';
-import type { Logger } from '../../../ports/logger.js';
 import type { RowBatch } from '../../../ports/storage.js';
 import { CLUSTER_GROUP, groupOf } from '../groups.js';
-import type { Command } from './command.js';
 import { FailedReads } from './failed-reads.js';
+import { LogHost, type LogHostOptions } from './log-host.js';
 import { type AnyMachine, Replica, type ReplicaHost } from './replica.js';
-import { ReplicaBelonging, type ReplicaHere } from './replica-belonging.js';
-import { ReplicaMessages } from './replica-messages.js';
 import { ReplicaPlaces } from './replica-places.js';
 import { ReplicaRows } from './replica-rows.js';
 import type { SlotRegistry } from './slot-registry.js';
 import { putMissedSplit } from './split-off.js';
 
-export interface ReplicasOptions extends Omit<ReplicaHost, 'send' | 'onStopped'> {
-  /** Replicas are made here only when it is written down whose node this is. */
-  isMember: () => boolean;
+export interface ReplicasOptions
+  extends Omit<ReplicaHost, 'nodeId' | 'logs'>,
+    Omit<LogHostOptions, 'failedReads'> {
+  /** The open replicas by group. Only `Replicas` changes this map. */
+  open: Map<number, Replica>;
   writes: BackgroundWrites;
   slots: SlotRegistry;
-  logger: Logger;
-  /** Undefined: this node does not know yet what the group is about. */
+  /** Creates the state machine for a slot. Returns undefined until the node knows the group's range. */
   machineOf: (group: number, slot: number) => AnyMachine | undefined;
-  send: (nodeId: string, message: GroupMessage<Command<unknown>>) => void;
-  sendFailure: (nodeId: string, trouble: ReplicaFailure) => void;
-  /** Tells another node what the replica here, which leads, has to tell of its group. */
-  sendLeaderUpdate: (nodeId: string, group: number) => void;
-  /** A replica's role, leader or configuration has changed; or it is new, or gone. */
-  onChange: (group: number) => void;
-  /** A leader offers a snapshot. */
-  onSnapshotOffer: (replica: Replica, fromNodeId: string) => void;
-  onQuarantined: (group: number, nodeId: string, replicaId: number) => void;
-  /** As in ReplicaMessagesOptions. */
-  hasMissedSplit: (group: number) => boolean;
 }
 
-/** The replicas of this node: opened, made, replaced by snapshots, and removed. */
+/** A replica on this node's disk. It has no log while it is quarantined or cannot be opened. */
+export type StoredReplica = Pick<Replica, 'group' | 'replicaId' | 'log'>;
+
+/** Opens, creates, replaces and removes the replicas of this node. */
 export class Replicas {
-  readonly messages: ReplicaMessages;
+  readonly places: ReplicaPlaces;
+  readonly failedReads: FailedReads;
+  readonly logs: LogHost;
   private readonly options: ReplicasOptions;
-  private readonly replicas = new Map<number, Replica>();
-  private readonly places: ReplicaPlaces;
+  private readonly replicas: Map<number, Replica>;
   private readonly host: ReplicaHost;
-  private readonly belonging: ReplicaBelonging;
-  /** Groups whose replica is being made, switched or removed, until that has ended. */
+  /** Groups whose replica is being created, switched or removed. Each promise resolves when that ends. */
   private readonly inTransition = new Map<number, Promise<void>>();
   private opening: Promise<void> = Promise.resolve();
-  private readonly failedReads: FailedReads;
   private isClosed = false;
 
   constructor(options: ReplicasOptions) {
     this.options = options;
-    const { storage, writes, groupCommit, nodeId, clock, logger } = options;
-    this.places = new ReplicaPlaces(storage, writes);
-    this.belonging = new ReplicaBelonging(nodeId, options.send);
+    this.replicas = options.open;
+    this.places = new ReplicaPlaces(options.storage, options.writes);
     this.failedReads = new FailedReads(
-      clock,
+      options.clock,
       (group) => this.openStopped(group),
       (group, error) => this.warn(group, error),
     );
-    this.messages = new ReplicaMessages({
-      ...options,
-      replicaOf: (group) => this.replicas.get(group),
-      places: this.places,
-      failedReads: this.failedReads,
-      isStoreStopped: () => groupCommit.stoppedBy !== undefined || this.isClosed,
-      onUnknown: (group, replicaId) => void this.make(group, replicaId),
-      onRemoved: (group, replicaId) => {
-        this.remove(group, replicaId).catch((error: unknown) => this.warn(group, error));
-      },
-    });
-    this.host = {
-      ...options,
-      send: (log, message) => this.messages.send(log, message),
-      onStopped: ({ group, raft }, error) => {
-        logger.error({ group, replica: raft.replicaId }, `a replica has stopped: ${error.message}`);
-        if (error.code === 'STORAGE_FAILED') this.failedReads.note(group);
-      },
-    };
+    this.logs = new LogHost({ ...options, failedReads: this.failedReads });
+    this.host = { ...options, nodeId: options.cluster.nodeId, logs: this.logs };
+  }
+
+  /** Whether nothing can be written, either until the store reopens or for good. */
+  get isStoreStopped(): boolean {
+    return this.options.groupCommit.stoppedBy !== undefined || this.isClosed;
+  }
+
+  /** Calls `listener` when a replica is opened or removed, or its role, leader or configuration changes. */
+  follow(listener: (group: number) => void): void {
+    this.logs.follow(listener);
   }
 
   get(group: number): Replica | undefined {
@@ -93,44 +73,44 @@ export class Replicas {
     return this.replicas.values();
   }
 
-  /** Opens what there is on disk. `groups` limits it to some; a group that is open already is passed. */
+  /** Opens the stored replicas that are not open yet. `groups` selects some of them. */
   open(groups?: (group: number) => boolean): Promise<void> {
     return this.openAfterOthers(groups, (_, error) => {
       throw error;
     });
   }
 
-  /** As `open`, in a node that runs already: what cannot be read is tried again, and does not keep the others waiting. */
+  /** Like `open`, for a running node. A replica that cannot be read is retried later and does not block the others. */
   openReadable(groups?: (group: number) => boolean): Promise<void> {
     return this.openAfterOthers(groups, (group, error) => {
       if (error.code !== 'STORAGE_FAILED') throw error;
       this.warn(group, error);
-      this.failedReads.note(group);
+      this.failedReads.retryLater(group);
     });
   }
 
-  /** The store was opened anew after a failure: everything is read again from there. */
+  /** Reads all replicas again after the store was reopened. */
   async reopen(): Promise<void> {
     const closed = [...this.replicas.keys()];
     for (const replica of [...this.replicas.values()]) this.end(replica, 'the store was opened anew');
-    // What is being made, switched or removed finds its replica gone, and leaves what there is to be opened.
+    // A transition in progress finds its replica gone, and leaves the stored rows for the calls below.
     await Promise.all(this.inTransition.values());
     await this.openReadable((group) => group === CLUSTER_GROUP);
     await this.openReadable();
-    // Where that was not possible yet, others serve. The cluster record is what it was.
+    // Report the replicas that could not be opened, so that other nodes serve. The last cluster record stays in use.
     for (const group of closed)
-      if (group !== CLUSTER_GROUP && !this.replicas.has(group)) this.options.onChange(group);
+      if (group !== CLUSTER_GROUP && !this.replicas.has(group)) this.logs.onChange(group);
   }
 
   private openAfterOthers(
     groups: ((group: number) => boolean) | undefined,
     onFailed: (group: number, error: RingfoldError) => void,
   ): Promise<void> {
-    // One after the other: what one call opens, the next one must find open.
+    // Calls run one at a time, so that each sees what the previous one opened.
     const opened = this.opening.then(async () => {
       await this.places.load();
       for (const group of this.places.groups()) {
-        // Made, switched or removed since the rows were read, or while others were opened.
+        // The place can have changed since it was loaded, or while other groups were opened.
         const place = this.places.of(group);
         if (place.slot === 0 || this.replicas.has(group) || this.inTransition.has(group)) continue;
         if (groups?.(group) === false) continue;
@@ -147,7 +127,7 @@ export class Replicas {
     for (const { log } of this.replicas.values()) log?.tick();
   }
 
-  /** A node's process seems to have ended, and its replicas with it. */
+  /** Reports that a node's process seems to have ended. */
   markGone(nodeId: string): void {
     for (const { log } of this.replicas.values()) {
       const gone = log?.raft.configuration.replicas.find((replica) => replica.nodeId === nodeId);
@@ -155,27 +135,9 @@ export class Replicas {
     }
   }
 
-  /** The news may say that the replica here was removed. */
-  askWhetherRemoved(news: LeaderUpdate): void {
-    const replica = this.here(news.group);
-    if (replica !== undefined) this.belonging.askLeader(replica, news);
-  }
-
-  /** To be called now and then. */
-  askAgain(updateOf: (group: number) => LeaderUpdate | undefined): void {
-    for (const group of this.places.groups()) this.belonging.askAgain(this.here(group)!, updateOf(group));
-  }
-
-  /**
-   * The replica goes if its addition was undone. Others may yet add it, under the same id: that is not remembered, and it
-   * comes back as one that has nothing.
-   */
-  async leaveIfNeverAdded(news: LeaderUpdate): Promise<void> {
-    const { group, term } = news;
-    const replica = this.replicas.get(group);
-    if (replica === undefined || this.inTransition.has(group)) return;
-    if (!this.belonging.wasNeverAdded(replica, news)) return;
-    const { replicaId } = replica;
+  /** Removes a replica whose addition was undone. Its id is not marked as removed: a later leader may add it again, empty. */
+  async removeUndone({ group, replicaId }: Replica, term: number): Promise<void> {
+    if (this.inTransition.has(group)) return;
     this.options.observer?.undone(group, replicaId, term);
     const { removedReplicaId } = this.places.of(group);
     await this.inTransitionOf(group, () => this.discard(group, removedReplicaId)).then(
@@ -184,58 +146,58 @@ export class Replicas {
     );
   }
 
-  /** Opened or not. */
-  private here(group: number): ReplicaHere | undefined {
+  /** Returns the group's replica on this node, open or not. */
+  stored(group: number): StoredReplica | undefined {
     const { slot, replicaId } = this.places.of(group);
     return this.replicas.get(group) ?? (slot === 0 ? undefined : { group, replicaId, log: undefined });
   }
 
-  /** The snapshot in `slot` takes the place of what the replica has. The slot's rows are durable. */
+  /** Replaces the replica's rows with the snapshot in `slot`, which is already durable. */
   async switchTo(replica: Replica, slot: number, metadata: SnapshotMetadata): Promise<void> {
     const { group, replicaId } = replica;
-    const subject = this.options.machineOf(group, slot);
-    if (subject === undefined || replica.phase !== 'running' || this.inTransition.has(group))
+    const state = this.options.machineOf(group, slot);
+    if (state === undefined || replica.phase !== 'running' || this.inTransition.has(group))
       throw replacedMeanwhile();
-    // It would begin from nothing, and not from the snapshot.
-    if (subject.quarantine !== undefined) throw subject.quarantine;
-    const successor = new Replica(this.host, group, { slot, replicaId }, subject);
+    // A quarantined successor would start empty instead of from the snapshot.
+    if (state.quarantine !== undefined) throw state.quarantine;
+    const successor = new Replica(this.host, group, { slot, replicaId }, state);
     try {
       await this.inTransitionOf(group, () => this.replace(replica, successor, metadata));
     } finally {
       // The successor may be in place although a group that was split off could not be opened.
-      this.options.onChange(group);
+      this.logs.onChange(group);
     }
   }
 
   private async replace(replica: Replica, successor: Replica, snapshot: SnapshotMetadata): Promise<void> {
     const { slots, storage } = this.options;
-    const { group, replicaId, slot, subject } = successor;
+    const { group, replicaId, slot, state } = successor;
     let child: number | undefined;
     try {
       await this.places.put(group, { ...this.places.of(group), slot, replicaId }, (batch) => {
         replica.beginSwitch(batch, successor, snapshot);
-        // It reads rows and may throw. What is put before that is written, so the slots change only after it.
-        child = putMissedSplit(batch, storage, replica, subject.keys);
+        // This reads rows and can throw. Earlier puts are written regardless, so the slots change only afterwards.
+        child = putMissedSplit(batch, storage, replica, state.keys);
         slots.switchOn(batch, slot);
         slots.discard(batch, replica.slot);
-        const copySlot = replica.subject.endSplitCopy();
+        const copySlot = replica.state.endSplitCopy();
         if (child === undefined) this.discardSplitCopies(batch, replica.slot, copySlot);
       });
     } catch (thrown) {
       replica.cancelSwitch();
       const error = RingfoldError.from(thrown);
-      // The next snapshot would meet the same row.
+      // The next snapshot would hit the same row.
       if (error.code === 'STORAGE_DAMAGED') replica.quarantine(error);
       throw error;
     }
-    const rows = new ReplicaRows(storage, subject.keys);
+    const rows = new ReplicaRows(storage, state.keys);
     try {
-      await rows.read(subject.codec);
+      await rows.read(state.codec);
       if (!replica.finishSwitch(successor, rows, snapshot)) throw replacedMeanwhile();
     } catch (thrown) {
       replica.log?.stop(RingfoldError.from(thrown));
-      // The new group's replica is on disk all the same.
-      if (child !== undefined) this.failedReads.note(groupOf(child));
+      // The new group's replica is on disk even though the switch failed.
+      if (child !== undefined) this.failedReads.retryLater(groupOf(child));
       throw thrown;
     }
     this.replicas.set(group, successor);
@@ -243,17 +205,17 @@ export class Replicas {
   }
 
   /**
-   * Opens the replica of a group that was split off from another one here; its rows are durable.
-   * @param isComplete it has all that the group begins with: if all have voted for it, it leads at once
+   * Opens the replica of a group that was just split off on this node. Its rows are durable.
+   * @param isComplete the replica has all of the group's initial state, so it leads at once if it holds the votes
    */
   async openSplitOff(group: number, isComplete: boolean): Promise<void> {
     try {
       const place = this.places.stored(group);
-      this.places.note(group, place);
+      this.places.remember(group, place);
       if (this.replicas.has(group) || this.inTransition.has(group)) return;
       await this.inTransitionOf(group, () => this.openReplica(group, place));
     } catch (thrown) {
-      this.failedReads.note(group);
+      this.failedReads.retryLater(group);
       throw thrown;
     }
     const log = this.replicas.get(group)?.log;
@@ -263,16 +225,20 @@ export class Replicas {
     log.pump();
   }
 
-  /** What is on disk is not all known yet. */
+  /** Whether some stored replicas are not open yet. */
   get areSomeToBeOpened(): boolean {
     return this.inTransition.size > 0 || this.places.groups().some((group) => !this.replicas.has(group));
   }
 
-  /** The replica is in its group no more. */
+  /** Removes a replica that is no longer in its group. */
   async remove(group: number, replicaId: number): Promise<void> {
-    if (this.here(group)?.replicaId !== replicaId || this.inTransition.has(group)) return;
+    if (this.stored(group)?.replicaId !== replicaId || this.inTransition.has(group)) return;
     await this.inTransitionOf(group, () => this.discard(group, replicaId));
     this.options.logger.debug({ group, replica: replicaId }, 'a replica was removed from this node');
+  }
+
+  removeInBackground(group: number, replicaId: number): void {
+    this.remove(group, replicaId).catch((error: unknown) => this.warn(group, error));
   }
 
   close(error: RingfoldError): void {
@@ -281,12 +247,13 @@ export class Replicas {
     for (const { log } of this.replicas.values()) log?.close(error);
   }
 
-  private async make(group: number, replicaId: number): Promise<void> {
+  /** Creates an empty replica: a learner, or a voter that missed its split. */
+  async make(group: number, replicaId: number): Promise<void> {
     if (this.inTransition.has(group)) return;
     await this.inTransitionOf(group, async () => {
       const { slots, logger } = this.options;
-      // Another one of this node can only have come after the old one's removal was committed.
-      const old = this.here(group);
+      // A newer replica on this node implies that the old one's removal is committed.
+      const old = this.stored(group);
       if (old !== undefined) await this.discard(group, old.replicaId);
       const slot = await slots.allocate();
       const place = { slot, replicaId, removedReplicaId: this.places.of(group).removedReplicaId };
@@ -299,40 +266,40 @@ export class Replicas {
       logger.debug({ group, replica: replicaId }, 'a replica was added to this node');
     }).catch((error: unknown) => {
       this.warn(group, error);
-      // It may be made and not open: nobody would make it again.
-      if (RingfoldError.from(error).code === 'STORAGE_FAILED') this.failedReads.note(group);
+      // The replica may be stored but not open, and no message would create it again.
+      if (RingfoldError.from(error).code === 'STORAGE_FAILED') this.failedReads.retryLater(group);
     });
   }
 
-  /** The replica that is here goes, with all its rows. */
+  /** Removes the local replica and discards all its rows. */
   private async discard(group: number, removedReplicaId: number): Promise<void> {
     const { slots } = this.options;
     const replica = this.replicas.get(group);
     if (replica !== undefined) this.end(replica, 'the partition has moved to other nodes');
-    // Another slot than where it was read from, when it stopped while it was being switched to a snapshot.
+    // The two slots differ if the replica stopped while it was switching to a snapshot.
     const before = this.places.of(group);
     assert(removedReplicaId >= before.removedReplicaId, 'what was removed stays so');
     const discarded = new Set([before.slot, replica?.slot ?? 0]);
     discarded.delete(0);
     await this.places.put(group, { slot: 0, replicaId: 0, removedReplicaId }, (batch) => {
-      const copySlot = replica?.subject.endSplitCopy() ?? 0;
+      const copySlot = replica?.state.endSplitCopy() ?? 0;
       for (const slot of discarded) {
         slots.discard(batch, slot);
         this.discardSplitCopies(batch, slot, copySlot);
       }
     });
     this.failedReads.forget(group);
-    this.options.onChange(group);
+    this.logs.onChange(group);
   }
 
-  /** The part that was to be split off goes with the whole: the copy just completed, and the one its rows name. */
+  /** Discards a split's copies together with their source: the one just completed, and the one that the rows name. */
   private discardSplitCopies(batch: RowBatch, slot: number, copySlot: number): void {
     if (copySlot !== 0) this.options.slots.discard(batch, copySlot);
     try {
       const row = this.options.storage.getSync(new SlotKeys(slot).splitCopy());
       if (row !== undefined) this.options.slots.discard(batch, decodeSplitCopy(row).slot);
     } catch {
-      // A replica that cannot be read has to go all the same.
+      // An unreadable replica must still be removed.
     }
   }
 
@@ -342,31 +309,31 @@ export class Replicas {
   }
 
   private async openReplica(group: number, place: ReplicaPlace): Promise<void> {
-    const subject = this.options.machineOf(group, place.slot);
-    if (subject === undefined) return;
-    const replica = new Replica(this.host, group, place, subject);
+    const state = this.options.machineOf(group, place.slot);
+    if (state === undefined) return;
+    const replica = new Replica(this.host, group, place, state);
     await replica.read();
     replica.run();
     this.replicas.set(group, replica);
     replica.log?.pump();
-    this.options.onChange(group);
+    this.logs.onChange(group);
   }
 
   /**
-   * A read failed, and with it the replica: it begins anew from its rows, as after a restart. By then others may have
-   * replaced it, or the store was opened anew with all that is in it.
+   * Reopens a replica that stopped on a failed read, as after a restart. By now it may have been replaced, or reopened
+   * together with the whole store.
    */
   private async openStopped(group: number): Promise<void> {
     const { groupCommit, writes } = this.options;
     while (this.inTransition.has(group)) await this.inTransition.get(group);
-    if (this.isClosed || groupCommit.stoppedBy !== undefined) return;
+    if (this.isStoreStopped) return;
     const stopped = this.replicas.get(group);
     if (stopped === undefined) return await this.open((one) => one === group);
-    if (stopped.log?.stopped === undefined || stopped.subject.quarantine !== undefined) return;
+    if (stopped.log?.stopped === undefined || stopped.state.quarantine !== undefined) return;
     const { log } = stopped;
     await this.inTransitionOf(group, async () => {
       groupCommit.remove(log);
-      // What it had in a batch is on disk after this one.
+      // Wait until any batch with its rows is durable.
       await writes.write(() => undefined);
       if (this.replicas.get(group) !== stopped) return;
       await this.openReplica(group, this.places.of(group));

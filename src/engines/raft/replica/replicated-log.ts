@@ -18,9 +18,9 @@ import type { BatchMember, GroupCommit } from '../commit/group-commit.js';
 import type { Raft } from '../consensus/raft.js';
 import { AppliedWaiters, type Waited } from './applied-waiters.js';
 import { Command, type CommandCodec } from './command.js';
+import type { LogHost } from './log-host.js';
 import { LogTail } from './log-tail.js';
 import { type Proposal, Proposals } from './proposals.js';
-import type { ReplicaObserver } from './replica-observer.js';
 import { electionUnderWay, fateUnknown, notReached, stoppedBy } from './replica-refusals.js';
 import type { ReplicaRows } from './replica-rows.js';
 import { isStill, type Seen, seenOf } from './seen-raft.js';
@@ -29,34 +29,20 @@ import { WaitingRows } from './waiting-rows.js';
 export interface ReplicatedLogOptions<Value, Outcome> {
   group: number;
   raft: Raft<Command<Value>>;
-  /** What was in its log when it was opened. */
+  /** The entries in the log when it was opened. */
   entries: readonly Entry<Command<Value>>[];
-  /** As of what was applied then. */
+  /** The configuration at the applied index. */
   configuration: Configuration;
   codec: CommandCodec<Value>;
   rows: ReplicaRows;
   machine: StateMachine<Value, Outcome>;
   clock: Clock;
-  /** Proposals that may wait: the partition's mailbox. */
+  /** The capacity of the mailbox. */
   waitingMax: number;
-  /** What of the log stays for replicas that are behind, unless all have it. */
+  /** The size of the log that is kept for lagging replicas. */
   tailSizeBytesMax: number;
   loop: Pick<GroupCommit, 'wake' | 'wakeSoon' | 'isUnderLoad' | 'stoppedBy'>;
   host: LogHost;
-}
-
-/** The node, as all its logs see it. */
-export interface LogHost {
-  send(log: AnyLog, message: Message<Command<unknown>>): void;
-  /** Resolves when a quorum has confirmed, after the call, that the replica here leads the group in this term. */
-  confirmLeadership(group: number, term: number): Promise<void>;
-  /** What to tell callers who came to the wrong replica. */
-  notOwner(group: number): RingfoldError;
-  /** Role, term, leader or configuration are new, or committed by now. */
-  onChange(group: number): void;
-  /** The log cannot go on: its rows are damaged, or an entry is of a kind that is not known here. */
-  onStopped(log: AnyLog, error: RingfoldError): void;
-  readonly observer?: ReplicaObserver;
 }
 
 // biome-ignore lint/suspicious/noExplicitAny: groups of different kinds live in one registry; each knows its own types
@@ -65,7 +51,7 @@ export type AnyLog = ReplicatedLog<any, any>;
 /** @limit read Time that a session read waits for the replica to catch up with its token. `UNAVAILABLE`. */
 const APPLY_WAIT_MAX_MS = 500;
 
-/** An entry and what it became. */
+/** An applied entry and its outcome. */
 interface Applied<Value, Outcome> {
   readonly entry: Entry<Command<Value>>;
   readonly outcome: Outcome | undefined;
@@ -76,24 +62,24 @@ interface Answer<Value, Outcome> {
   readonly outcome: Outcome;
 }
 
-/** What is to be done when the batch is durable. */
+/** The work that waits for the batch to become durable. */
 interface BatchUnderWay<Value, Outcome> {
   readonly ready: Ready<Command<Value>>;
   /** The batch has the rows of all entries up to here. */
   readonly appliedTo: number;
   readonly answers: readonly Answer<Value, Outcome>[];
   readonly applied: readonly Applied<Value, Outcome>[];
-  /** It holds no entries: their rows stand for them. */
+  /** The batch has no log rows, only the rows that its entries produced. */
   readonly isElided: boolean;
 }
 
 /**
- * A replica of a group at work: the Raft core decides, and this does what it says, in the node's one loop.
+ * Runs one replica: the Raft core decides, and this class carries that out in the node's group commit.
  *
- * An entry is applied, and its proposer answered, as soon as a majority has it on disk. The rows that it becomes wait for
- * the next batch: `collect` proposes, and puts hard state, entries and waiting rows into it. When the batch is durable,
- * `settle` tells the core, shows the rows to readers, and sends what rests on the batch. Where this replica decides alone,
- * an entry and its rows are in one batch, and answers wait for it.
+ * An entry is applied, and its proposer answered, as soon as a majority has it on disk. The resulting rows wait for the
+ * next batch. `collect` proposes waiting commands and adds the hard state, entries and waiting rows to the batch. When
+ * it is durable, `settle` notifies the core, publishes the rows to readers, and sends the messages that depended on it.
+ * For an only voter, an entry and its rows share one batch, and answers wait for it.
  */
 export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcome>, BatchMember {
   readonly group: number;
@@ -106,16 +92,16 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
   private rows: ReplicaRows;
   private machine: StateMachine<Value, Outcome>;
   private isPaused = false;
-  /** What applied entries became: for the next batch. */
+  /** The rows of applied entries, for the next batch. */
   private readonly waitingRows = new WaitingRows();
-  /** To be told when that is durable, since nobody else has these entries. */
+  /** Answers that wait for the next batch, because no other replica has their entries. */
   private answers: Answer<Value, Outcome>[] = [];
-  /** The observer is told of these then. */
+  /** Entries to report to the observer after that batch. */
   private appliedNow: Applied<Value, Outcome>[] = [];
-  /** As of what is applied, and the entry that is being applied. */
+  /** The configuration at the entry being applied. */
   private configuration: Configuration;
   private applying: Position = { index: 0, term: 0 };
-  /** The last entry that was applied, if no batch has taken note of that yet. */
+  /** The last applied entry, until a batch records it. */
   private lastApplied: Position | undefined;
   private underWay: BatchUnderWay<Value, Outcome> | undefined;
   private seen: Seen | undefined;
@@ -132,7 +118,7 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
     this.applied = new AppliedWaiters(this.raft.applied);
     this.tail = new LogTail(options.tailSizeBytesMax);
     for (const entry of options.entries) this.tail.add(entry.index, sizeOf(entry));
-    // Nobody to ask: it leads from the start.
+    // An only replica needs no votes, and leads from the start.
     if (this.isOnlyReplica) this.raft.campaign();
   }
 
@@ -171,13 +157,13 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
     const { isOnlyVoter } = this;
     const { configurationIndex } = this.raft;
     const hasAppliedAlone = isOnlyVoter && configurationIndex <= this.applied.index;
-    // What was answered by an only voter is in what it has applied, even if it can write no more.
+    // An only voter has applied everything that it acknowledged, even if it can no longer write.
     if (this.failure !== undefined && hasAppliedAlone) return undefined;
     if (this.failure !== undefined) throw this.failure;
     const read = this.raft.startRead();
     if (read === undefined) throw this.whyNotToRead();
-    // Nobody else can have been elected. What is not durable yet was not answered either, since it is the only voter;
-    // what came before may have been, by the others' disks.
+    // No other leader is possible, and an only voter acknowledges nothing before it is durable. Entries from before it
+    // became the only voter may have been acknowledged from other disks, so those must be applied first.
     if (hasAppliedAlone) return undefined;
     if (isOnlyVoter) return this.caughtUp(configurationIndex);
     return this.options.host.confirmLeadership(this.group, read.term).then(() => this.caughtUp(read.index));
@@ -190,12 +176,12 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
     return waited.promise.finally(cancel);
   }
 
-  /** As `whenApplied`, however long it takes. */
+  /** Like `whenApplied`, without a timeout. */
   async caughtUp(index: number): Promise<void> {
     await this.await(index)?.promise;
   }
 
-  /** What is applied and not written yet is so for nobody's sake: from now on somebody waits. */
+  /** Applied rows are flushed lazily. A reader now waits for them, so request a batch. */
   private await(index: number): Waited | undefined {
     const waited = this.applied.when(index);
     if (waited !== undefined && this.isBatchDue) this.options.loop.wake(this);
@@ -216,7 +202,7 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
     this.pump();
   }
 
-  /** Applies what is committed, passes on what the core has to say, and asks for a batch when there is something to write. */
+  /** Applies committed entries, sends the core's messages, and requests a batch if there is something to write. */
   pump(): void {
     if (!this.isAtRest) this.stopFor(this.apply(this.raft.takeCommitted()));
     for (const message of this.raft.takeMessages(!this.options.loop.isUnderLoad))
@@ -238,8 +224,8 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
   }
 
   /**
-   * Before a snapshot is switched on: takes no part in batches until `resume`. Only while a batch is being filled.
-   * @returns term and vote, to be written beside the snapshot
+   * Stays out of batches until `resume`, while a snapshot is switched on. Call it only while a batch is being filled.
+   * @returns the term and vote, to be written with the snapshot
    */
   pause(): HardState {
     assert(this.underWay === undefined, 'a snapshot is switched on between two batches');
@@ -247,12 +233,12 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
     return this.raft.hardState;
   }
 
-  /** The snapshot is durable in a slot of its own: from here on that is this replica's. */
+  /** Continues from a snapshot that is durable in its own slot. */
   switchTo(rows: ReplicaRows, machine: StateMachine<Value, Outcome>, metadata: SnapshotMetadata): void {
     assert(this.isPaused, 'a snapshot is switched on while the log is at rest');
     this.rows = rows;
     this.machine = machine;
-    // What the old rows lack is in the snapshot.
+    // The snapshot includes everything that the old rows lack.
     this.waitingRows.clear();
     for (const { proposal } of takeAll(this.answers)) proposal.reject(fateUnknown());
     this.appliedNow = [];
@@ -269,24 +255,24 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
     this.pump();
   }
 
-  /** While an entry is applied: its place, and who belongs to the group there. */
+  /** The position and configuration of the entry being applied. */
   get place(): SnapshotMetadata {
     const { index, term } = this.applying;
     return { index, term, configuration: this.configuration };
   }
 
-  /** Whoever is being sent a snapshot needs the entries after it. Returns how to let go. */
+  /** Keeps the entries that a snapshot's receiver will need, until the returned function is called. */
   holdTail(): () => void {
     return this.tail.hold();
   }
 
-  /** Removed data must not stay in the log: what is applied is dropped from it with the next batch. */
+  /** Drops the applied entries with the next batch, because removed data must not stay in the log. */
   dropApplied(): void {
     this.tail.dropTo(this.raft.applied);
     this.options.loop.wake(this);
   }
 
-  /** What `dropApplied` was to drop is in a batch, or on disk. Never so for one that has stopped. */
+  /** Whether the deletions of `dropApplied` are in a batch or on disk. Always false for a stopped log. */
   get hasDropped(): boolean {
     return this.failure === undefined && !this.tail.hasUnwanted(this.raft.applied);
   }
@@ -304,7 +290,7 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
     return this.failure;
   }
 
-  /** The replica is not used any more; who waits is told. */
+  /** Ends the log and fails its waiting callers. */
   close(error: RingfoldError): void {
     this.failure ??= error;
     this.proposals.rejectAll(error);
@@ -313,14 +299,14 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
     for (const listener of this.listeners) listener();
   }
 
-  // ---- in the node's loop
+  // ---- for the group commit
 
   get hasWork(): boolean {
     if (this.isAtRest || this.underWay !== undefined) return false;
     return this.isBatchDue || this.raft.hasReady || this.raft.hasCommitToSend;
   }
 
-  /** Somebody waits for what the next batch would have. */
+  /** Whether a caller or another replica waits for the next batch. */
   private get isBatchDue(): boolean {
     if (this.isAtRest || this.underWay !== undefined) return false;
     const { raft, tail } = this;
@@ -337,7 +323,7 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
     this.proposeWaiting(Math.max(1, sizeBytesMax - batch.sizeBytes));
     const ready = this.raft.ready();
     const error = this.apply(ready.committed);
-    // A leader's entries may travel while its own disk is still at work: it counts itself only after.
+    // A leader can send entries while it writes them. It counts itself only once they are durable.
     for (const message of this.raft.takeMessages()) this.options.host.send(this, message);
     const appliedTo = this.writeRows(batch);
     const isElided = this.isOnlyReplica && appliedTo === this.raft.lastIndex;
@@ -352,7 +338,7 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
     const { underWay } = this;
     if (underWay === undefined) return;
     this.underWay = undefined;
-    // Readers first: whoever gets an answer and looks must see it.
+    // Publish first, so that a caller that reads after its answer sees its write.
     this.machine.publish();
     if (this.failure === undefined) this.persisted(underWay);
     // An only voter still serves reads, and they see the rows of this batch.
@@ -370,7 +356,7 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
     this.close(error);
   }
 
-  // ---- parts
+  // ---- private
 
   private proposeWaiting(sizeBytesMax: number): void {
     if (this.proposals.waitingCount === 0 || !this.canPropose) return;
@@ -385,7 +371,7 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
     this.proposals.place(taken, position.index, position.term);
   }
 
-  /** Returns how far the log is applied when the batch is durable. */
+  /** Returns the applied index that the batch will make durable. */
   private writeRows(batch: RowBatch): number {
     const { lastApplied } = this;
     this.waitingRows.moveTo(batch);
@@ -396,7 +382,7 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
     return lastApplied.index;
   }
 
-  /** The rows that the entries become are in this very batch and stand for them (docs/internals/decisions/0008). */
+  /** Omits the log rows, because the entries' own rows are in the same batch (docs/internals/decisions/0008). */
   private writeNoLog(batch: RowBatch, { hardState }: Ready<Command<Value>>): void {
     this.rows.deleteEntriesTo(batch, Number.POSITIVE_INFINITY);
     this.rows.putState(batch, hardState, undefined);
@@ -416,7 +402,7 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
     rows.putState(batch, ready.hardState, this.raft.logStart);
   }
 
-  /** Returns why this replica cannot go on, if so. */
+  /** Returns the error that stops this replica, if any. */
   private apply(committed: readonly Entry<Command<Value>>[]): RingfoldError | undefined {
     const { proposals, machine, waitingRows, rows } = this;
     for (const entry of committed) {
@@ -445,7 +431,7 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
     return machine.stoppedBy;
   }
 
-  /** An entry that a majority has is safe already; that of an only voter is when the batch is. */
+  /** An entry on a majority is already safe. An only voter's entry is safe once its batch is durable. */
   private answer(proposal: Proposal<Value, Outcome>, outcome: Outcome): void {
     if (this.isOnlyVoter) this.answers.push({ proposal, outcome });
     else proposal.resolve(outcome);
@@ -453,7 +439,7 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
 
   private persisted({ isElided, ready, applied }: BatchUnderWay<Value, Outcome>): void {
     this.raft.persisted();
-    // Of the batch, not of now: a learner may have been added while it was under way.
+    // Use the batch's flag, because a learner may have been added while the batch was in flight.
     if (isElided) this.raft.compact(this.raft.applied);
     for (const message of ready.messages) this.options.host.send(this, message);
     this.applied.advance(this.raft.applied);
@@ -465,11 +451,11 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
     if (error !== undefined) this.stop(error);
   }
 
-  /** This copy cannot go on, or be trusted any more: it takes no part in its group from here on. */
+  /** Takes the replica out of its group, because it cannot continue or cannot be trusted. */
   stop(error: RingfoldError): void {
     if (this.failure !== undefined) return;
     this.askSuccessor();
-    // The other replicas may well apply what this one cannot.
+    // The other replicas may still apply what this one cannot.
     if (!this.isOnlyReplica) this.proposals.rejectAll(fateUnknown());
     this.close(stoppedBy(error, this.isOnlyReplica));
     this.options.host.onStopped(this, error);
@@ -485,7 +471,7 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
     return replicas.length === 1 && replicas[0]!.id === this.raft.replicaId && replicas[0]!.role === 'voter';
   }
 
-  /** It has ended, or a snapshot is being switched on: what comes now is as good as lost on the way. */
+  /** The log has ended or is switching to a snapshot. It drops messages, as the network might. */
   private get isAtRest(): boolean {
     return this.failure !== undefined || this.isPaused;
   }
@@ -504,7 +490,7 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
     return this.raft.role === 'leader' ? electionUnderWay() : this.whyNotLeader();
   }
 
-  /** A replica without a vote may never hear a leader, if its addition was undone. The node may know one all the same. */
+  /** A non-voter whose addition was undone never hears from a leader, but the node may still know one. */
   private whyNotLeader(): RingfoldError {
     const { leader, isVoter } = this.raft;
     return leader === 0 && isVoter ? electionUnderWay() : this.options.host.notOwner(this.group);
@@ -523,7 +509,7 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
   }
 }
 
-/** Mostly there are none: then nothing is made. */
+/** Allocates nothing in the usual case of an empty list. */
 function takeAll<Item>(items: Item[]): readonly Item[] {
   return items.length === 0 ? NONE : items.splice(0);
 }

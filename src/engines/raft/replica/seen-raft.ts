@@ -1,6 +1,6 @@
 import type { Raft } from '../consensus/raft.js';
 
-/** What others are told the news of. */
+/** The Raft state whose changes are reported to listeners. */
 export type Seen = Pick<
   Raft<unknown>,
   'role' | 'term' | 'leader' | 'configuration' | 'isConfigurationPending' | 'hasCommittedInTerm'

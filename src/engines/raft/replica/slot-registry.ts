@@ -11,17 +11,17 @@ import { refusalToStart } from './essential-rows.js';
 const ROWS_PER_BATCH = 1000;
 
 /**
- * Which slots are free, and which are to be cleared. A new slot counts as one to be cleared until it is switched on,
- * so that nothing is left of what was broken off.
+ * Tracks which slots are free and which must be cleared. A new slot counts as discarded until it is switched on, so an
+ * interrupted copy leaves nothing behind.
  */
 export class SlotRegistry {
   private readonly storage: Storage;
   private readonly writes: BackgroundWrites;
   private nextSlot = 1;
   private discarded = new Set<number>();
-  /** Of those, slots that are being filled at the moment. */
+  /** Discarded slots that are being filled. */
   private readonly filling = new Set<number>();
-  /** Of those, slots whose rows are deleted, and may still be in files. */
+  /** Discarded slots whose rows are deleted but may still be in files. */
   private readonly emptied = new Map<number, FileClearing>();
 
   /** @throws STORAGE_DAMAGED */
@@ -31,16 +31,16 @@ export class SlotRegistry {
     this.reload();
   }
 
-  /** What memory says is void: the store was opened anew after a batch failed, or was written to past this registry. */
+  /** Reads the state again, after the store was reopened or was written to without this registry. */
   reload(): void {
     const { nextSlot, discardedSlots } = readSlots(this.storage);
-    // A slot that was given away in vain is not given away again: something may have been written to it.
+    // Never reuse a slot whose allocation failed, because something may have been written to it.
     this.nextSlot = Math.max(this.nextSlot, nextSlot);
     this.discarded = new Set(discardedSlots);
     this.emptied.clear();
   }
 
-  /** A slot that nothing was ever written to; written down before it resolves. */
+  /** Returns an unused slot, once its allocation is durable. */
   async allocate(): Promise<number> {
     const slot = this.nextSlot;
     this.nextSlot++;
@@ -54,33 +54,33 @@ export class SlotRegistry {
     return slot;
   }
 
-  /** For the batch that begins to use the slot. */
+  /** Marks the slot as in use. Call it for the batch that starts using the slot. */
   switchOn(batch: RowBatch, slot: number): void {
     this.filling.delete(slot);
     this.discarded.delete(slot);
     this.put(batch);
   }
 
-  /** For the batch that ends the use of a slot. */
+  /** Marks the slot for clearing. Call it for the batch that stops using the slot. */
   discard(batch: RowBatch, slot: number): void {
     this.discarded.add(slot);
     this.put(batch);
   }
 
-  /** It will not be switched on. */
+  /** Releases an allocated slot for clearing, unless it was switched on. */
   abandon(slot: number): void {
     this.filling.delete(slot);
   }
 
   /**
-   * Clears what is to be cleared, and stops in between when told to. False: something waits for scans to end.
-   * @throws STORAGE_DAMAGED after the other slots are cleared, if one has a block that cannot be read
+   * Clears the discarded slots until `isStopped` returns true. Returns false if a slot still waits for scans to end.
+   * @throws STORAGE_DAMAGED after the other slots are cleared, if one has an unreadable block
    */
   async clear(isStopped: () => boolean): Promise<boolean> {
     let damage: RingfoldError | undefined;
     for (const slot of [...this.discarded]) {
-      // Asked now and not when the list was made: what was being filled then may be in use by now. What is neither
-      // filled nor in use stays so, since no slot is given away twice.
+      // Check again, because a slot that was being filled may be in use by now. A slot that is neither stays so, since
+      // no slot is allocated twice.
       if (!this.discarded.has(slot) || this.filling.has(slot)) continue;
       if (!this.emptied.has(slot)) {
         const ranges = SLOT_KINDS.map((kind) => new SlotKeys(slot).all(kind));
@@ -88,7 +88,8 @@ export class SlotRegistry {
         damage ??= unreadable;
         if (unreadable !== undefined) continue;
         if (isStopped()) return false;
-        // Somebody removed may be among them. There may be no rows any more, and yet they are in files, after a crash.
+        // The rows can belong to a removed customer. After a crash they can be in files even if none was left to
+        // delete.
         this.emptied.set(slot, new FileClearing(this.storage, ranges));
       }
       if (!(await this.emptied.get(slot)!.goOn(isStopped))) continue;
@@ -102,7 +103,7 @@ export class SlotRegistry {
     return this.emptied.size === 0;
   }
 
-  /** Returns the damage that kept it from deleting a range, if any did. */
+  /** Returns the damage that prevented deleting a range, if any. */
   private async deleteReadable(
     ranges: readonly ByteRange[],
     isStopped: () => boolean,
@@ -129,7 +130,7 @@ export class SlotRegistry {
     }
   }
 
-  /** A slot may have been given up because of a damaged row, which goes like the others. */
+  /** A slot may have been discarded because of a damaged row. That row is deleted like the others. */
   private async firstKeys(range: ByteRange): Promise<Uint8Array[]> {
     const scan = this.storage.scan(range, { limit: ROWS_PER_BATCH });
     try {

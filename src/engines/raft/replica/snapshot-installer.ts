@@ -6,7 +6,7 @@ import type { BackgroundWrites } from '../../../ports/background-writes.js';
 import type { Row } from '../../../ports/storage.js';
 import { unpackRows } from './snapshot-rows.js';
 
-/** Writes rows of a snapshot into a slot of their own, where nobody reads them yet. */
+/** Writes a snapshot's rows into a new slot, which has no readers yet. */
 export class SnapshotInstaller {
   private readonly writes: BackgroundWrites;
   private readonly slot: number;
@@ -17,10 +17,10 @@ export class SnapshotInstaller {
   }
 
   /**
-   * Writes what comes, chunk by chunk: the next one is asked for when the last one is durable.
-   * @param isWanted asked once the snapshot's place in the log is known
-   * @returns what was installed; undefined when it was not wanted
-   * @throws UNAVAILABLE when the stream breaks off or is not what was sent
+   * Writes the chunks, and requests each one only when the previous one is durable.
+   * @param isWanted called once the snapshot's log position is known
+   * @returns the installed snapshot, or undefined if it was not wanted
+   * @throws UNAVAILABLE if the stream ends early or is corrupted
    */
   async install(
     chunks: AsyncIterable<Uint8Array>,

@@ -1,15 +1,15 @@
 import { kindsWhere } from '../../../partition/rows/row-kinds.js';
 import type { Row } from '../../../ports/storage.js';
 
-/** What a snapshot consists of. */
+/** The row kinds that a snapshot contains. */
 export const SNAPSHOT_KINDS = kindsWhere('snapshot', 'sent');
 
 const LENGTHS_BYTES = 8;
-/** In a key: format version, kind and slot. */
+/** A key begins with the format version, the kind and the slot. */
 const SLOT_START = 2;
 const SLOT_END = 6;
 
-/** Rows as bytes: lengths of key and value (4 bytes each), key without its slot, value. */
+/** Packs each row as key length and value length (4 bytes each), the key without its slot, and the value. */
 export function packRows(rows: readonly Row[]): Uint8Array {
   const sizeBytes = rows.reduce((sum, { key, value }) => sum + packedSizeBytes(key, value), 0);
   const packed = Buffer.allocUnsafe(sizeBytes);
@@ -26,7 +26,7 @@ export function packRows(rows: readonly Row[]): Uint8Array {
   return packed;
 }
 
-/** The rows with their keys in another slot. @throws RangeError for bytes that are none */
+/** Unpacks rows into another slot. @throws RangeError for malformed bytes */
 export function unpackRows(bytes: Uint8Array, slot: number): Row[] {
   const packed = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   const rows: Row[] = [];

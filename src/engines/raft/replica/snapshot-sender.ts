@@ -10,7 +10,7 @@ import type { RowScan, Storage } from '../../../ports/storage.js';
 import type { Bandwidth } from './bandwidth.js';
 import { packRows, SNAPSHOT_KINDS } from './snapshot-rows.js';
 
-/** Rows in one chunk; the store bounds the bytes. */
+/** Rows per chunk. The store bounds the bytes. */
 const CHUNK_ROWS_MAX = 512;
 
 export interface SnapshotSource {
@@ -21,7 +21,7 @@ export interface SnapshotSource {
   onBytes: (count: number) => void;
 }
 
-/** The rows of a replica as they are at one moment, in chunks. The consumer's pace and the bandwidth hold it back. */
+/** Yields a replica's rows as of one moment, in chunks, at the pace of the consumer and the bandwidth limit. */
 export async function* sendSnapshot(source: SnapshotSource): AsyncGenerator<Uint8Array> {
   const { metadata, scans } = await openSnapshot(source);
   let rowCount = 0;
@@ -49,7 +49,7 @@ interface OpenSnapshot {
   scans: readonly RowScan[];
 }
 
-/** Between two batches, so that all scans see the store as of the same applied index. */
+/** Opens the scans between two batches, so that all of them see the same applied index. */
 async function openSnapshot(source: SnapshotSource): Promise<OpenSnapshot> {
   let opened: OpenSnapshot | undefined;
   await source.writes.write(() => {
@@ -67,7 +67,7 @@ function metadataOf({ storage, keys }: SnapshotSource): SnapshotMetadata {
   return { ...decodeApplied(applied), configuration: decodeConfiguration(configuration) };
 }
 
-/** Of the hashes that the rows on disk speak of: an entry may have been applied since that splits the partition. */
+/** Uses the range on disk, because the partition may have applied a split that is not durable yet. */
 function scansOf({ storage, keys: { slot } }: SnapshotSource): RowScan[] {
   const keys = new SlotKeys(slot);
   const range = storage.getSync(keys.rangeRow());

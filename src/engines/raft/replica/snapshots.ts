@@ -29,17 +29,17 @@ const FETCHED_AT_ONCE_MAX = 4;
 const SENT_AT_ONCE_MAX = 4;
 /** @limit cluster Time to copy a replica. The copy starts again. */
 const FETCH_TIMEOUT_MS = 3_600_000;
-/** How long the entries after a snapshot are kept once it was sent, unless they become too many. */
+/** Time for which the entries after a sent snapshot are kept, unless they grow too large. */
 const HOLD_AFTER_SENT_MS = 10_000;
-/** So long they are kept even from being erased: the receiver switches the snapshot on, and has the next ones sent. */
+/** Time for which even erasure keeps those entries, while the receiver switches to the snapshot and catches up. */
 const SWITCHED_ON_MS = 1000;
 
-/** One of this node's replica of the group, to whomever. */
+/** One outgoing snapshot. Erasure compares these by identity. */
 interface Sending {
   readonly group: number;
 }
 
-/** Snapshots on their way to and from this node, bounded in number and bandwidth. */
+/** Sends and fetches snapshots, bounded in number and bandwidth. */
 export class Snapshots {
   private readonly options: SnapshotsOptions;
   private readonly bandwidth: Bandwidth;
@@ -47,9 +47,9 @@ export class Snapshots {
   private readonly stopping = new AbortController();
   private sending = 0;
   private readonly work = new Set<Promise<void>>();
-  /** Timers of what is still held: they would keep the process from ending. */
+  /** Timers that release held entries. They are cancelled on stop, or they would keep the process alive. */
   private readonly holds = new Set<Cancel>();
-  /** Those that are on their way, or have just arrived. */
+  /** Snapshots that are in flight or have just arrived. */
   private readonly beingSent = new Set<Sending>();
   bytesSent = 0;
   bytesReceived = 0;
@@ -59,7 +59,7 @@ export class Snapshots {
     this.bandwidth = new Bandwidth(options.clock, options.bytesPerSecond);
   }
 
-  /** A leader offers one. Whatever goes wrong: it offers again. */
+  /** Fetches a snapshot that a leader has offered. If that fails, the leader offers it again. */
   fetch(replica: Replica, fromNodeId: string): void {
     const { group } = replica;
     if (this.fetching.has(group) || this.fetching.size >= FETCHED_AT_ONCE_MAX) return;
@@ -82,12 +82,12 @@ export class Snapshots {
     return this.fetching.has(group);
   }
 
-  /** Those of the group that are on their way, or have just arrived. */
+  /** Returns the group's outgoing snapshots that are in flight or have just arrived. */
   sentNow(group: number): ReadonlySet<Sending> {
     return new Set([...this.beingSent].filter((sending) => sending.group === group));
   }
 
-  /** The rows of a replica here, for another node. @throws UNAVAILABLE, RESOURCE_EXHAUSTED */
+  /** Streams a local replica's rows to another node. @throws UNAVAILABLE, RESOURCE_EXHAUSTED */
   async *send(group: number): AsyncGenerator<Uint8Array> {
     const { storage, writes, replicas } = this.options;
     const replica = replicas.get(group);
@@ -99,7 +99,7 @@ export class Snapshots {
       throw new RingfoldError('RESOURCE_EXHAUSTED', message, { retryAfterMs: 100 });
     }
     this.sending++;
-    const letGo = replica.activeLog.holdTail();
+    const release = replica.activeLog.holdTail();
     const sending: Sending = { group };
     this.beingSent.add(sending);
     const onBytes = (count: number) => {
@@ -115,12 +115,12 @@ export class Snapshots {
       });
     } catch (thrown) {
       const error = RingfoldError.from(thrown);
-      // A row that nobody else has read: as long as this replica leads no other can be made.
+      // No other reader may ever hit this row, and no replica can be added while this one leads.
       if (error.code === 'STORAGE_DAMAGED') replica.quarantine(error);
       throw error;
     } finally {
-      // The receiver has still to switch it on, and needs what comes after it then.
-      this.later(HOLD_AFTER_SENT_MS, letGo);
+      // The receiver still has to switch to the snapshot, and then needs the entries after it.
+      this.later(HOLD_AFTER_SENT_MS, release);
       this.later(SWITCHED_ON_MS, () => this.beingSent.delete(sending));
       this.sending--;
     }
@@ -133,11 +133,11 @@ export class Snapshots {
     await Promise.all(this.work);
   }
 
-  private later(delayMs: number, letGo: () => unknown): void {
+  private later(delayMs: number, release: () => unknown): void {
     if (this.stopping.signal.aborted) return;
     const cancel = this.options.clock.schedule(delayMs, () => {
       this.holds.delete(cancel);
-      letGo();
+      release();
     });
     this.holds.add(cancel);
   }

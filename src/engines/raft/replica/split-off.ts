@@ -21,8 +21,8 @@ import type { Replica } from './replica.js';
 import type { AnyLog } from './replicated-log.js';
 
 /**
- * How the new partition's group begins, if the entry that is being applied splits it off: undefined unless all who vote there
- * have a copy of the part. Every replica says the same.
+ * Returns the initial state of the group that the entry being applied splits off. Returns undefined unless every voter
+ * has a copy of the part. All replicas reach the same result.
  */
 export function splitOffAt(
   log: AnyLog,
@@ -35,7 +35,7 @@ export function splitOffAt(
   return { child, term, leader, rangeEnd, configuration: { ...configuration, replicas } };
 }
 
-/** The node has or had this replica of the new group already, or a newer one. */
+/** Whether the node has or had this replica of the new group, or a newer one. */
 export function isOutdated(storage: Storage, child: number, replicaId: ReplicaId): boolean {
   const row = storage.getSync(replicaKey(groupOf(child)));
   if (row === undefined) return false;
@@ -43,21 +43,21 @@ export function isOutdated(storage: Storage, child: number, replicaId: ReplicaId
   return place.replicaId >= replicaId || place.removedReplicaId >= replicaId;
 }
 
-/** What a replica of the new group begins with, besides its customers' rows. */
+/** The initial state of a replica of the new group, apart from its customers' rows. */
 export interface SplitOffReplica {
   readonly replicaId: ReplicaId;
   readonly range: KeyRange;
-  /** Of the entry that has split the partition. */
+  /** The index of the split entry. */
   readonly index: number;
-  /** How far the rows go: to that entry, unless this replica has missed it. */
+  /** The position of its rows: the split entry, unless this replica has missed that. */
   readonly applied: AppliedPosition;
   readonly marks: readonly HistoryMark[];
 }
 
 /**
- * A snapshot from after a split takes the place of a replica that had not come to it, and had its copy of the part ready. That
- * becomes a replica of the new group all the same, which is behind: it votes, and the group's leader sends it a snapshot.
- * @returns the new partition's number; undefined when no split was missed
+ * Handles a snapshot that takes a replica past a split for which it had a complete copy. The copy still becomes a
+ * replica of the new group. It lags, but it votes, and the new group's leader sends it a snapshot.
+ * @returns the new partition's number, or undefined if no split was missed
  */
 export function putMissedSplit(
   batch: RowBatch,
@@ -76,7 +76,7 @@ export function putMissedSplit(
   const appliedRow = storage.getSync(before.applied());
   if (appliedRow === undefined) return undefined;
   const applied = decodeApplied(appliedRow);
-  // It has passed the split without its copy, which is only waiting to be cleared. Later indexes are not the new group's.
+  // The replica passed the split without this copy, which only waits to be cleared. Later indexes are the parent's.
   if (applied.index >= index) return undefined;
   const marks = log!.marks.all.filter(({ firstIndex }) => firstIndex <= applied.index);
   const range = { start: atHash, end: splitOff.rangeEnd };
@@ -85,8 +85,8 @@ export function putMissedSplit(
 }
 
 /**
- * Makes a replica of the new group of a copy. The group's log goes on from the entry that has split it off. Its first term is
- * the next one, and all its replicas are made with their vote for the same one in it, so nobody else can lead then.
+ * Turns a copy into a replica of the new group, whose log continues from the split entry. The group starts in the next
+ * term, and all its replicas are created with a vote for the same leader, so no other can lead that term.
  */
 export function putSplitOff(
   batch: RowBatch,

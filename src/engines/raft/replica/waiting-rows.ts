@@ -1,9 +1,9 @@
 import type { RowBatch } from '../../../ports/storage.js';
 
-/** What applied entries became, until a batch takes it along. In the order in which it was put. */
+/** Buffers the rows of applied entries, in order, until a batch takes them. */
 export class WaitingRows implements RowBatch {
   private keys: Uint8Array[] = [];
-  /** Undefined: the row is deleted. */
+  /** Undefined marks a deleted row. */
   private values: (Uint8Array | undefined)[] = [];
   sizeBytes = 0;
 

@@ -1,4 +1,3 @@
-import type { WantedReplicas } from '../../../core/cluster/placement.js';
 import type { ClusterRecord, Member } from '../../../core/cluster/record.js';
 import { RingfoldError } from '../../../core/errors.js';
 import { FEATURE_LEVELS } from '../../../core/feature-levels.js';
@@ -10,31 +9,28 @@ import { kindsWhere } from '../../../partition/rows/row-kinds.js';
 import type { Logger } from '../../../ports/logger.js';
 import type { Membership } from '../../../ports/membership.js';
 import type { Storage } from '../../../ports/storage.js';
+import type { KnownCluster } from '../cluster/known-cluster.js';
+import type { PartitionCommands } from '../cluster/partition-commands.js';
+import type { PlacementInForce } from '../cluster/placement-in-force.js';
 import { groupOf } from '../groups.js';
-import type { PartitionTable } from '../replica/partition-table.js';
+import type { GroupRuntime } from '../replica/group-runtime.js';
 
 export interface PartitionGrowthOptions {
   storage: Storage;
   logger: Logger;
-  record: () => ClusterRecord | undefined;
-  /** Those that have a replica here. */
-  partitions: () => Iterable<Partition>;
-  leads: (partition: number) => boolean;
-  ownNodeId: string;
+  cluster: KnownCluster;
+  groups: Pick<GroupRuntime, 'leads'>;
   membership: Pick<Membership, 'members'>;
-  table: Pick<PartitionTable, 'get'>;
-  /** Where the replicas of a partition should be. */
-  wantedOf: (partition: number) => WantedReplicas | undefined;
-  /** A partition that is larger is split; 0: none is. */
+  placement: Pick<PlacementInForce, 'wantedOf'>;
+  commands: Pick<PartitionCommands, 'split'>;
+  /** A larger partition is split. 0 turns automatic splits off. */
   splitSizeBytes: number;
-  /** In the middle. */
-  split: (partition: number) => Promise<unknown>;
 }
 
 const MEASURED_KINDS = kindsWhere('size', 'measured');
 /**
- * Of the size, what each half must have at least. A split does not help against a single large customer, and would be
- * followed by others until that one has a partition of its own.
+ * The smallest share of the size that each half must have. A split does not help with a single large customer, and
+ * would repeat until that customer had its own partition.
  */
 const PART_MIN = 1 / 8;
 
@@ -44,14 +40,14 @@ const PARTITIONS_PER_NODE_MIN = 2;
 const POLL_INTERVAL_MS = 25_000;
 const POLL_INTERVAL_SPREAD_MS = 10_000;
 
-/** Nodes look at paces of their own: two that look at the same moment may each begin a split. */
+/** Each node polls at its own interval, because two nodes that poll at once can each begin a split. */
 export function pollIntervalMs(nodeId: string): number {
   return POLL_INTERVAL_MS + (customerHash('', nodeId) % POLL_INTERVAL_SPREAD_MS);
 }
 
 /**
- * Measures the partitions of this node, and splits those that have outgrown their size and are led here: one at a time in a
- * cluster.
+ * Measures this node's partitions, and splits those that it leads and that have grown too large. The cluster runs one
+ * automatic split at a time.
  */
 export class PartitionGrowth {
   private readonly options: PartitionGrowthOptions;
@@ -61,14 +57,14 @@ export class PartitionGrowth {
     this.options = options;
   }
 
-  /** Called now and then. Resolves when it is done. */
-  async poll(): Promise<void> {
+  /** Called periodically. */
+  async poll(partitions: readonly Partition[]): Promise<void> {
     if (this.isPolling) return;
     this.isPolling = true;
     try {
-      for (const partition of this.options.partitions()) {
+      for (const partition of partitions) {
         partition.sizeBytes = await this.sizeOf(partition, partition.range);
-        if (await this.isToBeSplit(partition)) await this.options.split(partition.number);
+        if (await this.isToBeSplit(partition)) await this.options.commands.split(partition.number, undefined);
       }
     } catch (thrown) {
       const { code, message } = RingfoldError.from(thrown);
@@ -79,10 +75,10 @@ export class PartitionGrowth {
   }
 
   private async isToBeSplit(partition: Partition): Promise<boolean> {
-    const { splitSizeBytes, leads } = this.options;
+    const { splitSizeBytes, groups, cluster } = this.options;
     const { sizeBytes, number, range } = partition;
-    const record = this.options.record();
-    if (splitSizeBytes === 0 || record === undefined || !leads(number)) return false;
+    const { record } = cluster;
+    if (splitSizeBytes === 0 || record === undefined || !groups.leads(groupOf(number))) return false;
     const isNeeded = isWidestOfTooFew(record, number);
     if (sizeBytes <= splitSizeBytes && !isNeeded) return false;
     if (record.featureLevel < FEATURE_LEVELS.partitionSplits) return false;
@@ -96,15 +92,15 @@ export class PartitionGrowth {
 
   /** No node is missing or about to leave, and every replica is where it should be. */
   private isSettled({ members, partitions }: ClusterRecord): boolean {
-    const { ownNodeId, membership, table, wantedOf } = this.options;
+    const { cluster, membership, placement } = this.options;
     const alive = membership.members().filter(({ health }) => health === 'alive');
-    const here = new Set([ownNodeId, ...alive.map(({ nodeId }) => nodeId)]);
+    const here = new Set([cluster.nodeId, ...alive.map(({ nodeId }) => nodeId)]);
     const isPresent = ({ nodeId, status }: Member) => status === 'active' && here.has(nodeId);
     if (!members.every((member) => member.status === 'removed' || isPresent(member))) return false;
     return partitions.every(({ start, end }, partition) => {
       if (start === end) return true;
-      const replicas = table.get(groupOf(partition))?.configuration.replicas ?? [];
-      const wanted = wantedOf(partition);
+      const replicas = cluster.table.get(groupOf(partition))?.configuration.replicas ?? [];
+      const wanted = placement.wantedOf(groupOf(partition));
       const areAt = (role: string, nodeIds: readonly string[] = []) => {
         const there = replicas.filter((one) => one.role === role);
         return there.length === nodeIds.length && there.every(({ nodeId }) => nodeIds.includes(nodeId));
@@ -121,7 +117,7 @@ export class PartitionGrowth {
   }
 }
 
-/** The first of the widest ranges, where there are fewer partitions than the nodes need. */
+/** Whether the nodes need more partitions and this one is the first of the widest. */
 function isWidestOfTooFew({ partitions, members }: ClusterRecord, partition: number): boolean {
   const nodeCount = members.filter(({ status }) => status === 'active').length;
   const widths = partitions.map(({ start, end }) => end - start);

@@ -1,7 +1,6 @@
 import { encodePeerRequest } from '../../../codec/peer-request.js';
 import type { RangeRow, SplitOff } from '../../../codec/replica-rows.js';
-import type { ClusterCommand } from '../../../core/cluster/commands.js';
-import type { ClusterRecord, PartitionSplit } from '../../../core/cluster/record.js';
+import type { PartitionSplit } from '../../../core/cluster/record.js';
 import { RingfoldError } from '../../../core/errors.js';
 import type { SplitEntry } from '../../../core/stream/log-entry.js';
 import { asBuffer } from '../../../lib/bytes.js';
@@ -12,54 +11,56 @@ import type { Clock } from '../../../ports/clock.js';
 import type { Logger } from '../../../ports/logger.js';
 import type { PeerTransport } from '../../../ports/peer-transport.js';
 import type { RowBatch, Storage } from '../../../ports/storage.js';
+import type { ClusterProposals } from '../cluster/cluster-proposals.js';
+import type { KnownCluster } from '../cluster/known-cluster.js';
+import type { RaftOwnership } from '../cluster/raft-ownership.js';
 import { groupOf, partitionOf } from '../groups.js';
 import { Bandwidth } from '../replica/bandwidth.js';
 import type { Replica } from '../replica/replica.js';
 import type { Replicas } from '../replica/replicas.js';
 import type { AnyLog } from '../replica/replicated-log.js';
 import type { SlotRegistry } from '../replica/slot-registry.js';
+import type { Snapshots } from '../replica/snapshots.js';
 import { isOutdated, putSplitOff, splitOffAt } from '../replica/split-off.js';
 
 export interface PartitionSplitterOptions {
   storage: Storage;
   clock: Clock;
   logger: Logger;
-  ownNodeId: string;
-  record: () => ClusterRecord | undefined;
-  /** Those that have a replica here. */
+  cluster: KnownCluster;
+  /** Returns the partitions that have a replica on this node. */
   partitions: () => Iterable<Partition>;
   replicas: Replicas;
   slots: SlotRegistry;
   writes: BackgroundWrites;
   peers: PeerTransport;
-  /** For copies that are made here. */
+  /** The bandwidth of local copies. */
   bytesPerSecond: number;
-  isFetchingSnapshot: (partition: number) => boolean;
-  propose: (command: ClusterCommand) => Promise<void>;
-  /** The partition is split here, though the record may not say so yet. */
-  onSplit: (split: PartitionSplit) => void;
+  snapshots: Snapshots;
+  proposals: ClusterProposals;
+  ownership: RaftOwnership;
 }
 
-/** The method of a call between nodes: does the asked one have a copy of the part that is to be split off? */
+/** The peer call that asks whether a node has a copy of the part to be split off. */
 export const COPY_QUESTION = 'SplitCopy';
 const YES = Uint8Array.of(1);
 const NO = Uint8Array.of(0);
 const ANSWER_MS_MAX = 1000;
-/** Of the entry that splits a partition. */
+/** The deadline for proposing a split entry. */
 const SPLIT_DEADLINE_MS = 5000;
 
 /**
- * Takes splits that the cluster's record has reserved to their end. Each voter copies the part that is to leave; when all
- * have it, the leader proposes the entry at which the copies become a partition; and when that has a leader, the record
- * says so. Whoever leads goes on with what another one has begun.
+ * Completes the splits that the cluster record has reserved. Each voter copies the part that will leave. When all have
+ * it, the leader proposes the entry that turns the copies into a partition. When that has a leader, the record is
+ * updated. A new leader continues what its predecessor began.
  */
 export class PartitionSplitter implements PartitionSplits {
   private readonly options: PartitionSplitterOptions;
   private readonly bandwidth: Bandwidth;
-  /** New partitions that a proposal is under way for: of the entry, or of the record's change. */
+  /** New partitions with a proposal in flight, either the split entry or the record change. */
   private readonly proposed = new Set<number>();
   private readonly copying = new Set<Partition>();
-  /** New partitions whose replica is not open yet, with the log that had the split. */
+  /** New partitions whose replica is not open yet, each with the log that applied the split. */
   private readonly opening = new Map<number, AnyLog>();
   private isStopped = false;
 
@@ -72,12 +73,12 @@ export class PartitionSplitter implements PartitionSplits {
     this.isStopped = true;
   }
 
-  /** Called now and then, and when the record has changed. */
+  /** Called periodically, and after each step of a split. */
   poll(): void {
-    const { record, partitions } = this.options;
+    const { cluster, partitions } = this.options;
     const here = new Map(Array.from(partitions(), (partition) => [partition.number, partition]));
     for (const partition of here.values()) this.clearUnused(partition);
-    const { splits = [] } = record() ?? {};
+    const { splits = [] } = cluster.record ?? {};
     for (const split of splits) {
       const partition = here.get(split.partition);
       if (partition?.keys.has(split.atHash)) this.goOn(partition, split);
@@ -92,7 +93,8 @@ export class PartitionSplitter implements PartitionSplits {
       const { copy } = partition.splitting;
       if (copy?.child !== child || !copy.isComplete) continue;
       // A copy is durable only when its work has ended. A snapshot replaces the replica together with its copy.
-      const mayBeLost = this.copying.has(partition) || this.options.isFetchingSnapshot(partition.number);
+      const mayBeLost =
+        this.copying.has(partition) || this.options.snapshots.isFetching(groupOf(partition.number));
       return mayBeLost ? NO : YES;
     }
     return NO;
@@ -103,9 +105,9 @@ export class PartitionSplitter implements PartitionSplits {
    * lost its copy of the part, or its replica of the parent, before it reached the split.
    */
   hasMissed(group: number): boolean {
-    const { record, partitions, replicas } = this.options;
+    const { cluster, partitions, replicas } = this.options;
     const child = partitionOf(group);
-    const { partitions: ranges = [], foundedPartitionCount = 0 } = record() ?? {};
+    const { partitions: ranges = [], foundedPartitionCount = 0 } = cluster.record ?? {};
     const range = ranges[child];
     if (range === undefined || child < foundedPartitionCount) return false;
     // A log that stopped before its split was durable applies the split again when it is reopened.
@@ -128,18 +130,18 @@ export class PartitionSplitter implements PartitionSplits {
     { index, ...range }: RangeRow,
     batch: RowBatch,
   ): boolean {
-    const { replicaId, log, subject } = this.replicaOf(partition);
+    const { replicaId, log, state } = this.replicaOf(partition);
     if (!splitOff.configuration.replicas.some(({ id }) => id === replicaId)) return false;
     if (isOutdated(this.options.storage, splitOff.child, replicaId)) return false;
     this.opening.set(splitOff.child, log!);
-    const { appendIdsUntilMs } = subject.machine;
+    const { appendIdsUntilMs } = state.machine;
     const applied = { index, term: splitOff.term, appendIdsUntilMs };
     putSplitOff(batch, keys, splitOff, { replicaId, range, index, applied, marks: log!.marks.all });
     return true;
   }
 
   open(partition: Partition, child: number): void {
-    const { replicas, onSplit, logger } = this.options;
+    const { replicas, ownership, cluster, logger } = this.options;
     const atHash = partition.range.end;
     logger.info({ partition: partition.number, child, atHash }, 'the partition was split');
     const opened = this.opening.has(child) ? replicas.openSplitOff(groupOf(child), true) : Promise.resolve();
@@ -150,13 +152,14 @@ export class PartitionSplitter implements PartitionSplits {
       })
       .finally(() => {
         this.opening.delete(child);
-        onSplit({ partition: partition.number, child, atHash });
+        ownership.recordSplit({ partition: partition.number, child, atHash });
+        cluster.table.touch();
         partition.splitting.markChildOpened();
         this.poll();
       });
   }
 
-  // ---- parts
+  // ---- private
 
   private replicaOf(partition: number): Replica {
     return this.options.replicas.get(groupOf(partition))!;
@@ -184,10 +187,10 @@ export class PartitionSplitter implements PartitionSplits {
     this.copying.add(partition);
     const work = async () => {
       const slot = await slots.allocate();
-      // The others have split it meanwhile. A copy made now would be in the way of the next split.
+      // The others have split the partition meanwhile. A copy made now would block the next split.
       if (!partition.keys.has(atHash)) return slots.abandon(slot);
       const copy = partition.splitting.begin({ child, atHash, slot });
-      // A stopped replica is opened anew before it is retired, and its successor writes nothing to this copy.
+      // A stopped replica is reopened before it is retired, and its successor writes nothing to this copy.
       const isStopped = () =>
         this.isStopped ||
         log?.stopped !== undefined ||
@@ -206,7 +209,7 @@ export class PartitionSplitter implements PartitionSplits {
       .then(() => this.poll())
       .catch((thrown: unknown) => {
         if (this.isStopped || partition.isRetired) return;
-        // A damaged row that nobody else has read takes this replica out of its group, which replaces it.
+        // A damaged row takes this replica out of its group, which then replaces it.
         const { message } = partition.reportDamage(thrown);
         logger.warn(
           { partition: partition.number },
@@ -217,10 +220,10 @@ export class PartitionSplitter implements PartitionSplits {
   }
 
   private async splitIfAllAreReady(partition: Partition, { child, atHash }: PartitionSplit): Promise<void> {
-    const { clock, ownNodeId } = this.options;
+    const { clock, cluster } = this.options;
     const { raft } = this.replicaOf(partition.number).log!;
     const voters = raft.configuration.replicas.filter(({ role }) => role === 'voter');
-    const others = voters.filter(({ nodeId }) => nodeId !== ownNodeId);
+    const others = voters.filter(({ nodeId }) => nodeId !== cluster.nodeId);
     const answers = await Promise.all(others.map(({ nodeId }) => this.isReady(nodeId, child)));
     if (answers.includes(false)) return;
     // A voter that the log no longer reaches is about to get a snapshot, and loses its copy with it.
@@ -246,20 +249,20 @@ export class PartitionSplitter implements PartitionSplits {
       });
       return answer[0] === YES[0];
     } catch {
-      // It is away, say: the split waits for it.
+      // The node may be down. The split waits for it.
       return false;
     }
   }
 
-  /** It leads, and a majority has what it was made of. */
+  /** Whether the partition is led here and a majority has its initial state. */
   private isSettled(partition: Partition | undefined): boolean {
     const log = partition && this.replicaOf(partition.number)?.log;
     return log !== undefined && log.stopped === undefined && log.raft.hasCommittedInTerm;
   }
 
   private finish({ child }: PartitionSplit): void {
-    const { propose } = this.options;
-    this.once(child, () => propose({ kind: 'finish_split', child }), 'noting a split');
+    const { proposals } = this.options;
+    this.once(child, () => proposals.propose({ kind: 'finish_split', child }), 'noting a split');
   }
 
   private once(child: number, work: () => Promise<void>, what: string): void {
@@ -273,7 +276,7 @@ export class PartitionSplitter implements PartitionSplits {
       .finally(() => this.proposed.delete(child));
   }
 
-  /** Made for a split in which this replica had no part in the end. */
+  /** Discards a copy made for a split that this replica took no part in. */
   private clearUnused({ splitting, keys }: Partition): void {
     const { unused } = splitting;
     if (unused === undefined) return;

@@ -1,0 +1,95 @@
+import type { Founding } from '../../../codec/rows.js';
+import type { ClusterCommandOutcome } from '../../../core/cluster/apply-command.js';
+import type { ClusterCommand } from '../../../core/cluster/commands.js';
+import type { ClusterRecord, Member } from '../../../core/cluster/record.js';
+import { RingfoldError } from '../../../core/errors.js';
+import type { PartitionLog } from '../../../ports/partition-log.js';
+import { PartitionTable } from '../replica/partition-table.js';
+
+/** The level that every released version supports. It applies until the cluster record is known. */
+export const FEATURE_LEVEL_MIN = 1;
+
+/** This node's replica of the cluster group. */
+export interface ClusterReplica {
+  readonly record: ClusterRecord | undefined;
+  readonly log: PartitionLog<ClusterCommand, ClusterCommandOutcome> | undefined;
+}
+
+/**
+ * What this node knows about its cluster: its own identity, the agreed record and the leader of each group. It holds state
+ * and calls nothing, so the parts of the engine can share it without depending on each other.
+ */
+export class KnownCluster {
+  readonly nodeId: string;
+  readonly table = new PartitionTable();
+  /** Changes when the node founds or joins a cluster. */
+  identity: Founding;
+  replica: ClusterReplica | undefined;
+  private highestLevel = FEATURE_LEVEL_MIN;
+
+  constructor(identity: Founding) {
+    this.identity = identity;
+    this.nodeId = identity.nodeId;
+  }
+
+  /** Empty until the node belongs to a cluster. */
+  get clusterId(): string {
+    return this.identity.clusterId;
+  }
+
+  /** Undefined until the node has received the record. */
+  get record(): ClusterRecord | undefined {
+    return this.replica?.record;
+  }
+
+  /** The highest level seen so far. A level is never lowered, and the record can be missing for a while. */
+  get featureLevel(): number {
+    return this.highestLevel;
+  }
+
+  learn({ featureLevel, partitions }: ClusterRecord): void {
+    this.highestLevel = Math.max(this.highestLevel, featureLevel);
+    if (this.clusterId !== '' && this.identity.partitionCount === 0)
+      this.identity = { ...this.identity, partitionCount: partitions.length };
+  }
+
+  member(nodeId: string): Member | undefined {
+    return this.record?.members.find((member) => member.nodeId === nodeId);
+  }
+
+  hasRemoved(nodeId: string): boolean {
+    return this.member(nodeId)?.status === 'removed';
+  }
+
+  /** The members other than this node that have not been removed. */
+  others(): Member[] {
+    const members = this.record?.members ?? [];
+    return members.filter(({ nodeId, status }) => nodeId !== this.nodeId && status !== 'removed');
+  }
+
+  otherNodeIds(): string[] {
+    return this.others().map(({ nodeId }) => nodeId);
+  }
+
+  /** The node that leads the group, if it is known and is not this node. */
+  otherLeader(group: number): string | undefined {
+    const leader = this.table.leaderNodeId(group);
+    return leader === this.nodeId ? undefined : leader;
+  }
+
+  /** The error for a caller that should ask the group's leader instead. */
+  notOwner(group: number): RingfoldError {
+    const ownerNodeId = this.table.leaderNodeId(group);
+    const ownerAddress = ownerNodeId && this.member(ownerNodeId)?.addresses.client;
+    const details = {
+      topologyVersion: this.table.version,
+      ...(ownerNodeId && { ownerNodeId }),
+      ...(ownerAddress && { ownerAddress }),
+    };
+    const where =
+      ownerNodeId === undefined ? 'who does is not known at the moment' : `node ${ownerNodeId} does`;
+    return new RingfoldError('NOT_OWNER', `this node does not own the customer's partition; ${where}`, {
+      details,
+    });
+  }
+}
