@@ -1,7 +1,6 @@
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { RingfoldError } from '../../src/core/errors.js';
 import { groupOf } from '../../src/engines/raft/groups.js';
-import { Snapshots } from '../../src/engines/raft/replica/snapshots.js';
 import { CrashStore } from '../support/crash-store.js';
 import { MemoryCluster, type MemoryNode } from '../support/memory-cluster.js';
 import { anyCall } from '../support/open-node.js';
@@ -86,12 +85,16 @@ describe('a node is not ready while stopping another one would cost the majority
       const append = anAppend('ada', [anOrder(`o${order}`)], { appendId: appendIdOf(order + 1) });
       await patiently(() => leader.node.store.append(append, anyCall));
     }
-    const fetch = vi.spyOn(Snapshots.prototype, 'fetch').mockReturnValue();
-    onTestFinished(() => fetch.mockRestore());
+    let isFetching = false;
+    cluster.network.intercept = (_, { kind }) => {
+      if (kind !== 'snapshot') return undefined;
+      isFetching = true;
+      throw new RingfoldError('UNAVAILABLE', 'no snapshot gets through');
+    };
     await cluster.restart(late);
-    await waitUntil(() => fetch.mock.calls.length > 0, 'the leader offers a copy');
+    await waitUntil(() => isFetching, 'the leader offers a copy');
     expect(late.node.readiness.reasons).toContain('replicas that are still catching up: 1');
-    fetch.mockRestore();
+    cluster.network.intercept = undefined;
     await waitUntil(() => late.node.readiness.isReady, 'the node is ready');
   });
 

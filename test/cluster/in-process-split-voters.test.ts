@@ -1,8 +1,7 @@
-import { afterEach, describe, expect, it, onTestFinished } from 'vitest';
+import { afterEach, describe, expect, it } from 'vitest';
 import { customerHash } from '../../src/core/hash.js';
 import { groupOf } from '../../src/engines/raft/groups.js';
-import { PartitionSplitter } from '../../src/engines/raft/split/partition-splitter.js';
-import { patchMethod } from '../sim/patch-method.js';
+import { COPY_QUESTION } from '../../src/engines/raft/split/partition-splitter.js';
 import { MemoryCluster, type MemoryNode } from '../support/memory-cluster.js';
 import { anyCall } from '../support/open-node.js';
 import { patiently } from '../support/patiently.js';
@@ -35,6 +34,15 @@ const beginSplit = ({ node }: MemoryNode) =>
 const isSplit = ({ node }: MemoryNode) =>
   node.record!.partitions.length > 1 && node.record!.splits.length === 0;
 
+/** Answers the leader's question whether a node has its copy. Where `hasCopy` returns undefined, the node itself answers. */
+function answerCopyQuestion(hasCopy: (nodeId: string) => boolean | undefined): void {
+  cluster.network.intercept = (target, request) => {
+    const isQuestion = request.kind === 'customer_call' && request.method === COPY_QUESTION;
+    const answer = isQuestion && 'nodeId' in target ? hasCopy(target.nodeId) : undefined;
+    return answer === undefined ? undefined : Uint8Array.of(Number(answer));
+  };
+}
+
 async function dropLog(member: MemoryNode): Promise<void> {
   const log = logOf(member, 0)!;
   const { lastIndex } = log.raft;
@@ -51,13 +59,7 @@ describe('a voter that is down during a split, and has lost the copy that it rep
     await cluster.replicasAgree();
     const voters = logOf(leader, 0)!.raft.configuration.replicas;
     await cluster.crash(late);
-    onTestFinished(
-      patchMethod(PartitionSplitter.prototype, 'isReady', (isReady) => {
-        return async function (nodeId: string, child: number) {
-          return nodeId === late.id || (await isReady.call(this, nodeId, child));
-        };
-      }),
-    );
+    answerCopyQuestion((nodeId) => (nodeId === late.id ? true : undefined));
     await beginSplit(leader);
     await waitUntil(() => isSplit(leader) && isSplit(other), 'the partition is split');
     await order(leader, 2);
@@ -88,15 +90,14 @@ it('a split waits for a voter whose copy a snapshot is about to replace', async 
     MemoryNode,
     MemoryNode,
   ];
-  const restore = patchMethod(PartitionSplitter.prototype, 'isReady', () => async () => false);
-  onTestFinished(restore);
+  answerCopyQuestion(() => false);
   await beginSplit(leader);
   const hasCopy = ({ node }: MemoryNode) => node.partitions[0]!.splitting.copy?.isComplete === true;
   await waitUntil(() => cluster.running.every(hasCopy), 'every voter has its copy');
   await cluster.crash(late);
   for (let number = 0; number < 150; number++) await order(leader, number);
   await Promise.all([dropLog(leader), dropLog(other)]);
-  restore();
+  cluster.network.intercept = undefined;
   await cluster.restart(late);
   await waitUntil(() => cluster.running.every(isSplit), 'the partition is split', 20_000);
   await cluster.settled();

@@ -1,4 +1,5 @@
 import { PEER_BOUNDS, type PeerBounds } from '../../src/adapters/grpc-peer/peer-bounds.js';
+import { decodePeerRequest, type PeerRequest } from '../../src/codec/peer-request.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import type { Clock } from '../../src/ports/clock.js';
 import type {
@@ -22,6 +23,8 @@ export class MemoryPeerNetwork {
   readonly bounds: PeerBounds;
   /** What goes wrong in handlers is told here. */
   readonly logger = new RecordingLogger();
+  /** Sees each call and stream before it is sent. It can throw, or answer a call in place of the target. */
+  intercept: ((target: PeerTarget, request: PeerRequest) => Uint8Array | undefined) | undefined;
   private readonly listening = new Map<string, MemoryPeers>();
   private readonly cuts = new Set<string>();
   private lastPort = 0;
@@ -112,10 +115,12 @@ export class MemoryPeers implements PeerTransport {
   }
 
   async call(target: PeerTarget, request: Uint8Array, options: PeerCallOptions): Promise<Uint8Array> {
-    return await this.linkFor(target).calls.call(request, options);
+    const answer = this.network.intercept?.(target, decodePeerRequest(request));
+    return answer ?? (await this.linkFor(target).calls.call(request, options));
   }
 
   stream(target: PeerTarget, request: Uint8Array, options: PeerCallOptions): AsyncIterable<Uint8Array> {
+    this.network.intercept?.(target, decodePeerRequest(request));
     return { [Symbol.asyncIterator]: () => this.linkFor(target).calls.stream(request, options) };
   }
 
