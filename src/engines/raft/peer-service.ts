@@ -22,7 +22,10 @@ export interface PeerServiceOptions {
 
 const NOTHING = new Uint8Array(0);
 
-/** Takes what other nodes send. It serves the Raft engine's own requests, and passes named calls to their handlers. */
+/**
+ * Receives frames and calls from other nodes. It serves the Raft engine's requests, and passes named calls to their
+ * handlers.
+ */
 export class PeerService implements PeerHandlers {
   private readonly options: PeerServiceOptions;
 

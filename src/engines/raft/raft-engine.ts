@@ -26,7 +26,6 @@ import { RaftPeers } from './cluster/raft-peers.js';
 import { Reconciler } from './cluster/reconciler.js';
 import { SOFTWARE_QUESTION, softwareAnswer } from './cluster/software-levels.js';
 import { BackgroundWriter } from './commit/background-writer.js';
-import { commitMeter } from './commit/commit-meter.js';
 import { GroupCommit } from './commit/group-commit.js';
 import { OutgoingFrames } from './commit/outgoing-frames.js';
 import { StorageSupervisor } from './commit/storage-supervisor.js';
@@ -39,7 +38,7 @@ import { OpeningReplicas } from './replica/opening-replicas.js';
 import { PartitionMachine } from './replica/partition-machine.js';
 import type { Replica } from './replica/replica.js';
 import { SlotRegistry } from './replica/slot-registry.js';
-import { type RaftNumbers, reportRaft } from './report-raft.js';
+import { commitMeter, type RaftNumbers, reportRaft } from './report-raft.js';
 import { PartitionGrowth, pollIntervalMs } from './split/partition-growth.js';
 import { COPY_QUESTION, PartitionSplitter } from './split/partition-splitter.js';
 

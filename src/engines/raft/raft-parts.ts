@@ -14,7 +14,7 @@ export interface RaftSettings {
   partitions: number;
   replicationFactor: number;
   zone: string;
-  /** Gossip addresses of nodes whose cluster this one is to join. Empty: a new node founds a cluster of its own. */
+  /** Gossip addresses of the cluster to join. If empty, a new node founds its own cluster. */
   join: readonly string[];
   bootstrap: boolean;
   mailboxRequestsMax: number;
@@ -29,38 +29,38 @@ export interface RaftSettings {
   splitSizeBytes: number;
 }
 
-/** What the Raft engine is made of. */
+/** The ports and adapters that the Raft engine runs on. */
 export interface RaftParts {
   storage: Storage;
   /** Opens the store again after `storage` was closed. */
   reopen: () => Promise<Storage>;
   hasRoom: () => Promise<boolean>;
-  /** On the disk of the store. Absent where it is in memory. */
+  /** Returns the free space on the store's disk. Absent for a store in memory. */
   freeBytes?: () => number;
-  /** Keeps out software that does not know this feature level. Absent where nothing outlives the process. */
+  /** Marks the data directory so that software without this feature level refuses it. Absent for a store in memory. */
   keepOlderSoftwareOut?: (featureLevel: number) => Promise<void>;
   model: Model;
   clock: Clock;
   random: Random;
   logger: Logger;
-  /** Made once the node knows who it is. */
+  /** Creates the transport once the node knows its identity. */
   peers: (self: NodeSelf) => PeerTransport;
   membership: (self: NodeSelf) => Membership;
-  /** An address that was bound, as others reach it. */
+  /** Returns a bound address in the form in which other nodes reach it. */
   advertised: (address: string) => string;
-  /** A name and port as `ip:port`, as gossip names nodes; undefined: it cannot be found at the moment. */
+  /** Resolves `host:port` to `ip:port`, as gossip names nodes. Returns undefined if the name cannot be resolved now. */
   resolve: (address: string) => Promise<string | undefined>;
   makeRing: MakeRing;
-  /** Told what replicas do: for simulations. */
+  /** Only simulations set this. */
   observer?: ReplicaObserver;
-  /** The node cannot go on; the process should end. */
+  /** Called when the node cannot continue and the process should end. */
   onFatal: (error: RingfoldError) => void;
 }
 
-/** Who the node is, for those who speak for it. */
+/** The node's identity, for the peer transport and gossip. */
 export interface NodeSelf {
   readonly nodeId: string;
-  /** Empty while it belongs to no cluster. */
+  /** Returns an empty string until the node belongs to a cluster. */
   readonly clusterId: () => string;
   readonly zone: string;
 }

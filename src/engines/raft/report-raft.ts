@@ -1,27 +1,28 @@
 import type { ReplicaStatus } from '../../core/cluster-admin.js';
 import type { Membership } from '../../ports/membership.js';
-import type { Report } from '../../ports/metrics.js';
+import type { Metrics, Report } from '../../ports/metrics.js';
 import { NODE_METRICS } from '../../ports/node-metrics.js';
 import type { PeerTraffic } from '../../ports/peer-transport.js';
+import type { CommitMeter } from './commit/group-commit.js';
 
-/** The numbers that the engine's parts keep anyway, at one moment. */
+/** The engine's counters and gauges at one moment. */
 export interface RaftNumbers {
   /** Undefined until the node has joined. */
   leaderlessPartitions: number | undefined;
   isStoreStopped: boolean;
-  /** Undefined where the store is in memory. */
+  /** Undefined for a store in memory. */
   storeFreeBytes: number | undefined;
-  /** Requests that wait, one number a mailbox. */
+  /** The number of waiting requests in each mailbox. */
   mailboxes: readonly number[];
-  /** Of the partitions. */
+  /** The replicas of partitions. */
   replicas: readonly ReplicaStatus[];
-  /** Of the cluster's group; undefined: none here. */
+  /** Undefined if this node has no replica of the cluster group. */
   clusterReplica: ReplicaStatus | undefined;
   movesInProgress: number;
-  /** Counted since the node started, as all that follows. */
+  /** These and the following counters start with the node. */
   raft: { readonly elections: number; readonly leaderChanges: number; readonly readRounds: number };
   snapshots: { readonly bytesSent: number; readonly bytesReceived: number };
-  /** Undefined where nobody counts it; so are datagrams. */
+  /** Undefined if the transport does not count its traffic. The same goes for `gossipDatagrams`. */
   peers: PeerTraffic | undefined;
   gossipMembers: ReturnType<Membership['members']>;
   gossipDatagrams: Membership['traffic'];
@@ -59,7 +60,7 @@ function reportReplicas(report: Report, { clusterReplica, replicas }: RaftNumber
 }
 
 function reportReplica(report: Report, partition: string, status: ReplicaStatus): void {
-  // A quarantined replica may stand beside the one that takes its place: the partition alone does not name it.
+  // A quarantined replica can exist next to its replacement, so the partition alone does not identify it.
   const labels = { partition, replica: String(status.replicaId) };
   report(NODE_METRICS.replicaRole, 1, { ...labels, role: status.role });
   report(NODE_METRICS.replicaTerm, status.term, labels);
@@ -83,4 +84,15 @@ function reportNetwork(report: Report, { peers, gossipMembers, gossipDatagrams }
   if (gossipDatagrams === undefined) return;
   report(NODE_METRICS.gossipDatagramsReceived, gossipDatagrams.received);
   report(NODE_METRICS.gossipDatagramsDropped, gossipDatagrams.dropped);
+}
+
+export function commitMeter(metrics: Metrics): CommitMeter {
+  const seconds = metrics.histogram(NODE_METRICS.commitSeconds);
+  const bytes = metrics.histogram(NODE_METRICS.commitBytes);
+  const rows = metrics.counter(NODE_METRICS.commitRows);
+  return (durationMs, sizeBytes, rowCount) => {
+    seconds.observe(durationMs / 1000);
+    bytes.observe(sizeBytes);
+    rows.add(rowCount);
+  };
 }

@@ -197,7 +197,7 @@ export class RaftAdmin implements EngineAdmin {
   }
 }
 
-/** How a replica is doing, for status and metrics. */
+/** Returns a replica's state for status and metrics. */
 export function statusOf({ group, replicaId, log, state }: Replica): ReplicaStatus {
   const partition = partitionOf(group);
   const stopped = state.quarantine ?? log?.stopped;

@@ -1,7 +1,6 @@
 import { RingfoldError } from '../../../core/errors.js';
 import type { Cancel, Clock } from '../../../ports/clock.js';
 import type { RowBatch } from '../../../ports/storage.js';
-import type { CommitMeter } from './commit-meter.js';
 import type { OutgoingFrames } from './outgoing-frames.js';
 import type { StorageSupervisor } from './storage-supervisor.js';
 
@@ -15,6 +14,9 @@ export interface BatchMember {
   /** The commit failed. The collected rows may or may not be durable. */
   fail(error: RingfoldError): void;
 }
+
+/** Receives the duration and size of each durable batch. */
+export type CommitMeter = (durationMs: number, sizeBytes: number, rowCount: number) => void;
 
 export interface GroupCommitOptions {
   storage: Pick<StorageSupervisor, 'batch' | 'commit' | 'handleFailure'>;

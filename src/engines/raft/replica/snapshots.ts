@@ -1,16 +1,22 @@
+import { crc32 } from 'node:zlib';
 import { encodePeerRequest } from '../../../codec/peer-request.js';
+import { decodeConfiguration, decodeRange } from '../../../codec/replica-rows.js';
+import { decodeApplied } from '../../../codec/rows.js';
+import { encodeSnapshotChunk } from '../../../codec/snapshot-chunk.js';
 import { RingfoldError } from '../../../core/errors.js';
+import type { SnapshotMetadata } from '../../../core/raft/types.js';
+import { SlotKeys } from '../../../partition/rows/keys.js';
 import type { BackgroundWrites } from '../../../ports/background-writes.js';
 import type { Cancel, Clock } from '../../../ports/clock.js';
 import type { Logger } from '../../../ports/logger.js';
 import type { PeerTransport } from '../../../ports/peer-transport.js';
-import type { Storage } from '../../../ports/storage.js';
+import type { RowScan, Storage } from '../../../ports/storage.js';
 import { Bandwidth } from './bandwidth.js';
 import type { Replica } from './replica.js';
 import type { Replicas } from './replicas.js';
 import type { SlotRegistry } from './slot-registry.js';
 import { SnapshotInstaller } from './snapshot-installer.js';
-import { sendSnapshot } from './snapshot-sender.js';
+import { packRows, SNAPSHOT_KINDS } from './snapshot-rows.js';
 
 export interface SnapshotsOptions {
   storage: Storage;
@@ -33,6 +39,8 @@ const FETCH_TIMEOUT_MS = 3_600_000;
 const HOLD_AFTER_SENT_MS = 10_000;
 /** Time for which even erasure keeps those entries, while the receiver switches to the snapshot and catches up. */
 const SWITCHED_ON_MS = 1000;
+/** Rows per chunk. The store bounds the bytes. */
+const CHUNK_ROWS_MAX = 512;
 
 /** One outgoing snapshot. Erasure compares these by identity. */
 interface Sending {
@@ -89,8 +97,7 @@ export class Snapshots {
 
   /** Streams a local replica's rows to another node. @throws UNAVAILABLE, RESOURCE_EXHAUSTED */
   async *send(group: number): AsyncGenerator<Uint8Array> {
-    const { storage, writes, replicas } = this.options;
-    const replica = replicas.get(group);
+    const replica = this.options.replicas.get(group);
     if (replica?.activeLog === undefined) {
       throw new RingfoldError('UNAVAILABLE', `this node has no healthy replica of group ${group}`);
     }
@@ -102,17 +109,8 @@ export class Snapshots {
     const release = replica.activeLog.holdTail();
     const sending: Sending = { group };
     this.beingSent.add(sending);
-    const onBytes = (count: number) => {
-      this.bytesSent += count;
-    };
     try {
-      yield* sendSnapshot({
-        storage,
-        writes,
-        keys: replica.keys,
-        bandwidth: this.bandwidth,
-        onBytes,
-      });
+      yield* this.chunksOf(replica.keys);
     } catch (thrown) {
       const error = RingfoldError.from(thrown);
       // No other reader may ever hit this row, and no replica can be added while this one leads.
@@ -131,6 +129,39 @@ export class Snapshots {
     for (const cancel of this.holds) cancel();
     this.holds.clear();
     await Promise.all(this.work);
+  }
+
+  /** Yields a replica's rows as of one moment, at the pace of the receiver and the bandwidth limit. */
+  private async *chunksOf(keys: SlotKeys): AsyncGenerator<Uint8Array> {
+    const { metadata, scans } = await this.open(keys);
+    let rowCount = 0;
+    try {
+      yield encodeSnapshotChunk({ kind: 'header', metadata });
+      for (const scan of scans) {
+        for (;;) {
+          const page = await scan.next(CHUNK_ROWS_MAX);
+          if (page.length === 0) break;
+          rowCount += page.length;
+          const rows = packRows(page);
+          await this.bandwidth.take(rows.length);
+          this.bytesSent += rows.length;
+          yield encodeSnapshotChunk({ kind: 'rows', rows, checksum: crc32(rows) });
+        }
+      }
+      yield encodeSnapshotChunk({ kind: 'end', rowCount });
+    } finally {
+      await Promise.all(scans.map((scan) => scan.close()));
+    }
+  }
+
+  /** Opens the scans between two batches, so that all of them see the same applied index. */
+  private async open(keys: SlotKeys): Promise<OpenSnapshot> {
+    const { storage, writes } = this.options;
+    let opened: OpenSnapshot | undefined;
+    await writes.write(() => {
+      opened = { metadata: metadataOf(storage, keys), scans: scansOf(storage, keys.slot) };
+    });
+    return opened!;
   }
 
   private later(delayMs: number, release: () => unknown): void {
@@ -166,4 +197,26 @@ export class Snapshots {
       slots.abandon(slot);
     }
   }
+}
+
+interface OpenSnapshot {
+  metadata: SnapshotMetadata;
+  scans: readonly RowScan[];
+}
+
+function metadataOf(storage: Storage, keys: SlotKeys): SnapshotMetadata {
+  const applied = storage.getSync(keys.applied());
+  const configuration = storage.getSync(keys.configuration());
+  if (applied === undefined || configuration === undefined) {
+    throw new RingfoldError('UNAVAILABLE', 'the replica has nothing yet that a snapshot could be made of');
+  }
+  return { ...decodeApplied(applied), configuration: decodeConfiguration(configuration) };
+}
+
+/** Uses the range on disk, because the partition may have applied a split that is not durable yet. */
+function scansOf(storage: Storage, slot: number): RowScan[] {
+  const keys = new SlotKeys(slot);
+  const range = storage.getSync(keys.rangeRow());
+  if (range !== undefined) keys.range = decodeRange(range);
+  return SNAPSHOT_KINDS.map((kind) => storage.scan(keys.all(kind)));
 }
