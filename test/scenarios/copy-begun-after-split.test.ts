@@ -3,12 +3,12 @@ import { HASH_SPACE_SIZE } from '../../src/core/hash.js';
 import { Cluster } from './support/cluster.js';
 import { SHORT_LOG } from './support/log-entries.js';
 import { splitWhileWaitingForSlot } from './support/split-without-copy.js';
-import type { StoryNode } from './support/story-node.js';
+import { nodesByRole } from './support/steps.js';
 
 test('a replica that applies a split while it waits for a slot takes part in the next split', async () => {
   const cluster = new Cluster({ settings: SHORT_LOG });
   await cluster.start('a', 'b', 'c');
-  const [leader, follower] = (await cluster.placement()) as [StoryNode, StoryNode];
+  const [leader, follower] = await nodesByRole(cluster);
   await splitWhileWaitingForSlot(cluster, { leader, follower });
   await cluster.settle();
 

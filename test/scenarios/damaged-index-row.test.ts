@@ -1,13 +1,14 @@
 import { expect, test } from 'vitest';
 import { Cluster, replicaOn } from './support/cluster.js';
 import { findByEmail, MODEL_WITH_EMAIL_INDEX, register } from './support/customers.js';
+import { nodesByRole } from './support/steps.js';
 
 const EMAIL = 'ada@example.com';
 
 test('a replica is replaced when a search meets a damaged row of an index', async () => {
   const cluster = new Cluster({ model: MODEL_WITH_EMAIL_INDEX });
   await cluster.start('a', 'b', 'c');
-  const leader = (await cluster.placement())[0]!;
+  const [leader] = await nodesByRole(cluster);
   const { replicaId } = (await cluster.run(replicaOn(leader)))!;
   await cluster.run(register(leader, 'ada', EMAIL));
   expect(await cluster.run(findByEmail(leader, EMAIL))).toEqual(['ada']);

@@ -3,7 +3,7 @@ import type { Delivery, DeliveryDone } from '../../src/core/consumers.js';
 import { utf8Bytes } from '../../src/lib/bytes.js';
 import { anyCall } from '../support/open-node.js';
 import { Cluster } from './support/cluster.js';
-import { placeOrders } from './support/customers.js';
+import { placeOrder } from './support/steps.js';
 
 const CONSUMER = { name: 'mail', aggregateTypes: ['customer'], eventTypes: [] };
 const PROCESS = { nodeId: '', sessionId: 'process' };
@@ -31,7 +31,7 @@ test("a read that the disk refuses does not count as a failure of a consumer's h
     const [refusal] = await cluster.run(consumers.finishEvents(request, anyCall));
     return refusal?.code;
   };
-  await cluster.run(placeOrders(a, 'ada', 'first'));
+  await placeOrder(cluster, a, 'ada', 'first');
   const first = await takeAfter(0);
 
   const read = a.disk.failReads(({ kind, isScan }) => kind === 'total' && !isScan);

@@ -3,7 +3,7 @@ import { customer } from '../../src/core/model/index.js';
 import { stateOf } from '../support/store-requests.js';
 import { Cluster } from './support/cluster.js';
 import { LEAVING, placeOrders, removeAndErase, STAYING, tracesOf } from './support/customers.js';
-import { PARTITION_GROUP } from './support/log-entries.js';
+import { GROUP } from './support/steps.js';
 
 /** Erasure has to be faster than the writer of states, which gathers them for a while. */
 const ERASE_WITHIN_MS = 20;
@@ -15,7 +15,7 @@ const ORDERS = Array.from({ length: customer.snapshotEvery }, (_, at) => `order-
 test('a state that waits to be stored during a split does not outlive its customer', async () => {
   const cluster = new Cluster({ settings: { eraseWithinMs: ERASE_WITHIN_MS } });
   const [a] = await cluster.start('a');
-  const { slot } = a.disk.placeOf(PARTITION_GROUP);
+  const { slot } = a.disk.placeOf(GROUP);
   const hasStoredState = (customerId: string) => tracesOf(customerId, a, slot).includes('foldedState');
   for (const customerId of [EARLIER, CUSTOMER, LATER])
     await cluster.run(placeOrders(a, customerId, ...ORDERS));

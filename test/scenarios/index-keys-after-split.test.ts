@@ -8,7 +8,8 @@ import {
   removeAndErase,
   tracesOf,
 } from './support/customers.js';
-import { carries, indexOfEntry, PARTITION_GROUP } from './support/log-entries.js';
+import { carries, indexOfEntry } from './support/log-entries.js';
+import { GROUP, nodesByRole } from './support/steps.js';
 
 const CUSTOMER = LEAVING[0]!;
 const EMAIL = 'late@example.com';
@@ -19,8 +20,8 @@ test('index keys that reach the log just after a split do not outlive their cust
   const settings = { eraseWithinMs: ERASE_WITHIN_MS, deriveIntervalMs: 3_600_000 };
   const cluster = new Cluster({ model: MODEL_WITH_EMAIL_INDEX, settings });
   await cluster.start('a', 'b', 'c');
-  const leader = (await cluster.placement())[0]!;
-  const { slot } = leader.disk.placeOf(PARTITION_GROUP);
+  const [leader] = await nodesByRole(cluster);
+  const { slot } = leader.disk.placeOf(GROUP);
   await cluster.run(findByEmail(leader, EMAIL));
   await cluster.run(register(leader, CUSTOMER, EMAIL));
 

@@ -1,24 +1,20 @@
 import { expect, test } from 'vitest';
 import { Cluster, replicaOn } from './support/cluster.js';
 import { placeOrders } from './support/customers.js';
-import { PARTITION_GROUP } from './support/log-entries.js';
-import type { StoryNode } from './support/story-node.js';
+import { GROUP, moveReplica, nodesByRole } from './support/steps.js';
 
 test('a learner that no leader has written to passes appends on', async () => {
   const cluster = new Cluster();
   await cluster.start('a', 'b', 'c', 'd');
-  const holders = await cluster.placement();
-  const [leader, follower] = holders as [StoryNode, StoryNode];
-  const target = cluster.nodes.find((node) => !holders.includes(node))!;
+  const [leader, follower, , target] = await nodesByRole(cluster);
 
   // The leader's first message makes the replica. No other follows, as when the addition is undone.
   let messageCount = 0;
   cluster.network.drop(
     ({ to, group, message }) =>
-      to === target.id && group === PARTITION_GROUP && message !== undefined && ++messageCount > 1,
+      to === target.id && group === GROUP && message !== undefined && ++messageCount > 1,
   );
-  const move = { partition: 0, fromNodeId: follower.id, toNodeId: target.id };
-  await cluster.run(leader.node.admin.movePartition(move));
+  await cluster.run(moveReplica(leader, { from: follower, to: target }));
   await cluster.eventually('the node has a replica', async () => (await replicaOn(target)) !== undefined);
 
   const answer = await cluster.run(placeOrders(target, 'ada', 'first').catch(String));

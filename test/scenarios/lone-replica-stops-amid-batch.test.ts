@@ -4,6 +4,7 @@ import { anyCall } from '../support/open-node.js';
 import { aSubscription, orderIdOf, stateOf } from '../support/store-requests.js';
 import { Cluster } from './support/cluster.js';
 import { placeOrders } from './support/customers.js';
+import { placeOrder } from './support/steps.js';
 
 test('a lone replica that stops amid a batch accepts the checkpoints and tokens that it gave out', async () => {
   const cluster = new Cluster();
@@ -19,7 +20,7 @@ test('a lone replica that stops amid a batch accepts the checkpoints and tokens 
     }
     return expect.fail('the subscription has ended');
   };
-  await cluster.run(placeOrders(a, 'ada', 'first'));
+  await placeOrder(cluster, a, 'ada', 'first');
 
   // Two appends share a batch. The first is applied, and a failed read for the second stops the replica.
   const read = a.disk.failReads(({ kind, key }) => kind === 'customer' && key.includes('bob'));

@@ -4,18 +4,15 @@ import { anyCall } from '../../support/open-node.js';
 import { anAppend, anOrder } from '../../support/store-requests.js';
 import type { Cluster } from './cluster.js';
 import type { Sent } from './network.js';
+import { GROUP } from './steps.js';
 import type { StoryNode } from './story-node.js';
-
-/** The Raft groups of a cluster's first partition, and of the first one that is split off. */
-export const PARTITION_GROUP = 1;
-export const CHILD_GROUP = 2;
 
 /** A setting with which a log drops its entries after a few appends. */
 export const SHORT_LOG = { logTailBytesPerPartition: 8 * 1024 };
 
 /** Returns the index of the first partition's first entry of this kind in a message, if it has one. */
 export function indexOfEntry(kind: LogEntry['kind'], { group, message }: Sent): number | undefined {
-  if (group !== PARTITION_GROUP || message?.kind !== 'append_request') return undefined;
+  if (group !== GROUP || message?.kind !== 'append_request') return undefined;
   return message.entries.find(
     (entry) => entry.kind === 'command' && decodeLogEntry(entry.payload.encoded).kind === kind,
   )?.index;
@@ -37,9 +34,9 @@ export async function leaveBehind(
   { leader, follower }: { leader: StoryNode; follower: StoryNode },
   customerId: string,
 ): Promise<void> {
-  const lost = cluster.network.drop(({ to, group }) => to === follower.id && group === PARTITION_GROUP);
+  const lost = cluster.network.drop(({ to, group }) => to === follower.id && group === GROUP);
   await cluster.run(overflowLog(leader, customerId));
-  const { slot } = leader.disk.placeOf(PARTITION_GROUP);
+  const { slot } = leader.disk.placeOf(GROUP);
   await cluster.eventually(
     "the leader's log has dropped the entries",
     () => leader.disk.rows({ kind: 'entry', slot }).length === 0,

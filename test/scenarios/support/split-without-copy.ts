@@ -2,8 +2,9 @@ import { expect } from 'vitest';
 import type { Cluster } from './cluster.js';
 import { STAYING } from './customers.js';
 import type { Batch } from './disk.js';
-import { carries, indexOfEntry, overflowLog, PARTITION_GROUP } from './log-entries.js';
+import { carries, indexOfEntry, overflowLog } from './log-entries.js';
 import type { Sent } from './network.js';
+import { GROUP } from './steps.js';
 import type { StoryNode } from './story-node.js';
 
 /**
@@ -33,15 +34,15 @@ export async function splitWhileWaitingForSlot(
   const secondCopy = disk.holdScans(({ kind }) => kind === 'appendId');
   const acknowledgement = network.hold(
     ({ group, message }) =>
-      group === PARTITION_GROUP &&
+      group === GROUP &&
       message?.kind === 'append_response' &&
       !message.isRejected &&
       message.matchIndex >= splitIndex,
   );
-  const { slot } = disk.placeOf(PARTITION_GROUP);
+  const { slot } = disk.placeOf(GROUP);
   appendForOther.end();
   await cluster.run(append);
-  await cluster.until('the follower has a snapshot', () => disk.placeOf(PARTITION_GROUP).slot !== slot);
+  await cluster.until('the follower has a snapshot', () => disk.placeOf(GROUP).slot !== slot);
   missed.end();
   await cluster.until('the follower has the split in its log', () => acknowledgement.hasCaught);
   await cluster.until('the follower copies again', () => secondCopy.hasCaught);
@@ -66,5 +67,5 @@ function takesSlot({ puts }: Batch): boolean {
 }
 
 function commitOf({ group, message }: Sent): number {
-  return group === PARTITION_GROUP && message !== undefined && 'commit' in message ? message.commit : 0;
+  return group === GROUP && message !== undefined && 'commit' in message ? message.commit : 0;
 }
