@@ -53,7 +53,7 @@ export const REVERTED_REPLICA_FIXES: readonly RevertedFix[] = [
       },
       {
         file: REPLICAS,
-        find: 'if (subject.quarantine !== undefined) throw subject.quarantine;',
+        find: 'if (state.quarantine !== undefined) throw state.quarantine;',
         replace: '',
       },
     ],
@@ -116,7 +116,7 @@ export const REVERTED_REPLICA_FIXES: readonly RevertedFix[] = [
     patches: [
       {
         file: REPLICAS,
-        find: 'const old = this.here(group);',
+        find: 'const old = this.stored(group);',
         replace: 'const old = this.replicas.get(group);',
       },
     ],
