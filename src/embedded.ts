@@ -1,5 +1,5 @@
 /// <reference lib="esnext.disposable" preserve="true" />
-// For `Symbol.asyncDispose`, which the target of who compiles against it may not have.
+// A program that compiles against this file may have a target without `Symbol.asyncDispose`.
 /** `ringfold/node`: a node inside another process. One of the two places where adapters are put together. */
 
 import { readSecurity, type Security, warnOfPlainPeerPort } from './adapters/cluster-security.js';
@@ -26,7 +26,7 @@ import { systemRandom } from './adapters/system-random.js';
 import { type Config, parseConfig } from './config.js';
 import { UNLOCKED_GATE } from './core/access/gate.js';
 import type { ClusterAdmin } from './core/cluster-admin.js';
-import type { CallContext, CustomerStore } from './core/customer-store.js';
+import type { CustomerStore } from './core/customer-store.js';
 import type { RingfoldError } from './core/errors.js';
 import type { Model, Stage } from './core/model/index.js';
 import { RaftEngine } from './engines/raft/raft-engine.js';
@@ -41,15 +41,12 @@ import {
 import { formatHostPort, isLoopback, parseHostPort, portAfter } from './lib/host-port.js';
 import type { Logger } from './ports/logger.js';
 import { NODE_METRIC_DEFINITIONS } from './ports/node-metrics.js';
-import { startControlServer } from './server/control-server.js';
-import { type GrpcServer, startGrpcServer } from './server/grpc-server.js';
+import { type GrpcServer, startControlServer, startGrpcServer } from './server/grpc-server.js';
 import { refuseTaken } from './server/listen.js';
 import { MemoryBudget } from './server/memory-budget.js';
 import { type MetricsServer, startMetricsServer } from './server/metrics-server.js';
-import { guardedServices } from './service/access/guarded-services.js';
-import { MeteredCustomerStore } from './service/metered-customer-store.js';
+import { CallMeters } from './service/call-meters.js';
 import { type NodeParts, RingfoldNode } from './service/node.js';
-import { routeUpdates } from './service/routing/route-updates.js';
 import { SOFTWARE_VERSION } from './software-version.js';
 
 export type { Config } from './config.js';
@@ -72,13 +69,13 @@ export interface RunningNode extends AsyncDisposable {
   readonly controlAddress: string;
   /** HTTP, for monitoring. */
   readonly metricsAddress: string;
-  /** Of the HTTP API and the console, such as `http://127.0.0.1:7405`. Undefined: that port is not served. */
+  /** The URL of the HTTP API and the console, such as `http://127.0.0.1:7405`. Undefined: that port is not served. */
   readonly httpUrl?: string;
   /** The same for operators. */
   readonly controlHttpUrl?: string;
   /** Where other nodes connect. */
   readonly peerAddress: string;
-  /** UDP: what `join` of other nodes names. */
+  /** The UDP address that other nodes name in `join`. */
   readonly gossipAddress: string;
   readonly nodeId: string;
   /** Empty while the node is still joining a cluster. */
@@ -86,7 +83,7 @@ export interface RunningNode extends AsyncDisposable {
   /** Undefined when everything is in memory. */
   readonly dataDirectory: string | undefined;
   readonly partitionCount: number;
-  /** The same store without a network between, and with all rights. */
+  /** The node's store in this process, with all rights. */
   readonly store: CustomerStore;
   /** What the node knows of its cluster. */
   readonly admin: ClusterAdmin;
@@ -99,13 +96,13 @@ export interface RunningNode extends AsyncDisposable {
    * it (NODE_REMOVED), it stops by itself as well.
    */
   readonly stopped: Promise<void>;
-  /** Answers what is under way, then lets go of the store. Idempotent. */
+  /** Answers the calls in progress, then releases the store. Idempotent. */
   stop(): Promise<void>;
 }
 
-/** How long calls under way may take once the node is asked to stop. */
+/** How long calls in progress may take once the node is asked to stop. */
 const STOP_GRACE_MS = 5000;
-/** Before that, for other nodes to take over. They need some tens of milliseconds. */
+/** How long other nodes get to take over before that. They need some tens of milliseconds. */
 const HAND_OVER_MS = 500;
 
 /**
@@ -121,7 +118,7 @@ export async function startNode(options: StartNodeOptions = {}): Promise<Running
   const logger = givenLogger ?? pinoLogger({ level: config.logLevel, format: config.logFormat });
   const model = await loadModel(config.model, aggregates, intake);
   const addresses = addressesOf(config);
-  // Before anything is made on disk: what is refused leaves nothing behind.
+  // These checks come before anything is written, so that a refused start leaves nothing behind.
   const security = await readSecurity(config, { gossip: addresses.gossip, peer: addresses.peer });
   warnOfPlainPeerPort(security, addresses.peer, logger);
   await ownAddress(addresses.gossip, config.advertise || undefined);
@@ -162,18 +159,18 @@ async function serve(
     hasStopped = resolve;
     hasFailed = reject;
   });
-  // Whoever embeds a node need not look at it; an unhandled rejection would end the process.
+  // The embedding program need not await it, and an unhandled rejection would end the process.
   stopped.catch(() => undefined);
   let servers: Servers | undefined;
   let removal: RingfoldError | undefined;
   let stop: (() => Promise<void>) | undefined;
   const onFatal = async (error: RingfoldError): Promise<void> => {
     if (servers !== undefined) setServing(servers, false);
-    // A disk that failed is not trusted at the next start either; other failures say nothing of what is on it.
+    // A disk that failed is not trusted at the next start either. Other failures say nothing about the disk.
     if (error.code === 'STORAGE_FAILED') await opened.markSuspect(error.message).catch(() => undefined);
     hasFailed(error);
     if (error.code !== 'NODE_REMOVED') return;
-    // It is of no use to anybody any more, whoever embeds it.
+    // A removed node is of no further use, even when it is embedded.
     removal = error;
     await stop?.();
   };
@@ -280,7 +277,7 @@ interface Servers {
   services: Omit<HttpServices, 'model' | 'ports'>;
 }
 
-/** What health checks over gRPC are told. */
+/** Sets the answer to gRPC health checks. */
 function setServing({ data, control }: Servers, isServing: boolean): void {
   data.setServing(isServing);
   control.setServing(isServing);
@@ -292,50 +289,34 @@ async function startServers(
 ): Promise<Servers> {
   const started: { close(graceMs: number): Promise<void> }[] = [];
   const metrics = new PrometheusMetrics({ definitions: NODE_METRIC_DEFINITIONS, ofProcess: true });
-  const store = new MeteredCustomerStore(node.store, metrics, systemClock);
+  const meters = new CallMeters(metrics, systemClock);
   node.meter(metrics);
-  const guarded = guardedServices({ ...node, store }, { gate: node.gate, model, readLog });
-  const common = {
-    ...guarded,
-    logger,
-    clock: systemClock,
-    tls,
-    budget: new MemoryBudget(systemClock, logger),
-  };
-  const unlocked = config.unlock ? { gate: UNLOCKED_GATE, admin: node.admin, accounts: node.accounts } : {};
+  const { gate, engine, watches } = node;
+  const dispatcher = node.dispatcher({ access: { gate, model, readLog }, meters });
+  const trusted = node.dispatcher({ access: undefined, meters });
+  const common = { gate, logger, clock: systemClock, tls, budget: new MemoryBudget(systemClock, logger) };
+  const operators = config.unlock ? { gate: UNLOCKED_GATE, dispatcher: trusted } : { dispatcher };
   if (config.unlock) logger.warn({}, '--unlock: anybody on this machine can use the control port');
   try {
-    const routes = (context: CallContext) =>
-      routeUpdates(
-        node.admin.watchTopology(context),
-        systemClock,
-        () => node.map,
-        () => node.record?.featureLevel ?? 0,
-      );
     const data = await startGrpcServer({
       ...common,
-      routes,
-      watches: node.watches,
-      clusterId: () => node.clusterId,
+      dispatcher,
+      watches,
+      catalog: engine.catalog,
       listen: config.listen,
     });
     started.push(data);
-    const control = await startControlServer({ ...common, ...unlocked, listen: addresses.control });
+    const control = await startControlServer({ ...common, ...operators, listen: addresses.control });
     started.push(control);
     const pages = await startMetricsServer({
       listen: addresses.metrics,
       metrics,
-      gate: node.gate,
+      gate,
       readiness: () => node.readiness,
       logger,
     });
-    const cluster = {
-      map: () => node.map,
-      featureLevel: () => node.record?.featureLevel ?? 0,
-      origins: () => node.record?.origins ?? [],
-    };
-    const services = { ...common, cluster, metrics, admission: control.admission };
-    return { store, data, control, metrics: pages, http: {}, services };
+    const services = { ...common, calls: dispatcher.calls, engine, metrics, admission: control.admission };
+    return { store: trusted.calls, data, control, metrics: pages, http: {}, services };
   } catch (error) {
     await Promise.all(started.map((server) => server.close(0)));
     await node.close();
@@ -350,7 +331,7 @@ interface ListenAddresses {
   metrics: string;
 }
 
-/** Ports that are not told follow that of clients. */
+/** Ports that are not configured follow the client port. */
 function addressesOf(config: Config): ListenAddresses {
   const client = parseHostPort(config.listen)!;
   const after = (given: string, offset: number) => given || formatHostPort(portAfter(client, offset));
@@ -374,7 +355,7 @@ function advertisedAddress({ advertise }: Config, bound: string): string {
   return advertise === '' ? bound : formatHostPort({ ...parseHostPort(bound)!, host: advertise });
 }
 
-/** As gossip names nodes. */
+/** Resolves an address to the form in which gossip names nodes. */
 async function resolveAddress(address: string): Promise<string | undefined> {
   const parsed = parseHostPort(address);
   if (parsed === undefined) return undefined;
@@ -390,7 +371,7 @@ function peerTls(tls: Security['tls']): PeerTls | undefined {
     : { ...tls, certificateAuthorities };
 }
 
-/** Callers first: what they were promised is finished before the store goes. */
+/** Closes the ports first, so that accepted calls finish before the store closes. */
 async function shutDown(node: RingfoldNode, servers: Servers, opened: OpenDataDirectory): Promise<void> {
   const { data, control, metrics, http } = servers;
   try {

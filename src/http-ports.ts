@@ -1,9 +1,9 @@
 /** Puts a node's two HTTP ports together: one for the data plane, one for operators. */
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
+import type { Calls } from './api/calls.js';
 import type { Config } from './config.js';
 import type { Member } from './core/cluster/record.js';
-import type { ClusterAdmin } from './core/cluster-admin.js';
 import type { CallContext } from './core/customer-store.js';
 import { RingfoldError } from './core/errors.js';
 import { formatHostPort, parseHostPort, portAfter } from './lib/host-port.js';
@@ -22,17 +22,7 @@ const MEMBER_DEADLINE_MS = 2000;
 
 export type HttpServices = Pick<
   HttpServerOptions,
-  | 'gate'
-  | 'store'
-  | 'queries'
-  | 'consumers'
-  | 'model'
-  | 'ports'
-  | 'tls'
-  | 'clock'
-  | 'logger'
-  | 'budget'
-  | 'cluster'
+  'gate' | 'calls' | 'model' | 'ports' | 'tls' | 'clock' | 'logger' | 'budget' | 'engine'
 > &
   Omit<ControlPlane, 'diagnose'>;
 
@@ -66,7 +56,7 @@ export function portsOfNeighbours(members: readonly Member[], nodeId: string): n
  */
 export async function startHttpPorts(
   config: Config,
-  { admin, admission, metrics, ...services }: HttpServices,
+  { admission, metrics, ...services }: HttpServices,
   reservedPorts: readonly number[] = [],
 ): Promise<HttpPorts> {
   const packageRoot = dirname(createRequire(import.meta.url).resolve('ringfold/package.json'));
@@ -78,7 +68,7 @@ export async function startHttpPorts(
   };
   const control = await startPort(config, 'control', reservedPorts, {
     ...common,
-    control: { admin, admission, metrics, diagnose: (context) => diagnose(admin, services.clock, context) },
+    control: { admission, metrics, diagnose: (context) => diagnose(services.calls, services.clock, context) },
   });
   try {
     const data = await startPort(config, 'data', reservedPorts, {
@@ -119,16 +109,20 @@ async function startPort(
 }
 
 /** With the rules of `ringfold status`, so that the console and the command never disagree. */
-async function diagnose(admin: ClusterAdmin, clock: Clock, context: CallContext): Promise<Diagnosis> {
+async function diagnose(calls: Calls, clock: Clock, context: CallContext): Promise<Diagnosis> {
   const [{ askMembers }, { findingsOf }, { shortIds }] = await Promise.all([
     import('./cli/status/cluster-status.js'),
     import('./cli/status/findings.js'),
     import('./cli/status/short-ids.js'),
   ]);
-  const cluster = await admin.describeCluster(context);
-  const members = await askMembers(cluster.members, ({ nodeId }) => {
+  const [memberList, { partitions }] = await Promise.all([
+    calls.listMembers({}, context),
+    calls.listPartitions({}, context),
+  ]);
+  const cluster = { ...memberList, partitions };
+  const members = await askMembers(cluster.members, async ({ nodeId }) => {
     const deadlineMs = Math.min(context.deadlineMs, clock.monotonicMs() + MEMBER_DEADLINE_MS);
-    return admin.describeNode({ ...context, deadlineMs }, nodeId);
+    return await calls.describeNode({ nodeId }, { ...context, deadlineMs });
   });
   const status = { ...cluster, members };
   return { ...status, findings: findingsOf(status, shortIds(cluster.members.map(({ nodeId }) => nodeId))) };

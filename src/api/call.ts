@@ -13,7 +13,7 @@ export type UnaryKind =
   | 'command'
   /** A read that may answer synchronously. This kind and the next three are refused when memory is short. */
   | 'lookup'
-  /** A page of keys. It is built over several turns of the event loop, so it waits for memory first. */
+  /** Its request is a `KeysRequest`. The page is built over several turns of the event loop, so it waits for memory first. */
   | 'page'
   /** Any other read that is built over several turns. */
   | 'report'
@@ -70,7 +70,7 @@ export interface Access {
   readonly model: Model;
   /** Looks a state up without a check of rights. */
   readonly get: CustomerStore['get'];
-  /** Undefined: access control is off. @throws as `Gate.rightsOf` */
+  /** Undefined: access control is off. @throws as `Gate.callerOf` */
   callerOf(principal: string): Caller | undefined;
   /** @throws UNAVAILABLE if the read log cannot keep up; the read must then be refused */
   logRead(principal: string, read: LoggedRead): void;
@@ -88,7 +88,7 @@ export type Right<Request> = (caller: Caller, request: Request, model: Model) =>
 interface Rules<Request, Response, Result> {
   /** With `any_node`, the handler runs where the call arrives, and asks other nodes itself if it needs them. */
   readonly route: OwnerRoute<Request> | 'any_node';
-  /** Checked while the cluster has accounts. With `any_caller`, valid credentials are enough. */
+  /** Checked while the cluster has accounts. With `any_caller`, valid credentials are enough, and no rule of access applies. */
   readonly right: Right<Request> | 'any_caller';
   /** Refuses a large request before it is received, if no request of this caller could succeed. */
   readonly rightToSend?: (caller: Caller) => void;

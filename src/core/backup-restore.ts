@@ -13,7 +13,6 @@ export interface BackupRestores {
    * @throws INVALID_ARGUMENT when the cluster has data, or another restore is under way
    */
   restoreBackup(step: RestoreStep, context: CallContext): Promise<RestoreAnswer>;
-  isFinished(restoreId: string): boolean;
 }
 
 export type RestoreStep = ClusterRestoreStep | PartitionRestoreStep;

@@ -1,16 +1,16 @@
 interface Batch {
   readonly items: readonly unknown[];
-  readonly handle: (item: unknown) => void;
+  readonly handle: (items: readonly unknown[]) => void;
   next: number;
 }
 
-/** What is more than a few slices of the least size is handled in so many. */
+/** A backlog of more than a few minimal slices is handled in this many. */
 const PARTS = 4;
 
 /**
- * Handles what arrived together in slices, one a turn of the event loop. Two processes in conversation would otherwise
- * work by turns: whoever gets everything at once answers everything at once, and waits meanwhile. What the first slice
- * brings about leaves while the next one is handled, so that both are busy.
+ * Handles items that arrived together in slices, one per turn of the event loop. Otherwise two processes in
+ * conversation would take turns: one answers everything at once while the other waits. With slices, the results of the
+ * first leave while the second is handled, so both processes are busy.
  */
 export class TimeSlices {
   private readonly sizeMin: number;
@@ -22,8 +22,8 @@ export class TimeSlices {
   private size: number;
 
   /**
-   * @param sizeMin of a slice; more when much waits, since every slice has its price
-   * @param onSlice after each slice, in its turn
+   * @param sizeMin items in a slice. Slices grow with the backlog, because each has a fixed cost
+   * @param onSlice runs after each slice, in the same turn
    */
   constructor(sizeMin: number, defer: (task: () => void) => void, onSlice: () => void) {
     this.sizeMin = sizeMin;
@@ -37,10 +37,10 @@ export class TimeSlices {
     return this.waiting;
   }
 
-  /** The first slice is handled at once, unless others wait already. */
-  add<Item>(items: readonly Item[], handle: (item: Item) => void): void {
+  /** Passes the items to `handle` in one or more parts. The first slice is handled at once, unless others wait. */
+  add<Item>(items: readonly Item[], handle: (items: readonly Item[]) => void): void {
     if (this.waiting === 0 && items.length <= this.sizeMin) {
-      for (const item of items) handle(item);
+      handle(items);
       this.onSlice();
       return;
     }
@@ -56,7 +56,7 @@ export class TimeSlices {
     if (this.waiting > 0) this.run(Number.POSITIVE_INFINITY);
   }
 
-  /** Nobody wants what waits any more. */
+  /** Drops all that waits. */
   clear(): void {
     this.batches = [];
     this.waiting = 0;
@@ -64,7 +64,7 @@ export class TimeSlices {
   }
 
   private run(size: number): void {
-    for (let left = size; left > 0 && this.waiting > 0; left--) this.handleNext();
+    for (let left = size; left > 0 && this.waiting > 0; ) left -= this.handleNext(left);
     this.onSlice();
     if (this.waiting === 0) this.size = this.sizeMin;
     if (this.isDue || this.waiting === 0) return;
@@ -75,11 +75,13 @@ export class TimeSlices {
     });
   }
 
-  private handleNext(): void {
+  private handleNext(countMax: number): number {
     const batch = this.batches[0]!;
-    const item = batch.items[batch.next++];
-    this.waiting--;
+    const items = batch.items.slice(batch.next, batch.next + countMax);
+    batch.next += items.length;
+    this.waiting -= items.length;
     if (batch.next === batch.items.length) this.batches.shift();
-    batch.handle(item);
+    batch.handle(items);
+    return items.length;
   }
 }

@@ -2,25 +2,24 @@ import type { CallContext } from '../core/customer-store.js';
 import { RingfoldError } from '../core/errors.js';
 import type { Clock } from '../ports/clock.js';
 
-/** How much a plane that is not made for many calls takes on. */
+/** The limits of a plane that is made for few calls. */
 export interface AdmissionLimits {
-  /** Calls begun in a second, watchers included. As many may come at once after a quiet second. */
+  /** Calls started per second, including watchers. This many may come at once after a quiet second. */
   callsPerSecondMax: number;
-  /** Calls under way at a time, watchers not counted. */
+  /** Calls in progress, without watchers. */
   callsAtOnceMax: number;
-  /** Streams at a time that go on until they are cancelled. */
+  /** Open streams that run until they are cancelled. */
   watchersMax: number;
-  /** For a call under way, when its caller allows longer: none holds its place for ever. */
+  /** Ends a call whose own deadline is later, so that no call holds its place for ever. */
   callMsMax: number;
 }
 
-/** Of the control plane. Its calls are few and may take long: they wait for what a cluster agrees on. */
+/** Calls of the control plane are few and may take long, because they wait for the cluster to agree. */
 export const CONTROL_LIMITS: AdmissionLimits = {
   /** @limit control Calls per second. `RESOURCE_EXHAUSTED`. After a quiet second, this many can arrive at once. */
   callsPerSecondMax: 100,
   /** @limit control Calls in progress. `RESOURCE_EXHAUSTED`. */
   callsAtOnceMax: 32,
-  // Each client process that knows the topology is one.
   /**
    * @limit control Open `WatchTopology` and `WatchMembers` streams. `RESOURCE_EXHAUSTED`. Each client process that
    * follows the topology has one.
@@ -30,9 +29,9 @@ export const CONTROL_LIMITS: AdmissionLimits = {
   callMsMax: 10 * 60_000,
 };
 
-/** Of one call, in credit: what a bucket of one call a second earns in a second's milliseconds. */
+/** The credit that one call costs. At one call per second, the bucket earns one credit per millisecond. */
 const CALL_COST = 1_000;
-/** When to come back for a place; when one becomes free, nobody knows. */
+/** A guess: nobody knows when a place will be free. */
 const PLACE_RETRY_AFTER_MS = 1_000;
 
 /** Lets calls in up to its limits, and refuses the others at once with RESOURCE_EXHAUSTED. */
@@ -67,9 +66,8 @@ export class Admission {
   }
 
   /**
-   * What `open` yields. The place is free again when the iteration is over or told to return, even if what is
-   * iterated takes its time to notice.
-   *
+   * Yields what `open` yields. The place is free as soon as the iteration ends or is cancelled, even if the source is
+   * slow to notice.
    * @throws RESOURCE_EXHAUSTED, and what `open` throws
    */
   watch<Item>(open: () => AsyncIterable<Item>): AsyncIterable<Item> {
@@ -106,7 +104,7 @@ export class Admission {
   }
 }
 
-/** Calls `leave` as soon as nothing more is wanted or to be had. */
+/** Calls `leave` as soon as the iteration ends, fails or is cancelled. */
 function leavingIterator<Item>(iterator: AsyncIterator<Item>, leave: () => void): AsyncIterator<Item> {
   return {
     async next() {

@@ -1,3 +1,4 @@
+import type { CallKind } from '../api/call.js';
 import type { KeysRequest } from '../core/customer-queries.js';
 import { BUILD_BYTES } from './memory-budget.js';
 
@@ -18,7 +19,9 @@ export function answerSizeBytes(answer: unknown): number {
   return sizeBytes;
 }
 
-/** What to reserve while a page of an index or projection is built. */
-export function pageBuildBytes({ keys }: KeysRequest): number {
-  return keys.equals === undefined ? BUILD_BYTES : ONE_KEY_BYTES;
+/** The memory to wait for before an answer is built over several turns. Undefined for other kinds of call. */
+export function buildBytesOf(kind: CallKind, request: unknown): number | undefined {
+  if (kind === 'page')
+    return (request as KeysRequest).keys.equals === undefined ? BUILD_BYTES : ONE_KEY_BYTES;
+  return kind === 'report' ? BUILD_BYTES : undefined;
 }

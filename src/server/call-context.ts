@@ -1,6 +1,7 @@
 import { setMaxListeners } from 'node:events';
 import type { ServerUnaryCall } from '@grpc/grpc-js';
-import { Caller } from '../core/access/caller.js';
+import { CONTROL_CALLS } from '../api/control-calls.js';
+import { CUSTOMER_STORE_SERVICE } from '../api/customer-store-service.js';
 import type { Credentials, Gate } from '../core/access/gate.js';
 import type { AnswerRoom, CallContext } from '../core/customer-store.js';
 import type { RingfoldError } from '../core/errors.js';
@@ -21,19 +22,18 @@ export interface ServerCall extends CallHead {
 
 export interface WatchedCall {
   context: CallContext & { signal: AbortSignal };
-  /** The call was answered: what happens to it now is no cancellation. */
+  /** Marks the call as answered, so that its end does not count as a cancellation. */
   answered(): void;
 }
 
-/** @throws UNAUTHENTICATED */
-export function watchCall(
-  call: ServerCall,
-  { gate, clock }: Pick<CallEnvironment, 'gate' | 'clock'>,
-  room?: AnswerRoom,
-): WatchedCall {
-  const principal = gate.admit(new CallCredentials(call));
+/** Returns the caller's principal. @throws UNAUTHENTICATED */
+export function admit(call: CallHead, gate: Gate): string {
+  return gate.admit(new CallCredentials(call));
+}
+
+export function watchCall(call: ServerCall, principal: string, clock: Clock, room?: AnswerRoom): WatchedCall {
   const controller = new AbortController();
-  // Each item of a batch that is passed on to its owner listens: no leak to be warned of.
+  // Each forwarded item of a batch adds a listener, which is not a leak.
   setMaxListeners(0, controller.signal);
   let isAnswered = false;
   const cancel = () => {
@@ -50,29 +50,25 @@ export function watchCall(
   };
 }
 
-/** The right without which no request to a method can succeed, for the methods that take large ones. */
-const RIGHTS_BY_METHOD: Readonly<Record<string, (caller: Caller) => void>> = {
-  Append: (caller) => caller.needAny('append'),
-  AppendBatch: (caller) => caller.needAny('append'),
-  Write: (caller) => caller.needAny('append'),
-  BatchGet: (caller) => caller.needAny('read'),
-  FinishEvents: (caller) => caller.needAny('consumers'),
-  Restore: (caller) => caller.needOperate(),
-  RestoreBackup: (caller) => caller.needOperate(),
-};
+const RIGHTS_TO_SEND = new Map(
+  [...Object.values(CUSTOMER_STORE_SERVICE), ...Object.values(CONTROL_CALLS)].map((method) => [
+    method.path,
+    'rightToSend' in method ? method.rightToSend : undefined,
+  ]),
+);
 
-/** Before a large message is received. @throws UNAUTHENTICATED, PERMISSION_DENIED */
+/** Runs before a large message is received. @throws UNAUTHENTICATED, PERMISSION_DENIED */
 export function checkLargeSender(path: string, call: CallHead, gate: Gate): void {
   // Health and reflection are open to all.
   if (!path.startsWith('/ringfold.')) return;
-  const principal = gate.admit(new CallCredentials(call));
-  const check = RIGHTS_BY_METHOD[path.slice(path.lastIndexOf('/') + 1)];
-  const rights = check && gate.rightsOf(principal);
-  if (rights !== undefined) check?.(new Caller(principal, rights));
+  const principal = admit(call, gate);
+  const check = RIGHTS_TO_SEND.get(path);
+  const caller = check && gate.callerOf(principal);
+  if (caller !== undefined) check?.(caller);
 }
 
 /**
- * Decodes the only request of a call. Returns it with about the bytes that it takes, which the handler must record.
+ * Decodes the only request of a call. Returns it with its estimated size in memory, which the handler must record.
  * @throws INVALID_ARGUMENT, REQUEST_TOO_LARGE, RESOURCE_EXHAUSTED
  */
 export function takeRequest<Request>(call: { request: EncodedRequest<Request> }): [Request, number] {
@@ -83,26 +79,21 @@ export function takeRequest<Request>(call: { request: EncodedRequest<Request> })
   return [call.request.decode(), sizeBytes];
 }
 
-/** For a call that has waited. @throws UNAUTHENTICATED if its token has expired or was replaced meanwhile */
-export function admitAgain(call: ServerCall, { gate }: CallEnvironment): void {
-  gate.admit(new CallCredentials(call));
-}
-
-/** Has a stream ended when the server closes or the caller's access changes. Returns what to call once it is over. */
+/** Calls `end` when the server closes or the caller's access changes. Call the result once the stream is over. */
 export function holdStream(
   call: ServerCall,
-  { gate, calls }: CallEnvironment,
+  { gate, openCalls }: CallEnvironment,
   end: (reason: RingfoldError) => void,
 ): () => void {
   const unwatch = gate.watch(new CallCredentials(call), end);
-  const forget = calls.add(end);
+  const forget = openCalls.add(end);
   return () => {
     unwatch();
     forget();
   };
 }
 
-/** Read only when they are needed: parsing a certificate costs more than most calls. */
+/** Reads credentials only on demand, because parsing a certificate costs more than most calls. */
 class CallCredentials implements Credentials {
   private readonly call: CallHead;
 

@@ -35,7 +35,7 @@ const INFLATION_MAX = 1032;
 /** The reflection service ignores backpressure, so its answers count until the stream ends. */
 const REFLECTION_ANSWER_BYTES = 64 * 1024;
 
-/** What grpc-js hands to the first interceptor. It shows its HTTP/2 stream to nobody. */
+/** The call that grpc-js hands to the first interceptor. Its HTTP/2 stream is not in the public types. */
 interface BaseCall extends ServerInterceptingCallInterface {
   readonly stream: ServerHttp2Stream;
   readonly metadata: Metadata;
@@ -73,7 +73,7 @@ export function meterOf(call: object): Meter {
 /** What a handler needs of the meter of its call. */
 export interface Meter {
   readonly memory: CallMemory;
-  /** Ends the call instead of the meter, for a handler that may still be sending. */
+  /** If set, it ends the call in place of the meter. A handler that may still be sending needs this. */
   onRefusal: ((error: RingfoldError) => void) | undefined;
   /** Frees the oldest message. From now on the handler records what it keeps of it. */
   releaseMessage(): void;

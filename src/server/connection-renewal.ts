@@ -1,10 +1,10 @@
 import { constants, type Http2Server, type Http2Session } from 'node:http2';
 import type { Server, ServerCredentials } from '@grpc/grpc-js';
 
-/** Node.js cuts a connection, with all that is under way on it, when 1,000 calls are cancelled in a short time. */
+/** Node.js closes a connection, and fails all its calls, when 1,000 calls are cancelled in a short time. */
 const CANCELLED_MAX = 100;
 const { NGHTTP2_CANCEL, NGHTTP2_NO_ERROR } = constants;
-/** Calls that are on their way are taken, too. */
+/** With the highest id, calls that are already in flight are still accepted. */
 const LAST_STREAM_ID = 2 ** 31 - 1;
 
 interface Http2Maker {
@@ -12,8 +12,8 @@ interface Http2Maker {
 }
 
 /**
- * Asks a client for another connection when it has cancelled many calls on one, as clients do with what they do not need
- * to the end. What is under way goes on.
+ * Asks a client to open another connection once it has cancelled many calls on this one. Clients cancel each stream
+ * that they do not read to the end. Calls in progress continue.
  */
 export function renewConnections(server: Server): void {
   const cancelled = new WeakMap<Http2Session, number>();
@@ -22,7 +22,7 @@ export function renewConnections(server: Server): void {
     cancelled.set(session, count);
     if (count === CANCELLED_MAX && !session.destroyed) session.goaway(NGHTTP2_NO_ERROR, LAST_STREAM_ID);
   };
-  // grpc-js shows its HTTP/2 server to nobody.
+  // grpc-js has no public access to its HTTP/2 server.
   const maker = server as unknown as Http2Maker;
   const create = maker.createHttp2Server.bind(server);
   maker.createHttp2Server = (credentials) =>

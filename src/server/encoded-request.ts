@@ -4,7 +4,7 @@ import { checkRequestSize } from '../codec/wire/checks.js';
 import { RingfoldError } from '../core/errors.js';
 import { countParts } from './request-counts.js';
 
-/** About what a list item or a nested message takes once it is decoded. */
+/** Roughly the memory of a decoded list item or nested message. */
 const PART_BYTES = 128;
 
 /** `Exchange` has no limit of its own for a message, only for each call in it. */
@@ -20,7 +20,7 @@ export class EncodedRequest<Request> {
     this.bytes = bytes;
   }
 
-  /** Returns about what the request will take once it is decoded. @throws REQUEST_TOO_LARGE */
+  /** Estimates the memory of the decoded request. @throws REQUEST_TOO_LARGE */
   measure(): number {
     checkRequestSize(this.bytes, this.method.requestBytesMax ?? Number.POSITIVE_INFINITY);
     return this.bytes.length + PART_BYTES * countParts(this.method.path, this.bytes);

@@ -1,11 +1,12 @@
 import { Metadata, status } from '@grpc/grpc-js';
 import { ERROR_TRAILER } from '../api/customer-store-service.js';
 import { encodeError, MESSAGE_BYTES_MAX, truncateToBytes } from '../codec/wire/error-detail.js';
-import type { ErrorCode, RingfoldError } from '../core/errors.js';
+import { type ErrorCode, RingfoldError } from '../core/errors.js';
+import type { Logger } from '../ports/logger.js';
 
 /**
- * The gRPC status of each error: the one place that decides it. Chosen for callers that know gRPC only: nothing that
- * is pointless to repeat has a status that generic retry policies repeat (UNAVAILABLE, RESOURCE_EXHAUSTED).
+ * The gRPC status of each error, chosen for callers that know only gRPC. An error that is pointless to retry never has
+ * a status that generic retry policies repeat (UNAVAILABLE, RESOURCE_EXHAUSTED).
  */
 export const STATUS_BY_CODE: Readonly<Record<ErrorCode, status>> = {
   INVALID_ARGUMENT: status.INVALID_ARGUMENT,
@@ -28,14 +29,14 @@ export const STATUS_BY_CODE: Readonly<Record<ErrorCode, status>> = {
   STAGE_UNAVAILABLE: status.UNAVAILABLE,
   RESOURCE_EXHAUSTED: status.RESOURCE_EXHAUSTED,
   UNAVAILABLE: status.UNAVAILABLE,
-  // For whoever knows no owners: this node could not serve it now, another attempt may find one that can.
+  // For a caller that knows no owners, another attempt may find a node that can serve the call.
   NOT_OWNER: status.UNAVAILABLE,
   STORAGE_FULL: status.RESOURCE_EXHAUSTED,
   DEADLINE_EXCEEDED: status.DEADLINE_EXCEEDED,
   CANCELLED: status.CANCELLED,
   STORAGE_DAMAGED: status.DATA_LOSS,
   STORAGE_FAILED: status.INTERNAL,
-  // These are met when a node is started; they would reach a caller by mistake only.
+  // These occur when a node starts, and would reach a caller only by mistake.
   INVALID_CONFIGURATION: status.FAILED_PRECONDITION,
   INVALID_MODEL: status.FAILED_PRECONDITION,
   DATA_DIRECTORY_IN_USE: status.FAILED_PRECONDITION,
@@ -61,4 +62,13 @@ export function errorToStatus(error: RingfoldError): FailedStatus {
     details: truncateToBytes(error.message, MESSAGE_BYTES_MAX),
     metadata,
   };
+}
+
+/** Returns the error for the caller. Our own faults are logged, with the details that the caller does not get. */
+export function failureOf(thrown: unknown, logger: Logger): RingfoldError {
+  const error = RingfoldError.from(thrown);
+  if (error.code === 'INTERNAL') logger.error({ error: error.cause ?? error }, 'a call failed unexpectedly');
+  if (error.code !== 'CLOSED') return error;
+  // Another node, or this one after a restart, may serve the caller.
+  return new RingfoldError('UNAVAILABLE', `the node is shutting down: ${error.message}`, { cause: error });
 }

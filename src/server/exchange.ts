@@ -1,22 +1,23 @@
 import type { ServerDuplexStream } from '@grpc/grpc-js';
+import type { Handler } from '../api/call.js';
 import type { ExchangeAnswer, ExchangeCall, ExchangeFrame } from '../api/exchange.js';
+import { EXCHANGED_CALLS, type ExchangedName } from '../api/exchange.js';
 import { EXCHANGE_CALLS_MAX } from '../codec/exchange-frame.js';
 import type { AnswerRoom, CallContext, GetResult } from '../core/customer-store.js';
 import { RingfoldError } from '../core/errors.js';
-import { LIMITS } from '../core/limits.js';
-import type { Confirmation, ConfirmRequest, StateWatch } from '../core/state-watch.js';
+import type { Confirmation, ConfirmRequest, StateWatch, StateWatches } from '../core/state-watch.js';
 import { Cancellation } from '../lib/cancellation.js';
 import { TimeSlices } from '../lib/time-slices.js';
-import { pageBuildBytes } from './answer-size.js';
-import { holdStream, watchCall } from './call-context.js';
+import type { Dispatcher } from '../service/dispatch.js';
+import { buildBytesOf } from './answer-size.js';
+import { admit, holdStream, watchCall } from './call-context.js';
+import type { CallEnvironment } from './call-environment.js';
 import { type Meter, meterOf } from './call-meter.js';
 import type { EncodedRequest } from './encoded-request.js';
-import { errorToStatus } from './error-mapping.js';
-import { failureOf } from './failure.js';
+import { errorToStatus, failureOf } from './error-mapping.js';
 import { BUILD_BYTES, type CallMemory, NO_ROOM, SMALL_BYTES } from './memory-budget.js';
-import type { ServiceEnvironment } from './service-environment.js';
 
-/** Begun in one turn of the event loop at least: the first answers leave while the next calls are begun. */
+/** The fewest calls started per turn of the event loop. The first answers leave while the next calls start. */
 const CALLS_PER_TURN_MIN = 16;
 /** @limit grpc Unread answers that pause an `Exchange` stream. The node stops reading calls from it. */
 const WAITING_BYTES_MAX = 8 * 1024 * 1024;
@@ -29,11 +30,11 @@ export const UNTAKEN_BYTES_MAX = 32 * 1024 * 1024;
 const WORKING_BYTES_MAX = 16 * 1024 * 1024;
 /** A stream that holds more is paused while the node is short of memory. */
 const BUSY_BYTES = 256 * 1024;
-/** About what a call in progress takes besides its request. */
+/** Roughly the memory of a call in progress, without its request. */
 const CALL_OVERHEAD_BYTES = 512;
-/** About what an answer takes besides its state. */
+/** Roughly the memory of an answer, without its data. */
 const ANSWER_OVERHEAD_BYTES = 256;
-/** Answers are cut into several messages when they are larger than this; one answer may be more. */
+/** Larger sets of answers are split into several messages. A single answer may exceed this. */
 const FRAME_BYTES_MAX = 1024 * 1024;
 const RETRY_MS = 10;
 const RETRY_UNTAKEN_MS = 50;
@@ -41,20 +42,26 @@ const RETRY_UNTAKEN_MS = 50;
 type Stream = ServerDuplexStream<EncodedRequest<ExchangeFrame>, readonly ExchangeAnswer[]>;
 type CallOfKind<Kind> = Extract<ExchangeCall, { kind: Kind }>;
 
+interface ExchangeEnvironment extends CallEnvironment {
+  dispatcher: Dispatcher;
+  /** Undefined: nothing is watched. */
+  watches?: StateWatches;
+}
+
 /** A grpc-js handler that answers many calls over one stream. */
-export function exchange(environment: ServiceEnvironment): (stream: Stream) => void {
+export function exchange(environment: ExchangeEnvironment): (stream: Stream) => void {
   return (stream) => new Exchange(stream, environment).run();
 }
 
 /** One client's stream: its calls, and their answers on the way back. */
 class Exchange {
   private readonly stream: Stream;
-  private readonly environment: ServiceEnvironment;
+  private readonly environment: ExchangeEnvironment;
   private readonly calls = new Map<number, CallScope>();
   private readonly slices: TimeSlices;
   private readonly meter: Meter;
   private readonly memory: CallMemory;
-  /** Of a client that keeps states. */
+  /** Opened when the client first caches a state. */
   private watch: StateWatch | undefined;
   private answers: ExchangeAnswer[] = [];
   private answersBytes = 0;
@@ -68,13 +75,13 @@ class Exchange {
   private isOver = false;
   private onFinished: () => void = () => undefined;
 
-  constructor(stream: Stream, environment: ServiceEnvironment) {
+  constructor(stream: Stream, environment: ExchangeEnvironment) {
     this.stream = stream;
     this.environment = environment;
     this.meter = meterOf(stream);
     this.memory = this.meter.memory;
     this.slices = new TimeSlices(CALLS_PER_TURN_MIN, environment.clock.defer, () => {
-      // What was answered at once needs not wait for the end of the turn.
+      // Synchronous answers need not wait for the end of the turn.
       this.flush();
       this.endWhenDone();
     });
@@ -90,7 +97,8 @@ class Exchange {
 
   private listen(): void {
     const { stream } = this;
-    const { context, answered } = watchCall(stream, this.environment);
+    const { gate, clock } = this.environment;
+    const { context, answered } = watchCall(stream, admit(stream, gate), clock);
     const forget = holdStream(stream, this.environment, (reason) => this.close(reason));
     context.signal.addEventListener('abort', () => this.finish());
     this.meter.onRefusal = (error) => this.fail(error);
@@ -126,10 +134,12 @@ class Exchange {
     const calls = this.withRoom(frame);
     const callBytes = CALL_OVERHEAD_BYTES + Math.ceil(sizeBytes / Math.max(1, frame.calls.length));
     this.addWorking(calls.length * callBytes);
-    this.slices.add(calls, (call) => {
+    const start = (call: ExchangeCall) => {
+      if (this.isOver) return;
       this.addWorking(-callBytes);
       this.start(call, principal, nowMs, callBytes);
-    });
+    };
+    this.slices.add(calls, (slice) => this.environment.dispatcher.dispatchAll(slice, start));
     this.refuseInSlices(frame.excess ?? []);
     this.adjustFlow();
   }
@@ -140,7 +150,7 @@ class Exchange {
     if (waitingCount === 0) return calls;
     const room = Math.max(0, EXCHANGE_CALLS_MAX - waitingCount);
     // Calls that have not begun yet are cancelled once they have.
-    if (room > 0 && cancelled.length > 0) this.slices.add([cancelled], (ids) => this.cancel(ids));
+    if (room > 0 && cancelled.length > 0) this.slices.add([cancelled], () => this.cancel(cancelled));
     for (const { id } of calls.slice(room)) this.refuse(id, TOO_MANY);
     return calls.slice(0, room);
   }
@@ -148,9 +158,11 @@ class Exchange {
   private refuseInSlices(ids: readonly number[]): void {
     if (ids.length === 0) return;
     this.addWorking(ids.length * ANSWER_OVERHEAD_BYTES);
-    this.slices.add(ids, (id) => {
-      this.addWorking(-ANSWER_OVERHEAD_BYTES);
-      this.refuse(id, TOO_MANY);
+    this.slices.add(ids, (slice) => {
+      for (const id of slice) {
+        this.addWorking(-ANSWER_OVERHEAD_BYTES);
+        this.refuse(id, TOO_MANY);
+      }
     });
   }
 
@@ -159,7 +171,7 @@ class Exchange {
     this.memory.addWorking(sizeBytes);
   }
 
-  /** A stream that holds much is asked for no more calls. What it holds will resume it when it is freed. */
+  /** Pauses a stream that holds too much memory. It resumes when that memory is freed. */
   private adjustFlow(): void {
     const { stream, untakenBytes, workingBytes } = this;
     const isFull =
@@ -190,81 +202,40 @@ class Exchange {
     }
     const deadlineMs = call.deadlineMs === 0 ? Number.POSITIVE_INFINITY : nowMs + call.deadlineMs;
     const scope = new CallScope(principal, deadlineMs, !call.passOn, this.memory.connection, sizeBytes);
-    const { store, queries } = this.environment;
     try {
-      switch (call.kind) {
-        case 'get': {
-          const result = store.get(call.request, scope);
-          if (result instanceof Promise)
-            this.answerLater(id, scope, result, (found) => ({ id, kind: 'get', result: found }));
-          else this.answer({ id, kind: 'get', result });
-          return;
-        }
-        case 'append':
-          this.answerLater(id, scope, store.append(call.request, scope), (result) => ({
-            id,
-            kind: 'append',
-            result,
-          }));
-          return;
-        case 'remove':
-          this.answerLater(id, scope, store.remove(call.request, scope), (result) => ({
-            id,
-            kind: 'remove',
-            result,
-          }));
-          return;
-        case 'write':
-          this.answerLater(id, scope, store.write(call.request, scope), (result) => ({
-            id,
-            kind: 'write',
-            result,
-          }));
-          return;
-        case 'getValues': {
-          const result = store.getValues(call.request, scope);
-          if (result instanceof Promise)
-            this.answerLater(id, scope, result, (found) => ({ id, kind: 'getValues', result: found }));
-          else this.answer({ id, kind: 'getValues', result });
-          return;
-        }
-        case 'find': {
-          const page = this.memory.build(
-            () => queries.find(call.request, scope),
-            pageBuildBytes(call.request),
-          );
-          this.answerLater(id, scope, page, (result) => ({ id, kind: 'find', result }));
-          return;
-        }
-        case 'readProjection': {
-          const read = () => queries.readProjection(call.request, scope);
-          const page = this.memory.build(read, pageBuildBytes(call.request));
-          this.answerLater(id, scope, page, (result) => ({ id, kind: 'readProjection', result }));
-          return;
-        }
-        case 'watch':
-          this.startWatch(call, scope);
-          return;
-        case 'confirm':
-          this.answerLater(id, scope, this.confirm(call.request), (result) => ({
-            id,
-            kind: 'confirm',
-            result,
-          }));
-      }
+      if (call.kind === 'watch') this.startWatch(call, scope);
+      else if (call.kind === 'confirm')
+        this.answerLater(id, scope, this.confirm(call.request), (result) => ({
+          id,
+          kind: 'confirm',
+          result,
+        }));
+      else this.dispatch(call, scope);
     } catch (thrown) {
       this.refuse(id, thrown);
     }
   }
 
-  /** A lookup whose answer the client keeps: watched before it is read, so that no change comes between. */
+  private dispatch({ id, kind, request }: CallOfKind<ExchangedName>, scope: CallScope): void {
+    const run = this.environment.dispatcher.calls[kind] as Handler;
+    const buildBytes = buildBytesOf(EXCHANGED_CALLS[kind].kind, request);
+    const result =
+      buildBytes === undefined
+        ? run(request, scope)
+        : this.memory.build(() => run(request, scope), buildBytes);
+    if (result instanceof Promise)
+      this.answerLater(id, scope, result, (later) => ({ id, kind, result: later }) as ExchangeAnswer);
+    else this.answer({ id, kind, result } as ExchangeAnswer);
+  }
+
+  /** The watch begins before the state is read, so that no change can fall between the two. */
   private startWatch({ id, request, watch: number }: CallOfKind<'watch'>, scope: CallScope): void {
     this.watch ??= this.environment.watches?.open(() => this.scheduleFlush());
     const { watch } = this;
     const epoch = watch?.begin(number, request) ?? 0;
     const answerOf = (found: GetResult): ExchangeAnswer => ({ id, kind: 'watch', result: { found, epoch } });
     try {
-      const result = this.environment.store.get(request, scope);
+      const result = this.environment.dispatcher.calls.get(request, scope);
       if (!(result instanceof Promise)) {
         this.answer(answerOf(result));
         return;
@@ -278,7 +249,7 @@ class Exchange {
   }
 
   private async confirm(request: ConfirmRequest): Promise<Confirmation> {
-    // As long as nothing was watched there is nothing to be confirmed either.
+    // If nothing was watched, there is nothing to confirm.
     return (await this.watch?.confirm(request)) ?? { confirmed: [], lost: request.epochs };
   }
 
@@ -354,7 +325,7 @@ class Exchange {
     this.adjustFlow();
   }
 
-  /** Before all answers of the frame: a client that sees one of them keeps nothing older. */
+  /** Ended watches precede all answers of the frame, so a client that sees an answer caches nothing older. */
   private sendEnded(watch: StateWatch): void {
     const watches = watch.takeEnded();
     if (watches.length > 0) this.answers.unshift({ id: 0, kind: 'ended', watches });
@@ -367,7 +338,7 @@ class Exchange {
     this.finish();
   }
 
-  /** Calls under way are still answered. */
+  /** Refuses new calls. Calls in progress are still answered. */
   private close(reason: RingfoldError): void {
     this.closedBy = reason;
     this.isEnding = true;
@@ -393,13 +364,13 @@ class Exchange {
   }
 }
 
-/** What the store is told of a call. */
+/** The context of one call on the stream. */
 class CallScope extends Cancellation implements CallContext {
   readonly principal: string;
   readonly deadlineMs: number;
   readonly isForOwner: boolean;
   readonly room: AnswerRoom;
-  /** About what the call takes while it is in progress. */
+  /** Roughly the memory of the call while it is in progress. */
   readonly sizeBytes: number;
 
   constructor(
@@ -419,21 +390,13 @@ class CallScope extends Cancellation implements CallContext {
 }
 
 function sizeBytesOf(answer: ExchangeAnswer): number {
-  if (answer.kind === 'getValues')
-    return answer.result.values.reduce((sum, { value }) => sum + value.length, ANSWER_OVERHEAD_BYTES);
-  if (answer.kind === 'find')
-    return answer.result.customers.reduce(
-      (sum, { customerId }) => sum + customerId.length + LIMITS.keyBytesMax,
-      ANSWER_OVERHEAD_BYTES,
-    );
-  if (answer.kind === 'readProjection')
-    return answer.result.entries.reduce(
-      (sum, { value }) => sum + value.length + LIMITS.keyBytesMax,
-      ANSWER_OVERHEAD_BYTES,
-    );
-  const found =
-    answer.kind === 'get' ? answer.result : answer.kind === 'watch' ? answer.result.found : undefined;
-  return ANSWER_OVERHEAD_BYTES + (found?.status === 'found' ? found.state.length : 0);
+  const { kind } = answer;
+  if (kind === 'error' || kind === 'ended' || kind === 'confirm') return ANSWER_OVERHEAD_BYTES;
+  const dataBytes =
+    kind === 'watch'
+      ? EXCHANGED_CALLS.get.answerBytes?.(answer.result.found)
+      : EXCHANGED_CALLS[kind].answerBytes?.(answer.result);
+  return ANSWER_OVERHEAD_BYTES + (dataBytes ?? 0);
 }
 
 // Made once: a stack trace for each of thousands of refusals costs more than the calls would.

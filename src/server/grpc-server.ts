@@ -1,89 +1,122 @@
-import {
-  type Metadata,
-  type ServiceError,
-  type sendUnaryData,
-  status,
-  type UntypedHandleCall,
-} from '@grpc/grpc-js';
+/** The two gRPC servers of a node. Each binds its half of the table of calls to the dispatcher. */
+import { type Metadata, type ServiceError, type sendUnaryData, status } from '@grpc/grpc-js';
+import { type AnyCall, type Handler, rowsOf } from '../api/call.js';
+import { CLUSTER_ADMIN_SERVICE_NAME, CONTROL_CALLS } from '../api/control-calls.js';
 import { CLUSTER_HEADER, CUSTOMER_STORE_SERVICE, OTHER_CLUSTER } from '../api/customer-store-service.js';
-import { CUSTOMER_STORE_SERVICE_NAME } from '../api/data-calls.js';
-import type { EventConsumers } from '../core/consumers.js';
-import type { CustomerQueries } from '../core/customer-queries.js';
-import type { CallContext, CustomerStore } from '../core/customer-store.js';
-import type { RouteUpdate } from '../core/routes.js';
-import { customerStoreHandlers } from './customer-store-service.js';
+import { CUSTOMER_STORE_SERVICE_NAME, DATA_CALLS } from '../api/data-calls.js';
+import type { StateWatches } from '../core/state-watch.js';
+import type { Catalog } from '../ports/engine.js';
+import type { Dispatcher } from '../service/dispatch.js';
+import { Admission, type AdmissionLimits, CONTROL_LIMITS } from './admission.js';
+import { batchHandlers } from './batch-calls.js';
+import type { CallEnvironment } from './call-environment.js';
+import { exchange } from './exchange.js';
 import { type GrpcServer, type ListenOptions, type Plane, startPlane } from './plane.js';
-import { NO_CONSUMERS, NO_QUERIES, type ServiceEnvironment } from './service-environment.js';
+import { serverStream } from './server-stream.js';
+import { unary } from './unary.js';
 
 export type { GrpcServer } from './plane.js';
 
 export interface GrpcServerOptions extends ListenOptions {
-  store: CustomerStore;
-  /** Default: questions that concern all customers are refused. */
-  queries?: CustomerQueries;
-  /** Default: they are refused. */
-  consumers?: EventConsumers;
-  restores?: ServiceEnvironment['restores'];
-  /** Who owns what, for clients that ask owners themselves. Default: everything is here. */
-  routes?: ServiceEnvironment['routes'];
-  watches?: ServiceEnvironment['watches'];
-  /** Calls that are meant for another one are refused. Default: none is known. */
-  clusterId?: () => string;
+  dispatcher: Dispatcher;
+  /** For clients that cache states. Default: nothing is watched. */
+  watches?: StateWatches;
+  /** Calls that are meant for another cluster are refused. Default: no cluster is known. */
+  catalog?: Pick<Catalog, 'clusterId'>;
+}
+
+export interface ControlServerOptions extends ListenOptions {
+  dispatcher: Dispatcher;
+  /** Default: `CONTROL_LIMITS`. */
+  limits?: Partial<AdmissionLimits>;
+}
+
+export interface ControlServer extends GrpcServer {
+  /** The control plane's HTTP port shares it. */
+  readonly admission: Admission;
 }
 
 /**
  * Serves the data plane: the customer store, health and reflection.
- *
  * @throws ADDRESS_IN_USE, INVALID_CONFIGURATION
  */
-export function startGrpcServer({
-  store,
-  queries = NO_QUERIES,
-  consumers = NO_CONSUMERS,
-  restores,
-  routes = nothingElsewhere,
-  watches,
-  clusterId = () => '',
-  ...options
-}: GrpcServerOptions): Promise<GrpcServer> {
-  const plane = {
+export function startGrpcServer(options: GrpcServerOptions): Promise<GrpcServer> {
+  const { dispatcher, watches, catalog = { clusterId: '' } } = options;
+  const plane: Plane = {
     purpose: 'clients',
     serviceName: CUSTOMER_STORE_SERVICE_NAME,
     service: CUSTOMER_STORE_SERVICE,
-    handlers: (environment) =>
-      guardCluster(
-        customerStoreHandlers({ store, queries, consumers, restores, routes, watches, ...environment }),
-        clusterId,
-      ),
-  } satisfies Plane;
+    handlers(environment) {
+      const handlers = {
+        ...Object.fromEntries(
+          rowsOf(DATA_CALLS).map(([name, call]) => [
+            name,
+            bind(call, dispatcher.calls[name] as Handler, environment),
+          ]),
+        ),
+        ...batchHandlers(dispatcher, environment),
+        exchange: exchange({ ...environment, dispatcher, watches }),
+      };
+      return Object.fromEntries(
+        Object.entries(handlers).map(([name, handler]) => [
+          name,
+          forCluster(handler as GrpcHandler, catalog),
+        ]),
+      );
+    },
+  };
   return startPlane(plane, options);
 }
 
-async function* nothingElsewhere({ signal }: CallContext): AsyncIterable<RouteUpdate> {
-  yield { clusterId: '', version: 0, isComplete: true, nodes: [], partitions: [] };
-  await new Promise<void>((resolve) => signal?.addEventListener('abort', () => resolve()));
+/**
+ * Serves the control plane: the cluster's administration, health and reflection.
+ * @throws ADDRESS_IN_USE, INVALID_CONFIGURATION
+ */
+export async function startControlServer(options: ControlServerOptions): Promise<ControlServer> {
+  const { dispatcher, limits, clock } = options;
+  const admission = new Admission({ ...CONTROL_LIMITS, ...limits }, clock);
+  const plane: Plane = {
+    purpose: 'operators',
+    serviceName: CLUSTER_ADMIN_SERVICE_NAME,
+    service: CONTROL_CALLS,
+    handlers: (environment) =>
+      Object.fromEntries(
+        rowsOf(CONTROL_CALLS).map(([name, call]) => [
+          name,
+          bind(call, admitted(call, dispatcher.calls[name] as Handler, admission), environment),
+        ]),
+      ),
+  };
+  return { ...(await startPlane(plane, options)), admission };
 }
 
-interface AnyCall {
-  readonly metadata: Metadata;
-  emit(event: 'error', error: Partial<ServiceError>): unknown;
+function bind(call: AnyCall, handler: Handler, environment: CallEnvironment) {
+  return call.responseStream
+    ? serverStream(environment, call.kind, handler as Handler<unknown, AsyncIterable<unknown>>)
+    : unary(environment, call, handler);
 }
-type Handler = (call: AnyCall, respond?: sendUnaryData<unknown>) => void;
+
+function admitted({ responseStream }: AnyCall, handler: Handler, admission: Admission): Handler {
+  return responseStream
+    ? (request, context) => admission.watch(() => handler(request, context) as AsyncIterable<unknown>)
+    : (request, context) => admission.call(context, async (bounded) => handler(request, bounded));
+}
+
+type GrpcHandler = (
+  call: { readonly metadata: Metadata; emit(event: 'error', error: Partial<ServiceError>): unknown },
+  respond?: sendUnaryData<unknown>,
+) => void;
 
 /**
- * Refuses calls that were meant for another cluster. Addresses that nodes tell of each other, such as `localhost:7400`, may
- * lead somewhere else from where a client is.
+ * Refuses a call that was meant for another cluster. An address that nodes announce, such as `localhost:7400`, may lead
+ * to a different node from where the client is.
  */
-function guardCluster<Handlers extends object>(handlers: Handlers, clusterId: () => string): Handlers {
-  const guarded = Object.entries(handlers).map(([name, handler]: [string, Handler]) => {
-    const guard: Handler = (call, respond) => {
-      const [meant] = call.metadata.get(CLUSTER_HEADER);
-      if (meant === undefined || meant === clusterId()) return handler(call, respond);
-      const refusal = { code: status.UNAVAILABLE, details: OTHER_CLUSTER };
-      if (respond === undefined) call.emit('error', refusal);
-      else respond(refusal);
-    };
-    return [name, guard as UntypedHandleCall];
-  });
-  return Object.fromEntries(guarded) as Handlers;
+function forCluster(handler: GrpcHandler, catalog: Pick<Catalog, 'clusterId'>): GrpcHandler {
+  return (call, respond) => {
+    const [meant] = call.metadata.get(CLUSTER_HEADER);
+    if (meant === undefined || meant === catalog.clusterId) return handler(call, respond);
+    const refusal = { code: status.UNAVAILABLE, details: OTHER_CLUSTER };
+    if (respond === undefined) call.emit('error', refusal);
+    else respond(refusal);
+  };
 }

@@ -6,8 +6,8 @@ import { type HostPort, parseHostPort } from '../lib/host-port.js';
 import { badListenAddress, listenFailureOf } from '../lib/listen-failure.js';
 
 /**
- * For a node that would otherwise find out when it has made a store.
- * @throws ADDRESS_IN_USE, INVALID_CONFIGURATION for the first address where nothing can listen, or receive datagrams
+ * Checks a node's addresses before it creates a store.
+ * @throws ADDRESS_IN_USE, INVALID_CONFIGURATION for the first address that cannot be bound
  */
 export async function refuseTaken(tcp: readonly string[], udp: readonly string[]): Promise<void> {
   const attempts = [
@@ -32,7 +32,7 @@ export function addressToBind(address: string): HostPort {
   throw new RingfoldError(code, message, { details });
 }
 
-/** Listens, and lets go again. @throws Error of the system when it cannot */
+/** Binds the address and releases it. @throws the system's error */
 async function tryToListen({ host, port }: HostPort): Promise<void> {
   const probe = createServer().listen({ host, port, exclusive: true });
   await once(probe, 'listening');

@@ -102,7 +102,7 @@ export class MemoryBudget {
     this.cancelReview = undefined;
   }
 
-  /** Somebody was refused or has to wait. Connections are watched only while that goes on. */
+  /** A caller was refused or has to wait. Connections are checked for stalls only while that goes on. */
   reportShortage(): void {
     this.wasShort = true;
     if (this.cancelReview !== undefined) return;
@@ -295,7 +295,7 @@ export class ConnectionMemory implements AnswerRoom {
     return (movedBytes - before.movedBytes) * STALLED_MS < keptBytes * REVIEW_INTERVAL_MS ? keptBytes : 0;
   }
 
-  /** The oldest one that has room. */
+  /** Returns the oldest build that has room. */
   private nextBuild(): Build | undefined {
     const ownBytes = this.own.heldBytes + this.own.reservedBytes;
     const allBytes = this.all.heldBytes + this.all.reservedBytes;

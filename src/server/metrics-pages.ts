@@ -30,7 +30,7 @@ const JSON_TYPE = 'application/json; charset=utf-8';
 export function metricsRequestHandler(pages: MetricsPages, logger: Logger): RequestListener {
   const shared: MetricsPages = { ...pages, metrics: oneAtATime(pages.metrics) };
   return (request, response) => {
-    // The first word of a path is all that counts: monitors add parameters of their own.
+    // Monitors add query parameters of their own.
     const path = (request.url ?? '').split('?', 1)[0]!;
     pageOf(path, request, shared)
       .catch((error: unknown) => {
@@ -47,7 +47,7 @@ async function pageOf(path: string, request: IncomingMessage, pages: MetricsPage
   if (request.method !== 'GET' && request.method !== 'HEAD') {
     return json(405, { error: `${path} is for GET and HEAD` });
   }
-  // That the process answers at all is what /healthz says.
+  // /healthz reports only that the process answers.
   if (path === '/healthz') return json(200, { status: 'alive' });
   if (path === '/readyz') {
     const { isReady, reasons } = pages.readiness();
@@ -70,10 +70,10 @@ function answer(request: IncomingMessage, response: ServerResponse, page: Page):
   };
   if (page.status === 401) headers['www-authenticate'] = 'Bearer';
   if (page.status === 405) headers.allow = 'GET, HEAD';
-  // Nobody has a reason to send a body here: it is not read, and the connection ends with the answer.
+  // A body is never read, so the connection ends with the answer.
   if (hasBody(request)) headers.connection = 'close';
   response.writeHead(page.status, headers);
-  // To HEAD Node.js answers the headers alone.
+  // Node.js omits the body for HEAD.
   response.end(bytes);
 }
 
@@ -81,7 +81,7 @@ function hasBody({ headers }: IncomingMessage): boolean {
   return headers['transfer-encoding'] !== undefined || ![undefined, '0'].includes(headers['content-length']);
 }
 
-/** Those who scrape while a page is being made share it: many at once cost no more than one. */
+/** Scrapes that arrive while a page is being built share that page. */
 function oneAtATime(metrics: MetricsPages['metrics']): MetricsPages['metrics'] {
   let underWay: Promise<string> | undefined;
   return {

@@ -37,16 +37,15 @@ const KEEP_ALIVE_MS = 65_000;
 /** A connection on which nothing moves, such as a reader that stopped reading, is closed after this. */
 const IDLE_MS = 70_000;
 
-/** For tests of what happens when time runs out. */
+/** Tests shorten these. */
 export type MetricsServerTimeouts = Pick<
   ServerOptions,
   'headersTimeout' | 'requestTimeout' | 'connectionsCheckingInterval'
 >;
 
 /**
- * Serves /metrics, /healthz and /readyz over plain HTTP, on a port of its own: those who watch have no business on
- * the other ones, and can watch when those are busy.
- *
+ * Serves /metrics, /healthz and /readyz over plain HTTP. The port is separate, so that monitors need no access to the
+ * other ports, and get answers while those are busy.
  * @throws ADDRESS_IN_USE, INVALID_CONFIGURATION
  */
 export async function startMetricsServer(

@@ -3,8 +3,8 @@ import type { RingfoldError } from '../core/errors.js';
 type End = (reason: RingfoldError) => void;
 
 /**
- * The calls that are being answered, so that a closing server can wait for them, and can end those that never end by
- * themselves, like subscriptions. As many as the connections' bound on concurrent streams allows.
+ * The calls in progress. A closing server waits for them, and ends the streams that would never end by themselves. The
+ * limit on concurrent streams per connection bounds their number.
  */
 export class OpenCalls {
   private readonly calls = new Set<{ end?: End }>();
@@ -13,10 +13,7 @@ export class OpenCalls {
     return this.calls.size;
   }
 
-  /**
-   * @param end for a call that need not end by itself
-   * @returns what to call when it is over
-   */
+  /** Returns a function to call when the call is over. @param end ends a call that may never end by itself */
   add(end?: End): () => void {
     const call = { end };
     this.calls.add(call);

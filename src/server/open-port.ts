@@ -6,7 +6,7 @@ import type { Logger } from '../ports/logger.js';
 import { listenError } from './listen.js';
 import type { ConnectionMemory, MemoryBudget } from './memory-budget.js';
 
-/** An address of a name that this machine does not have, like `::1` where IPv6 is turned off. */
+/** A host name may resolve to an address that this machine lacks, such as `::1` where IPv6 is turned off. */
 const MISSING_ADDRESS = ['EADDRNOTAVAIL', 'EAFNOSUPPORT'];
 
 /**
@@ -23,16 +23,16 @@ interface PortOptions {
 }
 
 /**
- * A port and the connections to it. grpc-js knows a connection only once it has spoken HTTP/2, and would wait two
- * minutes for one that says nothing.
+ * A port and its connections. grpc-js knows a connection only once it has spoken HTTP/2, and would wait two minutes for
+ * a silent one.
  */
 export class OpenPort {
   /** Resolves when the port is closed and all connections have ended. */
   readonly closed: Promise<void>;
-  /** The real one. */
+  /** The bound port, also if port 0 was asked for. */
   readonly number: number;
   private readonly servers: readonly Server[];
-  /** With the bytes that each had moved when that number was first seen. */
+  /** Each socket has its count of transferred bytes, and the time when that count was first seen. */
   private readonly sockets = new Map<Socket, { movedBytes: number; sinceMs: number }>();
   private readonly memories = new Map<string, ConnectionMemory>();
   private readonly logger: Logger;
@@ -69,10 +69,10 @@ export class OpenPort {
     this.number = portOf(servers)!;
     this.closed = Promise.all(servers.map((server) => once(server, 'close'))).then(() => undefined);
     for (const server of servers) {
-      // The next one may succeed.
+      // Accepting the next connection may succeed.
       server.on('error', (error) => logger.warn({ error }, 'a connection could not be accepted'));
       server.on('connection', (socket) => {
-        // What breaks a connection is told where its calls are; without a listener it would end the process.
+        // The connection's calls report the error. Without a listener it would end the process.
         socket.on('error', () => {});
         if (!this.hasRoom()) return socket.destroy();
         this.sockets.set(socket, { movedBytes: -1, sinceMs: 0 });
@@ -93,7 +93,10 @@ export class OpenPort {
     for (const server of this.servers) server.close();
   }
 
-  /** Cuts the connections on which nothing has moved for so long, in either direction, as far as this was called. */
+  /**
+   * Closes the connections that have transferred nothing for `silentMs`. Only earlier calls of this method measure
+   * that.
+   */
   closeSilent(nowMs: number, silentMs: number): void {
     for (const [socket, last] of this.sockets) {
       const movedBytes = socket.bytesRead + socket.bytesWritten;
@@ -120,7 +123,7 @@ export class OpenPort {
     });
   }
 
-  /** Says so once when there is none. */
+  /** Logs once when the port becomes full. */
   private hasRoom(): boolean {
     const isFull = this.sockets.size >= this.connectionsMax;
     if (isFull && !this.wasFull) {
@@ -145,7 +148,7 @@ function transferredBytes(socket: Socket): number {
   return handle == null ? 0 : socket.bytesRead + handle.bytesWritten - handle.writeQueueSize;
 }
 
-/** @param servers takes those that listen, also when a later one fails */
+/** @param servers receives each server that listens, even if a later one fails */
 async function listenOnAll({ host, port }: HostPort, servers: Server[]): Promise<readonly Server[]> {
   const found = isIP(host) === 0 ? await lookup(host, { all: true }) : [{ address: host }];
   let missing: unknown;
@@ -164,7 +167,7 @@ async function listenOnAll({ host, port }: HostPort, servers: Server[]): Promise
   return servers;
 }
 
-/** All have the same. */
+/** All servers have the same port. */
 function portOf([first]: readonly Server[]): number | undefined {
   return (first?.address() as AddressInfo | undefined)?.port;
 }

@@ -25,9 +25,9 @@ import { OpenPort } from './open-port.js';
 import { type ServerTls, serverCredentials } from './server-tls.js';
 
 /**
- * A closing server that has answered all calls cuts the connections on which nothing moves for this long. That takes
- * longer than a round trip: a large answer waits for one after each piece. Streams of health and reflection do not count
- * as calls; they would last as long as the client likes.
+ * A closing server that has answered all calls closes each connection that is silent for this long. This exceeds a
+ * round trip, because a large answer waits for one after each chunk. Health and reflection streams do not count as
+ * calls, since a client could keep them open for ever.
  */
 const SILENT_MS = 400;
 const POLL_INTERVAL_MS = 50;
@@ -40,15 +40,15 @@ export interface ListenOptions {
   clock: Clock;
   /** Default: no encryption. */
   tls?: ServerTls;
-  /** Default: nobody is asked who they are. */
+  /** Default: no access control. */
   gate?: Gate;
   /** Shared by all ports of a node. Default: one for this port alone. */
   budget?: MemoryBudget;
 }
 
-/** What is served: data plane and control plane never share a listener. */
+/** The data plane or the control plane. They never share a listener. */
 export interface Plane {
-  /** Whom or what it serves, for the log. */
+  /** Names the plane's users in the log. */
   purpose: string;
   serviceName: string;
   service: ServiceDefinition;
@@ -62,8 +62,8 @@ export interface GrpcServer {
   /** What the health service answers: NOT_SERVING until this is called, and once the server is closing. */
   setServing(isServing: boolean): void;
   /**
-   * Takes no new calls, ends streams with UNAVAILABLE, and gives calls under way `graceMs` to finish before they
-   * are cut off. Does not close what it serves. Idempotent: later calls wait for the first.
+   * Refuses new calls, ends streams with UNAVAILABLE, and gives calls in progress `graceMs` to finish. The node stays
+   * open. Idempotent: later calls wait for the first.
    */
   close(graceMs: number): Promise<void>;
 }
@@ -83,8 +83,8 @@ export async function startPlane(plane: Plane, options: ListenOptions): Promise<
   });
   const server = new Server({ ...GRPC_SERVER_OPTIONS, interceptors: [meter] });
   renewConnections(server);
-  const calls = new OpenCalls();
-  server.addService(withEncodedRequests(plane.service), plane.handlers({ logger, clock, calls, gate }));
+  const openCalls = new OpenCalls();
+  server.addService(withEncodedRequests(plane.service), plane.handlers({ logger, clock, openCalls, gate }));
   const health = new HealthService(server, plane.serviceName);
   addReflection(server, plane.serviceName);
   const injector = server.createConnectionInjector(credentials);
@@ -98,10 +98,12 @@ export async function startPlane(plane: Plane, options: ListenOptions): Promise<
   const close = async (graceMs: number): Promise<void> => {
     health.setServing(false);
     port.close();
-    calls.endAll(new RingfoldError('UNAVAILABLE', 'the node is shutting down; connect again in a moment'));
-    // Tells clients to go elsewhere, and ends each connection with its last call.
+    openCalls.endAll(
+      new RingfoldError('UNAVAILABLE', 'the node is shutting down; connect again in a moment'),
+    );
+    // Sends GOAWAY to clients, and ends each connection after its last call.
     server.tryShutdown(() => undefined);
-    await lastCalls(port, calls, clock, graceMs);
+    await lastCalls(port, openCalls, clock, graceMs);
     logger.info({ address }, `no longer serving ${plane.purpose} on ${address}`);
   };
   let closing: Promise<void> | undefined;
@@ -122,18 +124,18 @@ export async function startPlane(plane: Plane, options: ListenOptions): Promise<
 async function lastCalls(port: OpenPort, calls: OpenCalls, clock: Clock, graceMs: number): Promise<void> {
   const endsAtMs = clock.monotonicMs() + graceMs;
   let cancel: Cancel = () => undefined;
-  const look = () => {
+  const poll = () => {
     const nowMs = clock.monotonicMs();
     if (nowMs >= endsAtMs) return port.closeAll();
     if (calls.count === 0) port.closeSilent(nowMs, SILENT_MS);
-    cancel = clock.schedule(Math.min(POLL_INTERVAL_MS, endsAtMs - nowMs), look);
+    cancel = clock.schedule(Math.min(POLL_INTERVAL_MS, endsAtMs - nowMs), poll);
   };
-  look();
+  poll();
   await port.closed;
   cancel();
 }
 
-/** The standard health service (grpc.health.v1), for the server as a whole and for the service it is there for, by name. */
+/** The standard health service (grpc.health.v1). It answers for the whole server and for the plane's service. */
 class HealthService {
   private readonly health = new HealthImplementation();
   private readonly names: readonly string[];
@@ -142,18 +144,18 @@ class HealthService {
   constructor(server: Server, serviceName: string) {
     // The empty name stands for the whole server.
     this.names = ['', serviceName];
-    this.tell();
+    this.publish();
     this.health.addToServer(server);
   }
 
   setServing(isServing: boolean): void {
-    // Who watches is told of changes alone.
+    // Watchers are notified only of changes.
     if (isServing === this.isServing) return;
     this.isServing = isServing;
-    this.tell();
+    this.publish();
   }
 
-  private tell(): void {
+  private publish(): void {
     for (const name of this.names) this.health.setStatus(name, this.isServing ? 'SERVING' : 'NOT_SERVING');
   }
 }
@@ -165,7 +167,7 @@ const STANDARD_SERVICES = [
   'grpc.reflection.v1alpha.ServerReflection',
 ];
 
-/** Lets clients find out by themselves what the server offers: `grpcurl`, and whoever has no copy of the .proto. */
+/** Lets tools such as `grpcurl` discover the service without a copy of the .proto. */
 function addReflection(server: Server, serviceName: string): void {
   // The package takes what proto-loader loads, and reads nothing of it but the descriptors.
   const definitions = { all: { fileDescriptorProtos: FILE_DESCRIPTORS } } as unknown as PackageDefinition;

@@ -1,32 +1,25 @@
 import type { ServerWritableStream } from '@grpc/grpc-js';
+import type { CallKind } from '../api/call.js';
 import type { CallContext } from '../core/customer-store.js';
-import { holdStream, takeRequest, type WatchedCall, watchCall } from './call-context.js';
+import { admit, holdStream, takeRequest, type WatchedCall, watchCall } from './call-context.js';
 import type { CallEnvironment } from './call-environment.js';
 import { meterOf } from './call-meter.js';
 import type { EncodedRequest } from './encoded-request.js';
-import { errorToStatus } from './error-mapping.js';
-import { failureOf } from './failure.js';
+import { errorToStatus, failureOf } from './error-mapping.js';
 import { StreamPace } from './stream-pace.js';
 
 type Call<Request, Response> = ServerWritableStream<EncodedRequest<Request>, Response>;
 
-/**
- * A grpc-js handler that sends what `open` yields, no faster than the caller takes it.
- * @param isBulk it sends stored data, so even its first response waits for memory
- * @param isSubscription its caller may make other calls before it reads on
- */
+/** A grpc-js handler that sends what `open` yields, no faster than the caller takes it. */
 export function serverStream<Request, Response>(
   environment: CallEnvironment,
+  kind: CallKind,
   open: (request: Request, context: CallContext) => AsyncIterable<Response>,
-  { isBulk = false, isSubscription = false } = {},
 ): (call: Call<Request, Response>) => void {
-  return (call) => void new StreamAnswer(call, environment, open).run(isBulk, isSubscription);
+  return (call) => void new StreamAnswer(call, environment, open).run(kind);
 }
 
-/**
- * The answer to one call. However it is over (sent to its end, failed, cancelled by the caller, ended because the
- * server closes), the store's iteration is told to return.
- */
+/** The answer to one streaming call. However the call ends, the handler's iterator is closed. */
 class StreamAnswer<Request, Response> {
   private readonly call: Call<Request, Response>;
   private readonly environment: CallEnvironment;
@@ -47,20 +40,20 @@ class StreamAnswer<Request, Response> {
   }
 
   /** Never rejects. */
-  async run(isBulk: boolean, isSubscription: boolean): Promise<void> {
+  async run(kind: CallKind): Promise<void> {
     let watched: WatchedCall | undefined;
     try {
-      watched = watchCall(this.call, this.environment);
+      watched = watchCall(this.call, admit(this.call, this.environment.gate), this.environment.clock);
       const { context } = watched;
       this.forget = holdStream(this.call, this.environment, (reason) => this.fail(reason));
       context.signal.addEventListener('abort', () => this.finish());
       const { memory } = meterOf(this.call);
-      memory.isSubscription = isSubscription;
+      memory.isSubscription = kind === 'subscription';
       const [request, requestBytes] = takeRequest(this.call);
       // A stream keeps its request for as long as its caller likes.
       memory.addPending(requestBytes);
       this.iterator = this.open(request, context)[Symbol.asyncIterator]();
-      await this.sendAll(this.iterator, new StreamPace(memory, isBulk));
+      await this.sendAll(this.iterator, new StreamPace(memory, kind !== 'stream'));
       if (!this.isOver) this.call.end();
     } catch (thrown) {
       this.fail(thrown);
@@ -83,8 +76,8 @@ class StreamAnswer<Request, Response> {
   }
 
   /**
-   * Resolves when the transport has taken the response, or the call is over. The stream's own buffer counts
-   * responses and not bytes, and would hold 16 of them for a caller that does not read; this way it is one.
+   * Resolves when the transport has taken the response, or the call is over. The stream's own buffer counts responses,
+   * not bytes, and would hold 16 for a caller that does not read. Waiting here makes it one.
    */
   private send(response: Response): Promise<void> {
     return new Promise((resolve) => {

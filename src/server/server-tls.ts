@@ -3,9 +3,9 @@ import { ServerCredentials } from '@grpc/grpc-js';
 import { RingfoldError } from '../core/errors.js';
 import { certificatesIn } from '../lib/pem.js';
 
-/** How a port proves who it is, and whom it lets in. All in PEM. */
+/** The certificates of a port, all in PEM. */
 export interface ServerTls {
-  /** The server's certificate, and after it those between it and its authority. */
+  /** The server's certificate, followed by any intermediate ones. */
   certificate: Buffer;
   privateKey: Buffer;
   /** When given, callers must show a certificate that one of these has signed. */
@@ -33,7 +33,7 @@ export function serverCredentials(tls: ServerTls | undefined): ServerCredentials
   );
 }
 
-/** grpc-js would say so at the first connection only. */
+/** grpc-js would report bad certificates only at the first connection. */
 function checked(what: string, read: () => void): void {
   try {
     read();

@@ -1,9 +1,9 @@
 import { answerSizeBytes } from './answer-size.js';
 import { type CallMemory, NO_ROOM, SMALL_BYTES } from './memory-budget.js';
 
-/** An unread message is there three times: encoded, as the store made it, and as the next one, which is read ahead. */
+/** An unread message costs three times its size: encoded, as the handler made it, and the next one, read ahead. */
 const COPIES = 3;
-/** What a first message with a few large events holds. */
+/** Enough for a first message with a few large events. */
 const FIRST_BYTES = 2 * 1024 * 1024;
 /** After a smaller message a stream is near its end, or follows live events. It may be idle for long. */
 const BULK_BYTES_MIN = 256 * 1024;

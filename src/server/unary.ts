@@ -1,49 +1,41 @@
 import type { ServerUnaryCall, sendUnaryData } from '@grpc/grpc-js';
-import type { CallContext } from '../core/customer-store.js';
-import { answerSizeBytes } from './answer-size.js';
-import { admitAgain, takeRequest, type WatchedCall, watchCall } from './call-context.js';
+import type { AnyCall, CallKind, Handler } from '../api/call.js';
+import { ANONYMOUS, type Gate } from '../core/access/gate.js';
+import { answerSizeBytes, buildBytesOf } from './answer-size.js';
+import { admit, takeRequest, type WatchedCall, watchCall } from './call-context.js';
 import type { CallEnvironment } from './call-environment.js';
 import { meterOf } from './call-meter.js';
 import type { EncodedRequest } from './encoded-request.js';
-import { errorToStatus } from './error-mapping.js';
-import { failureOf } from './failure.js';
+import { errorToStatus, failureOf } from './error-mapping.js';
 import { NO_ROOM } from './memory-budget.js';
 
-export type UnaryHandler<Request, Response> = (
-  call: ServerUnaryCall<EncodedRequest<Request>, Response>,
-  respond: sendUnaryData<Response>,
-) => void;
-
-interface UnaryOptions<Request> {
-  /** It waits for new data, so its caller's credentials must still be valid at its end. */
-  isLongPoll?: boolean;
-  /** The caller can ask again at no risk, so an answer without room is refused. Other answers are always sent. */
-  isRepeatable?: boolean;
-  /** For an answer that takes several turns to build: the memory to wait for first. */
-  buildBytes?: (request: Request) => number;
-}
+type UnaryCall<Request> = ServerUnaryCall<EncodedRequest<Request>, unknown>;
 
 /** A grpc-js handler that answers with what `answer` returns, or with the status of what it throws. */
-export function unary<Request, Response>(
+export function unary<Request>(
   environment: CallEnvironment,
-  answer: (request: Request, context: CallContext) => Response | Promise<Response>,
-  { isLongPoll = false, isRepeatable = false, buildBytes }: UnaryOptions<Request> = {},
-): UnaryHandler<Request, Response> {
+  { kind, isExempt }: { kind: CallKind; isExempt?: AnyCall['isExempt'] },
+  answer: Handler<Request>,
+): (call: UnaryCall<Request>, respond: sendUnaryData<unknown>) => void {
+  const { gate, clock, openCalls, logger } = environment;
   return async (call, respond) => {
     let watched: WatchedCall | undefined;
-    const forget = environment.calls.add();
+    const forget = openCalls.add();
     const { memory } = meterOf(call);
     try {
-      watched = watchCall(call, environment, memory.connection);
+      const principal = isExempt === undefined ? admit(call, gate) : admitUnlessExempt(call, gate, isExempt);
+      watched = watchCall(call, principal, clock, memory.connection);
       const { context } = watched;
       const [request, requestBytes] = takeRequest(call);
       memory.addWorking(requestBytes);
+      const buildBytes = buildBytesOf(kind, request);
       const response = await (buildBytes === undefined
         ? answer(request, context)
-        : memory.build(() => answer(request, context), buildBytes(request)));
-      if (isLongPoll) admitAgain(call, environment);
+        : memory.build(() => answer(request, context), buildBytes));
+      // The token may have expired or been replaced while the call waited.
+      if (kind === 'long_poll') admit(call, gate);
       const sizeBytes = answerSizeBytes(response);
-      if (isRepeatable && !memory.connection.hasRoom(sizeBytes)) throw NO_ROOM;
+      if (kind !== 'command' && !memory.connection.hasRoom(sizeBytes)) throw NO_ROOM;
       memory.addWorking(sizeBytes);
       const turn = memory.turnToEncode(sizeBytes);
       if (turn !== undefined) await turn;
@@ -51,10 +43,28 @@ export function unary<Request, Response>(
       respond(null, response);
     } catch (thrown) {
       watched?.answered();
-      respond(errorToStatus(failureOf(thrown, environment.logger)));
+      respond(errorToStatus(failureOf(thrown, logger)));
     } finally {
       memory.endWork();
       forget();
     }
   };
+}
+
+/** Decoding the request of an unknown caller is cheap, because a large one needs credentials before it is received. */
+function admitUnlessExempt<Request>(
+  call: UnaryCall<Request>,
+  gate: Gate,
+  isExempt: NonNullable<AnyCall['isExempt']>,
+): string {
+  try {
+    return admit(call, gate);
+  } catch (refusal) {
+    try {
+      if (isExempt(call.request.decode(), gate)) return ANONYMOUS;
+    } catch {
+      // An unknown caller learns nothing about its request.
+    }
+    throw refusal;
+  }
 }

@@ -24,25 +24,25 @@ import type {
   WriteResult,
 } from '../core/customer-store.js';
 import { RingfoldError } from '../core/errors.js';
-import { customerHash } from '../core/hash.js';
 import { isSameRange } from '../core/key-range.js';
 import type { Model } from '../core/model/model.js';
-import { checkAggregateType, checkCustomerId } from '../core/names.js';
+import { checkAggregateType } from '../core/names.js';
 import { checkHistory } from '../core/stream/check-history.js';
 import type { MarkedPosition } from '../core/stream/history-marks.js';
 import type { Semaphore } from '../lib/semaphore.js';
-import type { Partition, PlacedRead } from '../partition/partition.js';
+import type { Partition } from '../partition/partition.js';
+import type { PlacedRead } from '../partition/read/customer-reads.js';
 import { withNewestStates } from '../partition/retention/exported-truncations.js';
-import { hasMovedOn } from '../partition/split/moved-on.js';
 import { eventsSizeBytes, writeSizeBytes } from '../partition/write/prepare-append.js';
 import type { Clock } from '../ports/clock.js';
 import type { Logger } from '../ports/logger.js';
 import { RETRY_WHEN_FULL_MS } from '../ports/partition-log.js';
-import { type AtPartition, Intake, type IntakeNumbers } from './intake/intake.js';
+import { Intake, type IntakeNumbers } from './intake/intake.js';
 import type { PartitionDirectory } from './partition-directory.js';
+import { CustomerPartitions } from './routing/customer-partitions.js';
 import { subscribe } from './subscribe/subscription.js';
 
-/** About what one that is restored takes. */
+/** Roughly the memory of one append id in a restored history. */
 const REMOVED_APPEND_BYTES = 50;
 
 export interface NodeCustomerStoreOptions {
@@ -51,13 +51,17 @@ export interface NodeCustomerStoreOptions {
   logger: Logger;
   model: Model;
   scans: Semaphore;
-  /** Data of all appends that wait for their answers. */
+  /** Bounds the data of all writes that wait for their answers. */
   appendBytesMax: number;
 }
 
-/** Sends each request to its customer's partition: the one door for gRPC and for embedded use. */
+/**
+ * The handlers of calls on one customer. They serve only the partitions on this node, and throw NOT_OWNER otherwise.
+ * Each public method with the name of a call is that call's handler.
+ */
 export class NodeCustomerStore implements CustomerStore {
   private readonly options: NodeCustomerStoreOptions;
+  private readonly partitions: CustomerPartitions;
   private readonly closing = new AbortController();
   /** Undefined if the model has no stages. */
   private readonly intake: Intake | undefined;
@@ -65,115 +69,105 @@ export class NodeCustomerStore implements CustomerStore {
 
   constructor(options: NodeCustomerStoreOptions) {
     this.options = options;
-    const { model, clock, logger } = options;
-    if (model.intake.length > 0)
-      this.intake = new Intake({ model, clock, logger, at: (...call) => this.at(...call) });
+    const { model, clock, logger, directory } = options;
+    const partitions = new CustomerPartitions(directory);
+    this.partitions = partitions;
+    if (model.intake.length > 0) this.intake = new Intake({ model, clock, logger, partitions });
   }
 
   get intakeNumbers(): IntakeNumbers {
     return this.intake?.numbers ?? { waitingEvents: 0, stages: [] };
   }
 
-  /** Of the appends that wait for their answers. */
   get waitingAppendBytes(): number {
     return this.appendBytes;
   }
 
   async append(request: AppendRequest, context: CallContext): Promise<AppendResult> {
-    const { partition, hash } = this.route(request.customerId);
-    const sizeBytes = eventsSizeBytes(request.events);
-    this.checkRoom(sizeBytes);
-    this.appendBytes += sizeBytes;
+    const place = this.partitions.placeOf(request.customerId);
+    const sizeBytes = this.reserve(eventsSizeBytes(request.events));
     try {
       if (this.intake !== undefined) return await this.intake.append(request, context);
-      return await partition.writes
-        .append(request, hash, context)
-        .catch((error) => this.whereItIsNow(error, partition, request, () => this.append(request, context)));
+      return await this.partitions.write(place, (writes, hash) => writes.append(request, hash, context));
     } finally {
       this.appendBytes -= sizeBytes;
     }
   }
 
   async write(request: WriteRequest, context: CallContext): Promise<WriteResult> {
-    const { partition, hash } = this.route(request.customerId);
-    const sizeBytes = writeSizeBytes(request);
-    this.checkRoom(sizeBytes);
-    this.appendBytes += sizeBytes;
+    const place = this.partitions.placeOf(request.customerId);
+    const sizeBytes = this.reserve(writeSizeBytes(request));
     try {
       if (this.intake !== undefined) return await this.intake.write(request, context);
-      return await partition.writes
-        .write(request, hash, context)
-        .catch((error) => this.whereItIsNow(error, partition, request, () => this.write(request, context)));
+      return await this.partitions.write(place, (writes, hash) => writes.write(request, hash, context));
     } finally {
       this.appendBytes -= sizeBytes;
     }
   }
 
   getValues(request: GetValuesRequest, { room }: CallContext): GetValuesResult | Promise<GetValuesResult> {
-    const { partition, hash } = this.route(request.customerId);
-    return partition.getValues(this.placed(request, partition), hash, room);
+    const { partition, hash } = this.partitions.placeOf(request.customerId);
+    return partition.reads.values(this.placed(request, partition), hash, room);
   }
 
   get(request: GetRequest, { room }: CallContext): GetResult | Promise<GetResult> {
-    const { partition, hash } = this.route(request.customerId);
+    const { partition, hash } = this.partitions.placeOf(request.customerId);
     const placed = this.placed(request, partition);
     const { backupTakenAtMs: comparableUntilMs } = this.options.directory;
     const isUnproven = request.notModifiedSince !== undefined && !request.notModifiedSince.sessionToken;
     const needsLimit = isUnproven && comparableUntilMs !== undefined;
-    return partition.get(needsLimit ? { ...placed, comparableUntilMs } : placed, hash, room);
+    return partition.reads.get(needsLimit ? { ...placed, comparableUntilMs } : placed, hash, room);
   }
 
   async *read(request: ReadRequest, context: CallContext): AsyncIterable<ReadBatch> {
-    const { partition, hash } = this.route(request.customerId);
-    for await (const batch of partition.read(this.placed(request, partition), hash)) {
-      this.checkGoingOn(context);
+    const { partition, hash } = this.partitions.placeOf(request.customerId);
+    for await (const batch of partition.reads.read(this.placed(request, partition), hash)) {
+      this.checkWanted(context);
       yield batch;
     }
   }
 
   async *subscribe(request: SubscribeRequest, context: CallContext): AsyncIterable<SubscriptionStep> {
-    this.checkOpen();
+    this.partitions.checkOpen();
     const { directory, clock, scans } = this.options;
     const signals = context.signal === undefined ? [] : [context.signal];
     const signal = AbortSignal.any([...signals, this.closing.signal]);
     yield* subscribe({ directory, clock, scans, request, context: { ...context, signal } });
-    this.checkOpen();
+    this.partitions.checkOpen();
   }
 
   async remove(request: RemoveRequest, context: CallContext): Promise<RemoveResult> {
     if (request.aggregateType !== undefined) checkAggregateType(request.aggregateType);
-    const { partition } = this.route(request.customerId);
+    const place = this.partitions.placeOf(request.customerId);
     if (this.intake !== undefined) return await this.intake.remove(request, context);
-    return await partition.writes
-      .remove(request, context)
-      .catch((error) => this.whereItIsNow(error, partition, request, () => this.remove(request, context)));
+    return await this.partitions.write(place, (writes) => writes.remove(request, context));
   }
 
   async explain(request: ExplainRequest, context: CallContext): Promise<Explanation> {
-    const { partition, hash } = this.route(request.customerId);
-    return await partition.explain(request, hash, context);
+    const { partition, hash } = this.partitions.placeOf(request.customerId);
+    return await partition.reads.explain(request, hash, context);
   }
 
   async *export(request: ExportRequest, context: CallContext): AsyncIterable<ExportChunk> {
-    this.checkOpen();
+    this.partitions.checkOpen();
     const { customerId, partition: number = 0 } = request;
     const partition =
-      customerId === undefined ? this.options.directory.partition(number) : this.route(customerId).partition;
+      customerId === undefined
+        ? this.options.directory.partition(number)
+        : this.partitions.placeOf(customerId).partition;
     for await (const chunk of partition.export(request)) {
-      this.checkGoingOn(context);
+      this.checkWanted(context);
       yield chunk;
     }
   }
 
   async restore(history: CustomerHistory, context: CallContext): Promise<RestoreResult> {
-    this.checkOpen();
+    this.partitions.checkOpen();
     checkHistory(history);
     const { directory } = this.options;
     const partition = directory.partition(directory.map.numberOf(history.customerHash));
     const appendIds = history.removedAppends.length + (history.knownAppends?.length ?? 0);
-    const sizeBytes = eventsSizeBytes(history.events) + appendIds * REMOVED_APPEND_BYTES;
-    this.checkRoom(sizeBytes);
-    this.appendBytes += sizeBytes;
+    const sizeBytes = this.reserve(eventsSizeBytes(history.events) + appendIds * REMOVED_APPEND_BYTES);
     try {
       return await partition.restore(withNewestStates(history, this.options.model), context);
     } finally {
@@ -181,41 +175,14 @@ export class NodeCustomerStore implements CustomerStore {
     }
   }
 
-  private async at<Result>(customerId: string, call: AtPartition<Result>): Promise<Result> {
-    const { partition, hash } = this.route(customerId);
-    return await call(partition.writes, hash).catch((error) =>
-      this.whereItIsNow(error, partition, { customerId }, () => this.at(customerId, call)),
-    );
-  }
-
-  /** Nothing was done if the customer has moved to another partition since the request came: then that one is asked. */
-  private async whereItIsNow<Result>(
-    error: unknown,
-    partition: Partition,
-    { customerId }: { customerId: string },
-    again: () => Promise<Result>,
-  ): Promise<Result> {
-    if (!hasMovedOn(error)) throw error;
-    await partition.splitting.opened;
-    if (this.route(customerId).partition === partition) throw error;
-    return await again();
-  }
-
-  /** Takes no more requests; those under way are answered, subscriptions end with UNAVAILABLE. */
+  /** Refuses new calls. Calls in progress are answered, and subscriptions end with UNAVAILABLE. */
   close(): void {
+    this.partitions.close();
     this.closing.abort();
     this.intake?.close();
   }
 
-  private route(customerId: string): { partition: Partition; hash: number } {
-    this.checkOpen();
-    checkCustomerId(customerId);
-    const hash = customerHash('', customerId);
-    const { directory } = this.options;
-    return { partition: directory.partition(directory.map.numberOf(hash)), hash };
-  }
-
-  /** Looks at the session token, if any. */
+  /** Turns the request's session tokens into positions in the partition's log. */
   private placed<Request extends GetRequest | ReadRequest | GetValuesRequest>(
     request: Request,
     partition: Partition,
@@ -231,10 +198,10 @@ export class NodeCustomerStore implements CustomerStore {
         'that one, writes after the backup are lost: check them, then begin a new session or read without the token';
       throw new RingfoldError('INVALID_SESSION_TOKEN', message);
     }
-    // One of another customer's partition says nothing here.
-    if (!this.isNear(token, partition)) return { held, ...request };
-    // One of a range that is divided otherwise here, or was: whoever leads has seen all that it stands for.
-    if (!this.isOf(token, partition))
+    // A token of another partition sets no condition here.
+    if (!this.isRelated(token, partition)) return { held, ...request };
+    // A split lies between the token and this copy. The owner has seen everything that the token stands for.
+    if (!this.hasSameRange(token, partition))
       return Object.assign({}, request, { held, consistency: 'linearizable' as const });
     return { held, session: { index: token.index, mark: token.mark ?? 0 }, ...request };
   }
@@ -244,24 +211,27 @@ export class NodeCustomerStore implements CustomerStore {
     const text = notModifiedSince?.sessionToken ?? '';
     if (text === '') return undefined;
     const token = decodeSessionToken(text);
-    if (token.clusterId !== this.options.directory.clusterId || !this.isOf(token, partition))
+    if (token.clusterId !== this.options.directory.clusterId || !this.hasSameRange(token, partition))
       return undefined;
     return { index: token.index, mark: token.mark ?? 0 };
   }
 
-  /** Both are, or were once, parts of the same partition. */
-  private isNear(token: SessionToken, { range }: Partition): boolean {
+  /** Whether the token's partition and this one descend from the same founded partition. */
+  private isRelated(token: SessionToken, { range }: Partition): boolean {
     return token.partition === this.options.directory.map.foundedNumberOf(range.start);
   }
 
-  private isOf(token: SessionToken, { range }: Partition): boolean {
+  private hasSameRange(token: SessionToken, { range }: Partition): boolean {
     return isSameRange(range, token.range ?? this.options.directory.map.foundedRange(token.partition));
   }
 
-  /** Mailboxes count requests; a million bytes each, they would hold more than any memory. */
-  private checkRoom(sizeBytes: number): void {
+  /** A partition's queue counts only requests, and each may have a megabyte. The caller gives the bytes back. */
+  private reserve(sizeBytes: number): number {
     const { appendBytesMax } = this.options;
-    if (this.appendBytes + sizeBytes <= appendBytesMax) return;
+    if (this.appendBytes + sizeBytes <= appendBytesMax) {
+      this.appendBytes += sizeBytes;
+      return sizeBytes;
+    }
     throw new RingfoldError(
       'RESOURCE_EXHAUSTED',
       `appends with ${this.appendBytes} bytes are waiting, ${appendBytesMax} may; try again in ${RETRY_WHEN_FULL_MS} ms`,
@@ -269,13 +239,7 @@ export class NodeCustomerStore implements CustomerStore {
     );
   }
 
-  private checkOpen(): void {
-    if (this.closing.signal.aborted) throw new RingfoldError('UNAVAILABLE', 'the node is stopping');
-    if (!this.options.directory.map.isEmpty) return;
-    throw new RingfoldError('UNAVAILABLE', 'the node does not belong to a cluster yet; it is joining');
-  }
-
-  private checkGoingOn({ signal, deadlineMs }: CallContext): void {
+  private checkWanted({ signal, deadlineMs }: CallContext): void {
     if (signal?.aborted) throw new RingfoldError('CANCELLED', 'the caller cancelled');
     if (this.options.clock.monotonicMs() >= deadlineMs) {
       throw new RingfoldError('DEADLINE_EXCEEDED', 'the deadline passed before all events were read');

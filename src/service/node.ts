@@ -1,4 +1,5 @@
 import { setMaxListeners } from 'node:events';
+import { DATA_CALLS } from '../api/data-calls.js';
 import type { AccessAdmin } from '../core/access/access-admin.js';
 import type { ClusterRecord } from '../core/cluster/record.js';
 import type { CustomerQueries } from '../core/customer-queries.js';
@@ -28,6 +29,8 @@ import { NodeAccounts } from './access/node-accounts.js';
 import { LocalMoments } from './backup/local-moments.js';
 import { NodeBackups } from './backup/node-backups.js';
 import { CONSUMER_METHODS, Consumers } from './consumers/consumers.js';
+import { Dispatcher, type Handlers, type Steps } from './dispatch.js';
+import { handlersOf } from './handlers.js';
 import { NodeAdmin } from './node-admin.js';
 import { NodeCustomerStore } from './node-customer-store.js';
 import { ClashCount } from './queries/clash-count.js';
@@ -37,9 +40,11 @@ import { ViewStatus } from './queries/view-status.js';
 import { type NodeNumbers, reportNode } from './report-node.js';
 import { NodeRestores } from './restore/node-restores.js';
 import { RestoreRouting } from './restore/restore-routing.js';
-import { CustomerCalls } from './routing/customer-calls.js';
+import { forwardStream, serveForwardedCalls, serveStream } from './routing/forwarding.js';
 import { OwnerWatch } from './routing/owner-watch.js';
-import { RoutedCustomerStore } from './routing/routed-customer-store.js';
+import { routeUpdates } from './routing/route-updates.js';
+import { routedExport } from './routing/routed-export.js';
+import { Router } from './routing/router.js';
 import { Routes } from './routing/routes.js';
 import { RoutedSubscription, type RoutedSubscriptionOptions } from './subscribe/routed-subscription.js';
 import { NodeStateWatches } from './watches/state-watches.js';
@@ -81,13 +86,14 @@ export class RingfoldNode {
   readonly restores: NodeRestores;
   readonly admin: NodeAdmin;
   readonly accounts: AccessAdmin;
-  /** The services above check no rights. The guards in `access` do, and they ask this gate. */
+  /** The services above check no rights. A dispatcher with access control does, and it asks this gate. */
   readonly gate: AccountGate;
   readonly watches: NodeStateWatches;
   readonly foldCache: FoldCache;
   /** Resolves when the node belongs to a cluster and knows its record. From then on it answers callers. */
   readonly joined: Promise<void>;
-  proxiedRequests = 0;
+  private readonly router: Router;
+  private readonly handlers: Handlers;
   private readonly parts: NodeParts;
   private readonly localStore: NodeCustomerStore;
   private readonly jobs: JobRunner;
@@ -159,36 +165,9 @@ export class RingfoldNode {
       scans: new Semaphore(settings.scanConcurrency),
       appendBytesMax: settings.appendBytesMax,
     });
-    const remote = new CustomerCalls(peers, this.localStore, clock);
     const routes = new Routes(engine);
-    const ownerWatch = new OwnerWatch({
-      clock,
-      groupOf: (customer) => routes.partitionOf(customer),
-      leaderOf: (partition) => ownership.ownerOf(partition),
-      seemsFailed: (nodeId) => peers.seemsFailed(nodeId),
-      lastHeardMs: (nodeId) => peers.lastHeardMs(nodeId),
-    });
-    ownership.follow(() => ownerWatch.poll());
-    peers.follow(() => ownerWatch.poll());
-    this.store = new RoutedCustomerStore({
-      local: this.localStore,
-      remote,
-      ownerWatch,
-      ownerOf: (customer) => routes.ownerOf(customer),
-      map: () => local.map,
-      hasOtherReplicas: (customer) => ownership.hasOtherCopies(routes.partitionOf(customer)),
-      subscribe: (request, context) =>
-        new RoutedSubscription(request, context, this.subscriptionRoutes(remote)).steps(),
-      hasMoved: async (customerId) => {
-        const partition = local.ofCustomer(customerId);
-        await partition?.splitting.opened;
-        return local.ofCustomer(customerId) !== partition;
-      },
-      confirmRefusal: (error) => catalog.confirmRefusal(error),
-      onProxied: () => {
-        this.proxiedRequests++;
-      },
-    });
+    const ownerWatch = new OwnerWatch(engine, clock);
+    this.router = new Router(engine, local, ownerWatch);
 
     // ---- views and consumers
 
@@ -228,6 +207,33 @@ export class RingfoldNode {
       publicPorts: parts.publicPorts,
     });
 
+    // ---- dispatch
+
+    serveStream(peers, DATA_CALLS.subscribe, (request, context) =>
+      this.localStore.subscribe(request, context),
+    );
+    this.handlers = handlersOf({
+      store: this.localStore,
+      streams: {
+        subscribe: (request, context) =>
+          new RoutedSubscription(request, context, this.subscriptionRoutes()).steps(),
+        export: routedExport(engine, this.router, this.localStore),
+        watchRoutes: (_, context) => routeUpdates(this.admin.watchTopology(context), clock, engine),
+      },
+      queries: this.queries,
+      consumers: this.consumers,
+      restores: this.restores,
+      admin: this.admin,
+      accounts: this.accounts,
+    });
+    const unrouted = new Dispatcher(this.handlers, {
+      access: undefined,
+      meters: undefined,
+      router: undefined,
+    });
+    serveForwardedCalls(peers, unrouted.calls, clock);
+    this.store = this.dispatcher({ access: undefined, meters: undefined }).calls;
+
     this.tickers = [
       new Ticker(clock, WATCH_INTERVAL_MS, () => {
         this.dropOutdated();
@@ -238,7 +244,16 @@ export class RingfoldNode {
     ];
   }
 
+  /** Returns an entrance to all of the node's calls, with the given checks and metrics. */
+  dispatcher(steps: Omit<Steps, 'router'>): Dispatcher {
+    return new Dispatcher(this.handlers, { ...steps, router: this.router });
+  }
+
   // ---- state
+
+  get proxiedRequests(): number {
+    return this.router.forwardedCount;
+  }
 
   get nodeId(): string {
     return this.engine.nodeId;
@@ -362,8 +377,8 @@ export class RingfoldNode {
     });
   }
 
-  private subscriptionRoutes(remote: CustomerCalls): RoutedSubscriptionOptions {
-    const { nodeId, catalog, ownership } = this.engine;
+  private subscriptionRoutes(): RoutedSubscriptionOptions {
+    const { nodeId, catalog, ownership, peers } = this.engine;
     return {
       clock: this.parts.clock,
       ownNodeId: nodeId,
@@ -375,7 +390,10 @@ export class RingfoldNode {
       serversOf: (number) => ownership.readersOf(number),
       followLeaders: (listener) => ownership.follow(listener),
       local: (request, context) => this.localStore.subscribe(request, context),
-      remote,
+      remote: {
+        subscribe: (nodeId, request, context) =>
+          forwardStream(peers, nodeId, DATA_CALLS.subscribe, request, context),
+      },
       stopping: this.stopping.signal,
     };
   }

@@ -5,6 +5,7 @@ import { Prng } from '../../src/lib/prng.js';
 import { startGrpcServer } from '../../src/server/grpc-server.js';
 import { AcknowledgedRevisions } from '../support/acknowledged-revisions.js';
 import { percentile } from '../support/append-load.js';
+import { dispatcherOf } from '../support/fake-dispatcher.js';
 import { LocalCluster } from '../support/local-cluster.js';
 import { MemoryCluster, type MemoryNode } from '../support/memory-cluster.js';
 import { NearCacheReaders } from '../support/near-cache-readers.js';
@@ -108,7 +109,11 @@ describe('a near cache of a cluster', () => {
 /** Asks this node only, over gRPC. */
 async function clientOf({ node }: MemoryNode): Promise<Client> {
   const common = { listen: '127.0.0.1:0', logger: silentLogger, clock: systemClock };
-  const server = await startGrpcServer({ ...common, store: node.store, watches: node.watches });
+  const server = await startGrpcServer({
+    ...common,
+    dispatcher: dispatcherOf(node.store),
+    watches: node.watches,
+  });
   const client = connect({
     address: server.address,
     discover: false,

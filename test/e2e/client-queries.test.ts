@@ -9,12 +9,13 @@ import {
   defineIndex,
   defineProjection,
 } from '../../src/client/index.js';
+import type { CustomerQueries } from '../../src/core/customer-queries.js';
 import type { CallContext } from '../../src/core/customer-store.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import { z } from '../../src/core/model/index.js';
 import type { RunningNode } from '../../src/embedded.js';
 import { startGrpcServer } from '../../src/server/grpc-server.js';
-import { FakeCustomerStore } from '../support/fake-customer-store.js';
+import { dispatcherOf } from '../support/fake-dispatcher.js';
 import { silentLogger } from '../support/open-node.js';
 import { startRealNode } from '../support/real-node.js';
 
@@ -192,9 +193,9 @@ it('a node that knows searches only as calls by themselves is asked so, and for 
     throw new RingfoldError('INVALID_ARGUMENT', 'the call is none that this node knows; upgrade the node');
   };
   const server = await startGrpcServer({
-    ...{ store: new FakeCustomerStore(), listen: '127.0.0.1:0' },
+    ...{ listen: '127.0.0.1:0' },
     ...{ logger: silentLogger, clock: systemClock },
-    queries: {
+    dispatcher: dispatcherOf({
       find: async (_, context) => {
         await answer(context);
         return { customers: [{ customerId: 'ana', key: 'a' }], nextPageToken: '' };
@@ -203,7 +204,7 @@ it('a node that knows searches only as calls by themselves is asked so, and for 
         await answer(context);
         return { entries: [{ key: 'a', value: Buffer.from('7') }], nextPageToken: '' };
       },
-    },
+    } satisfies CustomerQueries),
   });
   onTestFinished(() => server.close(0));
   await using older = connect(server.address);

@@ -4,8 +4,10 @@ import { connect } from '../../src/client/connect.js';
 import { connectAdmin } from '../../src/client/connect-admin.js';
 import { type ErrorCode, RingfoldError } from '../../src/core/errors.js';
 import { CONTROL_LIMITS } from '../../src/server/admission.js';
-import { startControlServer } from '../../src/server/control-server.js';
+import { startControlServer } from '../../src/server/grpc-server.js';
+import { adminHandlers } from '../../src/service/handlers.js';
 import { controlPairs } from '../support/control-pair.js';
+import { dispatcherOf } from '../support/fake-dispatcher.js';
 import { grpcPairs } from '../support/grpc-pair.js';
 import { nodeIdOf } from '../support/made-up-cluster.js';
 import { startRealNode } from '../support/real-node.js';
@@ -312,7 +314,12 @@ describe('a control port', () => {
   it('that is taken is told, and that is nonsense too', async () => {
     const { server, admin } = await pairs.open();
     const start = (listen: string) =>
-      startControlServer({ admin, listen, logger: new RecordingLogger(), clock: systemClock });
+      startControlServer({
+        dispatcher: dispatcherOf(adminHandlers(admin)),
+        listen,
+        logger: new RecordingLogger(),
+        clock: systemClock,
+      });
     await expect(start(server.address)).rejects.toMatchObject({ code: 'ADDRESS_IN_USE' });
     await expect(start('nowhere')).rejects.toMatchObject({ code: 'INVALID_CONFIGURATION' });
   });

@@ -1,14 +1,20 @@
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { inspect } from 'node:util';
+import { inspect, promisify } from 'node:util';
+import {
+  credentials,
+  Client as GrpcClient,
+  type handleUnaryCall,
+  Metadata,
+  Server,
+  ServerCredentials,
+  status,
+} from '@grpc/grpc-js';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { z } from 'zod';
 import { CONTROL_CALLS } from '../../src/api/control-calls.js';
 import { type Client, connect, connectAdmin, defineAggregate } from '../../src/client/index.js';
-import { Connection } from '../../src/client/transport/connection.js';
-import { RingfoldError } from '../../src/core/errors.js';
 import type { StartNodeOptions } from '../../src/embedded.js';
-import { Consumers } from '../../src/service/consumers/consumers.js';
 import { CERTIFICATES } from '../support/certificates.js';
 import { collect } from '../support/collect.js';
 import { startGuardedNode } from '../support/guarded-node.js';
@@ -174,23 +180,48 @@ describe('a change of rights', () => {
 });
 
 describe('a change whose answer is lost', () => {
-  function loseNextAnswer(): void {
-    const { unary } = Connection.prototype;
-    const spy = vi.spyOn(Connection.prototype, 'unary').mockImplementation(async function (
-      this: Connection,
-      ...call
-    ) {
-      const answer = unary.apply(this, call);
-      if (call[0] !== CONTROL_CALLS.changeAccess) return await answer;
-      spy.mockRestore();
-      await outcomeOf(answer);
-      throw new RingfoldError('UNAVAILABLE', 'the connection broke');
+  /** A node whose operators reach it through a proxy, which can report a broken connection in place of an answer. */
+  async function startBehindProxy() {
+    const guarded = await start();
+    const node = new GrpcClient(guarded.node.controlAddress, credentials.createInsecure());
+    const proxy = new Server();
+    const asIs = (bytes: Buffer) => bytes;
+    let losesNext = false;
+    for (const { path } of [CONTROL_CALLS.changeAccess, CONTROL_CALLS.listAccounts]) {
+      const forward: handleUnaryCall<Buffer, Buffer> = ({ request, metadata }, respond) => {
+        const headers = new Metadata();
+        for (const value of metadata.get('authorization')) headers.add('authorization', value);
+        node.makeUnaryRequest(path, asIs, asIs, request, headers, (error, answer) => {
+          if (!losesNext || path !== CONTROL_CALLS.changeAccess.path) return respond(error, answer);
+          losesNext = false;
+          respond({ code: status.UNAVAILABLE, details: 'the connection broke' });
+        });
+      };
+      proxy.register(path, forward, asIs, asIs, 'unary');
+    }
+    const port = await promisify(proxy.bindAsync).call(
+      proxy,
+      '127.0.0.1:0',
+      ServerCredentials.createInsecure(),
+    );
+    onTestFinished(() => {
+      proxy.forceShutdown();
+      node.close();
+      expect(losesNext, 'an answer that was to be lost never came').toBe(false);
     });
-    onTestFinished(() => spy.mockRestore());
+    const adminWith = (token: string) => {
+      const admin = connectAdmin({ address: `127.0.0.1:${port}`, token });
+      onTestFinished(() => admin.close());
+      return admin;
+    };
+    const loseNextAnswer = () => {
+      losesNext = true;
+    };
+    return { ...guarded, access: adminWith(guarded.rootToken).access, adminWith, loseNextAnswer };
   }
 
   it('revokes, and still refuses what is wrong', async () => {
-    const { access, grant } = await start();
+    const { access, grant, loseNextAnswer } = await startBehindProxy();
     await grant('shop', { read: ['customer'], append: ['*'] });
     for (const [name, rights, outcome] of [
       ['shpo', undefined, 'INVALID_ARGUMENT'],
@@ -207,7 +238,7 @@ describe('a change whose answer is lost', () => {
   });
 
   it('returns the token that has locked its caller out', async () => {
-    const { access, adminWith } = await start();
+    const { access, adminWith, loseNextAnswer } = await startBehindProxy();
     loseNextAnswer();
     const { token } = await access.rotate('root', { graceMs: 0 });
     await expect(access.rotate('root')).rejects.toMatchObject(REFUSED);
@@ -222,18 +253,14 @@ describe('a token', () => {
   it('gets no events through a call that was waiting when it was replaced', async () => {
     const { root, clientWith, grant, access } = await start();
     const old = clientWith(await grant('mail', { read: ['*'], consumers: ['*'] }));
-    const { takeEvents } = Consumers.prototype;
-    const spy = vi.spyOn(Consumers.prototype, 'takeEvents').mockImplementationOnce(async function (
-      this: Consumers,
-      ...call
-    ) {
-      await access.rotate('mail', { graceMs: 0 });
-      await root.append('ana', TAGGED);
-      return await takeEvents.apply(this, call);
-    });
-    onTestFinished(() => spy.mockRestore());
     const handle = vi.fn();
-    await expect(old.consume('mail', { from: 'beginning' }, handle).closed).rejects.toMatchObject(REFUSED);
+    const consumer = old.consume('mail', { from: 'beginning' }, handle);
+    const outcome = outcomeOf(consumer.closed);
+    // A process counts from its first call, which waits because there are no events yet.
+    await waitUntil(async () => (await root.consumers.list())[0]?.processes === 1);
+    await access.rotate('mail', { graceMs: 0 });
+    await root.append('ana', TAGGED);
+    expect(await outcome).toBe(REFUSED.code);
     expect(handle).not.toHaveBeenCalled();
   });
 

@@ -9,6 +9,7 @@ import { EXCHANGE_CALLS_MAX } from '../../src/codec/exchange-frame.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import { LIMITS } from '../../src/core/limits.js';
 import { startGrpcServer } from '../../src/server/grpc-server.js';
+import { dispatcherOf } from '../support/fake-dispatcher.js';
 import { grpcPairs } from '../support/grpc-pair.js';
 import { waitUntil } from '../support/wait-until.js';
 
@@ -93,7 +94,12 @@ describe('a stream that breaks', () => {
     const [, port] = server.address.split(':');
     const listen = `127.0.0.1:${port}`;
     const { logger } = { logger: (await pairs.open()).logger };
-    const again = await startGrpcServer({ store, listen, logger, clock: systemClock });
+    const again = await startGrpcServer({
+      dispatcher: dispatcherOf(store),
+      listen,
+      logger,
+      clock: systemClock,
+    });
     try {
       await expect(lookup).resolves.toMatchObject({ status: 'found' });
     } finally {

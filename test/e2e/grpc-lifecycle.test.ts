@@ -15,6 +15,7 @@ import { MemoryBudget } from '../../src/server/memory-budget.js';
 import { OpenPort } from '../../src/server/open-port.js';
 import { collect, until } from '../support/collect.js';
 import { failing } from '../support/fake-customer-store.js';
+import { dispatcherOf } from '../support/fake-dispatcher.js';
 import { type GrpcPair, grpcPairs } from '../support/grpc-pair.js';
 import { startRealNode } from '../support/real-node.js';
 import { RecordingLogger } from '../support/recording-logger.js';
@@ -23,13 +24,23 @@ const pairs = grpcPairs();
 
 /** A second server of the same store, on the port of one that was closed. */
 function restart({ store, logger, server }: GrpcPair) {
-  return startGrpcServer({ store, logger, clock: systemClock, listen: server.address });
+  return startGrpcServer({
+    dispatcher: dispatcherOf(store),
+    logger,
+    clock: systemClock,
+    listen: server.address,
+  });
 }
 
 describe('a server', () => {
   it('says that its port is in use', async () => {
     const { server, store, logger } = await pairs.open();
-    const second = startGrpcServer({ store, logger, clock: systemClock, listen: server.address });
+    const second = startGrpcServer({
+      dispatcher: dispatcherOf(store),
+      logger,
+      clock: systemClock,
+      listen: server.address,
+    });
     await expect(second).rejects.toMatchObject({
       code: 'ADDRESS_IN_USE',
       message: expect.stringMatching(new RegExp(`port ${server.port} .* in use`)),

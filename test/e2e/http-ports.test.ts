@@ -9,7 +9,6 @@ import { systemClock } from '../../src/adapters/system-clock.js';
 import { encodeCheckpoint } from '../../src/codec/checkpoint.js';
 import { parseConfig } from '../../src/config.js';
 import { OPEN_GATE } from '../../src/core/access/gate.js';
-import type { ClusterAdmin } from '../../src/core/cluster-admin.js';
 import type { CustomerStore } from '../../src/core/customer-store.js';
 import { createModel } from '../../src/core/model/model.js';
 import { startHttpPorts } from '../../src/http-ports.js';
@@ -17,8 +16,8 @@ import { NO_BYTES, utf8Bytes } from '../../src/lib/bytes.js';
 import { Admission, CONTROL_LIMITS } from '../../src/server/admission.js';
 import { type HttpServerOptions, startHttpServer } from '../../src/server/http/http-server.js';
 import { refuseTaken } from '../../src/server/listen.js';
-import { NO_CONSUMERS, NO_QUERIES } from '../../src/server/service-environment.js';
 import { CERTIFICATES } from '../support/certificates.js';
+import { dispatcherOf } from '../support/fake-dispatcher.js';
 import { askHttp, openHttp } from '../support/http-api.js';
 import { ManualClock } from '../support/manual-clock.js';
 import { anyCall } from '../support/open-node.js';
@@ -28,9 +27,7 @@ import { waitUntil } from '../support/wait-until.js';
 
 const services = () => ({
   gate: OPEN_GATE,
-  store: {} as CustomerStore,
-  queries: NO_QUERIES,
-  consumers: NO_CONSUMERS,
+  calls: dispatcherOf({}).calls,
   model: createModel([]),
   ports: { client: 1, control: 2 },
   clock: systemClock,
@@ -40,7 +37,7 @@ const services = () => ({
 async function serve(options: Partial<HttpServerOptions>, store: Partial<CustomerStore> = {}) {
   const server = await startHttpServer({
     ...services(),
-    store: store as CustomerStore,
+    calls: dispatcherOf(store).calls,
     listen: '127.0.0.1:0',
     hosts: [],
     origins: [],
@@ -194,7 +191,7 @@ describe("a node's HTTP ports", () => {
 
   async function startPorts(flags: Record<string, string>) {
     const admission = new Admission({ ...CONTROL_LIMITS, callsPerSecondMax: 1 }, new ManualClock());
-    const given = { ...services(), admin: {} as ClusterAdmin, admission, metrics: { text: async () => '' } };
+    const given = { ...services(), admission, metrics: { text: async () => '' } };
     const ports = await startHttpPorts(parseConfig({ flags }), given);
     for (const port of [ports.data, ports.control]) onTestFinished(() => port?.close(0));
     return { ...ports, log: given.logger.lines };

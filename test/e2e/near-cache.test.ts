@@ -6,6 +6,7 @@ import { type Client, connect } from '../../src/client/index.js';
 import type { GetOptions, NearCacheOptions } from '../../src/client/types.js';
 import type { CustomerStore } from '../../src/core/customer-store.js';
 import { startGrpcServer } from '../../src/server/grpc-server.js';
+import { dispatcherOf } from '../support/fake-dispatcher.js';
 import { openTestNode, silentLogger } from '../support/open-node.js';
 import { waitUntil } from '../support/wait-until.js';
 
@@ -23,23 +24,15 @@ async function aNode({ knowsWatches = true } = {}) {
   const node = await openTestNode();
   const lookups: string[] = [];
   const store: CustomerStore = {
-    append: (request, context) => node.store.append(request, context),
+    ...node.store,
     get: (request, context) => {
       lookups.push(request.customerId);
       return node.store.get(request, context);
     },
-    write: (request, context) => node.store.write(request, context),
-    getValues: (request, context) => node.store.getValues(request, context),
-    read: (request, context) => node.store.read(request, context),
-    subscribe: (request, context) => node.store.subscribe(request, context),
-    remove: (request, context) => node.store.remove(request, context),
-    explain: (request, context) => node.store.explain(request, context),
-    export: (request, context) => node.store.export(request, context),
-    restore: (history, context) => node.store.restore(history, context),
   };
   const watches = knowsWatches ? node.watches : undefined;
   const common = { listen: '127.0.0.1:0', logger: silentLogger, clock: systemClock };
-  const server = await startGrpcServer({ ...common, store, watches });
+  const server = await startGrpcServer({ ...common, dispatcher: dispatcherOf(store), watches });
   cleanUps.push(async () => {
     await server.close(0);
     await node.close();

@@ -1,10 +1,12 @@
 import { expect, it, onTestFinished } from 'vitest';
 import { systemClock } from '../../src/adapters/system-clock.js';
 import { connect } from '../../src/client/index.js';
+import type { CallContext } from '../../src/core/customer-store.js';
 import { HASH_SPACE_SIZE } from '../../src/core/hash.js';
 import type { RouteUpdate } from '../../src/core/routes.js';
 import { type GrpcServer, startGrpcServer } from '../../src/server/grpc-server.js';
 import type { RingfoldNode } from '../../src/service/node.js';
+import { dispatcherOf } from '../support/fake-dispatcher.js';
 import { openTestNode, silentLogger } from '../support/open-node.js';
 import { raftOf } from '../support/raft-node.js';
 import { waitUntil } from '../support/wait-until.js';
@@ -47,12 +49,14 @@ it('a client writes nothing to another cluster that it finds at a node’s addre
 
 async function serve(node: RingfoldNode, updates: () => RouteUpdate[]): Promise<GrpcServer> {
   const server = await startGrpcServer({
-    store: node.store,
-    clusterId: () => node.clusterId,
-    async *routes({ signal }) {
-      yield* updates();
-      await new Promise<void>((resolve) => signal?.addEventListener('abort', () => resolve()));
-    },
+    catalog: node.engine.catalog,
+    dispatcher: dispatcherOf({
+      ...node.store,
+      async *watchRoutes(_: unknown, { signal }: CallContext) {
+        yield* updates();
+        await new Promise<void>((resolve) => signal?.addEventListener('abort', () => resolve()));
+      },
+    }),
     ...{ listen: '127.0.0.1:0', logger: silentLogger, clock: systemClock },
   });
   onTestFinished(() => server.close(0));

@@ -5,13 +5,14 @@ import { systemClock } from '../../src/adapters/system-clock.js';
 import { connect } from '../../src/client/connect.js';
 import { connectAdmin } from '../../src/client/connect-admin.js';
 import type { TlsOptions } from '../../src/client/types.js';
-import { startControlServer } from '../../src/server/control-server.js';
-import { startGrpcServer } from '../../src/server/grpc-server.js';
+import { startControlServer, startGrpcServer } from '../../src/server/grpc-server.js';
 import type { GrpcServer } from '../../src/server/plane.js';
 import type { ServerTls } from '../../src/server/server-tls.js';
+import { adminHandlers } from '../../src/service/handlers.js';
 import { CERTIFICATES } from '../support/certificates.js';
 import { FakeClusterAdmin } from '../support/fake-cluster-admin.js';
 import { FakeCustomerStore } from '../support/fake-customer-store.js';
+import { dispatcherOf } from '../support/fake-dispatcher.js';
 import { RecordingLogger } from '../support/recording-logger.js';
 
 const { authority, otherAuthority, node, client, stranger } = CERTIFICATES;
@@ -25,14 +26,19 @@ afterEach(async () => {
 /** Of both planes: how to serve it, and how to ask it something. */
 const PLANES = {
   'the data port': {
-    start: (tls?: ServerTls) => startGrpcServer({ store: new FakeCustomerStore(), ...listening(tls) }),
+    start: (tls?: ServerTls) =>
+      startGrpcServer({ dispatcher: dispatcherOf(new FakeCustomerStore()), ...listening(tls) }),
     async ask(address: string, tls?: TlsOptions): Promise<void> {
       await using connected = connect({ address, tls, deadlineMs: 1_000 });
       await connected.get('ada');
     },
   },
   'the control port': {
-    start: (tls?: ServerTls) => startControlServer({ admin: new FakeClusterAdmin(), ...listening(tls) }),
+    start: (tls?: ServerTls) =>
+      startControlServer({
+        dispatcher: dispatcherOf(adminHandlers(new FakeClusterAdmin())),
+        ...listening(tls),
+      }),
     async ask(address: string, tls?: TlsOptions): Promise<void> {
       await using connected = connectAdmin({ address, tls, deadlineMs: 1_000 });
       await connected.describeNode();

@@ -2,9 +2,11 @@ import { afterEach } from 'vitest';
 import { systemClock } from '../../src/adapters/system-clock.js';
 import type { AdminClient } from '../../src/client/admin-types.js';
 import { connectAdmin } from '../../src/client/connect-admin.js';
-import { type ControlServerOptions, startControlServer } from '../../src/server/control-server.js';
+import { type ControlServerOptions, startControlServer } from '../../src/server/grpc-server.js';
 import type { GrpcServer } from '../../src/server/plane.js';
+import { adminHandlers } from '../../src/service/handlers.js';
 import { FakeClusterAdmin } from './fake-cluster-admin.js';
+import { dispatcherOf } from './fake-dispatcher.js';
 import { RecordingLogger } from './recording-logger.js';
 
 export interface ControlPair {
@@ -27,7 +29,13 @@ export function controlPairs(): { open(options?: Partial<ControlServerOptions>):
       const admin = new FakeClusterAdmin();
       const logger = new RecordingLogger();
       const listen = '127.0.0.1:0';
-      const server = await startControlServer({ admin, listen, logger, clock: systemClock, ...options });
+      const server = await startControlServer({
+        dispatcher: dispatcherOf(adminHandlers(admin)),
+        listen,
+        logger,
+        clock: systemClock,
+        ...options,
+      });
       const pair = { admin, server, logger, client: connectAdmin(server.address) };
       opened.push(pair);
       return pair;

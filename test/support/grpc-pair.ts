@@ -4,6 +4,7 @@ import { connect } from '../../src/client/connect.js';
 import type { Client } from '../../src/client/types.js';
 import { type GrpcServer, startGrpcServer } from '../../src/server/grpc-server.js';
 import { FakeCustomerStore } from './fake-customer-store.js';
+import { dispatcherOf } from './fake-dispatcher.js';
 import { RecordingLogger } from './recording-logger.js';
 
 export interface GrpcPair {
@@ -28,7 +29,12 @@ export function grpcPairs(): { open(listen?: string): Promise<GrpcPair> } {
     async open(listen = '127.0.0.1:0') {
       const store = new FakeCustomerStore();
       const logger = new RecordingLogger();
-      const server = await startGrpcServer({ store, listen, logger, clock: systemClock });
+      const server = await startGrpcServer({
+        dispatcher: dispatcherOf(store),
+        listen,
+        logger,
+        clock: systemClock,
+      });
       const pair = { store, server, logger, client: connect(server.address) };
       opened.push(pair);
       return pair;

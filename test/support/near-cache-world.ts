@@ -16,8 +16,8 @@ import type { Partition } from '../../src/partition/partition.js';
 import { Interests } from '../../src/partition/read/interests.js';
 import { exchange } from '../../src/server/exchange.js';
 import { OpenCalls } from '../../src/server/open-calls.js';
-import { NO_CONSUMERS, NO_QUERIES } from '../../src/server/service-environment.js';
 import { NodeStateWatches } from '../../src/service/watches/state-watches.js';
+import { dispatcherOf } from './fake-dispatcher.js';
 import { ManualClock } from './manual-clock.js';
 import { silentLogger } from './open-node.js';
 import { asMetered } from './served-exchange.js';
@@ -176,11 +176,14 @@ class WorldConnection {
       },
     });
     const { store, watches } = this.node;
-    const environment = { store, watches, clock, logger: silentLogger, calls: new OpenCalls() };
-    const routes = async function* () {};
-    exchange({ gate: OPEN_GATE, ...environment, queries: NO_QUERIES, consumers: NO_CONSUMERS, routes })(
-      asMetered(server),
-    );
+    const environment = {
+      dispatcher: dispatcherOf(store),
+      watches,
+      clock,
+      logger: silentLogger,
+      openCalls: new OpenCalls(),
+    };
+    exchange({ gate: OPEN_GATE, ...environment })(asMetered(server));
     this.breakStream = () => {
       isCut = true;
       server.emit('cancelled');

@@ -6,21 +6,18 @@ import type { Meter } from '../../src/server/call-meter.js';
 import { exchange } from '../../src/server/exchange.js';
 import { MemoryBudget } from '../../src/server/memory-budget.js';
 import { OpenCalls } from '../../src/server/open-calls.js';
-import { NO_CONSUMERS, NO_QUERIES } from '../../src/server/service-environment.js';
+import { dispatcherOf } from './fake-dispatcher.js';
 import { ManualClock } from './manual-clock.js';
 import { silentLogger } from './open-node.js';
 
 /** A node's side of one stream of calls, from what answers lookups. */
 export function serveExchange(store: Pick<CustomerStore, 'get'>, stream: unknown): void {
   const environment = {
-    store: store as CustomerStore,
-    queries: NO_QUERIES,
-    consumers: NO_CONSUMERS,
+    dispatcher: dispatcherOf(store),
     clock: new ManualClock(),
     logger: silentLogger,
     gate: OPEN_GATE,
-    calls: new OpenCalls(),
-    routes: async function* () {},
+    openCalls: new OpenCalls(),
   };
   exchange(environment)(asMetered(stream));
 }

@@ -1,37 +1,34 @@
 /** Checks that the table of rights does not reach, because clients do not make such calls or the data is rare. */
+
 import { expect, it, vi } from 'vitest';
+import { maskedEvent } from '../../src/api/masks.js';
 import { type Rights, rightLists } from '../../src/core/access/account.js';
 import { Caller } from '../../src/core/access/caller.js';
-import type { EventConsumers, TakeRequest } from '../../src/core/consumers.js';
-import type { CustomerStore, RecordedEvent, WriteRequest } from '../../src/core/customer-store.js';
+import { OPEN_GATE } from '../../src/core/access/gate.js';
+import type { TakeRequest } from '../../src/core/consumers.js';
+import type { RecordedEvent, WriteRequest } from '../../src/core/customer-store.js';
 import { customerModel as model } from '../../src/core/model/customer.js';
 import { NO_BYTES, utf8Bytes, utf8Text } from '../../src/lib/bytes.js';
-import type { AccountGate } from '../../src/service/access/account-gate.js';
-import { guardedConsumers } from '../../src/service/access/guarded-consumers.js';
-import { guardedStore } from '../../src/service/access/guarded-store.js';
-import { maskedEvent } from '../../src/service/access/masked-reads.js';
+import { dispatcherOf } from '../support/fake-dispatcher.js';
 
 const CALL = { principal: 'shop', deadlineMs: Number.POSITIVE_INFINITY };
 const LOOKUP = { customerId: 'ana', consistency: 'linearizable', sessionToken: '' } as const;
 
-/** The guards around a service that has only these methods. */
+/** The checked calls of a service that has only these methods. */
 function guarded(rights: Partial<Rights>, service: object = {}) {
   const caller = new Caller('shop', { ...rightLists(() => []), operate: false, masked: false, ...rights });
-  const options = { gate: { callerOf: (_: string) => caller } as AccountGate, model, readLog: undefined };
-  return {
-    ...guardedStore(service as CustomerStore, options),
-    ...guardedConsumers(service as EventConsumers, options),
-  };
+  const gate = { ...OPEN_GATE, callerOf: () => caller };
+  return dispatcherOf(service, { access: { gate, model, readLog: undefined } }).calls;
 }
 
-it('gives a consumer only aggregates that its account may read', async () => {
+it('gives a consumer only aggregates that its account may read', () => {
   const consumer: TakeRequest['consumer'] = {
     name: 'mail',
     aggregateTypes: ['activity', 'customer'],
     eventTypes: [],
   };
   const { takeEvents } = guarded({ consumers: ['mail'], read: ['activity'] });
-  await expect(takeEvents({ consumer } as TakeRequest, CALL)).rejects.toThrow('--read customer');
+  expect(() => takeEvents({ consumer } as TakeRequest, CALL)).toThrow('--read customer');
 });
 
 it('gives the timer of an aggregate that the filter has dropped only to an account that may read it', async () => {
@@ -48,11 +45,9 @@ it('gives the timer of an aggregate that the filter has dropped only to an accou
   expect(await takeWith(['activity', 'customer'])).toEqual(deliveries);
 });
 
-it("refuses to finish another consumer's events", async () => {
+it("refuses to finish another consumer's events", () => {
   const request = { nodeId: '', consumer: 'billing', sessionId: 'a', deliveries: [] };
-  await expect(guarded({ consumers: ['mail'] }).finishEvents(request, CALL)).rejects.toThrow(
-    '--consumer billing',
-  );
+  expect(() => guarded({ consumers: ['mail'] }).finishEvents(request, CALL)).toThrow('--consumer billing');
 });
 
 it("hides other consumers and handlers' errors from a masked account", async () => {

@@ -1,7 +1,6 @@
 import { Metadata } from '@grpc/grpc-js';
 import { afterEach, expect, it, vi } from 'vitest';
 import { systemClock } from '../../src/adapters/system-clock.js';
-import { OPEN_GATE } from '../../src/core/access/gate.js';
 import { watchCall } from '../../src/server/call-context.js';
 
 afterEach(() => {
@@ -13,7 +12,8 @@ it('lets every item of a batch listen for the end of its call without a warning'
   const call = { cancelled: false, getDeadline: () => Number.POSITIVE_INFINITY, on: () => undefined };
   const { context } = watchCall(
     { ...call, metadata: new Metadata(), getAuthContext: () => ({}) },
-    { clock: systemClock, gate: OPEN_GATE },
+    'shop',
+    systemClock,
   );
   for (let item = 0; item < 100; item++) context.signal.addEventListener('abort', () => item);
   expect(warnings).not.toHaveBeenCalled();

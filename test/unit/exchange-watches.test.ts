@@ -7,7 +7,7 @@ import { RingfoldError } from '../../src/core/errors.js';
 import type { StateWatch } from '../../src/core/state-watch.js';
 import { exchange } from '../../src/server/exchange.js';
 import { OpenCalls } from '../../src/server/open-calls.js';
-import { NO_CONSUMERS, NO_QUERIES } from '../../src/server/service-environment.js';
+import { dispatcherOf } from '../support/fake-dispatcher.js';
 import { ManualClock } from '../support/manual-clock.js';
 import { silentLogger } from '../support/open-node.js';
 import { asMetered } from '../support/served-exchange.js';
@@ -50,16 +50,12 @@ function aStream(get: CustomerStore['get']) {
       return watch;
     },
   };
-  const common = { clock: new ManualClock(), logger: silentLogger, calls: new OpenCalls() };
-  const routes = async function* () {};
+  const common = { clock: new ManualClock(), logger: silentLogger, openCalls: new OpenCalls() };
   exchange({
     gate: OPEN_GATE,
     ...common,
-    store,
-    queries: NO_QUERIES,
-    consumers: NO_CONSUMERS,
+    dispatcher: dispatcherOf(store),
     watches,
-    routes,
   })(asMetered(stream));
   const send = (...calls: ExchangeCall[]) => stream.emit('data', { calls, cancelled: [] });
   const end = (...numbers: number[]) => {

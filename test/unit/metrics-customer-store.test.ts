@@ -4,9 +4,10 @@ import type { AppendRequest, GetRequest, GetResult, ReadRequest } from '../../sr
 import { RingfoldError } from '../../src/core/errors.js';
 import { utf8Bytes } from '../../src/lib/bytes.js';
 import { NODE_METRIC_DEFINITIONS } from '../../src/ports/node-metrics.js';
-import { MeteredCustomerStore } from '../../src/service/metered-customer-store.js';
+import { CallMeters } from '../../src/service/call-meters.js';
 import { sampleOf } from '../support/exposition.js';
 import { FakeCustomerStore, failing } from '../support/fake-customer-store.js';
+import { dispatcherOf } from '../support/fake-dispatcher.js';
 import { ManualClock } from '../support/manual-clock.js';
 import { anyCall } from '../support/open-node.js';
 
@@ -33,7 +34,7 @@ function open() {
   const metrics = new PrometheusMetrics({ definitions: NODE_METRIC_DEFINITIONS, ofProcess: false });
   const store = new FakeCustomerStore();
   const clock = new ManualClock();
-  const metered = new MeteredCustomerStore(store, metrics, clock);
+  const metered = dispatcherOf(store, { meters: new CallMeters(metrics, clock) }).calls;
   const shown = async (name: string, labels: Record<string, string> = {}) =>
     sampleOf(await metrics.text(), name, labels);
   /** Each operation of the store takes so long. */
@@ -77,12 +78,11 @@ describe('lookups', () => {
   };
 
   it('that are answered at once stay so, and are the same answer', async () => {
-    const { store, metrics, clock, shown } = open();
+    const { store, metered, clock, shown } = open();
     store.get = (() => {
       clock.advance(2);
       return found;
     }) as unknown as typeof store.get;
-    const metered = new MeteredCustomerStore(store, metrics, clock);
     expect(metered.get(getting('ada'), anyCall)).toBe(found);
     expect(await shown('ringfold_lookups_total', { result: 'found' })).toBe(1);
     expect(await shown('ringfold_lookup_duration_seconds_count')).toBe(1);

@@ -5,10 +5,9 @@ import { commitMeter, type RaftNumbers, reportRaft } from '../../src/engines/raf
 import { FoldCache, type SlotFoldCache } from '../../src/partition/read/fold-cache.js';
 import type { GossipHealth, GossipMember } from '../../src/ports/membership.js';
 import { NODE_METRIC_DEFINITIONS } from '../../src/ports/node-metrics.js';
-import { MeteredCustomerStore } from '../../src/service/metered-customer-store.js';
+import { CallMeters } from '../../src/service/call-meters.js';
 import { type NodeNumbers, reportNode } from '../../src/service/report-node.js';
 import { parseExposition, sampleOf } from '../support/exposition.js';
-import { FakeCustomerStore } from '../support/fake-customer-store.js';
 import { ManualClock } from '../support/manual-clock.js';
 
 const open = () => new PrometheusMetrics({ definitions: NODE_METRIC_DEFINITIONS, ofProcess: false });
@@ -95,7 +94,7 @@ describe('the table of metrics', () => {
 
   it('is shown in full, and every metric has a value when every part is there', async () => {
     const metrics = open();
-    new MeteredCustomerStore(new FakeCustomerStore(), metrics, new ManualClock());
+    new CallMeters(metrics, new ManualClock());
     commitMeter(metrics);
     const shown = parseExposition(await scraped({}, metrics));
     expect([...shown.keys()]).toEqual(NODE_METRIC_DEFINITIONS.map(({ name }) => name));

@@ -1,11 +1,13 @@
 import { beforeEach, describe, expect, it } from 'vitest';
+import { DATA_CALLS } from '../../src/api/data-calls.js';
 import type { CallContext, CustomerStore } from '../../src/core/customer-store.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import { equalKeyRanges } from '../../src/core/key-range.js';
 import { PartitionMap } from '../../src/core/partition-map.js';
-import type { CustomerCalls } from '../../src/service/routing/customer-calls.js';
+import { NO_BYTES } from '../../src/lib/bytes.js';
 import { OwnerWatch } from '../../src/service/routing/owner-watch.js';
-import { RoutedCustomerStore } from '../../src/service/routing/routed-customer-store.js';
+import { Router } from '../../src/service/routing/router.js';
+import { dispatcherOf } from '../support/fake-dispatcher.js';
 import { ManualClock } from '../support/manual-clock.js';
 import { anyCall } from '../support/open-node.js';
 import { aGet, anAppend, anOrder, appendIdOf, aRead, aRemove } from '../support/store-requests.js';
@@ -15,8 +17,15 @@ let there: RingfoldError | undefined;
 let owner: string | undefined;
 let hasOthers: boolean;
 let passedOn: string[];
-let store: RoutedCustomerStore;
+let store: CustomerStore;
 let call: CallContext;
+
+const ANSWERS: Record<string, Uint8Array> = {
+  Append: NO_BYTES,
+  Get: DATA_CALLS.get.responseSerialize({ status: 'not_found', sessionToken: '' }),
+  Remove: NO_BYTES,
+  Read: NO_BYTES,
+};
 
 const failing = (code: ConstructorParameters<typeof RingfoldError>[0]) =>
   new RingfoldError(code, `${code} for a test`);
@@ -27,7 +36,7 @@ beforeEach(() => {
   const ask = async (method: string, nodeId: string) => {
     passedOn.push(`${method} ${nodeId}`);
     if (there !== undefined) throw there;
-    return {};
+    return ANSWERS[method]!;
   };
   const local = {
     append: () => Promise.reject(here),
@@ -40,35 +49,31 @@ beforeEach(() => {
       throw here;
     },
   };
-  const remote = {
-    append: (nodeId: string) => ask('append', nodeId),
-    get: (nodeId: string) => ask('get', nodeId),
-    remove: (nodeId: string) => ask('remove', nodeId),
-    read: async function* (nodeId: string) {
-      await ask('read', nodeId);
-      yield { events: [], lastRevision: undefined };
+  const peers = {
+    call: (nodeId: string, method: string) => ask(method, nodeId),
+    async *stream(nodeId: string, method: string) {
+      yield await ask(method, nodeId);
     },
+    seemsFailed: () => false,
+    follow: () => undefined,
   };
-  store = new RoutedCustomerStore({
-    confirmRefusal: async (error) => error,
-    local: local as unknown as CustomerStore,
-    remote: remote as unknown as CustomerCalls,
-    ownerWatch: new OwnerWatch({
-      clock: new ManualClock(),
-      groupOf: () => 1,
-      leaderOf: () => owner,
-      seemsFailed: () => false,
-      lastHeardMs: () => undefined,
-    }),
-    ownerOf: () => owner,
-    map: () => new PartitionMap(equalKeyRanges(1)),
-    hasOtherReplicas: () => hasOthers,
-    subscribe: () => {
-      throw new Error('not here');
+  const engine = {
+    nodeId: 'a',
+    peers,
+    ownership: {
+      map: new PartitionMap(equalKeyRanges(1)),
+      ownerOf: () => owner,
+      hasOtherCopies: () => hasOthers,
+      follow: () => undefined,
     },
-    hasMoved: async () => false,
-    onProxied: () => undefined,
-  });
+    catalog: { confirmRefusal: async (error: unknown) => error },
+  } as never;
+  const router = new Router(
+    engine,
+    { ofCustomer: () => undefined },
+    new OwnerWatch(engine, new ManualClock()),
+  );
+  store = dispatcherOf(local, { router }).calls;
 });
 
 const append = (more: Parameters<typeof anAppend>[2] = {}) =>

@@ -1,6 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import type { CallContext } from '../../src/core/customer-store.js';
 import { RingfoldError } from '../../src/core/errors.js';
+import { PartitionMap } from '../../src/core/partition-map.js';
 import { OwnerWatch } from '../../src/service/routing/owner-watch.js';
 import { ManualClock } from '../support/manual-clock.js';
 import { anyCall } from '../support/open-node.js';
@@ -10,17 +11,17 @@ let leader: string | undefined;
 let failed: Set<string>;
 let heardMs: number | undefined;
 let watch: OwnerWatch;
+let reportChange: () => void;
 
 beforeEach(() => {
   clock = new ManualClock();
   [leader, failed, heardMs] = ['b', new Set(), undefined];
-  watch = new OwnerWatch({
-    clock,
-    groupOf: () => 1,
-    leaderOf: () => leader,
-    seemsFailed: (nodeId) => failed.has(nodeId),
-    lastHeardMs: () => heardMs,
-  });
+  const follow = (listener: () => void) => {
+    reportChange = listener;
+  };
+  const ownership = { map: new PartitionMap([]), ownerOf: () => leader, follow };
+  const peers = { seemsFailed: (nodeId: string) => failed.has(nodeId), lastHeardMs: () => heardMs, follow };
+  watch = new OwnerWatch({ nodeId: 'a', ownership, peers } as never, clock);
 });
 
 /** A request to node b, which answers when a test says so, and fails when its signal is aborted. */
@@ -58,7 +59,7 @@ class Request {
 describe('a request that waits for an owner', () => {
   it('waits for as long as it takes while that leads', async () => {
     const request = new Request();
-    watch.poll();
+    reportChange();
     await clock.advance(3_600_000);
     expect(request).toMatchObject({ outcome: 'waits', aborted: false });
     request.answer('done');
@@ -69,7 +70,7 @@ describe('a request that waits for an owner', () => {
   it('is unavailable when another one leads, after the time that an answer may be on its way', async () => {
     const [request, lucky] = [new Request(), new Request()];
     leader = 'c';
-    watch.poll();
+    reportChange();
     await clock.advance(49);
     expect(request.outcome).toBe('waits');
     lucky.answer('done');
@@ -82,14 +83,14 @@ describe('a request that waits for an owner', () => {
     const request = new Request();
     for (const then of ['b', undefined]) {
       leader = 'c';
-      watch.poll();
+      reportChange();
       leader = then;
-      watch.poll();
+      reportChange();
       await clock.advance(10_000);
       expect(request.outcome).toBe('waits');
     }
     leader = 'c';
-    watch.poll();
+    reportChange();
     await clock.advance(50);
     expect(request.outcome).toBe('UNAVAILABLE');
   });
@@ -97,7 +98,7 @@ describe('a request that waits for an owner', () => {
   it('is unavailable when gossip has lost the owner, and nothing else is heard of it', async () => {
     const before = new Request();
     failed.add('b');
-    watch.poll();
+    reportChange();
     const after = new Request();
     await clock.advance(50);
     expect([before.outcome, after.outcome]).toEqual(['UNAVAILABLE', 'UNAVAILABLE']);
@@ -144,12 +145,12 @@ describe('a stream that comes from an owner', () => {
     leader = 'c';
     for (let item = 0; item < 3; item++) {
       const next = items.next();
-      watch.poll();
+      reportChange();
       await clock.advance(40);
       send(item);
       expect(await next).toEqual({ done: false, value: item });
       // The consumer takes its time.
-      watch.poll();
+      reportChange();
       await clock.advance(10_000);
     }
     const last = expect(items.next()).rejects.toMatchObject({ code: 'UNAVAILABLE' });

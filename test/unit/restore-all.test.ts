@@ -1,8 +1,9 @@
 import { describe, expect, it } from 'vitest';
-import type { CustomerHistory, CustomerStore, RestoreResult } from '../../src/core/customer-store.js';
+import type { CustomerHistory, RestoreResult } from '../../src/core/customer-store.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import { hexText } from '../../src/lib/bytes.js';
-import { restoreAll } from '../../src/server/customer-store-service.js';
+import { restoreAll } from '../../src/server/batch-calls.js';
+import { dispatcherOf } from '../support/fake-dispatcher.js';
 import { aHistory, aStoredEvent } from '../support/histories.js';
 import { anyCall, silentLogger } from '../support/open-node.js';
 
@@ -30,7 +31,7 @@ function aStore(refused: (history: CustomerHistory) => RingfoldError | undefined
     stored.push(`${customerId} ${revision}`);
     return RESTORED;
   };
-  return { store: { restore } as unknown as CustomerStore, stored };
+  return { store: { restore }, stored };
 }
 
 describe('the histories of one request', () => {
@@ -42,7 +43,11 @@ describe('the histories of one request', () => {
       const { store, stored } = aStore(({ events }) =>
         events[0]!.revision === 1 ? new RingfoldError(code, 'no') : undefined,
       );
-      const results = await restoreAll({ store, logger: silentLogger }, pieces, anyCall);
+      const results = await restoreAll(
+        { dispatcher: dispatcherOf(store), logger: silentLogger },
+        pieces,
+        anyCall,
+      );
       expect(stored).toEqual(['ada 0', 'bob 0']);
       expect(results).toMatchObject([RESTORED, { code }, { code }, RESTORED]);
     },
@@ -50,9 +55,9 @@ describe('the histories of one request', () => {
 
   it('are stored in their order', async () => {
     const { store, stored } = aStore(() => undefined);
-    expect(await restoreAll({ store, logger: silentLogger }, pieces, anyCall)).toEqual(
-      pieces.map(() => RESTORED),
-    );
+    expect(
+      await restoreAll({ dispatcher: dispatcherOf(store), logger: silentLogger }, pieces, anyCall),
+    ).toEqual(pieces.map(() => RESTORED));
     expect(stored).toEqual(['ada 0', 'ada 1', 'ada 2', 'bob 0']);
   });
 });

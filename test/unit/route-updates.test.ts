@@ -47,12 +47,13 @@ it('clients are told who owns what, and where, when that changes and not when an
     update(6, { isComplete: true, members: [member('b')], partitions: [] }),
   ];
   const told = [];
-  for await (const one of routeUpdates(then(updates, Promise.resolve()), new ManualClock(), () => ONE))
+  for await (const one of routeUpdates(then(updates, Promise.resolve()), new ManualClock(), engineWith(ONE)))
     told.push(one);
   const partition = { partition: 0, start: 0, end: 2 ** 32, replicaNodeIds: ['a'] };
   expect(told).toEqual([
     {
       ...{ clusterId: 'c', version: 1, isComplete: true, nodes: [{ nodeId: 'a', address: 'a:1', zone: '' }] },
+      featureLevel: 0,
       partitions: [{ ...partition, leaderNodeId: 'a' }],
     },
     {
@@ -72,6 +73,7 @@ it('clients are told who owns what, and where, when that changes and not when an
     {
       clusterId: 'c',
       version: 6,
+      featureLevel: 0,
       isComplete: true,
       nodes: [{ nodeId: 'b', address: 'b:1', zone: '' }],
       partitions: [],
@@ -86,7 +88,7 @@ it('a beat comes when nothing changes, and no timer is left when it ends', async
     end = resolve;
   });
   const updates = then([update(7, { isComplete: true })], last);
-  const told = routeUpdates(updates, clock, () => ONE)[Symbol.asyncIterator]();
+  const told = routeUpdates(updates, clock, engineWith(ONE))[Symbol.asyncIterator]();
   expect((await told.next()).value).toMatchObject({ version: 7, isComplete: true });
   for (let beat = 0; beat < 2; beat++) {
     const next = told.next();
@@ -118,7 +120,7 @@ describe('of a cluster that was founded with two partitions', () => {
   const told: RouteUpdate[] = [];
   beforeAll(async () => {
     const map = new PartitionMap(equalKeyRanges(2));
-    const all = routeUpdates(then(updates, Promise.resolve()), new ManualClock(), () => map);
+    const all = routeUpdates(then(updates, Promise.resolve()), new ManualClock(), engineWith(map));
     for await (const one of all) told.push(one);
   });
 
@@ -143,4 +145,8 @@ describe('of a cluster that was founded with two partitions', () => {
 function customerAt(hash: number): string {
   for (let number = 0; ; number++)
     if (Math.abs(customerHash('', `c${number}`) - hash) < 2 ** 26) return `c${number}`;
+}
+
+function engineWith(map: PartitionMap) {
+  return { ownership: { map }, catalog: { record: undefined } };
 }

@@ -24,9 +24,11 @@ async function asked(map: PartitionMap, token: Partial<SessionToken>): Promise<P
   let request: PlacedRead<object> | undefined;
   const partition = (number: number) => ({
     ...{ number, range: map.ranges[number]! },
-    get: (placed: PlacedRead<object>) => {
-      request = placed;
-      return {} as GetResult;
+    reads: {
+      get: (placed: PlacedRead<object>) => {
+        request = placed;
+        return {} as GetResult;
+      },
     },
   });
   const store = new NodeCustomerStore({

@@ -17,7 +17,7 @@ beforeEach(() => {
   );
 });
 
-const note = (item: number) => log.push(item);
+const record = (items: readonly number[]) => log.push(...items);
 const numbers = (count: number, first = 1) => Array.from({ length: count }, (_, at) => first + at);
 
 /** What was handled, slice by slice. */
@@ -31,17 +31,17 @@ function nextTurn(): void {
 
 describe('what arrives together', () => {
   it('is handled at once when it is no more than a slice', () => {
-    slices.add(numbers(SIZE_MIN), note);
+    slices.add(numbers(SIZE_MIN), record);
     expect(handled()).toBe('1 2 3 .');
     expect(deferred).toEqual([]);
   });
 
   it('is handled over several turns when it is more, and later arrivals after it', () => {
-    slices.add(numbers(SIZE_MIN + 1), note);
+    slices.add(numbers(SIZE_MIN + 1), record);
     expect(handled()).toBe('1 2 3 .');
     expect(slices.waitingCount).toBe(1);
-    slices.add(numbers(5, 10), note);
-    slices.add(numbers(1, 20), note);
+    slices.add(numbers(5, 10), record);
+    slices.add(numbers(1, 20), record);
     expect(handled()).toBe('1 2 3 .');
     nextTurn();
     expect(handled()).toBe('1 2 3 . 4 10 11 .');
@@ -53,8 +53,8 @@ describe('what arrives together', () => {
   });
 
   it('is handled in four slices when it is much, until nothing waits any more', () => {
-    slices.add(numbers(40), () => log.push('x'));
-    slices.add(numbers(2), () => log.push('y'));
+    slices.add(numbers(40), (items) => log.push(...items.map(() => 'x')));
+    slices.add(numbers(2), (items) => log.push(...items.map(() => 'y')));
     while (deferred.length > 0) nextTurn();
     const counts = log
       .join('')
@@ -62,15 +62,15 @@ describe('what arrives together', () => {
       .map((slice) => slice.length);
     expect(counts).toEqual([10, 10, 10, 10, 2, 0]);
     log = [];
-    slices.add(numbers(4), note);
+    slices.add(numbers(4), record);
     expect(handled()).toBe('1 2 3 .');
   });
 
   it('may be nothing', () => {
-    slices.add([], note);
+    slices.add([], record);
     expect(handled()).toBe('.');
-    slices.add(numbers(4), note);
-    slices.add([], note);
+    slices.add(numbers(4), record);
+    slices.add([], record);
     nextTurn();
     nextTurn();
     expect(handled()).toBe('. 1 2 3 . 4 .');
@@ -78,21 +78,21 @@ describe('what arrives together', () => {
   });
 
   it('may be nothing while others wait, before and after it', () => {
-    slices.add(numbers(4), note);
-    slices.add([], note);
-    slices.add(numbers(2, 10), note);
-    slices.add([], note);
+    slices.add(numbers(4), record);
+    slices.add([], record);
+    slices.add(numbers(2, 10), record);
+    slices.add([], record);
     while (deferred.length > 0) nextTurn();
-    slices.add(numbers(4, 20), note);
+    slices.add(numbers(4, 20), record);
     while (deferred.length > 0) nextTurn();
     expect(handled()).toBe('1 2 3 . 4 10 11 . 20 21 22 . 23 .');
     expect(slices.waitingCount).toBe(0);
   });
 
   it('may be added while others are handled', () => {
-    slices.add(numbers(2), (item) => {
-      note(item);
-      if (item === 1) slices.add(numbers(4, 10), note);
+    slices.add(numbers(2), (items) => {
+      record(items);
+      if (items.includes(1)) slices.add(numbers(4, 10), record);
     });
     while (deferred.length > 0) nextTurn();
     expect(log.filter((one) => one !== '.').toSorted()).toEqual([1, 2, 10, 11, 12, 13].toSorted());
@@ -102,7 +102,7 @@ describe('what arrives together', () => {
 
 describe('what waits', () => {
   it('can be handled all at once', () => {
-    slices.add(numbers(8), note);
+    slices.add(numbers(8), record);
     slices.drain();
     expect(handled()).toBe('1 2 3 . 4 5 6 7 8 .');
     nextTurn();
@@ -110,26 +110,26 @@ describe('what waits', () => {
   });
 
   it('can be dropped, also by what is handled', () => {
-    slices.add(numbers(8), note);
+    slices.add(numbers(8), record);
     slices.clear();
     nextTurn();
     expect(handled()).toBe('1 2 3 .');
-    slices.add(numbers(8), (item) => {
-      note(item);
-      if (item === 2) slices.clear();
+    slices.add(numbers(8), (items) => {
+      record(items);
+      if (items.includes(2)) slices.clear();
     });
     while (deferred.length > 0) nextTurn();
-    expect(handled()).toBe('1 2 3 . 1 2 .');
-    slices.add(numbers(1), note);
-    expect(handled()).toBe('1 2 3 . 1 2 . 1 .');
+    expect(handled()).toBe('1 2 3 . 1 2 3 .');
+    slices.add(numbers(1), record);
+    expect(handled()).toBe('1 2 3 . 1 2 3 . 1 .');
   });
 
   it('does not count any more for the size of slices once it is dropped', () => {
-    slices.add(numbers(40), note);
+    slices.add(numbers(40), record);
     slices.clear();
     nextTurn();
     log = [];
-    slices.add(numbers(4), note);
+    slices.add(numbers(4), record);
     expect(handled()).toBe('1 2 3 .');
   });
 });

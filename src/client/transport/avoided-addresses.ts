@@ -14,7 +14,7 @@ export class AvoidedAddresses {
     return sinceMs < 0;
   }
 
-  /** Failures during a pause are of calls made before it: they do not make it longer. */
+  /** A failure during a pause comes from an earlier call, so it does not extend the pause. */
   add(address: string): void {
     if (this.has(address)) return;
     const before = this.pauses.get(address);

@@ -9,7 +9,7 @@ import type { CalledMethod } from './connection.js';
 import { callAt } from './owner-calls.js';
 import { isTransient, withRetries } from './retry.js';
 
-/** As many as a partition's mailbox takes: of more for the same partition, some would be sent for nothing. */
+/** Equals the size of a partition's queue. More items for one partition would only be refused. */
 const ITEMS_PER_REQUEST_MAX = 1_000;
 
 /** A request that is sent in a batch with others. */
@@ -20,7 +20,7 @@ export interface BatchItem {
   encoded: Uint8Array;
 }
 
-/** Puts items together, in order, as far as requests may go. Takes the next ones only when they are asked for. */
+/** Groups items in order, up to the size of a request. It reads the items lazily. */
 export function* batchesOf(items: Iterable<BatchItem>): Generator<BatchItem[]> {
   let batch: BatchItem[] = [];
   let batchBytes = 0;
@@ -44,12 +44,12 @@ export interface BatchCall<Result> {
   nodes: ClusterConnections;
   method: CalledMethod<readonly OrError<Result>[]>;
   bounds: CallBounds;
-  /** Which of the items that failed for now may be sent again, given all the results. */
+  /** Selects the items with transient failures that may be sent again, given all results. */
   toSendAgain: (items: readonly BatchItem[], results: readonly OrError<Result>[]) => ReadonlySet<BatchItem>;
   settle: (item: BatchItem, result: OrError<Result>) => void;
 }
 
-/** Sends a batch, and again what of it failed for now. Settles every item; never rejects. */
+/** Sends a batch, and retries the items with transient failures. Settles every item and never rejects. */
 export async function sendBatch<Result>(call: BatchCall<Result>, batch: readonly BatchItem[]): Promise<void> {
   let left: readonly BatchItem[] = batch;
   try {
@@ -64,14 +64,14 @@ export async function sendBatch<Result>(call: BatchCall<Result>, batch: readonly
   }
 }
 
-/** One attempt, which counts as failed when it got no further with any item. */
+/** One attempt. It counts as failed if no item made progress. */
 async function sendOnce<Result>(call: BatchCall<Result>, items: readonly BatchItem[]) {
   const request = asBuffer(batchOfEncoded(items.map((item) => item.encoded)));
   const { nodes, method, bounds } = call;
   const { customerId } = items[0]!;
-  // Whoever owns the first one is likely to own all; what it does not own it passes on.
+  // The owner of the first item probably owns all of them, and it forwards the others.
   const { connection, isPassedOn } = nodes.routeTo(customerId);
-  // Whoever only passes it on goes on doing so when the owner changes.
+  // A node that only forwards the batch goes on doing so when the owner changes.
   const owned = isPassedOn ? undefined : customerId;
   const results = await callAt(nodes, connection, method, request, bounds, owned);
   checkResultCount(results.length, items.length);
@@ -93,7 +93,7 @@ async function sendOnce<Result>(call: BatchCall<Result>, items: readonly BatchIt
   return { left, retryAfterMs };
 }
 
-/** All that failed for now: right for lookups, whose order does not matter. */
+/** Selects all items with transient failures. That suits lookups, whose order does not matter. */
 export function transientItems<Result>(
   items: readonly BatchItem[],
   results: readonly OrError<Result>[],

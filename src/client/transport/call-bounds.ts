@@ -3,8 +3,8 @@ import { invalid, shown } from '../check-arguments.js';
 import type { CallOptions } from '../types.js';
 
 /**
- * 24 days. Timers count up to 2 ** 31 ms, and gRPC rounds long deadlines up to whole seconds, or minutes, on their way.
- * More is no deadline.
+ * 24 days. Timers count up to 2 ** 31 ms, and gRPC rounds long deadlines up to whole seconds or minutes. A longer
+ * deadline counts as none.
  */
 const DEADLINE_MS_MAX = 24 * 24 * 60 * 60 * 1_000;
 

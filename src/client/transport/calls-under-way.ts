@@ -2,10 +2,10 @@ import { RingfoldError } from '../../core/errors.js';
 import { type CallBounds, endOf, remainingMs } from './call-bounds.js';
 import { onAbort } from './on-abort.js';
 
-/** Whatever a node asks for. */
+/** Bounds the pause, however long a node asks the client to wait. */
 const PAUSE_MS_MAX = 60_000;
 
-/** Who waits between two attempts. */
+/** Waits between two attempts of a call. */
 export interface Pauses {
   /** Waits, or until `sooner` resolves, unless the call is ended before. @throws CLOSED, CANCELLED, DEADLINE_EXCEEDED */
   pause(delayMs: number, bounds: CallBounds, sooner?: Promise<void>): Promise<void>;
@@ -13,12 +13,12 @@ export interface Pauses {
   throwIfEnded(bounds: CallBounds): void;
 }
 
-/** What is to be ended when something is closed, or a signal says so. */
+/** The calls and pauses in progress, so that closing or a signal can end them. */
 export class CallsUnderWay implements Pauses {
   private readonly cancels = new Set<() => void>();
   private closed: RingfoldError | undefined;
 
-  /** Why nothing is done any more; undefined while something is. */
+  /** Undefined until it is closed. */
   get closedBy(): RingfoldError | undefined {
     return this.closed;
   }
@@ -47,7 +47,7 @@ export class CallsUnderWay implements Pauses {
     if (end !== undefined) throw end;
   }
 
-  /** Lets closing and the signal cancel something; returns what to call when that is over. */
+  /** Calls `cancel` on closing or when the signal is aborted. Call the result once the work is over. */
   add({ signal }: CallBounds, cancel: () => void): () => void {
     this.cancels.add(cancel);
     if (signal !== undefined) onAbort(signal, cancel);

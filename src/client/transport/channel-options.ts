@@ -1,12 +1,12 @@
 import type { ChannelOptions } from '@grpc/grpc-js';
 
-/** The largest answer: a state of 4 MiB, or a step of a stream, and what comes with it. */
+/** The largest answer: a state of 4 MiB or a step of a stream, with its envelope. */
 const MESSAGE_BYTES_MAX = 16 * 1024 * 1024;
 const RECONNECT_BACKOFF_MS_MIN = 50;
 const RECONNECT_BACKOFF_MS_MAX = 500;
 const KEEPALIVE_TIME_MS = 10_000;
 const KEEPALIVE_TIMEOUT_MS = 5_000;
-/** Balancers and firewalls forget connections that are quiet for longer, and tell nobody. */
+/** Load balancers and firewalls silently drop connections that are idle for longer. */
 const IDLE_MS_MAX = 30_000;
 
 export const CHANNEL_OPTIONS: ChannelOptions = {
@@ -22,11 +22,11 @@ export const CHANNEL_OPTIONS: ChannelOptions = {
   'grpc.client_idle_timeout_ms': IDLE_MS_MAX,
   // Connections of our own, so that closing the client closes them.
   'grpc.use_local_subchannel_pool': 1,
-  // Retries are ours: they know which errors are answers.
+  // The client retries by itself, because it knows which errors are final.
   'grpc.enable_retries': 0,
-  // A node is not reached through the proxy that the environment names for the web.
+  // The web proxy in the environment is not meant for nodes.
   'grpc.enable_http_proxy': 0,
-  // Neither looked up in DNS (a TXT record) nor used.
+  // The client uses no service configuration, so it does not ask DNS for the TXT record.
   'grpc.service_config_disable_resolution': 1,
   // Bookkeeping for a debug service that is not offered.
   'grpc.enable_channelz': 0,

@@ -16,7 +16,7 @@ export function channelCredentials(tls: TlsOptions | undefined): ChannelCredenti
     throw invalid('tls.certificate and tls.privateKey go together: give both or neither');
   }
   try {
-    // grpc-js would say so at the first connection only, and as if nobody were there.
+    // grpc-js would report bad certificates only at the first connection, and as an unreachable node.
     createSecureContext({ cert: certificate, key: privateKey });
     if (authorities !== undefined) certificatesIn(authorities);
   } catch (thrown) {

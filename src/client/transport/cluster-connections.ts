@@ -11,37 +11,38 @@ import { RouteTable } from './route-table.js';
 import { RouteWatch } from './route-watch.js';
 import type { Target } from './target.js';
 
-/** How often connections are looked at while the client is in use. */
+/** How often connections are checked while the client is in use. */
 const TICK_MS = 250;
-/** A client that asks nothing for so long holds no stream open, so that a program that has done its work can end. */
+/** A client that is idle for this long closes its streams, so that a program that has done its work can exit. */
 const REST_AFTER_MS = 1_000;
-/** Until a call is made again at its customer's new owner. */
+/** How long a former owner may still answer before a call is repeated at the new one. */
 const ANSWER_GRACE_MS = 50;
-/** A node that has answered none of its calls for so long is not asked for what others can answer, until it does. */
+/** A node that has answered no call for this long gets no calls that others can answer, until it answers again. */
 const SILENCE_DOUBTED_MS = 1_000;
 /** @limit client Unused node addresses that a client remembers. Further ones are not remembered. */
 const ADDRESSES_MAX = 1_000;
 
 export interface Route {
   readonly connection: Connection;
-  /** It may not be the owner: it has to be asked in a way that lets it pass the request on. */
+  /** The node may not be the owner, so the request must allow forwarding. */
   readonly isPassedOn: boolean;
 }
 
 /**
- * The nodes of a cluster as a client uses them: whom to ask first. A client may be unable to reach the addresses that
- * nodes tell of each other, so it asks an owner itself once it is connected to it; until then other nodes pass requests on.
- * Addresses once seen are kept, so that a client outlives every node that it began with.
+ * Decides which node a client asks first.
+ * The addresses that nodes announce may be unreachable from the client, so it asks an owner directly only once it is
+ * connected to it. Until then other nodes forward its requests. It keeps every address that it has seen, so it outlives
+ * the nodes that it began with.
  */
 export class ClusterConnections implements Pauses {
   private readonly underWay = new CallsUnderWay();
   private readonly table = new RouteTable();
   private readonly hung = new HungNodes();
   private readonly pool: ConnectionPool;
-  /** All that were ever told of, those that the client was given first. */
+  /** Every address ever seen, the client's seeds first. */
   private readonly addresses = new Set<string>();
   private readonly watch: RouteWatch;
-  /** Whoever is asked for what any node can do. */
+  /** The node that gets the calls which any node can answer. */
   private current: string;
   private readonly discovers: boolean;
   private usedAtMs = 0;
@@ -50,7 +51,7 @@ export class ClusterConnections implements Pauses {
   private ticker: NodeJS.Timeout | undefined;
   private abandonTimer: NodeJS.Timeout | undefined;
 
-  /** @param keeper keeps states that come from these nodes */
+  /** @param cache holds states that come from these nodes */
   constructor(
     { seeds, credentials, headers, discover }: Pick<Target, 'seeds' | 'headers' | 'credentials' | 'discover'>,
     cache?: StateCache,
@@ -68,7 +69,7 @@ export class ClusterConnections implements Pauses {
       next: (isRepeated) => this.likely(isRepeated),
       pauses: this.underWay,
       onUpdate: (update) => {
-        // What is at an address that a node has told may be another cluster's from here.
+        // Seen from here, an address that a node announces may lead to another cluster.
         if (update.clusterId !== '') fromNodes.set(CLUSTER_HEADER, update.clusterId);
         this.table.apply(update);
         if (!discover) return;
@@ -80,7 +81,7 @@ export class ClusterConnections implements Pauses {
     });
   }
 
-  /** Who owns the customer's partition, or somebody who passes requests on to that one. */
+  /** Returns the owner of the customer's partition, or a node that forwards to it. */
   routeTo(customerId: string): Route {
     this.beginOrGoOn();
     const owner = this.discovers ? this.table.ownerAddress(customerId) : undefined;
@@ -91,7 +92,7 @@ export class ClusterConnections implements Pauses {
     return { connection: this.replicasOf(customerId)[0] ?? this.likely(), isPassedOn: true };
   }
 
-  /** Somebody who has a replica of the customer's partition, in turn. */
+  /** Returns the nodes with a replica of the customer's partition, in turn. */
   routeToReplica(customerId: string): Route {
     this.beginOrGoOn();
     const replicas = this.discovers ? this.replicasOf(customerId) : [];
@@ -105,14 +106,14 @@ export class ClusterConnections implements Pauses {
     return this.table.partitionOf(customerId);
   }
 
-  /** Somebody who is likely to answer, for what any node can do. */
+  /** Returns a node that is likely to answer, for a call that any node can serve. */
   any(isAnother = false): Connection {
     this.beginOrGoOn();
     return this.likely(isAnother);
   }
 
   /**
-   * Ids of the cluster's nodes, also for a client that asks only those it was given. Empty while they are not known.
+   * Returns the ids of the cluster's nodes, also for a client that asks only its seeds. Empty while they are not known.
    * @throws UNAUTHENTICATED
    */
   followNodes(): readonly string[] {
@@ -122,7 +123,7 @@ export class ClusterConnections implements Pauses {
     return this.table.nodeIds;
   }
 
-  /** To this node, or to another one that passes calls on. */
+  /** Returns a connection to this node, or to another one that forwards calls. */
   connectionTo(nodeId: string): Connection {
     this.beginOrGoOn();
     const address = this.discovers ? this.table.addressOf(nodeId) : undefined;
@@ -132,12 +133,12 @@ export class ClusterConnections implements Pauses {
     return connection ?? this.likely();
   }
 
-  /** Without asking anything it is in use: what was kept stays watched. */
+  /** Keeps the client active without a call, so that cached states stay watched. */
   markUsed(): void {
     this.beginOrGoOn();
   }
 
-  /** Who should be asked at once instead; undefined: nobody, wait before you ask again. */
+  /** Returns the route to try at once. Undefined: wait before the next attempt. */
   afterFailure({ connection, isPassedOn }: Route, error: RingfoldError): Route | undefined {
     this.recordFailure(connection, error);
     const { ownerAddress } = error.details;
@@ -151,7 +152,7 @@ export class ClusterConnections implements Pauses {
     return { connection, isPassedOn: true };
   }
 
-  /** What the transport could not do is not asked of this node again for a moment, unless it can be reached anew. */
+  /** After a failure of the transport, the node is avoided for a moment, unless it can be reached again. */
   recordFailure(connection: Connection, { code, details }: RingfoldError): void {
     const isUnreachable = code === 'UNAVAILABLE' && details.grpcStatus !== undefined;
     if (!isUnreachable || !this.pool.has(connection)) return;
@@ -174,13 +175,13 @@ export class ClusterConnections implements Pauses {
     }
   }
 
-  /** What waits for it is asked of others, if there are any; one that is alone may still come back in time. */
+  /** Moves a silent node's calls to other nodes. If it is the only node, it may still come back in time. */
   private leaveSilent(connection: Connection, error: RingfoldError): void {
     this.recordFailure(connection, error);
     if (this.othersInTurn().length > 0 && this.pool.has(connection)) this.pool.remove(connection, 'hangs');
   }
 
-  /** A node that hangs may lead nothing, or the client may not follow routes: then no change of leaders moves its calls. */
+  /** A hung node may lead nothing, or the client may not follow routes. Then no change of leader moves its calls. */
   private leaveHungNodes(): void {
     const { pool, hung, discovers } = this;
     if (this.addresses.size < 2) return;
@@ -213,7 +214,7 @@ export class ClusterConnections implements Pauses {
     if (this.discovers) this.watch.start();
     this.ticker = setInterval(() => {
       this.restWhenIdle();
-      // What came while this process itself was busy is taken first.
+      // Messages that arrived while this process was busy are read first.
       setImmediate(() => this.pollConnections());
     }, TICK_MS).unref();
   }
@@ -222,7 +223,7 @@ export class ClusterConnections implements Pauses {
     if (this.ticker === undefined) return;
     this.leaveHungNodes();
     this.pool.replaceForgotten();
-    // One after the other, until one answers.
+    // Tries one node after the other until one answers.
     if (!this.pool.hasConnected) this.pool.prepareNow(this.nextAddress());
   }
 
@@ -252,7 +253,7 @@ export class ClusterConnections implements Pauses {
     this.underWay.throwIfEnded(bounds);
   }
 
-  /** Calls under way fail with CLOSED. Idempotent. */
+  /** Calls in progress fail with CLOSED. Idempotent. */
   close(): void {
     this.rest();
     clearTimeout(this.abandonTimer);
@@ -260,7 +261,7 @@ export class ClusterConnections implements Pauses {
     this.pool.close();
   }
 
-  /** An owner that has just resigned answers all who wait for it; one that hangs, or was cut off, does not. */
+  /** An owner that has just stepped down answers its waiting calls. One that hangs or was cut off does not. */
   private abandonLater(): void {
     this.abandonTimer ??= setTimeout(() => {
       this.abandonTimer = undefined;
@@ -273,7 +274,7 @@ export class ClusterConnections implements Pauses {
     }, ANSWER_GRACE_MS).unref();
   }
 
-  /** A node that is connected; while there is none, one that may become so. */
+  /** Returns a connected node or, while there is none, one that may become connected. */
   private likely(isAnother = false): Connection {
     const { pool } = this;
     const connection = pool.connected(this.current);
@@ -286,7 +287,7 @@ export class ClusterConnections implements Pauses {
     return pool.at(this.current);
   }
 
-  /** Those that have a replica, are connected and answer, the owner first. */
+  /** Returns the connected, answering nodes with a replica, the owner first. */
   private replicasOf(customerId: string): Connection[] {
     const replicas: Connection[] = [];
     for (const address of this.table.replicaAddresses(customerId)) {
@@ -302,7 +303,7 @@ export class ClusterConnections implements Pauses {
     return all[this.turn++ % all.length]!;
   }
 
-  /** The members first, then whoever was ever told of; from the current one on. */
+  /** Lists the members, then all other known addresses, beginning at the current one. */
   private othersInTurn(): string[] {
     const members = this.discovers ? this.table.nodeAddresses : [];
     const all = [...new Set([...members, ...this.addresses])];
@@ -310,7 +311,7 @@ export class ClusterConnections implements Pauses {
     return [...all.slice(at + 1), ...all.slice(0, Math.max(0, at))];
   }
 
-  /** Connections to nodes that have left are let go of. */
+  /** Closes connections to nodes that have left. */
   private syncAddresses(): void {
     const members = this.table.nodeAddresses;
     for (const address of members) {

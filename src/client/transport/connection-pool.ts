@@ -5,16 +5,16 @@ import type { Connection } from './connection.js';
 
 /** Leaves time for another connection and another attempt within a deadline of 2 s. */
 const SILENCE_DOUBTED_MS = 500;
-/** Then another attempt begins, which looks the name up again: it may have got another address. */
+/** After this another attempt begins, which resolves the name again: its address may have changed. */
 const REPLACEMENT_MS_MAX = 1_000;
-/** More than the way to a node and back takes. */
+/** Longer than a round trip to a node. */
 const LIFE_SIGN_MS_MAX = 250;
-/** A connection that was found to be alive is not doubted again for so long, however slow its answers are. */
+/** A connection that proved alive is not doubted again for this long, however slow its answers are. */
 const DOUBTED_AGAIN_MS = 5_000;
 
 /**
- * The connections of one client. Calls go over those that are open; others are opened in the background, so that no call
- * waits for an address that cannot be reached while another node answers.
+ * The connections of one client. Calls use open connections, and others are opened in the background. So no call waits
+ * for an unreachable address while another node answers.
  */
 export class ConnectionPool {
   private readonly open: (address: string) => Connection;
@@ -22,7 +22,7 @@ export class ConnectionPool {
   private readonly avoided = new AvoidedAddresses();
   /** Being opened in the background. */
   private readonly opening = new Set<Connection>();
-  /** Those that were silent, each with the new connection that was to tell whether it is dead. */
+  /** Each silent connection, with the new connection that tests whether it is dead. */
   private readonly doubted = new Map<Connection, Connection>();
   private isClosed = false;
 
@@ -57,7 +57,7 @@ export class ConnectionPool {
     if (!this.avoided.has(address)) this.prepareNow(address);
   }
 
-  /** Also when it has just failed: for when nobody else is there. */
+  /** Connects even if that has just failed. Use it when no other node is available. */
   prepareNow(address: string): void {
     const connection = this.at(address);
     if (this.isClosed || connection.isConnected || this.opening.has(connection)) return;
@@ -77,8 +77,8 @@ export class ConnectionPool {
   }
 
   /**
-   * Balancers and firewalls forget connections and tell nobody. That is so when a new connection to the same node opens
-   * and the old one stays silent: a node that hangs, or is busy, is silent on both.
+   * Load balancers and firewalls drop connections silently. That has happened if a new connection to the same node
+   * opens while the old one stays silent. A hung or busy node is silent on both.
    */
   replaceForgotten(): void {
     for (const connection of this.connections.values()) {
@@ -91,7 +91,7 @@ export class ConnectionPool {
     const { address } = connection;
     const another = this.open(address);
     this.doubted.set(connection, another);
-    // A node that needs long for its answers still answers this at once.
+    // A node with slow answers still answers this at once.
     connection.greet({ deadlineAtMs: performance.now() + DOUBTED_AGAIN_MS }).catch(() => undefined);
     const isConnected = await Promise.race([another.connect(), pause(REPLACEMENT_MS_MAX)]);
     if (isConnected) await pause(LIFE_SIGN_MS_MAX);

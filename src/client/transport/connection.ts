@@ -20,59 +20,59 @@ import { errorFromStatus } from './error-mapping.js';
 import { type ExchangeRequest, ExchangeStream } from './exchange-stream.js';
 import { ResponseStream } from './response-stream.js';
 
-/** What a call needs of its method; requests come encoded, because their size was checked. */
+/** The parts of a method that a call needs. Requests come already encoded, because their size was checked. */
 export type CalledMethod<Response> = Pick<Method<never, unknown, Response>, 'path' | 'responseDeserialize'>;
 
-/** Of gRPC's own health service. */
+/** A method of gRPC's own health service. */
 const HEALTH_CHECK: CalledMethod<void> = {
   path: '/grpc.health.v1.Health/Check',
   responseDeserialize: () => undefined,
 };
-/** Servers and proxies cut a connection, with all that is under way on it, after some hundred cancelled calls. */
+/** Servers and proxies close a connection, and fail all its calls, after a few hundred cancelled calls. */
 const CANCELLED_MAX = 50;
 
 const PROBE_DEADLINE_MS = 5_000;
 
 const asEncoded = (request: Buffer) => request;
 
-/** Keeps states that nodes have answered, as long as they are watched there. */
+/** Caches states for as long as the nodes that sent them watch them. */
 export interface StateCache {
-  /** Watches that are over; their numbers are those of this client. */
+  /** These watches have ended. The numbers are the client's own. */
   ended(watches: readonly number[]): void;
-  /** What came over this connection is watched no more. */
+  /** States that came over this connection are no longer watched. */
   lost(connection: Connection): void;
 }
 
 interface SingleCall {
   readonly cancel: () => void;
-  /** Whom it is for, if it may be made again elsewhere. */
+  /** Set if the call may be repeated at another node. */
   readonly customerId: string | undefined;
   /** Infinity once there was a sign of an answer. */
   unansweredSinceMs: number;
 }
 
-/** The way to one node, and the calls under way on it. Connects when first used, and again when it was cut. */
+/** The connection to one node, and its calls in progress. It connects on first use, and again after a break. */
 export class Connection implements Pauses {
   readonly address: string;
   private readonly credentials: ChannelCredentials;
   private readonly headers: () => Metadata;
   private readonly client: Client;
-  /** For calls by themselves: the same, until many of them were cancelled. */
+  /** For calls outside the multiplexed stream. It is `client` until many of them were cancelled. */
   private callClient: Client;
   private cancelledCount = 0;
   private readonly cache: StateCache | undefined;
   private readonly underWay = new CallsUnderWay();
   private exchanges: ExchangeStream | undefined;
-  /** Calls by themselves. */
+  /** The calls outside the multiplexed stream. */
   private readonly calls = new Set<SingleCall>();
-  /** When one of them was answered last, or began to be. */
+  /** When one of those calls last got an answer or its headers. */
   private heardAtMs = 0;
-  /** When the health check that is under way was sent. */
+  /** When the pending health check was sent. */
   private probedAtMs: number | undefined;
 
   /**
-   * @param keeper keeps states that come from here
-   * @param headers of each call
+   * @param cache holds states that come from this node
+   * @param headers makes the headers of each call
    */
   constructor(
     node: HostPort,
@@ -93,7 +93,7 @@ export class Connection implements Pauses {
     return this.client.getChannel().getConnectivityState(false) === connectivityState.READY;
   }
 
-  /** Resolves when it is connected, or, with false, when an attempt has failed or it was closed. */
+  /** Resolves with true once connected, and with false if the attempt fails or the connection is closed. */
   async connect(): Promise<boolean> {
     const channel = this.client.getChannel();
     let state = channel.getConnectivityState(true);
@@ -115,7 +115,7 @@ export class Connection implements Pauses {
       await this.unary(HEALTH_CHECK, Buffer.alloc(0), bounds, customerId);
     } catch (thrown) {
       const error = RingfoldError.from(thrown);
-      // Whoever does not know the question has answered, too.
+      // A server without a health service has answered too.
       if (error.code !== 'INVALID_CONFIGURATION') throw error;
     }
   }
@@ -161,7 +161,7 @@ export class Connection implements Pauses {
   }
 
   /**
-   * One attempt; the call is made at once, what it answers waits to be taken. With a customer id it may be abandoned.
+   * One attempt. The call starts at once, and its answers wait to be read. With a customer id it may be abandoned.
    * @throws RingfoldError
    */
   serverStream<Response>(
@@ -206,12 +206,12 @@ export class Connection implements Pauses {
       if (customerId !== undefined && isElsewhere(customerId)) cancel();
   }
 
-  /** Calls were made, and for so long none was answered. */
+  /** Whether calls are waiting and none was answered for this long. */
   isSilentFor(silenceMs: number): boolean {
     return this.exchanges?.isSilentFor(silenceMs) ?? false;
   }
 
-  /** For so long somebody has waited for an answer, and nothing at all has come. */
+  /** Whether a call has waited for this long and nothing at all has arrived. */
   isDeadFor(silenceMs: number): boolean {
     const sinceMs = performance.now() - silenceMs;
     if (this.heardAtMs > sinceMs || (this.exchanges?.heardAtMs ?? 0) > sinceMs) return false;
@@ -221,7 +221,7 @@ export class Connection implements Pauses {
     );
   }
 
-  /** Sends a health check if calls are under way and the node has answered nothing for so long. */
+  /** Sends a health check if calls are in progress and the node has answered nothing for this long. */
   probeIfQuietFor(quietMs: number): void {
     const nowMs = performance.now();
     const heardAtMs = Math.max(this.heardAtMs, this.exchanges?.heardAtMs ?? 0);
@@ -233,7 +233,7 @@ export class Connection implements Pauses {
     this.greet({ deadlineAtMs: nowMs + PROBE_DEADLINE_MS }).then(end, end);
   }
 
-  /** A health check has been unanswered for so long. */
+  /** Whether a health check has been unanswered for this long. */
   isProbedFor(waitMs: number): boolean {
     return this.probedAtMs !== undefined && performance.now() - this.probedAtMs >= waitMs;
   }
@@ -247,16 +247,16 @@ export class Connection implements Pauses {
     });
   }
 
-  /** Nothing is under way: lets go of the stream, until there is. */
+  /** Closes the multiplexed stream if it is idle. The next call opens another. */
   rest(): void {
     this.exchanges?.rest();
   }
 
-  /** Calls under way fail with the error, CLOSED by default. Idempotent. */
+  /** Calls in progress fail with the error, CLOSED by default. Idempotent. */
   close(error = closedError()): void {
     this.underWay.close(error);
     this.exchanges?.close(error);
-    // A channel that is closed while it looks its address up connects afterwards; it has the address in the next turn.
+    // A channel that is closed while it resolves its address connects afterwards. It has the address in the next turn.
     setImmediate(() => {
       this.client.close();
       this.callClient.close();
@@ -270,7 +270,7 @@ export class Connection implements Pauses {
 
   private clientForCall(): Client {
     if (this.cancelledCount >= CANCELLED_MAX) {
-      // What is under way on it goes on.
+      // Its calls in progress continue.
       if (this.callClient !== this.client) this.callClient.close();
       this.callClient = this.newClient();
       this.cancelledCount = 0;
@@ -284,21 +284,21 @@ export class Connection implements Pauses {
     bounds: CallBounds,
     customerId: string | undefined,
   ): (code?: status) => void {
-    const noted: SingleCall = {
+    const tracked: SingleCall = {
       cancel: () => call.cancel(),
       customerId,
       unansweredSinceMs: performance.now(),
     };
-    this.calls.add(noted);
+    this.calls.add(tracked);
     const hear = () => {
       this.heardAtMs = performance.now();
-      noted.unansweredSinceMs = Number.POSITIVE_INFINITY;
+      tracked.unansweredSinceMs = Number.POSITIVE_INFINITY;
     };
     call.once('metadata', hear);
-    const forget = this.underWay.add(bounds, noted.cancel);
+    const forget = this.underWay.add(bounds, tracked.cancel);
     return (code) => {
       forget();
-      this.calls.delete(noted);
+      this.calls.delete(tracked);
       if (code === status.CANCELLED || code === status.DEADLINE_EXCEEDED) this.cancelledCount++;
       else hear();
     };

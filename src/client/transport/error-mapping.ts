@@ -5,12 +5,12 @@ import { type ErrorCode, RingfoldError } from '../../core/errors.js';
 import { connectionFailure } from '../../lib/connection-failure.js';
 
 /**
- * What a failure is taken for when its status is all there is: from the transport or a proxy, or with a code of a
- * newer node.
+ * The code of a failure that has only a status: it comes from the transport or a proxy, or has the code of a newer
+ * node.
  */
 export const CODE_BY_STATUS: Readonly<Record<status, ErrorCode>> = {
   [status.OK]: 'INTERNAL',
-  // Cancelled by the caller is known here without asking; this is the other side going away.
+  // The client detects its own cancellations earlier, so this means that the other side went away.
   [status.CANCELLED]: 'UNAVAILABLE',
   [status.UNKNOWN]: 'INTERNAL',
   [status.INVALID_ARGUMENT]: 'INVALID_ARGUMENT',
@@ -33,10 +33,10 @@ export const CODE_BY_STATUS: Readonly<Record<status, ErrorCode>> = {
 const RESET = /^Received RST_STREAM/;
 const TOO_LARGE = /larger than max/;
 
-/** Answered before a node has begun with a request. */
+/** A node answers with these before it starts a request. */
 const PROOF_OF_REFUSAL: ReadonlySet<ErrorCode> = new Set(['RESOURCE_EXHAUSTED', 'NOT_OWNER']);
 
-/** How OpenSSL and grpc-js put it when one side uses TLS and the other does not, or not with what is asked for. */
+/** The messages of OpenSSL and grpc-js when the two sides disagree about TLS. */
 const TLS_MISTAKES: readonly (readonly [RegExp, string])[] = [
   [
     /wrong version number|packet length too long/,
@@ -53,7 +53,7 @@ const TLS_MISTAKES: readonly (readonly [RegExp, string])[] = [
   ],
 ];
 
-/** How grpc-js ends a call that it never had a connection for, or that the node has not begun with. */
+/** The messages of grpc-js for a call that never had a connection, or that the node never started. */
 const NEVER_SENT = new RegExp(
   `^(No connection established|Name resolution failed for target|Stream refused by server|Channel closed before call started|${OTHER_CLUSTER})`,
 );
@@ -85,14 +85,15 @@ function reasonOf({ code, details }: StatusObject, mapped: ErrorCode): string {
   return `${EXPLANATIONS[mapped] ?? 'the call failed'}: ${connectionFailure(details)}`;
 }
 
-/** The node has answered; everything else comes from the transport, or from this side. */
+/** Whether the error is the node's answer. All others come from the transport or from this side. */
 function isAnswer({ details }: RingfoldError): boolean {
   return details.grpcStatus === undefined;
 }
 
 /**
- * The request has certainly not been carried out, and never will be: the node had no room for it, sent it elsewhere, or
- * was never reached. The transport says RESOURCE_EXHAUSTED in the middle of a call too, and a newer node might.
+ * Whether the request has certainly not been executed and never will be: the node had no room, named another owner, or
+ * was never reached. RESOURCE_EXHAUSTED alone is no proof, because the transport also sends it in the middle of a call,
+ * and a newer node might.
  */
 export function provesNotExecuted(error: RingfoldError): boolean {
   if (!isAnswer(error)) return error.details.neverSent === true;

@@ -23,47 +23,46 @@ export const UNDER_WAY_MAX = 8_192;
 export const EXCHANGE_QUEUE_MAX = 262_144;
 /** @limit client Size of the unanswered requests per node. Further calls are retried until their deadline. */
 export const EXCHANGE_BYTES_MAX = 256 * 1024 * 1024;
-/** Messages that the transport has not taken yet: beyond, they grow instead of multiplying. */
+/** Messages that the transport has not taken yet. Beyond this, calls collect into larger messages. */
 const UNTAKEN_FRAMES_MAX = 2;
 const FRAME_BYTES_MAX = 1024 * 1024;
-/** Told in one turn of the event loop at least: what their callers ask next leaves while the next ones are told. */
+/** The fewest answers delivered per turn of the event loop. Their callers' next calls leave during later slices. */
 const ANSWERS_PER_TURN_MIN = 32;
-/** Calls that were given up in the queue are taken out of it when they are more than the others, and than so many. */
+/** Abandoned calls are removed from the queue once they exceed the live ones by this many. */
 const QUEUE_SLACK = 1_024;
 const RETRY_MS = 10;
-/** Timers count no further. */
+/** The longest delay of a timer. */
 const TIMER_MS_MAX = 2 ** 31 - 1;
 
 type Stream = ClientDuplexStream<EncodedExchangeFrame, readonly ExchangeAnswer[]>;
 
-/** What is asked. */
 export interface ExchangeRequest<Kind extends ExchangeKind> {
   readonly kind: Kind;
   readonly customerId: string;
   /** Encoded. */
   readonly request: Uint8Array;
-  /** To the owner, when that is another node. */
+  /** The node forwards the call if another node owns its customer. */
   readonly passOn: boolean;
-  /** Of a `watch`: the number by which its end is told. */
+  /** For a `watch`: the number by which the node reports its end. */
   readonly watch?: number;
 }
 
-/** Told what becomes of states that came over a stream and are kept. */
+/** Is notified about the cached states that came over one stream. */
 export interface StreamCache {
-  /** At once, even before those who wait for earlier answers go on. */
+  /** Called at once, even before the callers of earlier answers continue. */
   ended(watches: readonly number[]): void;
-  /** The stream is gone: nothing that came over it is watched any more. */
+  /** The stream is gone, so no state that came over it is watched any more. */
   lost(): void;
 }
 
-/** What any node can answer, again and again. */
+/** Calls that any node can answer, and that are safe to repeat. */
 const LOOKUPS: ReadonlySet<ExchangeKind> = new Set(['get', 'watch', 'find', 'readProjection']);
 
-/** A class, so that all of them have one shape: there are as many as there are calls. */
+/** A class gives all calls one hidden shape, which matters at this rate. */
 class Call implements EncodedCall {
   readonly kind: ExchangeKind;
   readonly customerId: string;
-  /** None when it is over: it may stay here for longer. */
+  /** Emptied when the call is over, because the call may stay in a table for longer. */
   request: Uint8Array;
   readonly passOn: boolean;
   readonly watch: number | undefined;
@@ -71,9 +70,9 @@ class Call implements EncodedCall {
   readonly resolve: (result: ExchangeResults[ExchangeKind]) => void;
   readonly reject: (error: RingfoldError) => void;
   onAbort: (() => void) | undefined = undefined;
-  /** On the stream, from 1 on; while it waits to be sent, it has none. */
+  /** Ids on the stream begin at 1. A call has none until it is sent. */
   id = NOT_SENT;
-  /** When it was sent; 0: none. */
+  /** The time that was left when it was sent. 0: no deadline. */
   deadlineMs = 0;
   /** Nobody waits for it any more. */
   isOver = false;
@@ -98,8 +97,8 @@ class Call implements EncodedCall {
 const NOT_SENT = 0;
 
 /**
- * Many calls over one stream to one node: those of a turn of the event loop leave in one message, answers go back to
- * whoever asked. The stream is opened when it is first needed, and anew after it broke.
+ * Carries many calls over one stream to one node. The calls of one turn of the event loop leave in one message. The
+ * stream opens on first use, and again after a break.
  */
 export class ExchangeStream {
   private readonly client: Client;
@@ -108,24 +107,24 @@ export class ExchangeStream {
   private readonly cache: StreamCache | undefined;
   private stream: Stream | undefined;
   private queue: Call[] = [];
-  /** By their ids less 1. A call that was given up stays until it is answered, so that no other one takes its answer. */
+  /** Indexed by id less 1. An abandoned call stays until it is answered, so that no other call gets its answer. */
   private sent = new SlotTable<Call>();
   private cancelled: number[] = [];
   private readonly answers = new TimeSlices(ANSWERS_PER_TURN_MIN, setImmediate, () => {
     // There may be room for more.
     if (this.queue.length > 0) this.scheduleFlush();
   });
-  /** Calls that somebody waits for: in all, and of those that are sent. */
+  /** Calls whose callers still wait: all of them, and the sent ones. */
   private liveCount = 0;
   private liveSentCount = 0;
   private requestBytes = 0;
-  /** When the node last said something, or was asked something after it had answered all. */
+  /** When the node last sent something, or got a call after it had answered all others. */
   heardAtMs = 0;
   private untakenFrames = 0;
   private isFlushDue = false;
   private timer: { readonly cancel: NodeJS.Timeout; readonly atMs: number } | undefined;
 
-  /** @param errorOf what a stream's end means to those who wait for answers on it */
+  /** @param errorOf turns the end of a stream into the error for its waiting calls */
   constructor(
     client: Client,
     errorOf: (failure: StatusObject) => RingfoldError,
@@ -140,8 +139,8 @@ export class ExchangeStream {
 
   /**
    * One attempt.
-   * @throws what the node answers; UNAVAILABLE when the stream broke: it may be done or not; RESOURCE_EXHAUSTED,
-   *   DEADLINE_EXCEEDED, CANCELLED
+   * @throws the node's error; UNAVAILABLE if the stream broke, and then the call may or may not have been executed;
+   * RESOURCE_EXHAUSTED, DEADLINE_EXCEEDED, CANCELLED
    */
   call<Kind extends ExchangeKind>(
     request: ExchangeRequest<Kind>,
@@ -170,27 +169,27 @@ export class ExchangeStream {
     return this.liveCount;
   }
 
-  /** In the queue, less those that were given up there. */
+  /** The queued calls that are not abandoned. */
   private get waitingCount(): number {
     return this.liveCount - this.liveSentCount;
   }
 
-  /** The node owes answers, and has given none for so long. */
+  /** Whether the node owes answers and has given none for this long. */
   isSilentFor(silenceMs: number): boolean {
     return this.owesAnswers && performance.now() - this.heardAtMs >= silenceMs;
   }
 
-  /** What has come and waits to be told is not owed any more. */
+  /** An answer that has arrived and waits for delivery is no longer owed. */
   private get owesAnswers(): boolean {
     return this.sent.size > this.answers.waitingCount;
   }
 
-  /** Those who asked the owner, which is another node by now, are told to try again. */
+  /** Fails the calls that were sent to a former owner, so that they are retried. */
   abandon(isElsewhere: (customerId: string) => boolean, error: () => RingfoldError): void {
     this.giveBack(({ passOn, customerId }) => !passOn && isElsewhere(customerId), error);
   }
 
-  /** Those who asked this node as they could have asked others are told to try again. */
+  /** Fails the lookups that other nodes can answer too, so that they are retried. */
   abandonLookups(error: () => RingfoldError): void {
     this.giveBack(({ passOn, kind }) => passOn && LOOKUPS.has(kind), error);
   }
@@ -204,12 +203,12 @@ export class ExchangeStream {
     }
   }
 
-  /** Ends the stream, if nothing is under way on it; the next call opens another one. */
+  /** Ends the stream if it is idle. The next call opens another one. */
   rest(): void {
-    if (this.liveCount === 0) this.letGo()?.end();
+    if (this.liveCount === 0) this.dropStream()?.end();
   }
 
-  /** Calls under way fail with it, unless their answers have come. */
+  /** Calls in progress fail with the error, unless their answers have arrived. */
   close(error: RingfoldError): void {
     const { stream } = this;
     this.answers.drain();
@@ -217,7 +216,7 @@ export class ExchangeStream {
     stream?.cancel();
   }
 
-  /** At the end of the turn: whoever was answered in it may ask anew. */
+  /** Flushes at the end of the turn, because callers that were answered in it may call again. */
   private scheduleFlush(): void {
     if (this.isFlushDue) return;
     this.isFlushDue = true;
@@ -233,7 +232,7 @@ export class ExchangeStream {
       if (this.sent.size >= UNDER_WAY_MAX && this.cancelled.length === 0) {
         if (this.liveSentCount > 0) return;
         // The node answers nothing, and nobody waits for it to.
-        this.letGo()?.cancel();
+        this.dropStream()?.cancel();
       }
       this.sendFrame();
     }
@@ -285,22 +284,24 @@ export class ExchangeStream {
     );
     this.stream = stream;
     stream.on('data', (answers: readonly ExchangeAnswer[]) => this.take(stream, answers));
-    // A stream always ends by a status; an error is told before it.
+    // A status always follows the error, and ends the stream.
     stream.on('error', () => undefined);
     stream.on('status', (status: StatusObject) => this.broken(stream, status));
     return stream;
   }
 
   private take(stream: Stream, answers: readonly ExchangeAnswer[]): void {
-    // Of a stream that was let go of: its ids are others' by now.
+    // This stream was dropped, and its ids now belong to other calls.
     if (this.stream !== stream) return;
     this.heardAtMs = performance.now();
     for (const answer of answers) if (answer.kind === 'ended') this.cache?.ended(answer.watches);
-    this.answers.add(answers, (answer) => this.tell(answer));
+    this.answers.add(answers, (slice) => {
+      for (const answer of slice) this.deliver(answer);
+    });
   }
 
-  private tell(answer: ExchangeAnswer): void {
-    // Told when it came.
+  private deliver(answer: ExchangeAnswer): void {
+    // `take` has already reported it.
     if (answer.kind === 'ended') return;
     const call = this.sent.remove(answer.id - 1);
     if (call === undefined || call.isOver) return;
@@ -317,8 +318,8 @@ export class ExchangeStream {
     this.failAll(this.errorOf(status));
   }
 
-  /** Calls on it get no answer any more; their ids are free. */
-  private letGo(): Stream | undefined {
+  /** Drops the stream. Its calls get no answers, and their ids are free. */
+  private dropStream(): Stream | undefined {
     const { stream } = this;
     this.stream = undefined;
     this.sent = new SlotTable();
@@ -331,7 +332,7 @@ export class ExchangeStream {
 
   private failAll(error: RingfoldError): void {
     const calls = [...this.sent.values(), ...this.queue];
-    this.letGo();
+    this.dropStream();
     this.queue = [];
     for (const call of calls) {
       if (call.isOver) continue;
@@ -396,7 +397,7 @@ export class ExchangeStream {
   }
 }
 
-/** As the wire has it: 0 is none. */
+/** On the wire, 0 means no deadline. */
 function deadlineOf({ deadlineAtMs }: CallBounds, nowMs: number): number {
   if (deadlineAtMs === Number.POSITIVE_INFINITY) return 0;
   return Math.max(1, Math.ceil(deadlineAtMs - nowMs));

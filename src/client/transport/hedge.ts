@@ -1,9 +1,9 @@
 import type { CallBounds } from './call-bounds.js';
 
 /**
- * Asks once more, somewhere else, when the first has not answered after `afterMs`; whoever answers first is right, and the
- * other one is told to stop. For what may be done twice.
- * @throws what the first attempt failed with, when none succeeded
+ * Asks a second node if the first has not answered after `afterMs`. The first answer wins, and the other attempt is
+ * cancelled. Use it only for calls that are safe to repeat.
+ * @throws the error of the first attempt, if none succeeded
  */
 export async function hedged<Result>(
   afterMs: number,
@@ -21,7 +21,7 @@ export async function hedged<Result>(
       isAsked = true;
       attempt(within).then(resolve, reject);
     }, afterMs);
-    // An error is no reason to hedge: whoever tries again waits first.
+    // An error is no reason to hedge, because a retry must wait first.
     first.catch((error: unknown) => {
       clearTimeout(timer);
       if (!isAsked) reject(error);

@@ -7,7 +7,7 @@ export const PATIENCE_MS_MAX = 4_000;
 const FORGIVEN_AFTER_MS = 15_000;
 
 /**
- * Tells a node that hangs from one that works on a slow call: only the first leaves a health check unanswered. An
+ * Distinguishes a hung node from one that works on a slow call: only the first leaves a health check unanswered. An
  * overloaded node can look hung too, so the patience with a node doubles each time it runs out. Otherwise a call could
  * be moved from one overloaded node to the next until its deadline.
  */

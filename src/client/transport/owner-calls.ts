@@ -5,8 +5,8 @@ import type { ClusterConnections, Route } from './cluster-connections.js';
 import type { CalledMethod, Connection } from './connection.js';
 
 /**
- * One attempt at the customer's owner, together with all calls of this turn to the same node. Whoever is not the owner
- * any more says who is, and that one is asked at once; when the owner cannot be reached, another node passes it on.
+ * One attempt at the customer's owner, over the multiplexed stream. A former owner names the new one, which is asked at
+ * once. If the owner cannot be reached, another node forwards the call.
  * @throws RingfoldError
  */
 export function exchangeWithOwner<Kind extends ExchangeKind>(
@@ -18,7 +18,7 @@ export function exchangeWithOwner<Kind extends ExchangeKind>(
   route: Route = nodes.routeTo(customerId),
 ): Promise<ExchangeResults[Kind]> {
   const { connection, isPassedOn } = route;
-  // No `await`: nearly all calls are answered, and this is on the way of each.
+  // Every call passes here, so this avoids the cost of `await`.
   return connection
     .exchange({ kind, customerId, request, passOn: isPassedOn }, bounds)
     .catch((thrown: unknown) => {
@@ -35,8 +35,8 @@ export function exchangeWithOwner<Kind extends ExchangeKind>(
 }
 
 /**
- * One attempt by a call of its own; whoever is asked passes on what is not its own.
- * @param customerId the call may be made again once another node owns that customer and this one has not answered
+ * One attempt, outside the multiplexed stream. The node forwards the call if it does not own the customer.
+ * @param customerId allows a repeat once another node owns that customer and this one has not answered
  * @throws RingfoldError
  */
 export async function callAt<Response>(

@@ -3,8 +3,8 @@ import type { ClusterConnections } from './cluster-connections.js';
 import type { Connection } from './connection.js';
 
 /**
- * The places of customers in a list, a group for each node that is to be asked for them, in their order. Customers of
- * one partition are all in one group, so that whatever is ordered by customer stays so.
+ * Groups the indexes of a list of customers by the node to ask, keeping their order. Customers of one partition are in
+ * one group, so the order within a customer is preserved.
  */
 export function placesByOwner(nodes: ClusterConnections, customerIds: Iterable<string>): number[][] {
   const byOwner = new Map<Connection, number[]>();

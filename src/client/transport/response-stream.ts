@@ -3,8 +3,8 @@ import type { RingfoldError } from '../../core/errors.js';
 import { WakeUp } from '../../lib/wake-up.js';
 
 /**
- * The answers of one streaming call, pulled: what is not taken stays with the transport, which takes at most 16
- * answers and then lets the node wait. Iterate once; leaving the iteration cancels the call.
+ * The answers of one streaming call, read on demand. Unread answers stay in the transport, which holds at most 16 and
+ * then makes the node wait. Iterate once; leaving the iteration cancels the call.
  */
 export class ResponseStream<Response> implements AsyncIterable<Response> {
   private readonly call: ClientReadableStream<Response>;
@@ -19,7 +19,7 @@ export class ResponseStream<Response> implements AsyncIterable<Response> {
   ) {
     this.call = call;
     this.failureOf = failureOf;
-    // The status tells the same; but without a listener Node would throw it.
+    // The status reports the same error, but without a listener Node.js would throw it.
     call.on('error', () => {});
     call.on('readable', () => this.news.ring());
     call.on('status', (outcome) => {
@@ -29,7 +29,7 @@ export class ResponseStream<Response> implements AsyncIterable<Response> {
     });
   }
 
-  /** Whoever waits for an answer is told that the call was cancelled. */
+  /** A pending read fails, because the call is cancelled. */
   cancel(): void {
     this.call.cancel();
   }

@@ -5,7 +5,7 @@ import type { Pauses } from './calls-under-way.js';
 const BACKOFF_MS_MIN = 25;
 const BACKOFF_MS_MAX = 1_000;
 
-/** "Not now": everything else is an answer, or will not get better by asking again. */
+/** Every other error is final, or will not go away with a retry. */
 const TRANSIENT: ReadonlySet<ErrorCode> = new Set([
   'UNAVAILABLE',
   'NOT_OWNER',
@@ -18,11 +18,10 @@ export function isTransient(error: RingfoldError): boolean {
 }
 
 /**
- * Repeats an attempt that failed for a reason that may pass, as long as the deadline leaves time for it. Attempts
- * must be safe to repeat after what `mayRepeat` lets pass: an append always is, by its append id.
- *
- * @throws what an attempt threw, or why the call was ended meanwhile. When the deadline ends the repeating, it is
- * the reason for repeating that is thrown (a full disk, a node that cannot be reached), not DEADLINE_EXCEEDED.
+ * Retries an attempt after transient failures, while the deadline leaves time. The attempt must be safe to repeat after
+ * each error that `mayRepeat` accepts. An append always is, because of its append id.
+ * @throws the attempt's error, or why the call was ended. If the deadline ends the retries, the error is their cause (a
+ * full disk, an unreachable node), not DEADLINE_EXCEEDED.
  */
 export function withRetries<Result>(
   pauses: Pauses,
@@ -30,7 +29,7 @@ export function withRetries<Result>(
   attempt: () => Promise<Result>,
   mayRepeat = isTransient,
 ): Promise<Result> {
-  // Nearly all succeed at once, and then this costs next to nothing.
+  // Nearly all first attempts succeed, and then this costs almost nothing.
   return attempt().catch((thrown: unknown) => repeat(pauses, bounds, attempt, mayRepeat, thrown));
 }
 
@@ -60,8 +59,8 @@ async function repeat<Result>(
 }
 
 /**
- * Doubles with each failure in a row, up to a bound; half of it is left to chance, so that clients that failed
- * together do not come back together. Never earlier than the node asked for.
+ * Doubles with each failure in a row, up to a bound. Half of it is random, so that clients that failed together do not
+ * return together. It is never shorter than the node asked for.
  */
 export function retryDelayMs(failures: number, retryAfterMs: number, random = Math.random): number {
   const backoffMs = Math.min(BACKOFF_MS_MAX, BACKOFF_MS_MIN * 2 ** (failures - 1));

@@ -2,7 +2,7 @@ import { customerHash } from '../../core/hash.js';
 import { findKeyRange } from '../../core/key-range.js';
 import type { RoutePartition, RouteUpdate } from '../../core/routes.js';
 
-/** Who owns what and where, as a node has told. */
+/** The owners of partitions and their addresses, as a node has reported them. */
 export class RouteTable {
   private readonly addresses = new Map<string, string>();
   /** In the order of their ranges. */
@@ -22,7 +22,7 @@ export class RouteTable {
     this.partitions = [...byStart.values()].sort((one, other) => one.start - other.start);
   }
 
-  /** Where the nodes are that are told to be in the cluster. */
+  /** The addresses of the cluster's members. */
   get nodeAddresses(): string[] {
     return [...this.addresses.values()];
   }
@@ -36,13 +36,13 @@ export class RouteTable {
     return this.addresses.get(nodeId);
   }
 
-  /** Of the customer's owner; undefined when that is not known. */
+  /** Undefined if the owner is not known. */
   ownerAddress(customerId: string): string | undefined {
     const partition = this.partitionOf(customerId);
     return partition && this.addresses.get(partition.leaderNodeId);
   }
 
-  /** Of the nodes that have a replica of the customer's partition, the owner first. */
+  /** The owner comes first. */
   replicaAddresses(customerId: string): string[] {
     const partition = this.partitionOf(customerId);
     if (partition === undefined) return [];
@@ -50,7 +50,7 @@ export class RouteTable {
     return [...nodeIds].flatMap((nodeId) => this.addresses.get(nodeId) ?? []);
   }
 
-  /** The customer's; undefined while nothing is known. */
+  /** Undefined while no routes are known. */
   partitionOf(customerId: string): RoutePartition | undefined {
     if (this.partitions.length === 0) return undefined;
     return this.partitions[findKeyRange(this.partitions, customerHash('', customerId))];

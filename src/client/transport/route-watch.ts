@@ -8,25 +8,25 @@ import { retryDelayMs } from './retry.js';
 import { SilentNode, unlessSilent } from './unless-silent.js';
 
 export interface RouteWatchOptions {
-  /** Whom to ask; another one than before, if there is one, after a failure. */
+  /** Returns the node to ask. After a failure it is another one, if there is one. */
   next: (isRepeated: boolean) => Connection;
   pauses: Pauses;
   onUpdate: (update: RouteUpdate) => void;
   onFailure: (connection: Connection, error: RingfoldError) => void;
-  /** Instead of `onFailure`: the node takes calls and says nothing. */
+  /** Called in place of `onFailure` if the node accepts calls but sends nothing. */
   onSilence: (connection: Connection, error: RingfoldError) => void;
 }
 
-/** A node tells something every second; one that tells nothing for so long hangs, or was cut off. */
+/** A node sends an update every second. One that is silent for this long hangs, or was cut off. */
 const SILENCE_MS_MAX = 3_000;
 /** Delays between attempts grow no further. */
 const FAILURES_COUNTED_MAX = 10;
 
-/** Keeps a client's table of routes while it is in use: watches at one node, and at another one when that fails. */
+/** Keeps a client's routes current while it is in use. It watches one node, and another one when that fails. */
 export class RouteWatch {
   private readonly options: RouteWatchOptions;
   private stopping: AbortController | undefined;
-  /** A call for it is under way. */
+  /** Whether a `WatchRoutes` call is open. */
   isWatching = false;
   /** The last node that was asked did not accept the client's credentials. */
   refusal: RingfoldError | undefined;
@@ -72,7 +72,7 @@ export class RouteWatch {
         if (error instanceof SilentNode) onSilence(connection, error);
         else onFailure(connection, error);
       } finally {
-        // One that was stopped says nothing of the one that came after it.
+        // A stopped watch must not change the state of its successor.
         if (this.stopping?.signal === bounds.signal) this.isWatching = false;
       }
       failures = Math.min(failures + 1, FAILURES_COUNTED_MAX);

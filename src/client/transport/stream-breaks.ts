@@ -3,7 +3,7 @@ import { type CallBounds, remainingMs } from './call-bounds.js';
 import type { Pauses } from './calls-under-way.js';
 import { isTransient, retryDelayMs } from './retry.js';
 
-/** What a stream does when it breaks off: waits, longer each time, and goes on, until patience is at its end. */
+/** Paces the reconnections of a broken stream: it waits longer each time, until its patience runs out. */
 export class StreamBreaks {
   private readonly pauses: Pauses;
   private readonly bounds: CallBounds;
@@ -15,16 +15,15 @@ export class StreamBreaks {
     this.bounds = bounds;
   }
 
-  /** Something was received: all is well again. */
+  /** Resets the delays, because something was received. */
   progressed(): void {
     this.failures = 0;
   }
 
   /**
-   * Resolves when it is time to go on.
-   *
+   * Resolves when it is time to reconnect.
    * @param patienceMs how long to go on without any progress
-   * @throws the error itself when it will not pass or patience is at its end, or why the call was ended meanwhile
+   * @throws the error itself if it is final or the patience has run out; otherwise why the call was ended
    */
   async wait(error: RingfoldError, patienceMs: number): Promise<void> {
     if (!isTransient(error)) throw error;

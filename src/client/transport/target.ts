@@ -17,7 +17,7 @@ import { channelCredentials } from './client-tls.js';
 const SCHEME = 'ringfold://';
 const CLIENT_PORT = 7400;
 const OPTIONS = ['address', 'addresses', 'discover', 'deadlineMs', 'nearCache', 'tls', 'token'];
-/** In a connection string, after `?`. */
+/** The options that a connection string may have after `?`. */
 const STRING_OPTIONS = [
   ...['deadlineMs', 'discover', 'nearCacheMaxStalenessMs', 'nearCacheSizeBytesMax'],
   'tls',
@@ -28,24 +28,23 @@ const STRING_OPTIONS = [
  */
 const SEEDS_MAX = 100;
 
-/** What a client is made of. */
+/** A client's checked settings. */
 export interface Target {
-  /** Nodes that it knows from the start: at least one. */
+  /** The nodes that it knows from the start: at least one. */
   seeds: readonly HostPort[];
   credentials: ChannelCredentials;
   /** Makes the headers of calls. A function, so that printing a client does not show the token. */
   headers: () => Metadata;
   deadlineMs: number;
   discover: boolean;
-  /** Undefined: nothing is kept. */
+  /** Undefined: nothing is cached. */
   nearCache: NearCacheBounds | undefined;
 }
 
 /**
- * Reads what a client is told of where to connect to, and how. Nothing is sent yet.
- *
- * @param deadlineMsDefault for calls, when neither they nor the options name one
- * @param usualPort for advice to whoever forgets the port
+ * Checks where and how a client is to connect. Nothing is sent yet.
+ * @param deadlineMsDefault applies if neither a call nor the options name a deadline
+ * @param usualPort is suggested if the address has no port
  * @throws INVALID_ARGUMENT
  */
 export function targetOf(
@@ -156,7 +155,7 @@ function nodeAt(address: string, usualPort: number): HostPort {
   return node;
 }
 
-/** What people write who think of other connection strings. */
+/** Recognizes mistakes that come from the connection strings of other databases. */
 function mismatch(address: unknown, usualPort: number): string {
   const example = `, like 127.0.0.1:${usualPort}`;
   if (typeof address !== 'string') return example;

@@ -1,10 +1,10 @@
 import { RingfoldError } from '../../core/errors.js';
 import type { ResponseStream } from './response-stream.js';
 
-/** Timers count no further. */
+/** The longest delay of a timer. */
 const TIMER_MS_MAX = 2 ** 31 - 1;
 
-/** A node that takes a call and says nothing: it hangs, or was cut off. */
+/** A node that accepts a call and sends nothing. It hangs, or was cut off. */
 export class SilentNode extends RingfoldError {
   constructor(address: string, silenceMs: number) {
     super('UNAVAILABLE', `the node at ${address} has not said anything for ${Math.round(silenceMs)} ms`, {
@@ -14,11 +14,9 @@ export class SilentNode extends RingfoldError {
 }
 
 /**
- * The answers of a streaming call, as long as the node says something every now and then. Time that whoever takes the
- * answers needs does not count.
- *
- * @param silenceMsMax until the next answer; asked before each of them
- * @throws SilentNode, and what the call fails with
+ * Yields the answers of a streaming call unless the node falls silent. The caller's own time does not count.
+ * @param silenceMsMax returns the time allowed for the next answer
+ * @throws SilentNode, or the call's error
  */
 export async function* unlessSilent<Response>(
   responses: ResponseStream<Response>,
@@ -35,7 +33,7 @@ export async function* unlessSilent<Response>(
       silence = new SilentNode(address, maxMs);
       responses.cancel();
     };
-    // What has come while this process itself was busy is taken first: then it was not the node that was silent.
+    // Messages that arrived while this process was busy are read first, because then the node was not silent.
     timer = setTimeout(() => {
       doubt = setImmediate(giveUp);
     }, maxMs);

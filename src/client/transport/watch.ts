@@ -5,12 +5,12 @@ import type { CallBounds } from './call-bounds.js';
 import type { Connection } from './connection.js';
 import { StreamBreaks } from './stream-breaks.js';
 
-/** A call that says nothing but that somebody watches. */
+/** A streaming call with an empty request. */
 export type WatchMethod<Item> = Method<Empty, unknown, Item>;
 
 /**
- * What a node tells until it is told to stop. Asks again when the connection breaks: for ever once it has begun; but
- * one that has never begun is likely to have a wrong address, and gives up after `patienceMs`.
+ * Yields a node's updates until the caller stops. After a break it reconnects for ever. A watch that has never received
+ * anything probably has a wrong address, and gives up after `patienceMs`.
  */
 export async function* watch<Item>(
   connection: Connection,
@@ -28,7 +28,7 @@ export async function* watch<Item>(
         breaks.progressed();
         yield item;
       }
-      // A node ends a watch with an error only; whatever ended this one, it is asked for again.
+      // A node ends a watch only with an error, so this end is treated as a break.
       throw new RingfoldError('UNAVAILABLE', 'the node ended the watch');
     } catch (thrown) {
       await breaks.wait(RingfoldError.from(thrown), patienceLeftMs);

@@ -1,7 +1,7 @@
 import type { FinishedRestore } from '../cluster/record.js';
 import type { CallContext } from '../customer-store.js';
 import type { RingfoldError } from '../errors.js';
-import type { Rights } from './account.js';
+import type { Caller } from './caller.js';
 
 /** The principal of every caller while there are no accounts. */
 export const ANONYMOUS = 'anonymous';
@@ -44,7 +44,7 @@ export interface Gate extends GateState {
    * @throws UNAUTHENTICATED when there is no such account any more; UNAVAILABLE while the node is joining, and for a
    * call that was admitted before access control was turned on
    */
-  rightsOf(principal: string): Rights | undefined;
+  callerOf(principal: string): Caller | undefined;
 }
 
 /** For a server without accounts. */
@@ -53,7 +53,7 @@ export const OPEN_GATE: Gate = {
   restore: undefined,
   admit: () => ANONYMOUS,
   watch: () => () => undefined,
-  rightsOf: () => undefined,
+  callerOf: () => undefined,
 };
 
 /** For the control port of a node started with `--unlock`: callers act as the node itself. */

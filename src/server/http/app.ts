@@ -3,7 +3,6 @@ import type { RequestListener } from 'node:http';
 import type { Socket } from 'node:net';
 import { TLSSocket } from 'node:tls';
 import fastify, { type FastifyInstance, type FastifyReply, type FastifyRequest } from 'fastify';
-import { Caller } from '../../core/access/caller.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { TOKEN_PREFIX, withoutTokens } from '../../lib/token-text.js';
@@ -134,17 +133,17 @@ function handlerOf(operation: Operation, environment: HttpEnvironment) {
     const { signal, commonName } = connectionOf(raw.socket);
     const credentials = { authorization: headers.authorization, commonName };
     const principal = gate.admit(credentials);
-    const rights = gate.rightsOf(principal);
+    const caller = gate.callerOf(principal);
     // Before the admission: others must not use up the calls of operators.
-    if (environment.control !== undefined && rights?.operate === false)
+    if (environment.control !== undefined && caller?.rights.operate === false)
       throw new RingfoldError(
         'PERMISSION_DENIED',
         `account '${principal}' may not operate; use the port of --http-listen`,
       );
     // A page under a foreign name has no token, and the node has no certificate for that name.
-    if (tls === undefined && rights === undefined) checkHost(headers, hosts);
+    if (tls === undefined && caller === undefined) checkHost(headers, hosts);
     const parameters = readParameters(operation, url, params as Record<string, string>);
-    if (rights !== undefined) operation.checkRights?.(new Caller(principal, rights), parameters);
+    if (caller !== undefined) operation.checkRights?.(caller, parameters);
     const memory = memoryOf(raw);
     let body: unknown;
     if (operation.body !== undefined) {

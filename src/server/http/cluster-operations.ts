@@ -1,4 +1,5 @@
 import { z } from 'zod';
+import type { Calls } from '../../api/calls.js';
 import { LIMITS } from '../../core/limits.js';
 import type { ControlPlane, Diagnosis, HttpEnvironment } from './environment.js';
 import { type Operation, operation } from './operation.js';
@@ -8,7 +9,7 @@ const nodeId = z.string().min(1).describe('The full id of a node.');
 const partition = z.int().min(0).max(LIMITS.partitionCountMax).describe('The number of the partition.');
 
 /** Served on the control plane's port only, which admits only operators. */
-export function clusterOperations({ clock }: HttpEnvironment, control: ControlPlane): Operation[] {
+export function clusterOperations({ calls, clock }: HttpEnvironment, control: ControlPlane): Operation[] {
   return [
     operation({
       id: 'getCluster',
@@ -37,11 +38,11 @@ export function clusterOperations({ clock }: HttpEnvironment, control: ControlPl
         };
       },
     }),
-    ...changes(control),
+    ...changes(calls),
   ];
 }
 
-function changes({ admin }: ControlPlane): Operation[] {
+function changes(calls: Calls): Operation[] {
   const draining = (action: 'drain' | 'undrain', summary: string) =>
     operation({
       id: `${action}Node`,
@@ -51,7 +52,7 @@ function changes({ admin }: ControlPlane): Operation[] {
       rights: '`--operate`',
       parameters: { nodeId },
       status: 204,
-      run: ({ nodeId }, { context }) => admin[action](nodeId, context),
+      run: async ({ nodeId }, { context }) => void (await calls[action]({ nodeId }, context)),
     });
   return [
     draining('drain', 'Start moving all data off a node, which then leaves the cluster'),
@@ -64,7 +65,9 @@ function changes({ admin }: ControlPlane): Operation[] {
       rights: '`--operate`',
       parameters: { partition, to: nodeId.describe('The full id of the new leader.') },
       status: 204,
-      run: ({ partition, to }, { context }) => admin.transferLeader(partition, to, context),
+      async run({ partition, to }, { context }) {
+        await calls.transferLeader({ partition, toNodeId: to }, context);
+      },
     }),
     operation({
       id: 'splitPartition',
@@ -75,7 +78,7 @@ function changes({ admin }: ControlPlane): Operation[] {
       parameters: { partition },
       status: 202,
       answer: schemas.Split,
-      run: ({ partition }, { context }) => admin.splitPartition({ partition }, context),
+      run: ({ partition }, { context }) => calls.splitPartition({ partition }, context),
     }),
   ];
 }

@@ -12,14 +12,14 @@ const RIGHTS_TO_CHANGE = '`--operate`, or `--consumer` for this consumer';
 const name = z.string().describe("The consumer's name.");
 
 /** What `ringfold consumers` does. */
-export function consumerOperations({ consumers }: HttpEnvironment): Operation[] {
+export function consumerOperations({ calls }: HttpEnvironment): Operation[] {
   const change = (
     action: ChangeConsumerRequest['action'],
     { name, customerId }: { name: string; customerId?: string },
     context: CallContext,
   ) => {
     checkConsumerName(name);
-    return consumers.changeConsumer({ nodeId: undefined, consumer: name, action, customerId }, context);
+    return calls.changeConsumer({ nodeId: undefined, consumer: name, action, customerId }, context);
   };
   const resolving = (action: 'retry' | 'skip', summary: string) =>
     operation({
@@ -49,10 +49,7 @@ export function consumerOperations({ consumers }: HttpEnvironment): Operation[] 
       parameters: { limit: PAGE.limit.describe('Maximum number of failed events per consumer.') },
       answer: schemas.ConsumerList,
       async run({ limit }, { context }) {
-        const views = await consumers.listConsumers(
-          { nodeId: undefined, consumer: undefined, limit },
-          context,
-        );
+        const views = await calls.listConsumers({ nodeId: undefined, consumer: undefined, limit }, context);
         return { consumers: views.map(consumerJson) };
       },
     }),

@@ -22,7 +22,7 @@ export function customerOperations(environment: HttpEnvironment): Operation[] {
   );
 }
 
-function getCustomer({ store }: HttpEnvironment): Operation {
+function getCustomer({ calls }: HttpEnvironment): Operation {
   return operation({
     id: 'getCustomer',
     method: 'GET',
@@ -41,7 +41,7 @@ function getCustomer({ store }: HttpEnvironment): Operation {
     async run(parameters, { context, reply }) {
       const { id: customerId, aggregate } = parameters;
       const asOf = asOfOf(parameters);
-      const result = await store.get(
+      const result = await calls.get(
         { customerId, aggregateType: aggregate, asOf, ...freshnessOf(parameters) },
         context,
       );
@@ -72,7 +72,7 @@ function asOfOf({ atRevision, atTime }: { atRevision?: number; atTime?: string }
   return { kind: 'time', timeMs: timeMsOf(atTime, 'atTime') };
 }
 
-function appendEvents({ store }: HttpEnvironment): Operation {
+function appendEvents({ calls }: HttpEnvironment): Operation {
   return operation({
     id: 'appendEvents',
     method: 'POST',
@@ -95,9 +95,9 @@ function appendEvents({ store }: HttpEnvironment): Operation {
         expected: expectationOf(call),
         events: proposedEvents([call.body].flat()),
       };
-      const appended = await store.append(request, call.context);
+      const appended = await calls.append(request, call.context);
       const { firstRevision, lastRevision, repeated, sessionToken } = appended;
-      // If stages have dropped all events, only an exact expectation tells where the stream is.
+      // If stages have dropped all events, only an exact expectation gives the stream's revision.
       if (firstRevision <= lastRevision || request.expected.kind === 'exact')
         call.reply.header('etag', `"${lastRevision}"`);
       return { ...revisionsJson(appended), repeated, sessionToken };
@@ -105,7 +105,7 @@ function appendEvents({ store }: HttpEnvironment): Operation {
   });
 }
 
-function listEvents({ store, limits }: HttpEnvironment): Operation {
+function listEvents({ calls, limits }: HttpEnvironment): Operation {
   return operation({
     id: 'listEvents',
     method: 'GET',
@@ -136,7 +136,7 @@ function listEvents({ store, limits }: HttpEnvironment): Operation {
         limit: limit + 1,
         ...freshnessOf(parameters),
       };
-      return await pageOf(store.read(request, context), limit, limits.pageBytesMax);
+      return await pageOf(calls.read(request, context), limit, limits.pageBytesMax);
     },
   });
 }
@@ -161,7 +161,7 @@ async function pageOf(
   return { events: events.map(eventJson), lastRevision };
 }
 
-function explainValue({ store }: HttpEnvironment): Operation {
+function explainValue({ calls }: HttpEnvironment): Operation {
   return operation({
     id: 'explainValue',
     method: 'GET',
@@ -179,7 +179,7 @@ function explainValue({ store }: HttpEnvironment): Operation {
     answer: schemas.Explanation,
     async run({ id, aggregate, path = '', atRevision }, { context }) {
       const request = { customerId: id, aggregateType: aggregate, path: parsePath(path), atRevision };
-      const { value, revision, events } = await store.explain(request, context);
+      const { value, revision, events } = await calls.explain(request, context);
       return {
         value: value.length === 0 ? undefined : new StoredJson(value),
         revision,
@@ -189,7 +189,7 @@ function explainValue({ store }: HttpEnvironment): Operation {
   });
 }
 
-function removeCustomer({ store }: HttpEnvironment): Operation {
+function removeCustomer({ calls }: HttpEnvironment): Operation {
   return operation({
     id: 'removeCustomer',
     method: 'DELETE',
@@ -206,7 +206,7 @@ function removeCustomer({ store }: HttpEnvironment): Operation {
       const expectedRevision = expected.kind === 'exact' ? expected.revision : undefined;
       if (expected.kind !== 'any' && (aggregate === undefined || expectedRevision === undefined))
         throw invalid('a conditional removal needs the parameter aggregate, and its revision in If-Match');
-      return await store.remove({ customerId: id, aggregateType: aggregate, expectedRevision }, call.context);
+      return await calls.remove({ customerId: id, aggregateType: aggregate, expectedRevision }, call.context);
     },
   });
 }

@@ -1,11 +1,8 @@
-import type { Gate } from '../../core/access/gate.js';
-import type { Origin } from '../../core/cluster/origin.js';
-import type { ClusterAdmin, ClusterView, MemberView, NodeView } from '../../core/cluster-admin.js';
-import type { EventConsumers } from '../../core/consumers.js';
-import type { CustomerQueries } from '../../core/customer-queries.js';
-import type { CallContext, CustomerStore } from '../../core/customer-store.js';
+import type { Calls } from '../../api/calls.js';
+import type { ClusterView, MemberView, NodeView } from '../../core/cluster-admin.js';
+import type { CallContext } from '../../core/customer-store.js';
 import type { Model } from '../../core/model/model.js';
-import type { PartitionMap } from '../../core/partition-map.js';
+import type { Catalog, Ownership } from '../../ports/engine.js';
 import type { Admission } from '../admission.js';
 import type { CallEnvironment } from '../call-environment.js';
 import type { ServerTls } from '../server-tls.js';
@@ -13,14 +10,12 @@ import type { HttpLimits } from './limits.js';
 
 /** What the handlers of an HTTP port work with. */
 export interface HttpEnvironment extends CallEnvironment {
-  gate: Gate;
-  store: CustomerStore;
-  queries: CustomerQueries;
-  consumers: EventConsumers;
+  /** The dispatcher's calls, as gRPC uses them. */
+  calls: Calls;
   model: Model;
   softwareVersion: string;
   /** Default: the ids of feeds are never compressed. */
-  cluster?: { map(): PartitionMap; featureLevel(): number; origins(): readonly Origin[] };
+  engine?: { catalog: Pick<Catalog, 'record'>; ownership: Pick<Ownership, 'map'> };
   tls?: ServerTls;
   /** Names of this node, besides `localhost` and IP addresses. */
   hosts: readonly string[];
@@ -35,7 +30,6 @@ export interface HttpEnvironment extends CallEnvironment {
 }
 
 export interface ControlPlane {
-  admin: ClusterAdmin;
   /** Shared with the gRPC control port. */
   admission: Admission;
   diagnose(context: CallContext): Promise<Diagnosis>;

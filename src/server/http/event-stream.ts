@@ -28,12 +28,12 @@ export async function sendEventStream(
   { reply, context, credentials }: Call,
   open: (context: CallContext) => AsyncIterable<string>,
 ): Promise<void> {
-  const { gate, calls, logger } = environment;
+  const { gate, openCalls, logger } = environment;
   const ending = new AbortController();
   const { signal } = ending;
   const end = (reason: RingfoldError) => ending.abort(reason);
   const leave = () => end(new RingfoldError('CANCELLED', 'the caller has left'));
-  const stops = [gate.watch(credentials, end), calls.add(end), keepAlive(environment, reply)];
+  const stops = [gate.watch(credentials, end), openCalls.add(end), keepAlive(environment, reply)];
   context.signal?.addEventListener('abort', leave);
   if (context.signal?.aborted) leave();
   try {

@@ -48,13 +48,13 @@ type FeedParameters = z.output<z.ZodObject<typeof PARAMETERS>>;
 /** A subscription as Server-Sent Events. The id of each message is the checkpoint after it. */
 export function feedOperation(environment: HttpEnvironment): Operation {
   const {
-    store,
+    calls,
     model,
     control,
-    cluster,
+    engine,
     limits: { feedsMax },
   } = environment;
-  const canShorten = () => (cluster?.featureLevel() ?? 0) >= FEATURE_LEVELS.shortCheckpoints;
+  const canShorten = () => (engine?.catalog.record?.featureLevel ?? 0) >= FEATURE_LEVELS.shortCheckpoints;
   let feeds = 0;
   return operation({
     id: 'followEvents',
@@ -82,7 +82,11 @@ export function feedOperation(environment: HttpEnvironment): Operation {
       const start =
         id === undefined
           ? undefined
-          : decodeShortCheckpoint(id, cluster?.map() ?? new PartitionMap([]), cluster?.origins());
+          : decodeShortCheckpoint(
+              id,
+              engine?.ownership.map ?? new PartitionMap([]),
+              engine?.catalog.record?.origins,
+            );
       const checkpoint = start && encodeCheckpoint({ clusterId: start.clusterId, cursors: start.cursors });
       // An EventSource asks again whenever an answer ends. Other programs ask again because they want more.
       const isReconnect = Boolean(lastEventId) && call.header('accept') === 'text/event-stream';
@@ -100,7 +104,7 @@ export function feedOperation(environment: HttpEnvironment): Operation {
       feeds++;
       try {
         await sendEventStream(environment, call, (context) => {
-          const open = () => store.subscribe(request, context);
+          const open = () => calls.subscribe(request, context);
           const steps = paced(control?.admission.watch(open) ?? open(), call.memory);
           return messagesOf(steps, new FeedIds(checkpoint, canShorten), { ...parameters, limit });
         });

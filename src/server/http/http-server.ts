@@ -18,7 +18,7 @@ import { meterRequest } from './request-memory.js';
 const ARRIVAL_CHECKS = 6;
 const LOADING_PAUSE_MS = 10;
 
-export interface HttpServerOptions extends Omit<HttpEnvironment, 'calls' | 'limits'> {
+export interface HttpServerOptions extends Omit<HttpEnvironment, 'openCalls' | 'limits'> {
   /** `host:port`; port 0 lets the system choose. */
   listen: string;
   /** Default: `HTTP_LIMITS`. */
@@ -46,7 +46,7 @@ export async function startHttpServer(options: HttpServerOptions): Promise<HttpS
   const wanted = addressToBind(options.listen);
   const hosts = [wanted.host, ...options.hosts].map((host) => host.toLowerCase());
   const limits = { ...HTTP_LIMITS, ...options.limits };
-  const environment = { ...options, hosts, limits, calls: new OpenCalls() };
+  const environment = { ...options, hosts, limits, openCalls: new OpenCalls() };
   const server = createProtocolServer(environment);
   const answers = new OpenAnswers();
   let app: Promise<RequestListener> | undefined;
@@ -85,7 +85,7 @@ export async function startHttpServer(options: HttpServerOptions): Promise<HttpS
   server.emit('listening');
   const close = async (graceMs: number) => {
     port.close();
-    environment.calls.endAll(shuttingDown());
+    environment.openCalls.endAll(shuttingDown());
     const cancel = clock.schedule(graceMs, () => port.closeAll());
     answers.whenNone(() => port.closeAll());
     await port.closed;

@@ -24,7 +24,7 @@ export function nodeOperations({
       answer: schemas.Caller,
       isLookup: true,
       async run(_, { context: { principal }, reply }) {
-        const rights = gate.rightsOf(principal);
+        const rights = gate.callerOf(principal)?.rights;
         // Parsing drops whatever else the gate keeps beside the rights.
         return schemas.Caller.parse({
           account: rights === undefined ? undefined : principal,

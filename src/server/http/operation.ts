@@ -33,7 +33,7 @@ interface Description {
   readonly path: string;
   readonly summary: string;
   readonly description?: string;
-  /** What an account needs, as options of `ringfold access grant`. For the documentation; the store enforces it. */
+  /** What an account needs, as options of `ringfold access grant`. For the documentation; the dispatcher enforces it. */
   readonly rights: string;
   /** Request headers, each with its meaning. */
   readonly headers?: Readonly<Record<string, string>>;
@@ -50,11 +50,11 @@ interface Description {
 }
 
 interface Definition<Shape extends z.ZodRawShape, Body, Answer> extends Description {
-  /** Those that are not in the path come from the query. */
+  /** Parameters that are not in the path come from the query. */
   readonly parameters: Shape;
   readonly body?: z.ZodType<Body>;
   readonly answer?: z.ZodType<Answer>;
-  /** Refuses a caller before its body is read. The store checks again, and also what only the body names. */
+  /** Refuses a caller before its body is read. The dispatcher checks again, and also what only the body names. */
   checkRights?(caller: Caller, parameters: z.output<z.ZodObject<Shape>>): void;
   run(parameters: z.output<z.ZodObject<Shape>>, call: Call<Body>): Promise<NoInfer<Answer>>;
 }

@@ -29,7 +29,7 @@ export function queryOperations(environment: HttpEnvironment): Operation[] {
 }
 
 function findCustomers(environment: HttpEnvironment): Operation {
-  const { queries, model } = environment;
+  const { calls, model } = environment;
   return operation({
     id: 'findCustomers',
     method: 'GET',
@@ -48,7 +48,7 @@ function findCustomers(environment: HttpEnvironment): Operation {
     },
     answer: schemas.CustomerPage,
     async run({ index, states, ...keys }, { context }) {
-      const page = await queries.find({ index, ...keysRequest(keys) }, context);
+      const page = await calls.find({ index, ...keysRequest(keys) }, context);
       const aggregate = model.indexes.find(({ name }) => name === index)?.aggregateType ?? 'customer';
       const found = page.customers.map(({ customerId, key }) => ({ customerId, aggregate, index, key }));
       return {
@@ -80,7 +80,7 @@ function searchCustomers(environment: HttpEnvironment): Operation {
   });
 }
 
-function readProjection({ queries }: HttpEnvironment): Operation {
+function readProjection({ calls }: HttpEnvironment): Operation {
   return operation({
     id: 'readProjection',
     method: 'GET',
@@ -90,7 +90,7 @@ function readProjection({ queries }: HttpEnvironment): Operation {
     parameters: { name: z.string().min(1).describe("The projection's name."), ...KEYS },
     answer: schemas.ProjectionPage,
     async run({ name, ...keys }, { context }) {
-      const page = await queries.readProjection({ projection: name, ...keysRequest(keys) }, context);
+      const page = await calls.readProjection({ projection: name, ...keysRequest(keys) }, context);
       return {
         entries: page.entries.map(({ key, value }) => ({ key, value: new StoredJson(value) })),
         nextPageToken: page.nextPageToken || undefined,

@@ -83,7 +83,7 @@ function checked<Value>(schema: z.ZodType<Value>, value: unknown, what: string):
   throw invalid(shorten(`${place} is wrong: ${message.replace('Invalid input: ', '')}`, REASON_LENGTH_MAX));
 }
 
-/** Of a union, the issue of the alternative that has the value's type. */
+/** For a union, returns the issue of the alternative that has the value's type. */
 function mostSpecific(issue: z.core.$ZodIssue): { path: PropertyKey[]; message: string } {
   if (issue.code !== 'invalid_union') return issue;
   const issues = issue.errors.flat();

@@ -3,7 +3,7 @@ import type { CallContext } from '../../core/customer-store.js';
 import type { Index, Key, KeySelection } from '../../core/model/derived.js';
 import { foldedTag, normalPhone, trimmed } from '../../core/model/normal-forms.js';
 import { momentText } from '../../lib/moment.js';
-import { failureOf } from '../failure.js';
+import { failureOf } from '../error-mapping.js';
 import type { HttpEnvironment } from './environment.js';
 import { StoredJson } from './json-text.js';
 import type { FoundCustomer, SearchResult } from './schemas.js';
@@ -15,13 +15,13 @@ const FRESH = { consistency: 'linearizable', sessionToken: '' } as const;
 
 /** Tries the text as an id, as a key of every index, and as the beginning of a key. Matches come in that order. */
 export async function search(
-  { store, queries, model, limits, logger }: HttpEnvironment,
+  { calls, model, limits, logger }: HttpEnvironment,
   text: string,
   context: CallContext,
 ): Promise<SearchResult> {
   const searching: SearchContext = { ...context, isSearch: true };
   const byId = async (customerId: string, aggregate: string): Promise<FoundCustomer[]> => {
-    const { status } = await store.get({ customerId, aggregateType: aggregate, ...FRESH }, searching);
+    const { status } = await calls.get({ customerId, aggregateType: aggregate, ...FRESH }, searching);
     return status === 'found' ? [{ customerId, aggregate }] : [];
   };
   // A customer may have many keys that match, so a page of keys is not a page of customers.
@@ -34,7 +34,7 @@ export async function search(
     let pageToken = '';
     do {
       const limit = pageToken === '' ? limits.searchMatchesMax + 1 : LATER_PAGE_KEYS;
-      const page = await queries.find({ index, keys, limit, pageToken, isDescending: false }, context);
+      const page = await calls.find({ index, keys, limit, pageToken, isDescending: false }, context);
       const matching = page.customers.filter(({ key }) => isMatch(key!));
       for (const { customerId, key } of matching)
         if (!found.has(customerId)) found.set(customerId, { customerId, aggregate, index, key });
@@ -87,7 +87,7 @@ function beginsWith(key: string, text: string): boolean {
 
 /** Adds states until the page is full. A customer whose state cannot be read is still listed. */
 export async function withStates(
-  { store, limits, logger }: HttpEnvironment,
+  { calls, limits, logger }: HttpEnvironment,
   customers: readonly FoundCustomer[],
   context: CallContext,
 ): Promise<FoundCustomer[]> {
@@ -95,7 +95,7 @@ export async function withStates(
   let refusal: Error | undefined;
   const withState = async (found: FoundCustomer): Promise<FoundCustomer> => {
     try {
-      const result = await store.get(
+      const result = await calls.get(
         { customerId: found.customerId, aggregateType: found.aggregate, ...FRESH },
         context,
       );

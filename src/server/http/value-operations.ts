@@ -32,7 +32,7 @@ export function valueOperations(environment: HttpEnvironment): Operation[] {
   return [listValues, getValue, putValue, deleteValue, writeCustomer].map((make) => make(environment));
 }
 
-function listValues({ store }: HttpEnvironment): Operation {
+function listValues({ calls }: HttpEnvironment): Operation {
   return operation({
     id: 'listValues',
     method: 'GET',
@@ -44,7 +44,7 @@ function listValues({ store }: HttpEnvironment): Operation {
     isLookup: true,
     async run({ id, ...freshness }, { context }) {
       const request = { customerId: id, names: [], namesOnly: true, ...freshnessOf(freshness) };
-      const { values } = await store.getValues(request, context);
+      const { values } = await calls.getValues(request, context);
       return {
         values: values.map(({ name, version, expiresAtMs }) => ({
           name,
@@ -56,7 +56,7 @@ function listValues({ store }: HttpEnvironment): Operation {
   });
 }
 
-function getValue({ store }: HttpEnvironment): Operation {
+function getValue({ calls }: HttpEnvironment): Operation {
   return operation({
     id: 'getValue',
     method: 'GET',
@@ -70,7 +70,7 @@ function getValue({ store }: HttpEnvironment): Operation {
     async run({ id, name, ...freshness }, { context, reply }) {
       checkValueName(name);
       const request = { customerId: id, names: [name], namesOnly: false, ...freshnessOf(freshness) };
-      const [found] = (await store.getValues(request, context)).values;
+      const [found] = (await calls.getValues(request, context)).values;
       if (found === undefined)
         throw new HttpRefusal(404, `customer ${JSON.stringify(id)} has no value ${JSON.stringify(name)}`);
       if (!isJson(found.value)) throw new HttpRefusal(406, 'the value is not JSON; read it over gRPC');
@@ -189,10 +189,10 @@ function checkWriteCounts(body: unknown): void {
 }
 
 async function write(
-  { store }: HttpEnvironment,
+  { calls }: HttpEnvironment,
   change: Omit<WriteRequest, 'appendId'>,
   call: Call,
 ): Promise<schemas.Written> {
-  const { streams, ...result } = await store.write({ ...change, appendId: appendIdOf(call) }, call.context);
+  const { streams, ...result } = await calls.write({ ...change, appendId: appendIdOf(call) }, call.context);
   return { appends: streams.map(revisionsJson), ...result };
 }

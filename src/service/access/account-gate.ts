@@ -1,4 +1,4 @@
-import { type Account, isExpired, type Rights } from '../../core/access/account.js';
+import { type Account, isExpired } from '../../core/access/account.js';
 import { Caller } from '../../core/access/caller.js';
 import { ANONYMOUS, type Credentials, type Gate } from '../../core/access/gate.js';
 import type { ClusterRecord, FinishedRestore } from '../../core/cluster/record.js';
@@ -13,7 +13,7 @@ export interface AccountGateOptions {
   digest: Digest;
 }
 
-/** What credentials are good for. */
+/** The caller that credentials stand for, and until when. */
 interface Pass {
   /** Undefined: access control is off. */
   readonly caller: Caller | undefined;
@@ -30,7 +30,7 @@ interface WatchedStream {
 
 const FREE_PASS: Pass = { caller: undefined, expiresAtMs: 0 };
 
-/** Knows callers by the accounts in the cluster's record. */
+/** Identifies callers by the accounts in the cluster's record. */
 export class AccountGate implements Gate {
   private readonly options: AccountGateOptions;
   /** Kept here, since the node has no record while its copy is replaced. */
@@ -44,7 +44,7 @@ export class AccountGate implements Gate {
     this.options = options;
   }
 
-  /** Of the record that it goes by. Undefined: the node is joining, and `callerOf` refuses everybody. */
+  /** The index of the record in force. Undefined: the node is joining, and `callerOf` refuses everybody. */
   get recordIndex(): number | undefined {
     return this.record?.index;
   }
@@ -63,8 +63,8 @@ export class AccountGate implements Gate {
   }
 
   /**
-   * For a call that another node has passed on. That node may not have the accounts of a restore yet, and must not get at
-   * the restored data until it has.
+   * Checks a call that another node has forwarded. That node may not have the accounts of a restore yet, and must not
+   * reach the restored data until it has.
    * @throws UNAVAILABLE
    */
   checkPassedOn(principal: string): void {
@@ -112,18 +112,13 @@ export class AccountGate implements Gate {
     return () => void this.streams.delete(stream);
   }
 
-  rightsOf(principal: string): Rights | undefined {
-    return this.callerOf(principal)?.rights;
-  }
-
-  /** Undefined: access control is off. @throws as `rightsOf` */
   callerOf(principal: string): Caller | undefined {
     if (this.record === undefined)
       throw new RingfoldError('UNAVAILABLE', 'the node does not belong to a cluster yet; it is joining');
     if (this.callers.size === 0) return undefined;
     const caller = this.callers.get(principal);
     if (caller !== undefined) return caller;
-    // The call was admitted before there were accounts, so its credentials were not read. Those of its retry are.
+    // The call was admitted before there were accounts, so its credentials were not read. A retry will read them.
     if (principal === ANONYMOUS)
       throw new RingfoldError('UNAVAILABLE', 'access control was turned on during this call; try again');
     throw unauthenticated(`account '${principal}' was revoked`);

@@ -4,7 +4,7 @@ import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { Model } from '../../core/model/model.js';
-import type { Clock } from '../../ports/clock.js';
+import { type Clock, sleep } from '../../ports/clock.js';
 import type { Catalog } from '../../ports/engine.js';
 import type { Logger } from '../../ports/logger.js';
 import type { AccountGate } from './account-gate.js';
@@ -51,7 +51,7 @@ export class NodeAccounts implements AccessAdmin {
     // The caller's next request must find the change in force here.
     for (let polls = 0; polls < POLLS_MAX; polls++) {
       if ((gate.recordIndex ?? 0) >= index) return gate.accounts;
-      await new Promise<void>((resolve) => void clock.schedule(POLL_MS, resolve));
+      await sleep(clock, POLL_MS);
     }
     throw new RingfoldError('UNAVAILABLE', 'the change is agreed on, but this node has not heard of it yet');
   }

@@ -1,7 +1,7 @@
 import { RingfoldError } from '../../core/errors.js';
 import { latin1Text } from '../../lib/bytes.js';
 
-/** A request's place among those of its customer. */
+/** A request's place in the queue of its customer. */
 export interface Turn {
   /** Resolves when an earlier request with the same append id is answered. */
   readonly twinAnswered: Promise<void> | undefined;
@@ -86,7 +86,7 @@ function stepAfter(earlier: Promise<void> | undefined): { promise: Promise<void>
   return { promise, done };
 }
 
-/** The request will be sent again, so those behind it would overtake it. */
+/** The request will be sent again, so the requests behind it would overtake it. */
 function holdsUpOthers({ code }: RingfoldError): boolean {
   return code === 'STAGE_UNAVAILABLE' || code === 'UNAVAILABLE' || code === 'RESOURCE_EXHAUSTED';
 }

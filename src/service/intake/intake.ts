@@ -12,22 +12,19 @@ import { LIMITS } from '../../core/limits.js';
 import type { Model } from '../../core/model/model.js';
 import type { IncomingEvent, Stage } from '../../core/model/stage.js';
 import { NO_BYTES } from '../../lib/bytes.js';
-import type { CustomerWrites } from '../../partition/write/customer-writes.js';
 import { type Arrival, IncomingWrite, meetsStages } from '../../partition/write/incoming-write.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Logger } from '../../ports/logger.js';
 import { RETRY_WHEN_FULL_MS } from '../../ports/partition-log.js';
+import type { CustomerPartitions, Write } from '../routing/customer-partitions.js';
 import { CustomerOrder, type Turn } from './customer-order.js';
 import { StageRunner } from './stage-runner.js';
-
-export type AtPartition<Result> = (writes: CustomerWrites, hash: number) => Promise<Result>;
 
 export interface IntakeOptions {
   model: Model;
   clock: Clock;
   logger: Logger;
-  /** Calls the partition that has the customer now. It may be split while a request is in a stage. */
-  at: <Result>(customerId: string, call: AtPartition<Result>) => Promise<Result>;
+  partitions: CustomerPartitions;
 }
 
 export interface IntakeNumbers {
@@ -35,11 +32,11 @@ export interface IntakeNumbers {
   stages: readonly { name: string; counts: Readonly<Record<string, number>> }[];
 }
 
-/** The way of all writes on a node whose model has stages. See docs/reference/intake.md. */
+/** All writes pass through here if the model has stages. See docs/reference/intake.md. */
 export class Intake {
   private readonly options: IntakeOptions;
   private readonly runners: ReadonlyMap<Stage, StageRunner>;
-  private readonly turns = new CustomerOrder();
+  private readonly order = new CustomerOrder();
   private waitingEvents = 0;
   private closedBy: RingfoldError | undefined;
 
@@ -86,11 +83,17 @@ export class Intake {
     for (const runner of this.runners.values()) runner.abort(this.closedBy);
   }
 
+  /** Finds the partition anew each time, because it may split while a request is in a stage. */
+  private async at<Result>(customerId: string, write: Write<Result>): Promise<Result> {
+    const { partitions } = this.options;
+    return await partitions.write(partitions.placeOf(customerId), write);
+  }
+
   /** It takes room only if it may have to wait: a stage that is down does not stop other customers. */
-  private unstaged<Result>(request: Addressed, call: AtPartition<Result>): Promise<Result> {
+  private unstaged<Result>(request: Addressed, call: Write<Result>): Promise<Result> {
     const { customerId } = request;
-    const eventCount = this.turns.isBusy(customerId) ? 1 : 0;
-    return this.admit(request, eventCount, (turn) => turn.propose(() => this.options.at(customerId, call)));
+    const eventCount = this.order.isBusy(customerId) ? 1 : 0;
+    return this.admit(request, eventCount, (turn) => turn.propose(() => this.at(customerId, call)));
   }
 
   private async admit<Result>(
@@ -107,14 +110,14 @@ export class Intake {
     }
     this.waitingEvents += eventCount;
     try {
-      return await this.turns.take(customerId, appendId, work);
+      return await this.order.take(customerId, appendId, work);
     } finally {
       this.waitingEvents -= eventCount;
     }
   }
 
   private async staged(request: WriteRequest, turn: Turn, context: CallContext): Promise<WriteResult> {
-    const at = <Result>(call: AtPartition<Result>) => this.options.at(request.customerId, call);
+    const at = <Result>(call: Write<Result>) => this.at(request.customerId, call);
     await turn.twinAnswered;
     // Only the owner gets past this, so no stage runs on a node that forwards the request.
     await at((writes, hash) => writes.catchUp(hash));
@@ -126,7 +129,7 @@ export class Intake {
       ({ events, expected }) => events.length === 0 && expected.kind !== 'any',
     );
     if (emptied.length > 0) {
-      // The log will not see these streams. No other request of the customer is under way while they are judged.
+      // The log will not see these streams, so they are checked here, while no other request of the customer runs.
       await turn.alone();
       await at((writes, hash) => writes.checkExpected(request.customerId, emptied, hash));
     }
@@ -135,7 +138,7 @@ export class Intake {
     );
   }
 
-  /** Ends only when all calls have, so that the events count against the limit for as long as they are held. */
+  /** Waits for all stage calls, so that the events count against the limit for as long as they are held. */
   private async passStages(incoming: IncomingWrite, context: CallContext): Promise<WriteRequest> {
     const results = new Map<Arrival, IncomingEvent | undefined>();
     let failure: unknown;
@@ -171,7 +174,7 @@ interface Addressed {
   appendId?: Uint8Array;
 }
 
-/** A request with too many events is refused for good later, and must not be told to try again. */
+/** A request with too many events is refused for good later, so it must not get an error that invites a retry. */
 function eventCountOf({ streams }: WriteRequest): number {
   const count = streams.reduce((sum, { events }) => sum + events.length, 0);
   return Math.min(count, LIMITS.eventsPerAppendMax);

@@ -15,7 +15,7 @@ import { Semaphore } from '../../lib/semaphore.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Logger } from '../../ports/logger.js';
 
-/** A stage that keeps failing is logged once in this time. */
+/** A stage that keeps failing is logged once per interval. */
 const WARN_INTERVAL_MS = 60_000;
 
 /** Runs one stage for all requests of a node: keeps its deadline, bounds its calls and counts its results. */
@@ -25,7 +25,7 @@ export class StageRunner {
   private readonly clock: Clock;
   private readonly logger: Logger;
   private readonly permits: Semaphore;
-  /** How to give up each call under way. */
+  /** Each function abandons one call in progress. */
   private readonly calls = new Set<(error: RingfoldError) => void>();
   private timeoutsInARow = 0;
   private warnedAtMs = Number.NEGATIVE_INFINITY;
@@ -58,7 +58,7 @@ export class StageRunner {
     return await (stage.kind === 'enrich' ? this.permits.run(counted) : counted());
   }
 
-  /** Ends the calls under way. */
+  /** Ends the calls in progress. */
   abort(error: RingfoldError): void {
     for (const giveUp of this.calls) giveUp(error);
   }

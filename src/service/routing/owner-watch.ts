@@ -1,73 +1,73 @@
+import type { CustomerKey } from '../../api/call.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { Cancel, Clock } from '../../ports/clock.js';
-import type { CustomerKey } from './routes.js';
-
-export interface OwnerWatchOptions {
-  clock: Clock;
-  groupOf: (customer: CustomerKey) => number;
-  /** Who leads the group, as far as is known. */
-  leaderOf: (group: number) => string | undefined;
-  /** Gossip says that the node has failed. It may be wrong. */
-  seemsFailed: (nodeId: string) => boolean;
-  /** When the node was last heard from, other than by gossip; on the monotonic clock. */
-  lastHeardMs: (nodeId: string) => number | undefined;
-}
+import type { Engine } from '../../ports/engine.js';
+import { Routes } from './routes.js';
 
 /**
- * A leader that resigns answers all who wait for it: so long that may be on its way. Little is lost when it is given up too
- * soon (what clients send may be repeated), but everybody waits that long when it will never come.
+ * An owner that steps down answers everybody who waits, and this gives those answers time to arrive. Giving up too
+ * soon costs only a retry, but everybody waits this long when no answer comes.
  */
 const ANSWER_GRACE_MS = 50;
-/** Gossip alone is not believed while the node was heard from so lately. */
+/** The failure detector is not believed about a node that has sent a message this recently. */
 const HEARD_LATELY_MS = 1000;
 
 /** A request that another node is to answer. */
 interface Waiting {
   readonly nodeId: string;
-  readonly group: number;
+  readonly partition: number;
   readonly context: CallContext;
-  /** Tells the other node that nobody waits any more. */
+  /** Cancels the call at the other node. */
   readonly abort: AbortController;
   cancelGrace: Cancel | undefined;
   abandonedBy: RingfoldError | undefined;
 }
 
 /**
- * Ends what waits for a partition's owner that is it no more, or has failed: a connection that was cut without a word
- * looks like one whose other end is slow, and whoever has asked could have been served elsewhere long ago.
+ * Ends calls that wait for a node which has failed or no longer owns the partition. A connection that broke silently
+ * looks like a slow node, and the caller would wait although another node could serve it.
  */
 export class OwnerWatch {
-  private readonly options: OwnerWatchOptions;
+  private readonly engine: Pick<Engine, 'ownership' | 'peers'>;
+  private readonly routes: Routes;
+  private readonly clock: Clock;
   private readonly waiting = new Set<Waiting>();
 
-  constructor(options: OwnerWatchOptions) {
-    this.options = options;
+  constructor(engine: Pick<Engine, 'nodeId' | 'ownership' | 'peers'>, clock: Clock) {
+    this.engine = engine;
+    this.routes = new Routes(engine);
+    this.clock = clock;
+    const checkAll = () => {
+      for (const waiting of this.waiting) this.check(waiting);
+    };
+    engine.ownership.follow(checkAll);
+    engine.peers.follow(checkAll);
   }
 
-  /** @throws what `ask` does; UNAVAILABLE when the owner is not worth waiting for: what it was asked may be done or not */
+  /** @throws as `ask`; UNAVAILABLE if the owner is given up, and then the request may or may not have taken effect */
   async answer<Result>(
     nodeId: string,
     customer: CustomerKey,
     context: CallContext,
     ask: (context: CallContext) => Promise<Result>,
   ): Promise<Result> {
-    const { waiting, letGo } = this.begin(nodeId, customer, context);
+    const { waiting, release } = this.begin(nodeId, customer, context);
     try {
       return await this.wait(waiting, ask(waiting.context));
     } finally {
-      letGo();
+      release();
     }
   }
 
-  /** As `answer`, for each item: while the consumer has one, nobody waits. */
+  /** Like `answer`, for each item of a stream. The owner is not watched while the caller holds an item. */
   async *items<Item>(
     nodeId: string,
     customer: CustomerKey,
     context: CallContext,
     open: (context: CallContext) => AsyncIterable<Item>,
   ): AsyncIterable<Item> {
-    const { waiting, letGo } = this.begin(nodeId, customer, context);
+    const { waiting, release } = this.begin(nodeId, customer, context);
     const items = open(waiting.context)[Symbol.asyncIterator]();
     try {
       for (;;) {
@@ -76,21 +76,16 @@ export class OwnerWatch {
         yield next.value;
       }
     } finally {
-      letGo();
+      release();
       await items.return?.();
     }
-  }
-
-  /** Leaders have changed, or what gossip says of nodes. */
-  poll(): void {
-    for (const waiting of this.waiting) this.doubt(waiting);
   }
 
   private begin(
     nodeId: string,
     customer: CustomerKey,
     context: CallContext,
-  ): { waiting: Waiting; letGo: () => void } {
+  ): { waiting: Waiting; release: () => void } {
     const abort = new AbortController();
     const { signal } = context;
     const onAbort = () => abort.abort();
@@ -98,18 +93,18 @@ export class OwnerWatch {
     signal?.addEventListener('abort', onAbort);
     const waiting: Waiting = {
       nodeId,
-      group: this.options.groupOf(customer),
+      partition: this.routes.partitionOf(customer),
       context: { principal: context.principal, deadlineMs: context.deadlineMs, signal: abort.signal },
       abort,
       cancelGrace: undefined,
       abandonedBy: undefined,
     };
-    return { waiting, letGo: () => signal?.removeEventListener('abort', onAbort) };
+    return { waiting, release: () => signal?.removeEventListener('abort', onAbort) };
   }
 
   private async wait<Result>(waiting: Waiting, answer: Promise<Result>): Promise<Result> {
     this.waiting.add(waiting);
-    this.doubt(waiting);
+    this.check(waiting);
     try {
       return await answer;
     } catch (thrown) {
@@ -121,27 +116,28 @@ export class OwnerWatch {
     }
   }
 
-  /** Gives the owner some more time, if it may be none. */
-  private doubt(waiting: Waiting): void {
+  /** Starts the grace period if the node may have failed or lost the partition. */
+  private check(waiting: Waiting): void {
     const { nodeId, cancelGrace } = waiting;
-    if (cancelGrace !== undefined || !(this.isReplaced(waiting) || this.options.seemsFailed(nodeId))) return;
-    waiting.cancelGrace = this.options.clock.schedule(ANSWER_GRACE_MS, () => {
+    if (cancelGrace !== undefined || !(this.isReplaced(waiting) || this.engine.peers.seemsFailed(nodeId)))
+      return;
+    waiting.cancelGrace = this.clock.schedule(ANSWER_GRACE_MS, () => {
       waiting.cancelGrace = undefined;
       if (this.isReplaced(waiting)) this.abandon(waiting, `does not lead the customer's partition any more`);
       else if (this.isGone(nodeId)) this.abandon(waiting, 'seems to have failed');
-      else this.doubt(waiting);
+      else this.check(waiting);
     });
   }
 
-  private isReplaced({ nodeId, group }: Waiting): boolean {
-    const leader = this.options.leaderOf(group);
-    return leader !== undefined && leader !== nodeId;
+  private isReplaced({ nodeId, partition }: Waiting): boolean {
+    const owner = this.engine.ownership.ownerOf(partition);
+    return owner !== undefined && owner !== nodeId;
   }
 
   private isGone(nodeId: string): boolean {
-    const { clock, seemsFailed, lastHeardMs } = this.options;
-    const heardMs = lastHeardMs(nodeId) ?? Number.NEGATIVE_INFINITY;
-    return seemsFailed(nodeId) && clock.monotonicMs() - heardMs >= HEARD_LATELY_MS;
+    const { peers } = this.engine;
+    const heardMs = peers.lastHeardMs(nodeId) ?? Number.NEGATIVE_INFINITY;
+    return peers.seemsFailed(nodeId) && this.clock.monotonicMs() - heardMs >= HEARD_LATELY_MS;
   }
 
   private abandon(waiting: Waiting, why: string): void {

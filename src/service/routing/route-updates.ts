@@ -1,37 +1,34 @@
 import type { MemberView, PartitionView, TopologyUpdate } from '../../core/cluster-admin.js';
-import type { PartitionMap } from '../../core/partition-map.js';
 import type { RouteNode, RoutePartition, RouteUpdate } from '../../core/routes.js';
-import type { Clock } from '../../ports/clock.js';
+import { type Clock, within } from '../../ports/clock.js';
+import type { Catalog, Ownership } from '../../ports/engine.js';
 
-/** A client that hears nothing for several of these takes the node for one that hangs. */
+/** A client that misses several heartbeats assumes that the node hangs. */
 const BEAT_INTERVAL_MS = 1000;
-const BEAT = Symbol('beat');
 
 /**
- * What clients need of what operators see: who owns what, and where; not how everybody is doing. When there is nothing
- * to tell, that is told.
+ * Reduces the topology that operators see to what clients need: which node owns which partition, and its address. While
+ * nothing changes, it sends empty updates as heartbeats.
  */
 export async function* routeUpdates(
   updates: AsyncIterable<TopologyUpdate>,
   clock: Clock,
-  map: () => PartitionMap,
-  featureLevel?: () => number,
+  { ownership, catalog }: { ownership: Pick<Ownership, 'map'>; catalog: Pick<Catalog, 'record'> },
 ): AsyncIterable<RouteUpdate> {
-  const changes = changesOf(updates, map);
+  const changes = changesOf(updates, ownership);
   let clusterId = '';
   let version = 0;
   try {
     for (let next = changes.next(); ; ) {
-      const news = await orBeat(next, clock);
-      if (news === BEAT) {
+      const change = await within(clock, BEAT_INTERVAL_MS, next);
+      if (change === undefined) {
         yield { clusterId, version, isComplete: false, nodes: [], partitions: [] };
         continue;
       }
-      if (news.done) return;
-      ({ clusterId, version } = news.value);
-      yield news.value.isComplete && featureLevel
-        ? { ...news.value, featureLevel: featureLevel() }
-        : news.value;
+      if (change.done) return;
+      ({ clusterId, version } = change.value);
+      const featureLevel = catalog.record?.featureLevel ?? 0;
+      yield change.value.isComplete ? { ...change.value, featureLevel } : change.value;
       next = changes.next();
     }
   } finally {
@@ -39,21 +36,9 @@ export async function* routeUpdates(
   }
 }
 
-async function orBeat<Result>(next: Promise<Result>, clock: Clock): Promise<Result | typeof BEAT> {
-  let cancel = () => {};
-  const beat = new Promise<typeof BEAT>((resolve) => {
-    cancel = clock.schedule(BEAT_INTERVAL_MS, () => resolve(BEAT));
-  });
-  try {
-    return await Promise.race([next, beat]);
-  } finally {
-    cancel();
-  }
-}
-
 async function* changesOf(
   updates: AsyncIterable<TopologyUpdate>,
-  map: () => PartitionMap,
+  ownership: Pick<Ownership, 'map'>,
 ): AsyncGenerator<RouteUpdate> {
   const known = new Map<string, string>();
   /** By the number of the founded partition, then by where they start. */
@@ -72,12 +57,12 @@ async function* changesOf(
     const nodes = members.map(nodeOf).filter((node) => isNew(`n ${node.nodeId}`, node));
     const changed = new Set<number>();
     for (const view of partitions) {
-      const number = map().foundedNumberOf(view.start);
+      const number = ownership.map.foundedNumberOf(view.start);
       const siblings = parts.get(number) ?? new Map<number, RoutePartition>();
       parts.set(number, siblings.set(view.start, partitionOf(view, number)));
       changed.add(number);
     }
-    // The first release keeps the last row of each number and looks at where it starts: that must be the first part.
+    // The first release keeps the last row of each number and reads its start, so that row must be the first part.
     const rows = [...changed].flatMap((number) => {
       const siblings = [...parts.get(number)!.values()].sort((one, other) => other.start - one.start);
       return isNew(`p ${number}`, siblings) ? siblings : [];

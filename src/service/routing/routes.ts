@@ -1,8 +1,6 @@
+import type { CustomerKey } from '../../api/call.js';
 import { customerHash } from '../../core/hash.js';
 import type { Engine } from '../../ports/engine.js';
-
-/** A customer by id, or by hash where the id is not known. */
-export type CustomerKey = string | number;
 
 /** Which node serves a customer, as far as this node knows. */
 export class Routes {

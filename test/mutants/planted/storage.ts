@@ -57,9 +57,9 @@ export const STORAGE_BUGS: readonly PlantedBug[] = [
     name: 'a forwarded append gets another id',
     patches: [
       replace(
-        'src/service/routing/customer-calls.ts',
-        'append.requestSerialize(request)',
-        `append.requestSerialize({ ...request, appendId: ${NEW_APPEND_ID} })`,
+        'src/service/routing/forwarding.ts',
+        'const bytes = call.requestSerialize(request);',
+        `const bytes = call.requestSerialize(call.methodName === 'Append' ? { ...request, appendId: ${NEW_APPEND_ID} } : request);`,
       ),
     ],
     caughtBy: ['appends-kept'],

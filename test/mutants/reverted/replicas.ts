@@ -148,7 +148,7 @@ export const REVERTED_REPLICA_FIXES: readonly RevertedFix[] = [
     scenario: 'test/scenarios/failed-read-is-not-final.test.ts',
     patches: [
       { file: 'src/service/damaged-copy.ts', find: "|| error.code === 'STORAGE_FAILED'", replace: '' },
-      { file: 'src/service/routing/routed-customer-store.ts', find: "'STORAGE_FAILED',", replace: '' },
+      { file: 'src/service/routing/router.ts', find: "'STORAGE_FAILED',", replace: '' },
     ],
   },
 ];

@@ -1,0 +1,173 @@
+/** The gRPC methods that carry a list of calls. Each call is dispatched by itself, and may fail by itself. */
+import type { OrError } from '../codec/method.js';
+import type {
+  AppendRequest,
+  AppendResult,
+  CallContext,
+  CustomerHistory,
+  GetRequest,
+  GetResult,
+  RestoreResult,
+} from '../core/customer-store.js';
+import { RingfoldError } from '../core/errors.js';
+import { customerHash } from '../core/hash.js';
+import { groupBy } from '../lib/group-by.js';
+import type { Logger } from '../ports/logger.js';
+import type { Dispatcher } from '../service/dispatch.js';
+import type { CallEnvironment } from './call-environment.js';
+import { failureOf } from './error-mapping.js';
+import { unary } from './unary.js';
+
+interface BatchEnvironment {
+  dispatcher: Dispatcher;
+  logger: Logger;
+}
+
+export function batchHandlers(dispatcher: Dispatcher, environment: CallEnvironment) {
+  const batch = { dispatcher, logger: environment.logger };
+  return {
+    appendBatch: unary(environment, { kind: 'command' }, (appends: OrError<AppendRequest>[], context) =>
+      appendBatch(batch, appends, context),
+    ),
+    batchGet: unary(environment, { kind: 'lookup' }, (gets: OrError<GetRequest>[], context) =>
+      batchGet(batch, gets, context),
+    ),
+    restore: unary(environment, { kind: 'command' }, (histories: CustomerHistory[], context) =>
+      restoreAll(batch, histories, context),
+    ),
+  };
+}
+
+/** Starts all appends in this turn, so a customer's appends keep their order, and one group commit takes them all. */
+export function appendBatch(
+  { dispatcher, logger }: BatchEnvironment,
+  appends: readonly OrError<AppendRequest>[],
+  context: CallContext,
+): Promise<OrError<AppendResult>[]> {
+  const outcomes: Promise<OrError<AppendResult>>[] = [];
+  dispatcher.dispatchAll(
+    appends.map((request) => ({ kind: 'append', request })),
+    ({ request }) => outcomes.push(outcomeOf(dispatcher.calls.append, request, context, logger)),
+  );
+  return Promise.all(outcomes);
+}
+
+/** Makes the call before it first waits. Never rejects. */
+async function outcomeOf<Request, Result>(
+  call: (request: Request, context: CallContext) => Result | Promise<Result>,
+  request: OrError<Request>,
+  context: CallContext,
+  logger: Logger,
+): Promise<OrError<Result>> {
+  if (request instanceof RingfoldError) return request;
+  try {
+    return await call(request, context);
+  } catch (thrown) {
+    return failureOf(thrown, logger);
+  }
+}
+
+/**
+ * Keeps the answer below the 4 MiB that gRPC clients accept by default. The first state is always included.
+ * @limit grpc Size of the states in one `BatchGet` answer. The remaining lookups get `RESOURCE_EXHAUSTED`, and
+ * `getMany` retries them.
+ */
+const BATCH_GET_STATE_BYTES_MAX = 3 * 1024 * 1024;
+/** Concurrent lookups of one batch. Each may hold a state that turns out not to fit. */
+const LOOKUPS_AT_ONCE_MAX = 64;
+
+/** Returns one result per lookup, in order. The first that does not fit and all later ones are RESOURCE_EXHAUSTED. */
+export async function batchGet(
+  { dispatcher, logger }: BatchEnvironment,
+  gets: readonly OrError<GetRequest>[],
+  context: CallContext,
+): Promise<OrError<GetResult>[]> {
+  const results: OrError<GetResult>[] = [];
+  let stateBytes = 0;
+  for (
+    let start = 0;
+    start < gets.length && stateBytes <= BATCH_GET_STATE_BYTES_MAX;
+    start += LOOKUPS_AT_ONCE_MAX
+  ) {
+    const wave = gets.slice(start, start + LOOKUPS_AT_ONCE_MAX);
+    const outcomes = wave.map((get) => outcomeOf(dispatcher.calls.get, get, context, logger));
+    for (const result of await Promise.all(outcomes)) {
+      const isFirst = stateBytes === 0;
+      stateBytes += stateBytesOf(result);
+      results.push(isFirst || stateBytes <= BATCH_GET_STATE_BYTES_MAX ? result : answerIsFull());
+    }
+  }
+  while (results.length < gets.length) results.push(answerIsFull());
+  return results;
+}
+
+function stateBytesOf(result: OrError<GetResult>): number {
+  return !(result instanceof RingfoldError) && result.status === 'found' ? result.state.length : 0;
+}
+
+function answerIsFull(): RingfoldError {
+  return new RingfoldError(
+    'RESOURCE_EXHAUSTED',
+    `the states before this one fill the answer (${BATCH_GET_STATE_BYTES_MAX} bytes); look this one up in another batch`,
+    { details: { stateBytesMax: BATCH_GET_STATE_BYTES_MAX } },
+  );
+}
+
+/**
+ * Starts all histories at once, in their order. Only known appends, and chunks after a removal, wait for earlier chunks.
+ * Each chunk names the append before it, so it waits wherever that one is held up. When a chunk fails, the later chunks
+ * of its customer fail with the same error.
+ */
+export async function restoreAll(
+  { dispatcher, logger }: BatchEnvironment,
+  histories: readonly CustomerHistory[],
+  context: CallContext,
+): Promise<OrError<RestoreResult>[]> {
+  const results: OrError<RestoreResult>[] = [];
+  const places = groupBy([...histories.keys()], (at) => hashOf(histories[at]!));
+  const restoreHash = async (own: readonly number[]) => {
+    const outcomes: OrError<RestoreResult>[] = [];
+    let failure: RingfoldError | undefined;
+    for (const run of splitIntoRuns(inOrder(own.map((at) => histories[at]!)))) {
+      outcomes.push(...(await Promise.all(run.map((chunk) => failure ?? restoreOne(chunk)))));
+      failure ??= outcomes.find((outcome) => outcome instanceof RingfoldError);
+    }
+    for (const [place, outcome] of outcomes.entries())
+      results[own[place]!] = outcome instanceof RingfoldError ? failure! : outcome;
+  };
+  const restoreOne = (history: CustomerHistory) =>
+    outcomeOf(dispatcher.calls.restore, history, context, logger);
+  await Promise.all([...places.values()].map(restoreHash));
+  return results;
+}
+
+/**
+ * Events cannot name a removal to wait for. If they overtook it, it would be stored without its time and actor. Known
+ * appends that overtook their events would be ignored.
+ */
+function splitIntoRuns(chunks: readonly CustomerHistory[]): CustomerHistory[][] {
+  const runs: CustomerHistory[][] = [[]];
+  for (const chunk of chunks) {
+    if (chunk.knownAppends !== undefined) runs.push([]);
+    runs.at(-1)!.push(chunk);
+    if (chunk.removals.length > 0) runs.push([]);
+  }
+  return runs;
+}
+
+/** Chains the chunks of each customer. They all have one hash, so there is nearly always a single customer. */
+function inOrder(chunks: readonly CustomerHistory[]): CustomerHistory[] {
+  const lastAppendIds = new Map<string, Uint8Array>();
+  return chunks.map((chunk) => {
+    const last = chunk.events.at(-1);
+    if (last === undefined) return chunk;
+    const before = lastAppendIds.get(chunk.customerId);
+    lastAppendIds.set(chunk.customerId, last.appendId);
+    return before === undefined ? chunk : { ...chunk, afterAppendId: before };
+  });
+}
+
+/** The hash that a history states may be wrong. */
+function hashOf({ customerId, customerHash: stated }: CustomerHistory): number {
+  return customerId === '' ? stated : customerHash('', customerId);
+}

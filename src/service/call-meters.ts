@@ -1,0 +1,154 @@
+import type { AnyCall, CallMetric, Handler } from '../api/call.js';
+import { RingfoldError } from '../core/errors.js';
+import type { Clock } from '../ports/clock.js';
+import type { Counter, Gauge, Histogram, MetricDefinition, Metrics } from '../ports/metrics.js';
+import { NODE_METRICS as M } from '../ports/node-metrics.js';
+
+/** The series behind one metric of the table of calls. */
+interface Series {
+  readonly counts: MetricDefinition<'counter', 'result'>;
+  /** The labels of success. They exist from the start, so that a rate over them is defined. */
+  readonly results: readonly [string, ...string[]];
+  readonly seconds?: MetricDefinition<'histogram', never>;
+  readonly events?: MetricDefinition<'counter', never>;
+  readonly open?: MetricDefinition<'gauge', never>;
+}
+
+const SERIES: Record<CallMetric<unknown>['name'], Series> = {
+  appends: {
+    counts: M.appends,
+    results: ['appended', 'repeated'],
+    seconds: M.appendSeconds,
+    events: M.appendedEvents,
+  },
+  lookups: {
+    counts: M.lookups,
+    results: ['found', 'not_found', 'removed', 'not_modified'],
+    seconds: M.lookupSeconds,
+  },
+  valueLookups: { counts: M.valueLookups, results: ['answered'], seconds: M.valueLookupSeconds },
+  removes: { counts: M.removes, results: ['removed'], seconds: M.removeSeconds },
+  reads: {
+    counts: M.reads,
+    results: ['complete', 'abandoned'],
+    seconds: M.readSeconds,
+    events: M.readEvents,
+  },
+  subscriptions: {
+    counts: M.subscriptions,
+    results: ['abandoned', 'complete'],
+    events: M.subscribedEvents,
+    open: M.subscriptionsOpen,
+  },
+};
+
+/** Counts calls by result and measures their time. It neither changes nor delays an answer. */
+export class CallMeters {
+  private readonly clock: Clock;
+  private readonly meters: ReadonlyMap<string, Meter>;
+
+  constructor(metrics: Metrics, clock: Clock) {
+    this.clock = clock;
+    this.meters = new Map(Object.entries(SERIES).map(([name, series]) => [name, new Meter(metrics, series)]));
+  }
+
+  meter({ metric, responseStream }: AnyCall, next: Handler): Handler {
+    if (metric === undefined) return next;
+    const meter = this.meters.get(metric.name)!;
+    return (responseStream ? meteredStream : meteredAnswer)(next, metric, meter, this.clock);
+  }
+}
+
+function meteredAnswer(next: Handler, metric: CallMetric<unknown>, meter: Meter, clock: Clock): Handler {
+  const { result, eventCount } = metric;
+  const [success] = SERIES[metric.name].results;
+  const succeeded = (response: unknown, startedAtMs: number) => {
+    meter.ended(result?.(response) ?? success, clock.monotonicMs() - startedAtMs);
+    if (eventCount !== undefined) meter.events?.add(eventCount(response));
+  };
+  const failed = (thrown: unknown, startedAtMs: number) =>
+    meter.ended(RingfoldError.from(thrown).code, clock.monotonicMs() - startedAtMs);
+  return (request, context) => {
+    const startedAtMs = clock.monotonicMs();
+    let answer: unknown;
+    try {
+      answer = next(request, context);
+    } catch (thrown) {
+      failed(thrown, startedAtMs);
+      throw thrown;
+    }
+    // The caller gets the original promise, so it does not wait for these callbacks' promise.
+    if (answer instanceof Promise)
+      answer.then(
+        (response) => succeeded(response, startedAtMs),
+        (thrown) => failed(thrown, startedAtMs),
+      );
+    else succeeded(answer, startedAtMs);
+    return answer;
+  };
+}
+
+/** Measures the time that the node takes, without the time that the caller holds a response. */
+function meteredStream(next: Handler, metric: CallMetric<unknown>, meter: Meter, clock: Clock): Handler {
+  return async function* (request, context) {
+    let result = 'abandoned';
+    let elapsedMs = 0;
+    let askedAtMs: number | undefined = clock.monotonicMs();
+    meter.addOpen(1);
+    try {
+      for await (const response of next(request, context) as AsyncIterable<unknown>) {
+        elapsedMs += clock.monotonicMs() - askedAtMs;
+        askedAtMs = undefined;
+        meter.events?.add(metric.eventCount?.(response) ?? 0);
+        yield response;
+        askedAtMs = clock.monotonicMs();
+      }
+      result = 'complete';
+    } catch (thrown) {
+      result = RingfoldError.from(thrown).code;
+      throw thrown;
+    } finally {
+      meter.addOpen(-1);
+      meter.ended(result, elapsedMs + (askedAtMs === undefined ? 0 : clock.monotonicMs() - askedAtMs));
+    }
+  };
+}
+
+class Meter {
+  readonly events: Counter | undefined;
+  private readonly metrics: Metrics;
+  private readonly counts: Series['counts'];
+  private readonly seconds: Histogram | undefined;
+  private readonly open: Gauge | undefined;
+  private openCount = 0;
+  /** The counter of an error code is made when the code first occurs. Most never do. */
+  private readonly counters = new Map<string, Counter>();
+
+  constructor(metrics: Metrics, { counts, results, seconds, events, open }: Series) {
+    this.metrics = metrics;
+    this.counts = counts;
+    this.seconds = seconds && metrics.histogram(seconds);
+    this.events = events && metrics.counter(events);
+    this.open = open && metrics.gauge(open);
+    this.open?.set(0);
+    for (const result of results) this.counterOf(result);
+  }
+
+  addOpen(change: number): void {
+    this.openCount += change;
+    this.open?.set(this.openCount);
+  }
+
+  ended(result: string, durationMs: number): void {
+    this.counterOf(result).add(1);
+    this.seconds?.observe(durationMs / 1000);
+  }
+
+  private counterOf(result: string): Counter {
+    const known = this.counters.get(result);
+    if (known !== undefined) return known;
+    const counter = this.metrics.counter(this.counts, { result });
+    this.counters.set(result, counter);
+    return counter;
+  }
+}

@@ -1,0 +1,83 @@
+import { CALLS, type CallName, type Calls } from '../api/calls.js';
+import type { Empty } from '../codec/wire/admin-requests.js';
+import type { AccessAdmin } from '../core/access/access-admin.js';
+import type { BackupRestores } from '../core/backup-restore.js';
+import type { ClusterAdmin } from '../core/cluster-admin.js';
+import type { EventConsumers } from '../core/consumers.js';
+import type { CustomerQueries } from '../core/customer-queries.js';
+import type { Handlers } from './dispatch.js';
+import type { NodeCustomerStore } from './node-customer-store.js';
+
+/** The parts of a node that answer calls. None of them checks rights. */
+export interface Services {
+  /** Its public methods are the handlers of the calls with their names. */
+  readonly store: NodeCustomerStore;
+  /** Streams that cover many partitions. They replace the store's methods, which serve only this node's partitions. */
+  readonly streams: Pick<Calls, 'subscribe' | 'export' | 'watchRoutes'>;
+  readonly queries: CustomerQueries;
+  readonly consumers: EventConsumers;
+  readonly restores: BackupRestores;
+  readonly admin: ClusterAdmin;
+  readonly accounts: AccessAdmin;
+}
+
+/** A call of the table that has no handler here does not compile. */
+export function handlersOf({
+  store,
+  streams,
+  queries,
+  consumers,
+  restores,
+  admin,
+  accounts,
+}: Services): Handlers {
+  return {
+    ...methodsOf(store),
+    ...streams,
+    find: (request, context) => queries.find(request, context),
+    readProjection: (request, context) => queries.readProjection(request, context),
+    takeEvents: (request, context) => consumers.takeEvents(request, context),
+    finishEvents: (request, context) => consumers.finishEvents(request, context),
+    listConsumers: (request, context) => consumers.listConsumers(request, context),
+    changeConsumer: (request, context) => consumers.changeConsumer(request, context),
+    restoreBackup: (step, context) => restores.restoreBackup(step, context),
+    listAccounts: (_, context) => accounts.listAccounts(context),
+    changeAccess: (change, context) => accounts.changeAccess(change, context),
+    ...adminHandlers(admin),
+  };
+}
+
+export function adminHandlers(admin: ClusterAdmin) {
+  const done = (): Empty => ({});
+  return {
+    // One view serves both calls. Each codec sends only its part.
+    listMembers: (_, context) => admin.describeCluster(context),
+    listPartitions: (_, context) => admin.describeCluster(context),
+    describeNode: ({ nodeId }, context) => admin.describeNode(context, nodeId),
+    watchTopology: (_, context) => admin.watchTopology(context),
+    watchMembers: (_, context) => admin.watchMembers(context),
+    transferLeader: ({ partition, toNodeId }, context) =>
+      admin.transferLeader(partition, toNodeId, context).then(done),
+    drain: ({ nodeId }, context) => admin.drain(nodeId, context).then(done),
+    undrain: ({ nodeId }, context) => admin.undrain(nodeId, context).then(done),
+    upgrade: (request, context) => admin.upgrade(request, context),
+    splitPartition: (request, context) => admin.splitPartition(request, context),
+    movePartition: (request, context) => admin.movePartition(request, context).then(done),
+    snapshot: (request, context) => admin.snapshot(request, context),
+    beginBackup: (request, context) => admin.backups.begin(request, context),
+    readBackup: (request, context) => admin.backups.read(request, context),
+    keepBackup: (moment, context) => admin.backups.keep(moment, context).then(done),
+    endBackup: (moment, context) => admin.backups.end(moment, context).then(done),
+    recordBackup: (request, context) => admin.recordBackup(request, context).then(done),
+  } satisfies Partial<Handlers>;
+}
+
+function methodsOf(store: NodeCustomerStore) {
+  const methods = Object.keys(CALLS).flatMap((name) => {
+    const handler: unknown = Reflect.get(store, name);
+    return handler === undefined
+      ? []
+      : [[name, typeof handler === 'function' ? handler.bind(store) : handler]];
+  });
+  return Object.fromEntries(methods) as Pick<NodeCustomerStore, keyof NodeCustomerStore & CallName>;
+}

@@ -1,0 +1,108 @@
+import { type AnyCall, type Handler, rowsOf } from '../../api/call.js';
+import { CALLS, type Calls } from '../../api/calls.js';
+import { type Method, orThrow } from '../../codec/method.js';
+import type { AnswerRoom, CallContext } from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
+import type { Clock } from '../../ports/clock.js';
+import type { Peers } from '../../ports/engine.js';
+
+/** A call travels between nodes in the bytes that a client would send, under its name in the .proto. */
+export type ForwardedCall<Request, Response> = Method<Request, Request, Response> & {
+  readonly methodName: string;
+};
+
+export async function forwardCall<Request, Response>(
+  peers: Peers,
+  nodeId: string,
+  call: ForwardedCall<Request, Response>,
+  request: Request,
+  { principal, deadlineMs, signal }: CallContext,
+): Promise<Response> {
+  const bytes = call.requestSerialize(request);
+  return call.responseDeserialize(
+    await peers.call(nodeId, call.methodName, bytes, { principal, deadlineMs, signal }),
+  );
+}
+
+export async function* forwardStream<Request, Response>(
+  peers: Peers,
+  nodeId: string,
+  call: ForwardedCall<Request, Response>,
+  request: Request,
+  { principal, deadlineMs, signal }: CallContext,
+): AsyncIterable<Response> {
+  const options = { principal, deadlineMs, signal };
+  for await (const bytes of peers.stream(nodeId, call.methodName, call.requestSerialize(request), options))
+    yield call.responseDeserialize(bytes);
+}
+
+/**
+ * Serves every call that is routed to an owner. The forwarding node has authorized and metered it. It is never forwarded
+ * a second time, so it cannot go round in a circle.
+ */
+export function serveForwardedCalls(peers: Peers, local: Calls, clock: Clock): void {
+  const room = new ForwardedRoom(clock);
+  for (const [name, call] of rowsOf(CALLS)) {
+    if (call.route === 'any_node') continue;
+    if (call.responseStream)
+      serveStream(peers, call, local[name] as Handler<unknown, AsyncIterable<unknown>>);
+    else serveCall(peers, call, local[name] as Handler, room);
+  }
+}
+
+function serveCall(peers: Peers, call: AnyCall, handler: Handler, room: AnswerRoom): void {
+  peers.handle(call.methodName, async (bytes, principal, peer) => {
+    const context: CallContext = {
+      principal,
+      deadlineMs: peer.deadlineMs,
+      get isCancelled() {
+        return peer.isCancelled;
+      },
+      room,
+    };
+    return call.responseSerialize(await handler(orThrow(call.requestDeserialize(bytes)), context));
+  });
+}
+
+export function serveStream<Request, Response>(
+  peers: Peers,
+  call: ForwardedCall<Request, Response>,
+  handler: Handler<Request, AsyncIterable<Response>>,
+): void {
+  peers.handleStream(call.methodName, async function* (bytes, principal, { deadlineMs, signal }) {
+    const request = orThrow(call.requestDeserialize(bytes));
+    for await (const response of handler(request, { principal, deadlineMs, signal }))
+      yield call.responseSerialize(response);
+  });
+}
+
+/** @limit node Large states and values being read for lookups forwarded by other nodes. `RESOURCE_EXHAUSTED`. */
+const FORWARDED_BYTES_MAX = 16 * 1024 * 1024;
+const LARGE_BYTES_MIN = 16 * 1024;
+const RETRY_MS = 50;
+
+/** Bounds the answers to forwarded lookups until the link, which has a bound of its own, has taken them. */
+class ForwardedRoom implements AnswerRoom {
+  private readonly clock: Clock;
+  private claimedBytes = 0;
+
+  constructor(clock: Clock) {
+    this.clock = clock;
+  }
+
+  check(): void {
+    if (this.claimedBytes < FORWARDED_BYTES_MAX) return;
+    const message = `the owner reads at most ${FORWARDED_BYTES_MAX} bytes at once for other nodes; try again in ${RETRY_MS} ms`;
+    throw new RingfoldError('RESOURCE_EXHAUSTED', message, { retryAfterMs: RETRY_MS });
+  }
+
+  claim(sizeBytes: number): void {
+    if (sizeBytes < LARGE_BYTES_MIN) return;
+    this.check();
+    if (this.claimedBytes === 0)
+      this.clock.defer(() => {
+        this.claimedBytes = 0;
+      });
+    this.claimedBytes += sizeBytes;
+  }
+}

@@ -1,0 +1,149 @@
+import { describe, expect, expectTypeOf, it, vi } from 'vitest';
+import { call, rowsOf } from '../../src/api/call.js';
+import { CALLS, type CallName, type Calls } from '../../src/api/calls.js';
+import { DATA_CALLS } from '../../src/api/data-calls.js';
+import { EXCHANGE, EXCHANGED_CALLS, type ExchangeKind } from '../../src/api/exchange.js';
+import { ringfold } from '../../src/codec/generated/messages.js';
+import { removeCodec } from '../../src/codec/wire/remove.js';
+import { ALL, type Rights, rightLists } from '../../src/core/access/account.js';
+import { Caller } from '../../src/core/access/caller.js';
+import { type Gate, OPEN_GATE } from '../../src/core/access/gate.js';
+import type { AppendRequest } from '../../src/core/customer-store.js';
+import { builtInModel as model } from '../../src/core/model/built-in-model.js';
+import { NO_BYTES } from '../../src/lib/bytes.js';
+import type { Handlers, ListHandler } from '../../src/service/dispatch.js';
+import { dispatcherOf } from '../support/fake-dispatcher.js';
+import { anyCall } from '../support/open-node.js';
+import { aGet, anAppend } from '../support/store-requests.js';
+
+const NO_RIGHTS: Rights = { ...rightLists(() => []), operate: false, masked: false };
+const ALL_RIGHTS: Rights = { ...rightLists(() => [ALL]), operate: true, masked: false };
+
+function guarded(service: object, rights: Rights, state: Partial<Gate> = {}) {
+  const gate = { ...OPEN_GATE, callerOf: () => new Caller('shop', rights), ...state };
+  return dispatcherOf(service, { access: { gate, model, readLog: undefined } });
+}
+
+describe('every call of the table', () => {
+  /** It has the fields that any right reads. */
+  const request = {
+    ...{
+      customerId: 'ana',
+      aggregateType: 'customer',
+      aggregateTypes: [],
+      names: [],
+      streams: [],
+      values: [],
+    },
+    ...{ index: 'email', projection: 'count', restoreId: 'r', deliveries: [] },
+    consumer: { name: 'mail', aggregateTypes: [] },
+  };
+  const projections = [{ name: 'count', aggregateType: 'customer' }];
+  const REACHED = new Error('the handler ran');
+
+  async function outcomeOf(name: CallName, rights: Rights, state: Partial<Gate> = {}): Promise<unknown> {
+    const gate = { ...OPEN_GATE, callerOf: () => new Caller('shop', rights), ...state };
+    const handler = () => {
+      throw REACHED;
+    };
+    const access = { gate, model: { ...model, projections } as never, readLog: undefined };
+    try {
+      return await dispatcherOf({ [name]: handler }, { access }).calls[name](request as never, anyCall);
+    } catch (thrown) {
+      return thrown;
+    }
+  }
+
+  const names = rowsOf(CALLS).map(([name]) => name);
+
+  it.each(names.filter((name) => name !== 'watchRoutes'))(
+    'refuses a caller without its right: %s',
+    async (name) => {
+      expect(await outcomeOf(name, NO_RIGHTS)).toMatchObject({ code: 'PERMISSION_DENIED' });
+      expect(await outcomeOf(name, ALL_RIGHTS)).toBe(REACHED);
+    },
+  );
+
+  it('is closed to such a caller in every state of the node, with three exceptions', async () => {
+    const openIn = async (state: Partial<Gate>) => {
+      const outcomes = await Promise.all(names.map((name) => outcomeOf(name, NO_RIGHTS, state)));
+      return names.filter((_, at) => outcomes[at] === REACHED);
+    };
+    expect(await openIn({ restore: { restoreId: 'another' } as never })).toEqual(['watchRoutes']);
+    expect(await openIn({ restore: { restoreId: 'r' } as never })).toEqual(['restoreBackup', 'watchRoutes']);
+    expect(await openIn({ isJoining: true })).toEqual(['watchRoutes', 'describeNode']);
+  });
+
+  it('needs a right and a handler to compile', () => {
+    // @ts-expect-error: the right is missing
+    call({ kind: 'command', codec: removeCodec, route: 'any_node' });
+    expectTypeOf<Calls>().toExtend<Handlers>();
+    expectTypeOf<Omit<Calls, 'remove'>>().not.toExtend<Handlers>();
+    expectTypeOf<Omit<Calls, 'remove'> & { remove: Calls['append'] }>().not.toExtend<Handlers>();
+  });
+
+  it('has the field in the multiplexed stream that the .proto gives it', () => {
+    const inProto = Object.keys(DATA_CALLS).filter((name) => name in ringfold.v1.ExchangeCall.prototype);
+    expect(Object.keys(EXCHANGED_CALLS)).toEqual(inProto);
+    for (const kind of inProto as ExchangeKind[]) {
+      const calls = [{ id: 1, kind, request: NO_BYTES, deadlineMs: 0, passOn: false }];
+      const [sent] = ringfold.v1.ExchangeRequest.decode(
+        EXCHANGE.requestSerialize({ calls, cancelled: [] }),
+      ).calls;
+      expect(Object.keys(sent!)).toContain(kind);
+    }
+  });
+});
+
+it('answers synchronously when the handler does', () => {
+  const found = { status: 'not_found', sessionToken: '' };
+  expect(guarded({ get: () => found }, ALL_RIGHTS).calls.get(aGet('ana'), anyCall)).toBe(found);
+});
+
+describe('a handler that takes a list', () => {
+  function open(runAll?: ListHandler<AppendRequest>['runAll']) {
+    const ran: string[] = [];
+    const append: ListHandler<AppendRequest> = {
+      runAll(calls) {
+        ran.push(calls.map(({ request }) => request.customerId).join('+'));
+        runAll?.(calls);
+        for (const { request, resolve } of calls) resolve(request.customerId);
+      },
+    };
+    const get = vi.fn(() => ran.push('get'));
+    const dispatcher = guarded({ append, get }, { ...ALL_RIGHTS, append: ['customer'] });
+    const send = (...frame: string[]) => {
+      const answers: Promise<unknown>[] = [];
+      const calls = frame.map((id) => ({ kind: id === 'get' ? ('get' as const) : ('append' as const), id }));
+      dispatcher.dispatchAll(calls, ({ kind, id }) => {
+        const request = { ...anAppend(id, []), aggregateType: id === 'denied' ? 'activity' : 'customer' };
+        const answer = async () => dispatcher.calls[kind](request as never, anyCall);
+        answers.push(answer().catch((error) => error.code ?? error.message));
+      });
+      return Promise.all(answers);
+    };
+    return { ran, dispatcher, send };
+  }
+
+  it('gets the authorized calls of a frame together, and no later call overtakes them', async () => {
+    const { ran, send } = open();
+    const answers = send('ana', 'denied', 'bo', 'get', 'cy');
+    expect(ran).toEqual(['ana+bo', 'get', 'cy']);
+    expect(await answers).toEqual(['ana', 'PERMISSION_DENIED', 'bo', 2, 'cy']);
+  });
+
+  it('gets a call outside a frame at once', async () => {
+    const { ran, dispatcher } = open();
+    const answer = dispatcher.calls.append(anAppend('ana', []), anyCall);
+    expect(ran).toEqual(['ana']);
+    expect(await answer).toBe('ana');
+  });
+
+  it('fails the calls that it has not settled when it throws', async () => {
+    const { send } = open(([first]) => {
+      first!.resolve('done');
+      throw new Error('broken');
+    });
+    expect(await send('ana', 'bo')).toEqual(['done', 'broken']);
+  });
+});
