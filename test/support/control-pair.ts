@@ -30,7 +30,7 @@ export function controlPairs(): { open(options?: Partial<ControlServerOptions>):
       const logger = new RecordingLogger();
       const listen = '127.0.0.1:0';
       const server = await startControlServer({
-        dispatcher: dispatcherOf(adminHandlers(admin)),
+        dispatcher: dispatcherOf({ ...adminHandlers(admin), listAccounts: async () => [] }),
         listen,
         logger,
         clock: systemClock,
