@@ -28,12 +28,13 @@ export function sleep(clock: Clock, delayMs: number, signal?: AbortSignal): Prom
   });
 }
 
-/** Settles as `work` does, or resolves with undefined after `timeoutMs`. The work is not cancelled. */
+/** Settles as `work` does, or resolves with undefined after `timeoutMs`, which may be infinite. The work goes on. */
 export function within<Result>(
   clock: Clock,
   timeoutMs: number,
   work: Promise<Result>,
 ): Promise<Result | undefined> {
+  if (!Number.isFinite(timeoutMs)) return work;
   return new Promise((resolve, reject) => {
     const cancel = clock.schedule(timeoutMs, () => resolve(undefined));
     work.finally(cancel).then(resolve, reject);

@@ -24,9 +24,10 @@ import { FEATURE_LEVELS } from '../core/feature-levels.js';
 import type { ModelSummary } from '../core/model/model-summary.js';
 import { WakeUp } from '../lib/wake-up.js';
 import type { LocalPartitions } from '../partition/local-partitions.js';
-import { checkStillWanted } from '../ports/call-checks.js';
+import { checkStillWanted, nodeIsJoining } from '../ports/call-checks.js';
 import type { Clock } from '../ports/clock.js';
 import type { Engine } from '../ports/engine.js';
+import { CallEnd } from './call-end.js';
 import type { ViewStatus } from './queries/view-status.js';
 
 export interface NodeAdminOptions {
@@ -50,14 +51,14 @@ const SNAPSHOT_METHOD = 'Snapshot';
 const SNAPSHOTS_AT_ONCE_MAX = 4;
 const SNAPSHOT_RETRY_AFTER_MS = 1000;
 
-/** What this node tells operators and clients about the cluster, and the changes that operators ask for. */
+/** The operator's calls that are the same on every engine. The rest are checked here and passed to the engine. */
 export class NodeAdmin implements ClusterAdmin {
   readonly backups: BackupAdmin;
   private readonly options: NodeAdminOptions;
   private readonly engine: Engine;
-  /** Grows with every change of what this node knows. */
+  /** Grows with every change in this node's view of the cluster. */
   private version = 0;
-  private readonly watchers = new Set<() => void>();
+  private readonly watchers = new Set<WakeUp>();
   private openSnapshots = 0;
 
   constructor(options: NodeAdminOptions) {
@@ -66,7 +67,7 @@ export class NodeAdmin implements ClusterAdmin {
     this.backups = options.backups;
     const changed = () => {
       this.version++;
-      for (const ring of this.watchers) ring();
+      for (const watcher of this.watchers) watcher.ring();
     };
     const { catalog, ownership, peers } = options.engine;
     ownership.follow(changed);
@@ -196,7 +197,7 @@ export class NodeAdmin implements ClusterAdmin {
   }
 
   async upgrade(request: UpgradeRequest, context: CallContext): Promise<UpgradeView> {
-    this.record();
+    if (this.engine.catalog.record === undefined) throw nodeIsJoining();
     return await this.engine.admin.upgrade(request, context);
   }
 
@@ -223,14 +224,14 @@ export class NodeAdmin implements ClusterAdmin {
       return;
     } catch (thrown) {
       const error = RingfoldError.from(thrown);
-      const leader = ownership.ownerOf(partition);
+      const owner = ownership.ownerOf(partition);
       const isElsewhere = error.code === 'NOT_OWNER' || error.code === 'STORAGE_DAMAGED';
-      if (hasBegun || !isElsewhere || leader === undefined || leader === nodeId) throw error;
+      if (hasBegun || !isElsewhere || owner === undefined || owner === nodeId) throw error;
       const { snapshot } = CONTROL_CALLS;
       const { principal, deadlineMs, signal } = context;
       const options = { principal, deadlineMs, signal, isBulk: true };
       for await (const chunk of peers.stream(
-        leader,
+        owner,
         SNAPSHOT_METHOD,
         snapshot.requestSerialize(request),
         options,
@@ -239,7 +240,7 @@ export class NodeAdmin implements ClusterAdmin {
     }
   }
 
-  /** For another node, which passes it on. */
+  /** Sends a snapshot to the node that passes it on. */
   private async *serveSnapshot(bytes: Uint8Array, context: Pick<CallContext, 'signal' | 'deadlineMs'>) {
     const { snapshot } = CONTROL_CALLS;
     const request = snapshot.requestDeserialize(Buffer.from(bytes));
@@ -267,7 +268,7 @@ export class NodeAdmin implements ClusterAdmin {
   }
 
   private checkPartition(partition: number): void {
-    this.record();
+    if (this.engine.catalog.record === undefined) throw nodeIsJoining();
     const count = this.engine.ownership.map.ranges.length;
     if (partition >= 0 && partition < count) return;
     throw new RingfoldError(
@@ -279,32 +280,30 @@ export class NodeAdmin implements ClusterAdmin {
   private record(): ClusterRecord {
     const record = this.engine.catalog.record;
     if (record !== undefined) return record;
-    throw new RingfoldError('UNAVAILABLE', 'the node does not belong to a cluster yet; it is joining');
+    throw nodeIsJoining();
   }
 
-  /** The version now, then each later one, until the caller goes or the node stops. */
+  /** Yields the current version, then each later one, until the caller cancels or the node stops. */
   private async *versions(context: CallContext): AsyncGenerator<number> {
-    const wakeUp = new WakeUp();
-    const ring = () => wakeUp.ring();
     const { clock, stopping } = this.options;
-    this.watchers.add(ring);
-    context.signal?.addEventListener('abort', ring);
-    stopping.addEventListener('abort', ring);
-    const delayMs = context.deadlineMs - clock.monotonicMs();
-    const cancel = Number.isFinite(delayMs) ? clock.schedule(Math.max(0, delayMs), ring) : () => undefined;
+    const wakeUp = new WakeUp();
+    const end = new CallEnd(context, clock, () => wakeUp.ring(), stopping);
+    this.watchers.add(wakeUp);
     try {
       for (;;) {
         wakeUp.reset();
         if (context.signal?.aborted) return;
-        checkStillWanted(context, this.options.clock, this.options.stopping);
+        checkStillWanted(
+          end.isDeadlinePassed ? { deadlineMs: clock.monotonicMs() } : context,
+          clock,
+          stopping,
+        );
         yield this.version;
         await wakeUp.rung();
       }
     } finally {
-      cancel();
-      this.watchers.delete(ring);
-      context.signal?.removeEventListener('abort', ring);
-      stopping.removeEventListener('abort', ring);
+      end.close();
+      this.watchers.delete(wakeUp);
     }
   }
 }

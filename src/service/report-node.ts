@@ -16,7 +16,7 @@ export interface NodeNumbers {
   consumers: readonly ConsumerProgress[];
   foldCache: { readonly hits: number; readonly misses: number; readonly sizeBytes: number };
   proxiedRequests: number;
-  /** States that clients keep. */
+  /** States in the near caches of clients. */
   watches: { readonly count: number; readonly ended: number };
 }
 
@@ -30,7 +30,7 @@ interface ClusterNumbers {
  */
 const REPORTED_CONSUMERS_MAX = 100;
 
-/** Answers a scrape with all that the node knows of itself. */
+/** Answers a scrape with the metrics that every engine shares. */
 export function reportNode(report: Report, numbers: NodeNumbers): void {
   const { node, foldCache, watches } = numbers;
   const labels = { node: node.nodeId, cluster: node.clusterId, version: node.softwareVersion };

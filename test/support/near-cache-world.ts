@@ -70,7 +70,7 @@ class WorldNode {
     this.world = world;
     this.watches = new NodeStateWatches({
       clock: world.clock,
-      partitionOf: () => this.copy as unknown as Partition,
+      partitions: { ofCustomer: () => this.copy as unknown as Partition },
     });
     this.connection = new WorldConnection(world, this, name);
   }

@@ -2,48 +2,46 @@ import { describe, expect, it } from 'vitest';
 import { encodeCheckpoint, encodeCursor } from '../../src/codec/checkpoint.js';
 import type { SubscriptionStep } from '../../src/core/customer-store.js';
 import { type ErrorCode, RingfoldError } from '../../src/core/errors.js';
-import type { Partition } from '../../src/partition/partition.js';
 import { LeaderIndexes } from '../../src/service/subscribe/leader-indexes.js';
 import { ManualClock } from '../support/manual-clock.js';
+import { laidOut } from '../support/subscription-routes.js';
 
 const refusal = (code: ErrorCode) => new RingfoldError(code, 'for a test');
 
-/** Partition n is committed up to 10 n, unless `troubleOf` says why that cannot be said; it may hang as well. */
+/** Partition n is committed up to 10 n, unless `failureOf` says why that cannot be said; it may hang as well. */
 class World {
   readonly clock = new ManualClock();
   /** Of partitions; this node is `a`. */
   leaders: readonly (string | undefined)[] = [];
   servers: readonly string[] = ['a', 'b', 'c'];
   readonly asked: { nodeId: string; numbers: readonly number[]; atMs: number }[] = [];
-  readonly news: (readonly number[])[] = [];
+  readonly updates: (readonly number[])[] = [];
   result: ReadonlyMap<number, number> | ErrorCode | undefined;
   private readonly startedAtMs = this.clock.monotonicMs();
   private readonly ending = new AbortController();
 
-  private readonly troubleOf: (nodeId: string, number: number) => ErrorCode | 'hangs' | undefined;
+  private readonly failureOf: (nodeId: string, number: number) => ErrorCode | 'hangs' | undefined;
 
-  constructor(troubleOf: World['troubleOf']) {
-    this.troubleOf = troubleOf;
+  constructor(failureOf: World['failureOf']) {
+    this.failureOf = failureOf;
   }
 
   /** Whoever answers at once has done so then. */
   async ask(): Promise<void> {
     const indexes = new LeaderIndexes('somebody', this.ending.signal, {
       clock: this.clock,
-      ownNodeId: 'a',
-      leaderOf: (number) => this.leaders[number],
-      serversOf: () => this.servers,
-      partition: (number) =>
-        ({
-          readIndex: () => this.answer('a', [number], 0).then(() => 10 * number),
-          encodeCursor,
-        }) as unknown as Partition,
+      ...laidOut({
+        partitions: 1,
+        ownerOf: (number) => this.leaders[number],
+        readersOf: () => [...this.servers],
+        readIndex: (number) => this.answer('a', [number], 0).then(() => 10 * number),
+      }),
       remote: {
         subscribe: (nodeId, { partitions }, { deadlineMs }) => this.subscribe(nodeId, partitions, deadlineMs),
       },
     });
     indexes
-      .of([...this.leaders.keys()], (found) => this.news.push([...found.keys()].sort()))
+      .of([...this.leaders.keys()], (found) => this.updates.push([...found.keys()].sort()))
       .then(
         (found) => {
           this.result = found;
@@ -62,15 +60,15 @@ class World {
     deadlineMs: number,
   ): Promise<readonly number[]> {
     this.asked.push({ nodeId, numbers, atMs: this.clock.monotonicMs() - this.startedAtMs });
-    const troubles = numbers.map((number) => this.troubleOf(nodeId, number));
-    if (troubles.includes('hangs')) {
+    const failures = numbers.map((number) => this.failureOf(nodeId, number));
+    if (failures.includes('hangs')) {
       await new Promise<void>((resolve) => {
         if (deadlineMs > 0) this.clock.schedule(deadlineMs - this.clock.monotonicMs(), resolve);
       });
       throw refusal('DEADLINE_EXCEEDED');
     }
-    const well = numbers.filter((_, at) => troubles[at] === undefined);
-    if (well.length === 0) throw refusal(troubles[0] as ErrorCode);
+    const well = numbers.filter((_, at) => failures[at] === undefined);
+    if (well.length === 0) throw refusal(failures[0] as ErrorCode);
     return well;
   }
 
@@ -92,7 +90,7 @@ describe('the indexes of leaders', () => {
     const world = new World(() => undefined);
     world.leaders = ['a', 'b', 'b', 'c', 'a'];
     await world.ask();
-    expect(world.news).toEqual([[0, 1, 2, 3, 4]]);
+    expect(world.updates).toEqual([[0, 1, 2, 3, 4]]);
     expect(world.result).toEqual(new Map([0, 1, 2, 3, 4].map((number) => [number, 10 * number])));
     expect(world.asked.filter(({ nodeId }) => nodeId !== 'a').map(({ numbers }) => numbers)).toEqual([
       [1, 2],
@@ -105,7 +103,7 @@ describe('the indexes of leaders', () => {
     const world = new World((_, number) => (number === 0 || number === 3 ? 'NOT_OWNER' : undefined));
     world.leaders = ['a', 'a', 'b', 'b', 'c'];
     await world.ask();
-    expect(world.news).toEqual([[1, 2, 4]]);
+    expect(world.updates).toEqual([[1, 2, 4]]);
     expect(world.result).toBeUndefined();
   });
 
@@ -114,11 +112,11 @@ describe('the indexes of leaders', () => {
     world.leaders = ['a', 'b', 'c'];
     await world.ask();
     await world.clock.advance(50);
-    expect(world.news).toEqual([[0, 2]]);
+    expect(world.updates).toEqual([[0, 2]]);
     // Somebody else is elected.
     world.leaders = ['a', 'c', 'c'];
     await world.clock.advance(100);
-    expect(world.news).toEqual([
+    expect(world.updates).toEqual([
       [0, 2],
       [0, 1, 2],
     ]);

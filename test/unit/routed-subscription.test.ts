@@ -2,12 +2,10 @@ import { describe, expect, it } from 'vitest';
 import { encodeCheckpoint, encodeCursor } from '../../src/codec/checkpoint.js';
 import type { SubscribeRequest, SubscriptionStep } from '../../src/core/customer-store.js';
 import { RingfoldError } from '../../src/core/errors.js';
-import { equalKeyRanges } from '../../src/core/key-range.js';
-import { PartitionMap } from '../../src/core/partition-map.js';
-import type { Partition } from '../../src/partition/partition.js';
 import { RoutedSubscription } from '../../src/service/subscribe/routed-subscription.js';
 import { ManualClock } from '../support/manual-clock.js';
 import { anyCall } from '../support/open-node.js';
+import { laidOut } from '../support/subscription-routes.js';
 
 const at = (partition: number, fromIndex: number) =>
   encodeCheckpoint({
@@ -45,15 +43,13 @@ describe('a subscription over two nodes', () => {
       anyCall,
       {
         clock: new ManualClock(),
-        ownNodeId: 'a',
-        clusterId: () => 'c',
-        map: () => new PartitionMap(equalKeyRanges(2)),
-        partition: () => ({ readIndex: async () => 5, encodeCursor }) as unknown as Partition,
-        leaderOf: (number) => (number === 0 ? 'a' : 'b'),
-        serversOf: (number) => (number === 0 ? ['a'] : ['b']),
-        origins: () => [],
-        followLeaders: () => () => undefined,
-        local: () => local,
+        ...laidOut({
+          partitions: 2,
+          readIndex: async () => 5,
+          ownerOf: (number) => (number === 0 ? 'a' : 'b'),
+          readersOf: (number) => (number === 0 ? ['a'] : ['b']),
+        }),
+        local: { subscribe: () => local },
         remote: { subscribe: (_, { start }) => (start.kind === 'now' ? now() : remote) },
         stopping: new AbortController().signal,
       },
@@ -93,17 +89,17 @@ describe('a subscription from a checkpoint', () => {
       anyCall,
       {
         clock,
-        ownNodeId: 'a',
-        clusterId: () => 'c',
-        map: () => new PartitionMap(equalKeyRanges(1)),
-        partition: () => ({ readIndex: () => index, encodeCursor }) as unknown as Partition,
-        leaderOf: () => 'a',
-        serversOf: () => ['a'],
-        origins: () => [],
-        followLeaders: () => () => undefined,
-        local: ({ start }) => {
-          asked.push(start);
-          return new Part();
+        ...laidOut({
+          partitions: 1,
+          readIndex: () => index,
+          ownerOf: () => 'a',
+          readersOf: () => ['a'],
+        }),
+        local: {
+          subscribe: ({ start }) => {
+            asked.push(start);
+            return new Part();
+          },
         },
         remote: { subscribe: () => new Part() },
         stopping: stopping.signal,
@@ -132,15 +128,13 @@ describe('a subscription from now on', () => {
       anyCall,
       {
         clock,
-        ownNodeId: 'a',
-        clusterId: () => 'c',
-        map: () => new PartitionMap(equalKeyRanges(2)),
-        partition: () => ({ readIndex: async () => 5, encodeCursor }) as unknown as Partition,
-        leaderOf: (number) => (number === 0 ? 'a' : undefined),
-        serversOf: () => ['a'],
-        origins: () => [],
-        followLeaders: () => () => undefined,
-        local: () => new Part(),
+        ...laidOut({
+          partitions: 2,
+          readIndex: async () => 5,
+          ownerOf: (number) => (number === 0 ? 'a' : undefined),
+          readersOf: () => ['a'],
+        }),
+        local: { subscribe: () => new Part() },
         remote: { subscribe: () => new Part() },
         stopping: new AbortController().signal,
       },
@@ -170,15 +164,13 @@ describe('a part of a subscription that fails', () => {
       anyCall,
       {
         clock,
-        ownNodeId: 'a',
-        clusterId: () => 'c',
-        map: () => new PartitionMap(equalKeyRanges(1)),
-        partition: () => ({ readIndex: async () => 5, encodeCursor }) as unknown as Partition,
-        leaderOf: () => 'a',
-        serversOf: () => ['b'],
-        origins: () => [],
-        followLeaders: () => () => undefined,
-        local: () => new Part(),
+        ...laidOut({
+          partitions: 1,
+          readIndex: async () => 5,
+          ownerOf: () => 'a',
+          readersOf: () => ['b'],
+        }),
+        local: { subscribe: () => new Part() },
         remote: {
           subscribe: () => {
             askedAtMs.push(clock.monotonicMs());

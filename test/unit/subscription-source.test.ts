@@ -24,10 +24,9 @@ beforeEach(() => {
       yield { events: [], checkpoint: at(asked), caughtUp: false };
     }
   }
-  source = new SubscriptionSource({
-    ...{ nodeId: 'b', partitions: [3], checkpoint: at(0) },
-    open: (signal) => ({ [Symbol.asyncIterator]: () => steps(signal) }),
-    onUpdate: () => rings++,
+  const open = (signal: AbortSignal) => ({ [Symbol.asyncIterator]: () => steps(signal) });
+  source = new SubscriptionSource({ nodeId: 'b', partitions: [3], checkpoint: at(0) }, open, {
+    ring: () => rings++,
   });
 });
 

@@ -8,18 +8,16 @@ import type {
   SubscriptionStep,
 } from '../../src/core/customer-store.js';
 import { RingfoldError } from '../../src/core/errors.js';
-import { equalKeyRanges } from '../../src/core/key-range.js';
-import { PartitionMap } from '../../src/core/partition-map.js';
 import type { Cursor } from '../../src/core/stream/cursor.js';
 import { HistoryMarks } from '../../src/core/stream/history-marks.js';
 import { Semaphore } from '../../src/lib/semaphore.js';
-import type { Partition } from '../../src/partition/partition.js';
 import type { PartitionDirectory } from '../../src/service/partition-directory.js';
 import { RoutedSubscription } from '../../src/service/subscribe/routed-subscription.js';
 import { subscribe } from '../../src/service/subscribe/subscription.js';
 import { ManualClock } from '../support/manual-clock.js';
 import { anyCall } from '../support/open-node.js';
 import { aSubscription } from '../support/store-requests.js';
+import { laidOut } from '../support/subscription-routes.js';
 
 const PARTITIONS = 8;
 const BAD = 3;
@@ -157,16 +155,16 @@ function begin(): AbortController {
   well = Array.from({ length: replicas.length }, (_, number) => new Replica(number));
   const subscription = new RoutedSubscription(aSubscription(), anyCall, {
     clock,
-    ownNodeId: 'a',
-    clusterId: () => 'c',
-    map: () => new PartitionMap(equalKeyRanges(replicas.length)),
-    partition: () => ({ readIndex: async () => COMMITTED, encodeCursor }) as unknown as Partition,
-    leaderOf: () => 'a',
-    serversOf: (number) => (elsewhere.has(number) ? ['b', 'c'] : ['b']),
-    origins: () => [],
-    followLeaders: () => () => undefined,
-    local: () => {
-      throw new Error('node a serves nothing');
+    ...laidOut({
+      partitions: replicas.length,
+      readIndex: async () => COMMITTED,
+      ownerOf: () => 'a',
+      readersOf: (number) => (elsewhere.has(number) ? ['b', 'c'] : ['b']),
+    }),
+    local: {
+      subscribe: () => {
+        throw new Error('node a serves nothing');
+      },
     },
     remote: {
       subscribe: (nodeId, request, context) => {

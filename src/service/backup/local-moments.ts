@@ -5,6 +5,7 @@ import { RingfoldError } from '../../core/errors.js';
 import { PartitionMoment } from '../../partition/backup/partition-moment.js';
 import type { LocalPartitions } from '../../partition/local-partitions.js';
 import type { Partition } from '../../partition/partition.js';
+import { nodeIsStopping } from '../../ports/call-checks.js';
 import type { Cancel, Clock } from '../../ports/clock.js';
 import type { Engine, Tenure } from '../../ports/engine.js';
 
@@ -41,7 +42,7 @@ interface Moment {
   cancelExpiry: Cancel;
 }
 
-/** The moments of running backups, in the partitions that this node led when they began. */
+/** The moments of running backups, in the partitions that this node owned when they began. */
 export class LocalMoments {
   private readonly options: LocalMomentsOptions;
   private readonly moments = new Map<string, Moment>();
@@ -65,7 +66,7 @@ export class LocalMoments {
       return [];
     } catch (thrown) {
       await this.end(momentId);
-      throw retryableIfPassing(thrown);
+      throw asRetryable(thrown);
     }
   }
 
@@ -89,9 +90,9 @@ export class LocalMoments {
       }
       isComplete = true;
     } catch (thrown) {
-      // Scans that were closed under their reader fail in ways of their own.
+      // If the moment has ended, report that, and not the error of a scan that was closed with it.
       this.get(momentId);
-      throw retryableIfPassing(thrown);
+      throw asRetryable(thrown);
     } finally {
       moment.parts.delete(partition);
       await part.close();
@@ -195,12 +196,8 @@ function disturbed(partition: number): RingfoldError {
   return new RingfoldError('UNAVAILABLE', message);
 }
 
-function nodeIsStopping(): RingfoldError {
-  return new RingfoldError('UNAVAILABLE', 'the node is stopping');
-}
-
-/** A store is closed and opened again after a full disk, and the caller has no use for another owner's address. */
-function retryableIfPassing(thrown: unknown): RingfoldError {
+/** CLOSED is transient: the store is reopened after a full disk. For NOT_OWNER, the caller must begin a new moment. */
+function asRetryable(thrown: unknown): RingfoldError {
   const error = RingfoldError.from(thrown);
   if (error.code === 'CLOSED') return new RingfoldError('UNAVAILABLE', error.message, { cause: error });
   if (error.code !== 'NOT_OWNER') return error;

@@ -23,6 +23,7 @@ import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { HASH_SPACE_SIZE } from '../../core/hash.js';
 import type { ModelSummary } from '../../core/model/model-summary.js';
 import { asBuffer, hexText } from '../../lib/bytes.js';
+import { nodeIsJoining } from '../../ports/call-checks.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Engine } from '../../ports/engine.js';
 import type { Random } from '../../ports/random.js';
@@ -43,7 +44,7 @@ const PART_METHOD = 'ReadBackup';
 /** @limit backup Time for a node to answer while a backup is starting. The attempt fails with `UNAVAILABLE`. */
 const STEP_MS_MAX = 4000;
 
-/** Serves backups through any node: directs the leaders of the partitions, and passes on what they read. */
+/** Serves backups through any node: directs the owners of the partitions, and passes on what they read. */
 export class NodeBackups implements BackupAdmin {
   private readonly options: NodeBackupsOptions;
 
@@ -62,16 +63,16 @@ export class NodeBackups implements BackupAdmin {
     this.recordOf(clusterId);
     await engine.catalog.requireLevel(FEATURE_LEVELS.rowBackups, 'back up rows');
     const momentId = hexText(random.uuid());
-    const led = this.partitionsByLeader(fromHash);
+    const owned = this.partitionsByOwner(fromHash);
     try {
-      await this.askLeaders({ step: 'hold', momentId, digestsOnly }, led, context);
-      const parts = await this.askLeaders({ step: 'open', momentId }, led, context);
-      await this.askLeaders({ step: 'release', momentId }, led, context);
+      await this.askOwners({ step: 'hold', momentId, digestsOnly }, owned, context);
+      const parts = await this.askOwners({ step: 'open', momentId }, owned, context);
+      await this.askOwners({ step: 'release', momentId }, owned, context);
       const { foundedPartitionCount, accounts, origins = [] } = this.recordOf(clusterId);
       return { momentId, foundedPartitionCount, model, accounts, origins, parts: inOrder(parts, fromHash) };
     } catch (thrown) {
       // A node that has just failed to answer must not delay the next attempt.
-      void this.end({ momentId, nodeIds: [...led.keys()] }, context);
+      void this.end({ momentId, nodeIds: [...owned.keys()] }, context);
       throw thrown;
     }
   }
@@ -117,35 +118,34 @@ export class NodeBackups implements BackupAdmin {
 
   private recordOf(clusterId: string): ClusterRecord {
     const record = this.options.engine.catalog.record;
-    if (record === undefined)
-      throw new RingfoldError('UNAVAILABLE', 'the node does not belong to a cluster yet; it is joining');
+    if (record === undefined) throw nodeIsJoining();
     if (record.clusterId !== clusterId) throw clusterChanged(clusterId, record.clusterId);
     return record;
   }
 
-  private partitionsByLeader(fromHash: number): Map<string, number[]> {
+  private partitionsByOwner(fromHash: number): Map<string, number[]> {
     const { ownership } = this.options.engine;
     const { inOrder: partitions, ranges } = ownership.map;
-    const led = new Map<string, number[]>();
+    const owned = new Map<string, number[]>();
     for (const partition of partitions) {
       if (ranges[partition]!.end <= fromHash) continue;
       const nodeId = ownership.ownerOf(partition);
       if (nodeId === undefined)
         throw new RingfoldError('UNAVAILABLE', `partition ${partition} has no leader at the moment`);
-      if (!led.has(nodeId)) led.set(nodeId, []);
-      led.get(nodeId)!.push(partition);
+      if (!owned.has(nodeId)) owned.set(nodeId, []);
+      owned.get(nodeId)!.push(partition);
     }
-    return led;
+    return owned;
   }
 
   /** Waits for every node even if one fails, so that no step arrives after the end of the moment. */
-  private async askLeaders(
+  private async askOwners(
     step: BackupStep,
-    led: ReadonlyMap<string, readonly number[]>,
+    owned: ReadonlyMap<string, readonly number[]>,
     { principal, signal }: CallContext,
   ): Promise<OpenPart[]> {
     const answers = await Promise.allSettled(
-      [...led].map(([nodeId, partitions]) =>
+      [...owned].map(([nodeId, partitions]) =>
         this.ask(nodeId, step.step === 'hold' ? { ...step, partitions } : step, principal),
       ),
     );

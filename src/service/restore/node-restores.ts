@@ -18,6 +18,7 @@ import { encodedViewsOf } from '../../partition/backup/checkpoints-plan.js';
 import type { LocalPartitions } from '../../partition/local-partitions.js';
 import { notBegun } from '../../partition/restore/apply-restoration.js';
 import { checkTruncationVersion, RESTORED_NUMBER_MAX } from '../../partition/restore/restored-rows.js';
+import { nodeIsJoining } from '../../ports/call-checks.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Engine } from '../../ports/engine.js';
 import type { Logger } from '../../ports/logger.js';
@@ -34,7 +35,6 @@ export interface NodeRestoresOptions {
   gate: AccountGate;
 }
 
-/** Partitions that are asked at a time. */
 const ASKED_AT_ONCE_MAX = 64;
 /** @limit grpc Length of the id of a restore. `INVALID_ARGUMENT`. */
 const RESTORE_ID_LENGTH_MAX = 64;
@@ -43,7 +43,7 @@ const OPEN_DEADLINE_MS = 5000;
 
 type StepOf<Kind> = Extract<ClusterRestoreStep, { kind: Kind }>;
 
-/** Takes the steps of a restore at any node, and has each partition's leader do its share (docs/internals/decisions/0036). */
+/** Takes the steps of a restore at any node, and has each partition's owner do its share (docs/internals/decisions/0036). */
 export class NodeRestores implements BackupRestores {
   private readonly options: NodeRestoresOptions;
 
@@ -58,8 +58,7 @@ export class NodeRestores implements BackupRestores {
   async restoreBackup(step: RestoreStep, context: CallContext): Promise<RestoreAnswer> {
     const { engine, routing } = this.options;
     checkStep(step);
-    if (engine.ownership.map.isEmpty)
-      throw new RingfoldError('UNAVAILABLE', 'the node does not belong to a cluster yet; it is joining');
+    if (engine.ownership.map.isEmpty) throw nodeIsJoining();
     if (this.isFinished(step.restoreId)) return await this.open(step.restoreId, context);
     await engine.catalog.requireLevel(FEATURE_LEVELS.rowBackups, 'restore a backup of this format');
     switch (step.kind) {
@@ -69,7 +68,7 @@ export class NodeRestores implements BackupRestores {
         return answerOf(await this.begin(step, context));
       case 'rows':
       case 'keepers':
-        return answerOf([await routing.atLeader(step, context)]);
+        return answerOf([await routing.atOwner(step, context)]);
       case 'finish':
         return await this.finish(step, context);
       default:
@@ -77,7 +76,7 @@ export class NodeRestores implements BackupRestores {
     }
   }
 
-  /** To be called now and then: the command, or the node that it asked, may have died right after the finish. */
+  /** Call periodically: the command, or the node that it asked, may have died between the finish and the opening. */
   openFinished(): void {
     const { gate, partitions, engine, clock } = this.options;
     const restoreId = gate.restore?.restoreId;
@@ -155,7 +154,7 @@ export class NodeRestores implements BackupRestores {
     throw notYet('this node has not yet learned that the restore is finished');
   }
 
-  /** Waits for all partitions also if one fails, so that nothing is under way afterwards. A refusal is reported first. */
+  /** Waits for all partitions even if one fails, so that no step is still running afterwards. A refusal takes precedence. */
   private async atAll(
     what: PartitionAction | RestoreBases,
     restoreId: string,
@@ -163,11 +162,11 @@ export class NodeRestores implements BackupRestores {
   ): Promise<RestoredPartition[]> {
     const { engine, routing } = this.options;
     const step = typeof what === 'string' ? { kind: what } : { kind: 'begin_partition' as const, ...what };
-    const turns = new Semaphore(ASKED_AT_ONCE_MAX);
+    const limit = new Semaphore(ASKED_AT_ONCE_MAX);
     const { inOrder, ranges } = engine.ownership.map;
     const answers = await Promise.allSettled(
       inOrder.map((number) =>
-        turns.run(() => routing.atLeader({ ...step, restoreId, hash: ranges[number]!.start }, context)),
+        limit.run(() => routing.atOwner({ ...step, restoreId, hash: ranges[number]!.start }, context)),
       ),
     );
     const errors = answers.flatMap((one) =>

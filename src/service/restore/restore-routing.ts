@@ -7,6 +7,7 @@ import {
 import type { PartitionRestoreStep, RestoredPartition } from '../../core/backup-restore.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
+import { nodeIsJoining } from '../../ports/call-checks.js';
 import type { Peers } from '../../ports/engine.js';
 import { RETRY_WHEN_FULL_MS } from '../../ports/partition-log.js';
 import type { PartitionDirectory } from '../partition-directory.js';
@@ -26,10 +27,10 @@ const RESTORE_METHOD = 'RestorePartition';
 /** @limit backup Restored rows waiting to be stored, per node. `ringfold restore` waits, then sends the rows again. */
 const RESTORED_BYTES_MAX = 8 * 1024 * 1024;
 
-/** The leader may do better. Every step can be repeated. */
+/** After these errors the owner may succeed. Every step is safe to repeat. */
 const NOT_SERVED_HERE: ReadonlySet<ErrorCode> = new Set(['NOT_OWNER', 'STORAGE_DAMAGED', 'STORAGE_FULL']);
 
-/** Brings a step of a restore to the leader of its partition, in one hop. */
+/** Brings a step of a restore to the owner of its partition, in one hop. */
 export class RestoreRouting {
   private readonly options: RestoreRoutingOptions;
   private waitingBytes = 0;
@@ -41,7 +42,7 @@ export class RestoreRouting {
     );
   }
 
-  async atLeader(step: PartitionRestoreStep, context: CallContext): Promise<RestoredPartition> {
+  async atOwner(step: PartitionRestoreStep, context: CallContext): Promise<RestoredPartition> {
     const { routes, ownerWatch, peers } = this.options;
     try {
       return await this.here(step, context);
@@ -71,8 +72,7 @@ export class RestoreRouting {
 
   private async here(step: PartitionRestoreStep, context: CallContext): Promise<RestoredPartition> {
     const { directory } = this.options;
-    if (directory.map.isEmpty)
-      throw new RingfoldError('UNAVAILABLE', 'the node does not belong to a cluster yet; it is joining');
+    if (directory.map.isEmpty) throw nodeIsJoining();
     const partition = directory.partition(directory.map.numberOf(step.hash));
     const sizeBytes =
       step.kind === 'rows' ? step.rows.length : step.kind === 'keepers' ? step.content.length : 0;

@@ -1,10 +1,10 @@
 import { groupBy } from '../../lib/group-by.js';
 import type { Cancel, Clock } from '../../ports/clock.js';
 
-/** A node that failed to serve a partition is asked again after this, at first, and twice as long each time. */
+/** How long a node that failed to serve a partition is avoided. The time doubles with each failure. */
 const AVOID_MS = 250;
 const AVOID_MAX_MS = 30_000;
-/** Whoever has not failed for so long since is not a bad one: a subscription may live for years. */
+/** The time starts again at `AVOID_MS` after this long without a failure: a subscription may live for years. */
 const FORGIVEN_AFTER_MS = 30_000;
 
 interface Failure {
@@ -13,16 +13,16 @@ interface Failure {
   endedAtMs: number;
 }
 
-/** Which nodes are not asked for which partitions for a while, since they have failed to serve them. */
+/** The nodes that are not asked for a partition for a while, because they failed to serve it. */
 export class AvoidedServers {
   private readonly clock: Clock;
   private readonly onEnd: () => void;
   /** By `partition nodeId`. */
   private readonly failures = new Map<string, Failure>();
-  /** They would keep the process from ending. */
+  /** Cancelled on close, or they would keep the process alive. */
   private readonly timers = new Set<Cancel>();
 
-  /** @param onEnd some of them may be asked again */
+  /** @param onEnd called when a node may be asked again */
   constructor(clock: Clock, onEnd: () => void) {
     this.clock = clock;
     this.onEnd = onEnd;
@@ -32,10 +32,10 @@ export class AvoidedServers {
     return this.failures.get(`${partition} ${nodeId}`)?.endedAtMs === Number.POSITIVE_INFINITY;
   }
 
-  /** Those that have failed as often as each other can be asked for again at the same moment. */
+  /** Partitions with the same delay share a timer, so that they return in one stream. */
   add(partitions: readonly number[], nodeId: string): void {
     const nowMs = this.clock.monotonicMs();
-    const failures = partitions.map((number) => this.note(`${number} ${nodeId}`, nowMs));
+    const failures = partitions.map((number) => this.recordFailure(`${number} ${nodeId}`, nowMs));
     for (const [delayMs, together] of groupBy(failures, (failure) => failure.delayMs))
       this.endAfter(delayMs, together);
   }
@@ -44,7 +44,7 @@ export class AvoidedServers {
     for (const cancel of this.timers) cancel();
   }
 
-  private note(key: string, nowMs: number): Failure {
+  private recordFailure(key: string, nowMs: number): Failure {
     const before = this.failures.get(key);
     const isForgiven = before === undefined || nowMs - before.endedAtMs >= FORGIVEN_AFTER_MS;
     const delayMs = isForgiven ? AVOID_MS : Math.min(2 * before.delayMs, AVOID_MAX_MS);
@@ -53,7 +53,7 @@ export class AvoidedServers {
     return failure;
   }
 
-  /** The timer decides, not the clock: it may ring a moment too soon, and it rings only once. */
+  /** The timer decides, not the clock: it may fire a moment early, and it fires only once. */
   private endAfter(delayMs: number, failures: readonly Failure[]): void {
     const cancel = this.clock.schedule(delayMs, () => {
       this.timers.delete(cancel);

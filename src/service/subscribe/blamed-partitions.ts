@@ -2,27 +2,24 @@ import { type ErrorCode, RingfoldError } from '../../core/errors.js';
 
 /** The name of the detail, which travels between nodes as text. */
 const DETAIL = 'partitions';
-/** Of the highest numbers, so many have room in an error's details. */
+/** This many partition numbers fit in an error's details, however high they are. */
 const NAMED_MAX = 256;
 
-/**
- * What many partitions do together fails when one of them does. The error says which ones it is of, so that the others
- * need not pay for them.
- */
+/** A stream of many partitions fails when one of them does. The error names the failed ones, so that the rest can continue. */
 export function blaming(error: RingfoldError, partitions: readonly number[]): RingfoldError {
   const { code, message, retryAfterMs } = error;
   const details = { [DETAIL]: partitions.slice(0, NAMED_MAX).join(' '), ...error.details };
   return new RingfoldError(code, message, { details, retryAfterMs, cause: error });
 }
 
-/** Those of the asked partitions that the error is of: all of them when it does not say, as when their node is gone. */
+/** Returns the asked partitions that the error names, or all of them if it names none, as when their node is gone. */
 export function blamedOf({ details }: RingfoldError, asked: readonly number[]): readonly number[] {
   const named = new Set(String(details[DETAIL] ?? '').split(' '));
   const blamed = asked.filter((number) => named.has(String(number)));
   return blamed.length > 0 ? blamed : asked;
 }
 
-/** @throws what the first one throws, blaming all that fail with the same code */
+/** Waits for all partitions. @throws as `throwFirst` */
 export async function ofEach<Result>(
   partitions: readonly number[],
   result: (partition: number) => Promise<Result>,
@@ -41,7 +38,7 @@ export async function ofEach<Result>(
   return results;
 }
 
-/** @throws the first one, if any, blaming all partitions that fail with the same code */
+/** @throws the first error, if any, blaming all partitions that fail with the same code */
 export function throwFirst(errors: ReadonlyMap<number, RingfoldError>): void {
   const [first] = errors.values();
   if (first === undefined) return;
@@ -52,7 +49,7 @@ export function throwFirst(errors: ReadonlyMap<number, RingfoldError>): void {
   );
 }
 
-/** That replica is of no use; another one may be. */
+/** These errors concern one copy of a partition. Another copy may serve. */
 export const DAMAGE_CODES: ReadonlySet<ErrorCode> = new Set([
   'STORAGE_DAMAGED',
   'STORAGE_FAILED',

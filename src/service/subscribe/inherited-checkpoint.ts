@@ -38,7 +38,7 @@ type Reason = (typeof REASONS)[number];
 /** The ranges of a checkpoint's cursors do not overlap, nor do those of the parts. */
 const SHARES_MAX = 2 * LIMITS.partitionCountMax;
 const ALL_HASHES: KeyRange = { start: 0, end: HASH_SPACE_SIZE };
-/** An error has limited room on the wire, and a checkpoint that is cut off is useless. */
+/** An error has limited room on the wire, and a truncated checkpoint is useless. */
 const OFFER_LENGTH_MAX = 1450;
 const QUOTED_OFFER_LENGTH_MAX = 500;
 
@@ -54,7 +54,7 @@ export function inheritedCursors(
   cluster: RestoredCluster,
 ): Cursors {
   const origin = cluster.origins.find(({ clusterId }) => clusterId === checkpoint.clusterId);
-  if (origin === undefined) throw ofUnknownCluster(checkpoint.clusterId, cluster.clusterId);
+  if (origin === undefined) throw unknownCluster(checkpoint.clusterId, cluster.clusterId);
   const shares = sharesOf(checkpoint, origin);
   checkSameCustomers(named, shares, origin, cluster.map);
   const reasons = new Set(shares.map((share) => reasonToRefuse(share, origin)));
@@ -203,7 +203,7 @@ function causeOf(reason: Reason, { takenAtMs, untilMs = takenAtMs }: Origin): st
   }
 }
 
-function ofUnknownCluster(clusterId: string, ownClusterId: string): RingfoldError {
+function unknownCluster(clusterId: string, ownClusterId: string): RingfoldError {
   return new RingfoldError(
     'INVALID_CHECKPOINT',
     `the checkpoint is of cluster ${clusterId}, this is cluster ${ownClusterId}. Check the address. If this cluster is ` +

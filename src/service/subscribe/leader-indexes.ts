@@ -1,63 +1,54 @@
 import { decodeCheckpoint, decodeCursor } from '../../codec/checkpoint.js';
-import type { CallContext, CustomerStore } from '../../core/customer-store.js';
+import type { CallContext, SubscribeRequest } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { groupBy } from '../../lib/group-by.js';
-import type { Partition } from '../../partition/partition.js';
-import type { Cancel, Clock } from '../../ports/clock.js';
+import { sleep } from '../../ports/clock.js';
 import { DAMAGE_CODES } from './blamed-partitions.js';
-import type { RemoteSubscriptions } from './subscription-sources.js';
+import type { SubscriptionRoutes } from './subscription-routes.js';
 
-export interface LeaderIndexesOptions {
-  clock: Clock;
-  ownNodeId: string;
-  partition: (number: number) => Partition;
-  leaderOf: (partition: number) => string | undefined;
-  /** Nodes that may have a replica of the partition that is well. */
-  serversOf: (partition: number) => readonly string[];
-  remote: RemoteSubscriptions;
-}
-
-/** How often it is looked whether a partition has another leader, which is asked at once. */
+/** How often to check whether a partition has a new leader, which is then asked at once. */
 const POLL_INTERVAL_MS = 50;
-/** The same leader is asked again after this, at first, and twice as long each time. */
+/** The delay before the same leader is asked again. It doubles each time. */
 const LEADER_AGAIN_MS = 50;
 const LEADER_AGAIN_MAX_MS = 1000;
-/** For the answer of one leader, who takes half of it to hear from all the partitions that it is asked about. */
+/** Time for a leader to answer. The leader waits half of it for its partitions. */
 const ANSWER_TIMEOUT_MS = 2000;
 
-/** Of one partition. */
+/** The last request for one partition. */
 interface Asked {
   readonly nodeId: string;
   readonly waitMs: number;
-  /** Undefined while the question is under way. */
+  /** Undefined while the request is in progress. */
   againAtMs: number | undefined;
 }
 
 /**
- * Up to where each partition's log was committed at some moment after the question, as its leader says: everything
- * that was answered before is in it. Followers may not have heard of all that yet.
- *
- * A partition whose leader cannot say so, or that has none, keeps nobody from hearing of the others.
+ * Asks the leader of each partition for its committed index, which covers every write that was acknowledged before the
+ * request. Other copies may not have that much yet. A partition whose leader does not answer delays no other partition.
  */
 export class LeaderIndexes {
-  private readonly options: LeaderIndexesOptions;
+  private readonly routes: Omit<SubscriptionRoutes, 'local' | 'stopping'>;
   private readonly context: { readonly principal: string; readonly signal: AbortSignal };
   private readonly found = new Map<number, number>();
-  /** Where a subscription begins that wants what comes after. */
+  /** The cursors at these indexes, for a subscription from now on. */
   readonly cursors = new Map<number, Uint8Array>();
   private readonly asked = new Map<number, Asked>();
-  private readonly underWay = new Set<Promise<void>>();
+  private readonly pending = new Set<Promise<void>>();
   private failure: RingfoldError | undefined;
 
-  constructor(principal: string, signal: AbortSignal, options: LeaderIndexesOptions) {
+  constructor(
+    principal: string,
+    signal: AbortSignal,
+    routes: Omit<SubscriptionRoutes, 'local' | 'stopping'>,
+  ) {
     this.context = { principal, signal };
-    this.options = options;
+    this.routes = routes;
   }
 
   /**
-   * @param onUpdate called with all that is known, once when all leaders answer soon, and whenever it is more
-   * @returns by partition, once all are known; undefined when the signal came first
-   * @throws STORAGE_DAMAGED or STORAGE_FAILED when nobody else has the partition; INTERNAL
+   * @param onUpdate called with all indexes so far whenever there are more; only once if all leaders answer promptly
+   * @returns the indexes by partition; undefined if the signal is aborted first
+   * @throws STORAGE_DAMAGED or STORAGE_FAILED when no other node has the partition; INTERNAL
    */
   async of(
     partitions: readonly number[],
@@ -69,53 +60,47 @@ export class LeaderIndexes {
       if (missing.length === 0) return this.found;
       if (this.context.signal.aborted) return undefined;
       this.ask(missing.filter((number) => this.isDue(number)));
-      const poll = this.nextPoll();
-      await Promise.race([Promise.all(this.underWay), poll.promise]);
+      const polling = new AbortController();
+      const poll = sleep(this.routes.clock, POLL_INTERVAL_MS, polling.signal);
+      await Promise.race([Promise.all(this.pending), poll]);
       if (this.found.size > known && this.failure === undefined) onUpdate(new Map(this.found));
       known = this.found.size;
       const isEnd = this.failure !== undefined || missing.every((number) => this.found.has(number));
-      if (isEnd) poll.cancel();
+      if (isEnd) polling.abort();
       if (this.failure !== undefined) throw this.failure;
-      if (!isEnd) await poll.promise;
+      if (!isEnd) await poll;
     }
   }
 
-  private nextPoll(): { promise: Promise<void>; cancel: Cancel } {
-    let cancel: Cancel = () => undefined;
-    const promise = new Promise<void>((resolve) => {
-      cancel = this.options.clock.schedule(POLL_INTERVAL_MS, resolve);
-    });
-    return { promise, cancel };
-  }
-
   private isDue(number: number): boolean {
-    const leader = this.options.leaderOf(number);
+    const leader = this.routes.engine.ownership.ownerOf(number);
     if (leader === undefined) return false;
     const asked = this.asked.get(number);
     if (asked?.nodeId !== leader) return true;
-    return asked.againAtMs !== undefined && asked.againAtMs <= this.options.clock.monotonicMs();
+    return asked.againAtMs !== undefined && asked.againAtMs <= this.routes.clock.monotonicMs();
   }
 
   private ask(numbers: readonly number[]): void {
-    const { leaderOf, ownNodeId } = this.options;
-    for (const [nodeId, led] of groupBy(numbers, (number) => leaderOf(number)!)) {
-      // There is nothing to be saved by asking oneself about many at a time.
-      const questions = nodeId === ownNodeId ? led.map((number) => [number]) : [led];
-      for (const question of questions) this.askOne(nodeId, question);
+    const { ownership, nodeId: ownNodeId } = this.routes.engine;
+    for (const [nodeId, led] of groupBy(numbers, (number) => ownership.ownerOf(number)!)) {
+      // Local requests cost nothing, and a slow partition then delays no other.
+      const requests = nodeId === ownNodeId ? led.map((number) => [number]) : [led];
+      for (const request of requests) this.askOne(nodeId, request);
     }
   }
 
   private askOne(nodeId: string, numbers: readonly number[]): void {
     const asked = numbers.map((number) => this.recordRequest(number, nodeId));
-    const answer = nodeId === this.options.ownNodeId ? this.askHere(numbers) : this.askThere(nodeId, numbers);
+    const answer =
+      nodeId === this.routes.engine.nodeId ? this.askHere(numbers[0]!) : this.askThere(nodeId, numbers);
     const done = answer
-      .catch((thrown) => this.passOver(RingfoldError.from(thrown), nodeId, numbers))
+      .catch((thrown) => this.handleFailure(RingfoldError.from(thrown), nodeId, numbers))
       .finally(() => {
-        this.underWay.delete(done);
-        const nowMs = this.options.clock.monotonicMs();
+        this.pending.delete(done);
+        const nowMs = this.routes.clock.monotonicMs();
         for (const one of asked) one.againAtMs = nowMs + one.waitMs;
       });
-    this.underWay.add(done);
+    this.pending.add(done);
   }
 
   private recordRequest(number: number, nodeId: string): Asked {
@@ -127,19 +112,17 @@ export class LeaderIndexes {
     return asked;
   }
 
-  private async askHere(numbers: readonly number[]): Promise<void> {
-    for (const number of numbers) {
-      const partition = this.options.partition(number);
-      const fromIndex = await partition.readIndex();
-      this.note(number, fromIndex, partition.encodeCursor({ fromIndex, sentEvents: 0 }));
-    }
+  private async askHere(number: number): Promise<void> {
+    const partition = this.routes.directory.partition(number);
+    const fromIndex = await partition.readIndex();
+    this.recordIndex(number, fromIndex, partition.encodeCursor({ fromIndex, sentEvents: 0 }));
   }
 
   private async askThere(nodeId: string, numbers: readonly number[]): Promise<void> {
-    const { clock, remote } = this.options;
+    const { clock, remote } = this.routes;
     const context: CallContext = { ...this.context, deadlineMs: clock.monotonicMs() + ANSWER_TIMEOUT_MS };
-    // Where a subscription from now on begins is just that index; it is one to those that can say it.
-    const request: Parameters<CustomerStore['subscribe']>[0] = {
+    // The first checkpoint of a subscription from now on holds these indexes, for the partitions that answer in time.
+    const request: SubscribeRequest = {
       start: { kind: 'now' },
       partitions: numbers,
       aggregateTypes: [],
@@ -147,22 +130,23 @@ export class LeaderIndexes {
     };
     for await (const { checkpoint } of remote.subscribe(nodeId, request, context)) {
       for (const [number, cursor] of decodeCheckpoint(checkpoint).cursors)
-        this.note(number, decodeCursor(cursor).fromIndex, cursor);
+        this.recordIndex(number, decodeCursor(cursor).fromIndex, cursor);
       return;
     }
   }
 
-  /** The first one counts: what was asked of another leader as well may come later. */
-  private note(number: number, index: number, cursor: Uint8Array): void {
+  /** The first answer counts. An earlier leader's answer may still arrive. */
+  private recordIndex(number: number, index: number, cursor: Uint8Array): void {
     if (this.found.has(number)) return;
     this.found.set(number, index);
     this.cursors.set(number, cursor);
   }
 
-  /** Leaders change; the next one is asked. */
-  private passOver(error: RingfoldError, nodeId: string, numbers: readonly number[]): void {
+  /** Ignores an error that the next leader may avoid. */
+  private handleFailure(error: RingfoldError, nodeId: string, numbers: readonly number[]): void {
     if (error.retryable || error.code === 'CANCELLED') return;
-    const hasOther = (number: number) => this.options.serversOf(number).some((one) => one !== nodeId);
+    const hasOther = (number: number) =>
+      this.routes.engine.ownership.readersOf(number).some((one) => one !== nodeId);
     if (DAMAGE_CODES.has(error.code) && numbers.every(hasOther)) return;
     this.failure ??= error;
   }

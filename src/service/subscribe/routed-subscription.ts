@@ -1,12 +1,16 @@
 import { decodeCheckpoint, decodeCursor } from '../../codec/checkpoint.js';
-import type { Origin } from '../../core/cluster/origin.js';
 import type { CallContext, SubscribeRequest, SubscriptionStep } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { WakeUp } from '../../lib/wake-up.js';
+import { nodeIsJoining, nodeIsStopping } from '../../ports/call-checks.js';
+import { within } from '../../ports/clock.js';
 import { Ticker } from '../../ports/ticker.js';
+import { CallEnd } from '../call-end.js';
 import { inheritedCursors } from './inherited-checkpoint.js';
-import { LeaderIndexes, type LeaderIndexesOptions } from './leader-indexes.js';
-import { SubscriptionSources, type SubscriptionSourcesOptions } from './subscription-sources.js';
+import { LeaderIndexes } from './leader-indexes.js';
+import { checkDeadline } from './subscription.js';
+import type { SubscriptionRoutes } from './subscription-routes.js';
+import { SubscriptionSources } from './subscription-sources.js';
 import {
   beginningOf,
   type Cursors,
@@ -17,113 +21,82 @@ import {
   whyAhead,
 } from './subscription-start.js';
 
-export interface RoutedSubscriptionOptions extends LeaderIndexesOptions, SubscriptionSourcesOptions {
-  /** Calls the listener when partitions have other leaders or replicas; returns how to stop that. */
-  followLeaders: (listener: () => void) => () => void;
-  /** The clusters that this one was restored from. */
-  origins: () => readonly Origin[];
-  stopping: AbortSignal;
-}
-
-/** How often it is looked whether others should serve, besides when leaders change. */
+/** How often the choice of serving nodes is reviewed, besides when an owner changes. */
 const REVIEW_INTERVAL_MS = 1000;
-/** From now on it begins only with all partitions. */
+/** Time for all owners to answer, when the subscription cannot begin without them. */
 const BEGIN_MAX_MS = 10_000;
 
 /**
- * One subscription over all partitions, whoever has them: each node serves those that it has the
- * best replicas of, this one its own. When a leader changes, a replica moves or a node goes, another one goes on exactly
- * where the subscriber is.
+ * One subscription over all partitions. Each node, this one included, serves the partitions of which it has the best
+ * copy. When an owner changes, a copy moves or a node fails, another node continues exactly at the subscriber's position.
  */
 export class RoutedSubscription {
   private readonly request: SubscribeRequest;
   private readonly context: CallContext;
-  private readonly options: RoutedSubscriptionOptions;
+  private readonly routes: SubscriptionRoutes;
   private readonly wakeUp = new WakeUp();
   private readonly ending = new AbortController();
   private readonly sources: SubscriptionSources;
-  /** What must have been sent for the subscription to have caught up. */
+  /** The index of each partition that must have been sent before the subscription has caught up. */
   private goals: ReadonlyMap<number, number> | undefined;
   private hasCaughtUp = false;
-  private isDeadlinePassed = false;
   private failure: RingfoldError | undefined;
 
-  constructor(request: SubscribeRequest, context: CallContext, options: RoutedSubscriptionOptions) {
+  constructor(request: SubscribeRequest, context: CallContext, routes: SubscriptionRoutes) {
     this.request = request;
     this.context = context;
-    this.options = options;
-    this.sources = new SubscriptionSources(request, context, options, () => this.wakeUp.ring());
+    this.routes = routes;
+    this.sources = new SubscriptionSources(request, context, routes, this.wakeUp);
   }
 
   /** @throws INVALID_CHECKPOINT, INVALID_ARGUMENT (no such partition), UNAVAILABLE, STORAGE_DAMAGED, DEADLINE_EXCEEDED */
   async *steps(): AsyncGenerator<SubscriptionStep> {
-    const letGo = this.listen();
+    const { engine, clock, stopping } = this.routes;
+    const onEnd = () => {
+      this.ending.abort();
+      this.wakeUp.ring();
+    };
+    const end = new CallEnd(this.context, clock, onEnd, stopping);
+    const stopFollowing = engine.ownership.follow(this.sources.reviewSoon);
+    const reviews = new Ticker(clock, REVIEW_INTERVAL_MS, this.sources.reviewSoon);
+    reviews.start();
     try {
       await this.begin();
-      yield* this.merged();
+      yield* this.merged(end);
     } finally {
       this.ending.abort();
       this.sources.close();
-      letGo();
-    }
-  }
-
-  private listen(): () => void {
-    const { context, options } = this;
-    const ring = () => this.wakeUp.ring();
-    const end = () => {
-      this.ending.abort();
-      ring();
-    };
-    const { signal, deadlineMs } = context;
-    if (signal?.aborted || options.stopping.aborted) end();
-    signal?.addEventListener('abort', end);
-    options.stopping.addEventListener('abort', end);
-    const cancelDeadline = Number.isFinite(deadlineMs)
-      ? options.clock.schedule(deadlineMs - options.clock.monotonicMs(), () => {
-          this.isDeadlinePassed = true;
-          end();
-        })
-      : () => undefined;
-    const stopFollowing = options.followLeaders(this.sources.reviewSoon);
-    const reviews = new Ticker(options.clock, REVIEW_INTERVAL_MS, this.sources.reviewSoon);
-    reviews.start();
-    return () => {
-      signal?.removeEventListener('abort', end);
-      options.stopping.removeEventListener('abort', end);
-      cancelDeadline();
+      end.close();
       stopFollowing();
       reviews.stop();
-    };
+    }
   }
 
   private async begin(): Promise<void> {
     const { start } = this.request;
-    const wanted = this.wantedPartitions();
+    const { catalog, ownership } = this.routes.engine;
+    if (ownership.map.isEmpty) throw nodeIsJoining();
+    const wanted = wantedPartitions(this.request.partitions, ownership.map);
     const { principal } = this.context;
-    const leaders = new LeaderIndexes(principal, this.ending.signal, this.options);
+    const leaders = new LeaderIndexes(principal, this.ending.signal, this.routes);
     const goals = leaders.of(wanted, (found) => this.sources.learn(found));
     if (start.kind === 'now') {
       this.goals = await this.inTime(goals, notBegun);
       this.sources.begin(this.goals === undefined ? new Map() : leaders.cursors, false);
       return;
     }
-    const clusterId = this.options.clusterId();
+    const { clusterId } = catalog;
+    const origins = () => catalog.record?.origins ?? [];
     const checkpoint =
       start.kind === 'beginning' ? { clusterId, cursors: new Map() } : decodeCheckpoint(start.checkpoint);
     checkBounds(checkpoint.cursors);
     const isInherited = checkpoint.clusterId !== clusterId;
-    const isKnown =
-      !isInherited || this.options.origins().some((one) => one.clusterId === checkpoint.clusterId);
+    const isKnown = !isInherited || origins().some((one) => one.clusterId === checkpoint.clusterId);
     // A restore that is under way may make the checkpoint valid. Its partitions answer once it has finished.
     if (!isKnown && (await this.inTime(goals, notChecked)) === undefined) return;
-    const map = this.options.map();
+    const { map } = ownership;
     const begun: Cursors = isInherited
-      ? inheritedCursors(checkpoint, this.request.partitions, {
-          clusterId,
-          map,
-          origins: this.options.origins(),
-        })
+      ? inheritedCursors(checkpoint, this.request.partitions, { clusterId, map, origins: origins() })
       : checkpoint.cursors;
     checkSplitsAreKnown(begun, map);
     const divided = dividedCursors(begun, map);
@@ -147,27 +120,20 @@ export class RoutedSubscription {
     );
   }
 
-  /** Ends the subscription with the error if the leaders do not answer in time. */
-  private async inTime<T>(answers: Promise<T>, error: () => RingfoldError): Promise<T> {
-    const giveUp = this.options.clock.schedule(BEGIN_MAX_MS, () => {
-      this.failure = error();
-      this.ending.abort();
-    });
-    return await answers.finally(giveUp);
+  /** Ends the subscription with the error if the owners do not answer in time. Undefined once it has ended. */
+  private async inTime<T>(answers: Promise<T>, error: () => RingfoldError): Promise<T | undefined> {
+    const answered = await within(this.routes.clock, BEGIN_MAX_MS, answers);
+    if (answered !== undefined || this.ending.signal.aborted) return answered;
+    this.failure = error();
+    this.ending.abort();
+    return undefined;
   }
 
-  private wantedPartitions(): number[] {
-    const map = this.options.map();
-    if (map.isEmpty)
-      throw new RingfoldError('UNAVAILABLE', 'the node does not belong to a cluster yet; it is joining');
-    return wantedPartitions(this.request.partitions, map);
-  }
-
-  private async *merged(): AsyncGenerator<SubscriptionStep> {
+  private async *merged(end: CallEnd): AsyncGenerator<SubscriptionStep> {
     for (;;) {
-      // Rung from here on means: look again before sleeping.
+      // Reset first, so that a change during this round prevents the sleep at its end.
       this.wakeUp.reset();
-      this.checkGoingOn();
+      this.checkNotEnded(end);
       if (this.context.signal?.aborted) return;
       this.sources.update();
       if (this.sources.areDivided) {
@@ -175,14 +141,14 @@ export class RoutedSubscription {
         yield this.withoutEvents(false);
       }
       let hasTaken = false;
-      // One step of each in turn: none waits longer than for the others' steps.
+      // One step from each source in turn, so that none starves.
       for (const source of [...this.sources.running]) {
         const step = source.take();
         if (step === undefined) continue;
         hasTaken = true;
         const isWorthSending = step.events.length > 0 || (step.removals?.length ?? 0) > 0 || !step.caughtUp;
         if (isWorthSending) yield { ...step, checkpoint: this.sources.checkpoint(), caughtUp: false };
-        this.checkGoingOn();
+        this.checkNotEnded(end);
         if (this.context.signal?.aborted) return;
       }
       if (!this.hasCaughtUp && this.isCaughtUp()) {
@@ -195,18 +161,14 @@ export class RoutedSubscription {
   }
 
   private withoutEvents(caughtUp: boolean): SubscriptionStep {
-    const tellsRemovals = this.request.removals === true && { tellsRemovals: true };
-    return { events: [], checkpoint: this.sources.checkpoint(), caughtUp, ...tellsRemovals };
+    const removals = this.request.removals === true && { tellsRemovals: true };
+    return { events: [], checkpoint: this.sources.checkpoint(), caughtUp, ...removals };
   }
 
-  private checkGoingOn(): void {
-    if (this.options.stopping.aborted) throw new RingfoldError('UNAVAILABLE', 'the node is stopping');
+  private checkNotEnded(end: CallEnd): void {
+    if (this.routes.stopping.aborted) throw nodeIsStopping();
     if (this.failure !== undefined) throw this.failure;
-    if (!this.isDeadlinePassed) return;
-    throw new RingfoldError(
-      'DEADLINE_EXCEEDED',
-      'the deadline of the subscription has passed; resume at its checkpoint',
-    );
+    checkDeadline(end);
   }
 
   private isCaughtUp(): boolean {

@@ -1,11 +1,11 @@
 import type { Cancel, Clock } from '../../ports/clock.js';
 
-/** So many steps of a feed, of which the filter wants nothing, make one without events. */
+/** An empty step is sent after this many steps in which the filter matched nothing. */
 const STEPS_MAX = 32;
-/** Later than this after the last one that was sent, one of them is enough. */
+/** After this long without a sent step, one step without a match is enough. */
 const SILENCE_MS_MAX = 1000;
 
-/** Decides when a subscriber is told that only its checkpoint has moved on, so that a filter does not lose ground. */
+/** Decides when to send a checkpoint without events, so that a filtered subscription does not resume far behind. */
 export class SilentProgress {
   private readonly clock: Clock;
   private steps = 0;
@@ -16,12 +16,12 @@ export class SilentProgress {
     this.sentAtMs = clock.monotonicMs();
   }
 
-  /** A step of a feed has brought nothing to send. */
+  /** Call when a step of a feed had nothing to send. */
   passed(): void {
     this.steps++;
   }
 
-  /** The subscriber was sent the checkpoint, with events or without. */
+  /** Call when a checkpoint was sent, with or without events. */
   sent(): void {
     this.steps = 0;
     this.sentAtMs = this.clock.monotonicMs();
@@ -31,7 +31,7 @@ export class SilentProgress {
     return this.steps >= STEPS_MAX || (this.steps > 0 && this.leftMs <= 0);
   }
 
-  /** Rings when it will be due, if there is anything to tell. */
+  /** Calls `ring` when a checkpoint becomes due, if there is progress to send. */
   whenDue(ring: () => void): Cancel {
     return this.steps === 0 ? () => undefined : this.clock.schedule(Math.max(0, this.leftMs), ring);
   }

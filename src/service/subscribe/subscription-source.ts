@@ -1,49 +1,39 @@
 import { decodeCheckpoint } from '../../codec/checkpoint.js';
 import type { SubscriptionStep } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
+import type { WakeUp } from '../../lib/wake-up.js';
 import type { Cursors } from './subscription-start.js';
 
-/**
- * A part of a subscription that one node serves. At most one step waits to be taken; the next one is asked for when
- * that is.
- */
+/** The share of a subscription that one node serves. It holds at most one step, and fetches the next when that is taken. */
 export class SubscriptionSource {
   readonly nodeId: string;
   readonly partitions: readonly number[];
+  /** Whether a step has arrived, which shows that the node serves all of these partitions. */
+  hasServed = false;
   private readonly steps: AsyncIterator<SubscriptionStep>;
-  private readonly abort: AbortController;
-  private readonly onUpdate: () => void;
+  private readonly abort = new AbortController();
+  private readonly wakeUp: Pick<WakeUp, 'ring'>;
   private waiting: SubscriptionStep | undefined;
   private failure: RingfoldError | undefined;
-  private hasSentAny = false;
   private taken: { checkpoint: string; cursors: Cursors | undefined };
 
-  /** @param checkpoint where it begins */
-  constructor(options: {
-    nodeId: string;
-    partitions: readonly number[];
-    checkpoint: string;
-    open: (signal: AbortSignal) => AsyncIterable<SubscriptionStep>;
-    /** A step waits, or it has failed. */
-    onUpdate: () => void;
-  }) {
-    this.nodeId = options.nodeId;
-    this.partitions = options.partitions;
-    this.onUpdate = options.onUpdate;
-    this.abort = new AbortController();
-    this.taken = { checkpoint: options.checkpoint, cursors: undefined };
-    this.steps = options.open(this.abort.signal)[Symbol.asyncIterator]();
+  /** @param wakeUp is rung when a step is waiting or the source has failed */
+  constructor(
+    { nodeId, partitions, checkpoint }: { nodeId: string; partitions: readonly number[]; checkpoint: string },
+    open: (signal: AbortSignal) => AsyncIterable<SubscriptionStep>,
+    wakeUp: Pick<WakeUp, 'ring'>,
+  ) {
+    this.nodeId = nodeId;
+    this.partitions = partitions;
+    this.wakeUp = wakeUp;
+    this.taken = { checkpoint, cursors: undefined };
+    this.steps = open(this.abort.signal)[Symbol.asyncIterator]();
     this.pull();
   }
 
-  /** Why nothing more will come from it, once all that came before was taken. */
+  /** Why the source has ended. Undefined until its last step is taken. */
   get failedBy(): RingfoldError | undefined {
     return this.waiting === undefined ? this.failure : undefined;
-  }
-
-  /** Its node serves these partitions, all of them: a step has come, though it may wait to be taken. */
-  get hasServed(): boolean {
-    return this.hasSentAny;
   }
 
   take(): SubscriptionStep | undefined {
@@ -55,7 +45,7 @@ export class SubscriptionSource {
     return step;
   }
 
-  /** After what was taken from it; of its own partitions alone. */
+  /** The position after the last step that was taken, in this source's partitions. */
   get checkpoint(): string {
     return this.taken.checkpoint;
   }
@@ -65,11 +55,11 @@ export class SubscriptionSource {
     return this.taken.cursors;
   }
 
-  /** What waits is dropped: whoever goes on does so after what was taken. */
+  /** Drops a waiting step. The next source continues at `checkpoint`. */
   close(): void {
     this.waiting = undefined;
     this.abort.abort();
-    // A generator ends after the step it is at; nobody waits for that.
+    // A generator ends only after its current step, so do not wait for it.
     this.steps.return?.().catch(() => undefined);
   }
 
@@ -78,19 +68,17 @@ export class SubscriptionSource {
       ({ done, value }) => {
         if (this.abort.signal.aborted) return;
         if (done) this.failure = new RingfoldError('UNAVAILABLE', 'another node has ended its part');
-        else this.note(value);
-        this.onUpdate();
+        else {
+          this.waiting = value;
+          this.hasServed = true;
+        }
+        this.wakeUp.ring();
       },
       (thrown: unknown) => {
         if (this.abort.signal.aborted) return;
         this.failure = RingfoldError.from(thrown);
-        this.onUpdate();
+        this.wakeUp.ring();
       },
     );
-  }
-
-  private note(step: SubscriptionStep): void {
-    this.waiting = step;
-    this.hasSentAny = true;
   }
 }

@@ -1,31 +1,13 @@
 import { decodeCursor, encodeCheckpoint, encodeCursor } from '../../codec/checkpoint.js';
 import type { CallContext, SubscribeRequest, SubscriptionStep } from '../../core/customer-store.js';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
-import type { PartitionMap } from '../../core/partition-map.js';
 import { groupBy } from '../../lib/group-by.js';
-import type { Clock } from '../../ports/clock.js';
+import type { WakeUp } from '../../lib/wake-up.js';
 import { AvoidedServers } from './avoided-servers.js';
 import { blamedOf, DAMAGE_CODES } from './blamed-partitions.js';
+import type { SubscriptionRoutes } from './subscription-routes.js';
 import { SubscriptionSource } from './subscription-source.js';
 import { type Cursors, dividedCursors } from './subscription-start.js';
-
-/** Subscriptions at other nodes, of their own replicas only. */
-export interface RemoteSubscriptions {
-  subscribe(nodeId: string, request: SubscribeRequest, context: CallContext): AsyncIterable<SubscriptionStep>;
-}
-
-export interface SubscriptionSourcesOptions {
-  clock: Clock;
-  ownNodeId: string;
-  clusterId: () => string;
-  /** The partitions that there are. */
-  map: () => PartitionMap;
-  /** Nodes that may serve the partition, the best one first; only those that seem well. */
-  serversOf: (partition: number) => readonly string[];
-  /** Of this node's own replicas only. */
-  local: (request: SubscribeRequest, context: CallContext) => AsyncIterable<SubscriptionStep>;
-  remote: RemoteSubscriptions;
-}
 
 /**
  * @limit read Time that a subscription waits for a partition that no node serves. It ends with `UNAVAILABLE`, and the
@@ -33,73 +15,67 @@ export interface SubscriptionSourcesOptions {
  */
 const UNSERVED_MAX_MS = 10_000;
 
-/** Longer than they ever are while the subscriber takes what comes. */
+/** Reviews are never this far apart while the subscriber keeps reading. */
 const REVIEWS_APART_MS_MAX = 2_000;
 
-/** Streams that serve from one node: a link has room for a thousand calls, and others need it as well. */
+/** Streams from one node before they are merged: a link has room for a thousand calls, which all callers share. */
 const STREAMS_OF_NODE_MAX = 8;
 
-/** Another node, or the same one later, may do better. */
-const PASSING: ReadonlySet<ErrorCode> = new Set([
+/** After these errors another node, or the same node later, may succeed. */
+const TRANSIENT: ReadonlySet<ErrorCode> = new Set([
   'UNAVAILABLE',
   'NOT_OWNER',
   'RESOURCE_EXHAUSTED',
   'CANCELLED',
 ]);
 
-/** A partition that no node has sent a step of for a while. */
+/** A partition for which no node has sent a step for a while. */
 interface Unserved {
   sinceMs: number;
-  /** Of the last node that was asked. */
+  /** From the last node that was asked. */
   lastError: RingfoldError | undefined;
 }
 
 /**
- * Who serves which partitions of a subscription, and where it is in each of them: a node serves together those that it
- * has the best replicas of. One that fails with some of them is not asked for those for a while; it goes on with the
- * others at once.
+ * Decides which node serves each partition of a subscription, and tracks the position in each. A node serves its
+ * partitions in one stream. If it fails for some of them, it is avoided for those for a while, and continues with the rest.
  */
 export class SubscriptionSources {
   private readonly request: SubscribeRequest;
   private readonly context: CallContext;
-  private readonly options: SubscriptionSourcesOptions;
-  private readonly onUpdate: () => void;
+  private readonly routes: SubscriptionRoutes;
+  private readonly wakeUp: WakeUp;
   private readonly avoided: AvoidedServers;
   private sources: SubscriptionSource[] = [];
-  /** Of partitions that nobody serves at the moment, and of all before they are served first. */
+  /** The cursors of the partitions that no source serves at the moment. */
   private readonly resting = new Map<number, Uint8Array>();
-  /** Kept while a node is asked: only its first step says that it serves. */
+  /** An entry stays while a node is being asked: only the node's first step shows that it serves. */
   private readonly unserved = new Map<number, Unserved>();
-  /** As far as leaders have said so: who serves a partition must have as much, or it may send what was removed before. */
+  /** The committed indexes that owners reported. A copy must have applied as much, or it could send removed events. */
   private committed: ReadonlyMap<number, number> = new Map();
   /**
-   * The subscriber must have the whole checkpoint before the next event: it puts the cursor of an event in the place of the one
-   * that it has for the partition, which still stands for the others as well.
+   * A cursor was divided after a split, so the subscriber needs the whole checkpoint before the next event. Otherwise
+   * it would replace a cursor that still stands for several partitions with the cursor of one of them.
    */
   areDivided = false;
-  /** Which partition one was split off from, since the subscription began. */
+  /** For each partition that was split off since the subscription began: the partition that it came from. */
   private readonly origins = new Map<number, number>();
   private isReviewDue = true;
   private reviewedAtMs: number;
 
-  /** @param onUpdate there is something to `update` or to take */
-  constructor(
-    request: SubscribeRequest,
-    context: CallContext,
-    options: SubscriptionSourcesOptions,
-    onUpdate: () => void,
-  ) {
+  /** @param wakeUp is rung when there is something to `update` or a step to take */
+  constructor(request: SubscribeRequest, context: CallContext, routes: SubscriptionRoutes, wakeUp: WakeUp) {
     this.request = request;
     this.context = context;
-    this.options = options;
-    this.onUpdate = onUpdate;
-    this.reviewedAtMs = options.clock.monotonicMs();
-    this.avoided = new AvoidedServers(options.clock, this.reviewSoon);
+    this.routes = routes;
+    this.wakeUp = wakeUp;
+    this.reviewedAtMs = routes.clock.monotonicMs();
+    this.avoided = new AvoidedServers(routes.clock, this.reviewSoon);
   }
 
   /**
-   * Where it begins. They are served once their leaders' `committed` is known.
-   * @param areDivided the subscriber has a cursor for several of them together
+   * Sets the starting position. A partition is served once its owner's committed index is known.
+   * @param areDivided the subscriber has one cursor for several partitions
    */
   begin(cursors: Cursors, areDivided: boolean): void {
     this.areDivided = areDivided;
@@ -116,13 +92,13 @@ export class SubscriptionSources {
     return this.origins.get(number) ?? number;
   }
 
-  /** Others may serve better now. */
+  /** Call when other nodes may have become better sources. */
   readonly reviewSoon = (): void => {
     this.isReviewDue = true;
-    this.onUpdate();
+    this.wakeUp.ring();
   };
 
-  /** @throws what no other node would do better; UNAVAILABLE when a partition was not served for long */
+  /** @throws an error that no other node would avoid; UNAVAILABLE when a partition is unserved for too long */
   update(): void {
     for (const source of this.sources) this.dropIfFailed(source);
     if (this.isReviewDue) this.review();
@@ -132,22 +108,21 @@ export class SubscriptionSources {
     return this.sources;
   }
 
-  /** Each partition has a node that has found the subscriber's cursor to be one of its history. */
+  /** Whether each partition has a node that has checked the subscriber's cursor against its history. */
   get areAllServed(): boolean {
     return this.resting.size === 0 && this.sources.every(({ hasServed }) => hasServed);
   }
 
-  /** Of all partitions, in groups. */
+  /** The cursors of all partitions, grouped by source. */
   get cursors(): readonly Cursors[] {
     return [this.resting, ...this.sources.map((source) => source.cursors)];
   }
 
   checkpoint(): string {
     const [first, ...others] = this.sources;
-    // Nothing to put together.
     if (first !== undefined && others.length === 0 && this.resting.size === 0) return first.checkpoint;
     const cursors = this.cursors.flatMap((some) => [...some]);
-    return encodeCheckpoint({ clusterId: this.options.clusterId(), cursors: new Map(cursors) });
+    return encodeCheckpoint({ clusterId: this.routes.engine.catalog.clusterId, cursors: new Map(cursors) });
   }
 
   close(): void {
@@ -159,9 +134,10 @@ export class SubscriptionSources {
     const { failedBy: error, nodeId } = source;
     if (error === undefined) return;
     const isDamaged = DAMAGE_CODES.has(error.code);
-    if (!PASSING.has(error.code) && !isDamaged) throw error;
+    if (!TRANSIENT.has(error.code) && !isDamaged) throw error;
     const blamed = blamedOf(error, source.partitions);
-    const hasOther = (number: number) => this.options.serversOf(number).some((one) => one !== nodeId);
+    const hasOther = (number: number) =>
+      this.routes.engine.ownership.readersOf(number).some((one) => one !== nodeId);
     if (isDamaged && !blamed.every(hasOther)) throw error;
     this.avoided.add(blamed, nodeId);
     this.drop(source);
@@ -188,7 +164,7 @@ export class SubscriptionSources {
       });
       if (!isBest) this.drop(source);
     }
-    for (const some of groupBy(this.sources, ({ nodeId }) => nodeId).values()) this.putTogether(some);
+    for (const some of groupBy(this.sources, ({ nodeId }) => nodeId).values()) this.mergeStreams(some);
     this.divide();
     const parts = new Map<string, number[]>();
     for (const number of this.resting.keys()) {
@@ -203,10 +179,10 @@ export class SubscriptionSources {
     for (const [nodeId, partitions] of parts) this.open(nodeId, partitions);
   }
 
-  /** Of a partition that was split the new one goes on where the whole was. */
+  /** After a split, both partitions continue at the position of the original one. */
   private divide(): void {
     for (const [number, cursor] of [...this.resting]) {
-      const parts = dividedCursors(new Map([[number, cursor]]), this.options.map());
+      const parts = dividedCursors(new Map([[number, cursor]]), this.routes.engine.ownership.map);
       if (parts.get(number) === cursor) continue;
       this.areDivided = true;
       this.resting.delete(number);
@@ -217,29 +193,29 @@ export class SubscriptionSources {
     }
   }
 
-  /** Partitions come to a node one by one. All that it serves already can go on in one stream. */
-  private putTogether(sources: readonly SubscriptionSource[]): void {
+  /** Partitions come to a node one by one, each with a stream. Dropping the streams lets the review open one for all. */
+  private mergeStreams(sources: readonly SubscriptionSource[]): void {
     const serving = sources.filter(({ hasServed }) => hasServed);
     if (serving.length > STREAMS_OF_NODE_MAX) for (const source of serving) this.drop(source);
   }
 
   private serverOf(number: number): string | undefined {
-    return this.options.serversOf(number).find((nodeId) => !this.avoided.has(number, nodeId));
+    return this.routes.engine.ownership.readersOf(number).find((nodeId) => !this.avoided.has(number, nodeId));
   }
 
-  /** While the subscriber takes nothing nobody is asked: that time says nothing about the nodes. */
+  /** No node is asked while the subscriber does not read, so that time does not count as unserved. */
   private recordReview(): void {
-    const nowMs = this.options.clock.monotonicMs();
+    const nowMs = this.routes.clock.monotonicMs();
     const missedMs = nowMs - this.reviewedAtMs - REVIEWS_APART_MS_MAX;
     this.reviewedAtMs = nowMs;
     if (missedMs <= 0) return;
     for (const one of this.unserved.values()) one.sinceMs = Math.min(nowMs, one.sinceMs + missedMs);
   }
 
-  /** However long it was: as long as there is somebody to ask, that one is asked first. */
+  /** Gives up only when there is no node to ask, however long the partition has been unserved. */
   private recordUnserved(number: number, isAsked: boolean): void {
     const { sinceMs, lastError: cause } = this.unservedOf(number);
-    if (isAsked || this.options.clock.monotonicMs() - sinceMs < UNSERVED_MAX_MS) return;
+    if (isAsked || this.routes.clock.monotonicMs() - sinceMs < UNSERVED_MAX_MS) return;
     const why = cause === undefined ? '' : ` (the last one that was asked said: ${cause.message})`;
     throw new RingfoldError(
       'UNAVAILABLE',
@@ -251,30 +227,30 @@ export class SubscriptionSources {
   private unservedOf(number: number): Unserved {
     const known = this.unserved.get(number);
     if (known !== undefined) return known;
-    const unserved = { sinceMs: this.options.clock.monotonicMs(), lastError: undefined };
+    const unserved = { sinceMs: this.routes.clock.monotonicMs(), lastError: undefined };
     this.unserved.set(number, unserved);
     return unserved;
   }
 
   private open(nodeId: string, partitions: readonly number[]): void {
-    const { clusterId, ownNodeId, local, remote } = this.options;
+    const { engine, local, remote } = this.routes;
+    const { clusterId } = engine.catalog;
     const cursors = new Map(partitions.map((number) => [number, this.resting.get(number)!]));
     const asked = new Map([...cursors].map(([number, cursor]) => [number, this.asked(number, cursor)]));
     for (const number of partitions) this.resting.delete(number);
-    const checkpoint = encodeCheckpoint({ clusterId: clusterId(), cursors });
+    const checkpoint = encodeCheckpoint({ clusterId, cursors });
     const request: SubscribeRequest = {
       ...this.request,
-      start: { kind: 'checkpoint', checkpoint: encodeCheckpoint({ clusterId: clusterId(), cursors: asked }) },
+      start: { kind: 'checkpoint', checkpoint: encodeCheckpoint({ clusterId, cursors: asked }) },
       partitions,
     };
     const open = (signal: AbortSignal) => {
       const context = { ...this.context, deadlineMs: Number.POSITIVE_INFINITY, signal };
-      if (nodeId === ownNodeId) return local(request, context);
+      if (nodeId === engine.nodeId) return local.subscribe(request, context);
       const steps = remote.subscribe(nodeId, request, context);
       return request.removals ? withRemovals(steps, nodeId) : steps;
     };
-    const { onUpdate } = this;
-    this.sources.push(new SubscriptionSource({ nodeId, partitions, checkpoint, open, onUpdate }));
+    this.sources.push(new SubscriptionSource({ nodeId, partitions, checkpoint }, open, this.wakeUp));
   }
 
   private asked(number: number, cursor: Uint8Array): Uint8Array {
@@ -286,9 +262,9 @@ export class SubscriptionSources {
 }
 
 /**
- * The steps of another node that was asked for removals. One of an earlier version ignores the wish, and its silence
- * must not look as if nothing was removed.
- * @throws UNAVAILABLE: another replica, or the same node later, may tell of them
+ * Checks the steps of another node that was asked for removals. An earlier version ignores the request, and its silence
+ * must not be taken to mean that nothing was removed.
+ * @throws UNAVAILABLE: another copy, or the same node after an upgrade, may send removals
  */
 export async function* withRemovals(
   steps: AsyncIterable<SubscriptionStep>,

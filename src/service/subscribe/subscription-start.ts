@@ -5,16 +5,13 @@ import type { PartitionMap } from '../../core/partition-map.js';
 import { type Cursor, reachedIndex } from '../../core/stream/cursor.js';
 import { type HistoryMarks, OMITTED_MARK } from '../../core/stream/history-marks.js';
 import { areWithinBounds, narrowedCursor } from '../../core/stream/inherited-cursor.js';
-import type { Partition } from '../../partition/partition.js';
-import type { Clock } from '../../ports/clock.js';
-import { DAMAGE_CODES } from './blamed-partitions.js';
 
 /** Encoded cursors by partition. */
 export type Cursors = ReadonlyMap<number, Uint8Array>;
 
 /**
- * Each once; all of them when none is named. One that the cluster was founded with stands for all that was split off, so that
- * whoever shares the partitions among several programs need not know of splits.
+ * Returns the named partitions, each once, or all if none is named. A founding partition stands for everything that was
+ * split off from it, so that programs that share out the partitions need not know of splits.
  * @throws INVALID_ARGUMENT (no such partition)
  */
 export function wantedPartitions(named: readonly number[], map: PartitionMap): number[] {
@@ -30,18 +27,15 @@ export function wantedPartitions(named: readonly number[], map: PartitionMap): n
   ];
 }
 
-/**
- * The cursors by the partitions that there are now: one that was split since has the part of each, which begins where the
- * whole was.
- */
+/** Maps cursors to today's partitions. After a split, each part continues at the position of the whole. */
 export function dividedCursors(cursors: Cursors, map: PartitionMap): Map<number, Uint8Array> {
   const divided = new Map<number, Uint8Array>();
   for (const [number, encoded] of cursors) {
     const current = map.ranges[number];
     const cursor = decodeCursor(encoded);
     const range = cursor.range ?? map.foundedRange(number);
-    // One of another store stays as it is: whoever serves the partition says so.
-    const isSplit = range !== undefined && current !== undefined && isPartOf(current, range);
+    // A cursor of another store is left as it is. The node that serves the partition refuses it.
+    const isSplit = range !== undefined && current !== undefined && isProperPartOf(current, range);
     if (!isSplit) divided.set(number, encoded);
     else
       for (const part of map.numbersIn(range))
@@ -60,12 +54,12 @@ export function checkBounds(cursors: Cursors): void {
   if (!areWithinBounds(inherited)) throw invalidCheckpoint();
 }
 
-/** @throws UNAVAILABLE when one of the cursors is of a split that is not known here: its new partition would be missed */
+/** @throws UNAVAILABLE if a cursor is from after a split that this node does not know: it would miss the new partition */
 export function checkSplitsAreKnown(cursors: Cursors, map: PartitionMap): void {
   for (const [number, encoded] of cursors) {
     const { range } = decodeCursor(encoded);
     const current = map.ranges[number];
-    const isKnown = current !== undefined && (range === undefined || !isPartOf(range, current));
+    const isKnown = current !== undefined && (range === undefined || !isProperPartOf(range, current));
     if (isKnown) continue;
     const message =
       'the checkpoint is from after a split of which this node has not heard; try again. If that does not help, the store ' +
@@ -74,7 +68,7 @@ export function checkSplitsAreKnown(cursors: Cursors, map: PartitionMap): void {
   }
 }
 
-/** Of a partition that nobody has begun with. Only what was split names its range. */
+/** Returns the cursor at the start of a partition. It names the range only after a split. */
 export function beginningOf(number: number, map: PartitionMap): Uint8Array {
   const range = map.ranges[number]!;
   const founded = map.foundedRange(number);
@@ -82,8 +76,7 @@ export function beginningOf(number: number, map: PartitionMap): Uint8Array {
   return encodeCursor({ fromIndex: 0, sentEvents: 0, ...(!isAsFounded && { range }) });
 }
 
-/** It lacks something that the whole has. */
-function isPartOf(part: KeyRange, whole: KeyRange): boolean {
+function isProperPartOf(part: KeyRange, whole: KeyRange): boolean {
   return part.start >= whole.start && part.end <= whole.end && !isSameRange(part, whole);
 }
 
@@ -95,7 +88,7 @@ export function checkedCursors(checkpoint: string, ownClusterId: string): Cursor
   throw new RingfoldError('INVALID_CHECKPOINT', message);
 }
 
-/** The partition that a cursor should be of, as the asked replica has it. */
+/** The copy of a partition that a cursor is checked against. */
 export interface CursorPartition {
   readonly number: number;
   readonly range: KeyRange;
@@ -104,8 +97,8 @@ export interface CursorPartition {
 }
 
 /**
- * Why a cursor is not of this partition's history, as far as the replica has applied that.
- * @param committed up to where its leader has committed; undefined when another one leads
+ * Returns an error if the cursor does not belong to the history that this copy has applied.
+ * @param committed the partition's committed index; undefined if another node owns it
  */
 export function whyNotOfHistory(
   { number, range, foundedRange, marks }: CursorPartition,
@@ -113,14 +106,14 @@ export function whyNotOfHistory(
   committed: number | undefined,
 ): RingfoldError | undefined {
   const { range: known = foundedRange ?? range, mark = 0 } = cursor;
-  if (!isSameRange(known, range)) return isSplitOff(known, range) ? beingSplit(number) : ofOtherRange(number);
+  if (!isSameRange(known, range)) return isSplitOff(known, range) ? beingSplit(number) : otherRange(number);
   const ahead = committed === undefined ? undefined : whyAhead(number, cursor, committed);
   if (ahead !== undefined || mark === OMITTED_MARK || marks.has({ index: reachedIndex(cursor), mark }))
     return ahead;
   return notOfThisStore(`the commits that it has seen of partition ${number} are not those of this store`);
 }
 
-/** Why a cursor is not of this store: it is ahead of what the partition's leader has committed. */
+/** Returns an error if the cursor is ahead of the partition's committed index, and so belongs to another store. */
 export function whyAhead(partition: number, cursor: Cursor, committed: number): RingfoldError | undefined {
   const reached = reachedIndex(cursor);
   if (reached <= committed) return undefined;
@@ -129,7 +122,7 @@ export function whyAhead(partition: number, cursor: Cursor, committed: number): 
   );
 }
 
-/** The one has lost hashes that the other still has: one of the two has not heard of a split yet. */
+/** Ranges with a common end differ by a split that one side does not know yet. */
 function isSplitOff(one: KeyRange, other: KeyRange): boolean {
   return one.start === other.start || one.end === other.end;
 }
@@ -138,7 +131,7 @@ function beingSplit(partition: number): RingfoldError {
   return new RingfoldError('UNAVAILABLE', `partition ${partition} is being split; try again`);
 }
 
-function ofOtherRange(partition: number): RingfoldError {
+function otherRange(partition: number): RingfoldError {
   return notOfThisStore(`its partition ${partition} has other customers`);
 }
 
@@ -148,40 +141,4 @@ function notOfThisStore(why: string): RingfoldError {
     `the checkpoint does not fit this store: ${why}. Either it belongs to another store, or this one was restored ` +
       'from an older copy. Subscribe from the beginning, or from a checkpoint that is as old as the copy',
   );
-}
-
-/**
- * Up to where each partition that this node leads was committed at some moment after the call. Those that do not say so
- * in time, since they have lost their quorum, or are hurt, are left out: the others should not wait for them.
- *
- * @throws when none says so: why the first one that is hurt does not, or else the first one
- */
-export async function ledIndexes(
-  numbers: Iterable<number>,
-  partition: (number: number) => Partition,
-  clock: Clock,
-  patienceMs: number,
-): Promise<ReadonlyMap<number, number>> {
-  const found = new Map<number, number>();
-  const errors: RingfoldError[] = [];
-  const answers = Array.from(numbers, async (number) => {
-    try {
-      found.set(number, await partition(number).readIndex());
-    } catch (thrown) {
-      errors.push(RingfoldError.from(thrown));
-    }
-  });
-  let cancel = () => {};
-  const timeout = new Promise<void>((resolve) => {
-    if (Number.isFinite(patienceMs)) cancel = clock.schedule(patienceMs, resolve);
-  });
-  await Promise.race([Promise.all(answers), timeout]);
-  cancel();
-  if (found.size === 0) throw errors.find(({ code }) => DAMAGE_CODES.has(code)) ?? errors[0] ?? noAnswer();
-  // A copy: what comes later is for the next one.
-  return new Map(found);
-}
-
-function noAnswer(): RingfoldError {
-  return new RingfoldError('UNAVAILABLE', 'no partition has said in time how far it is committed; try again');
 }

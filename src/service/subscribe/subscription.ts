@@ -3,47 +3,55 @@ import type { CallContext, SubscribeRequest, SubscriptionStep } from '../../core
 import { RingfoldError } from '../../core/errors.js';
 import { type Cursor, reachedIndex } from '../../core/stream/cursor.js';
 import { skippingRestored } from '../../core/stream/inherited-cursor.js';
+import type { Semaphore } from '../../lib/semaphore.js';
 import { WakeUp } from '../../lib/wake-up.js';
+import type { Feed } from '../../partition/feed/feed.js';
+import type { FeedStep } from '../../partition/feed/feed-step.js';
 import type { Partition } from '../../partition/partition.js';
-import type { Clock } from '../../ports/clock.js';
+import { type Clock, within } from '../../ports/clock.js';
+import { CallEnd } from '../call-end.js';
 import type { PartitionDirectory } from '../partition-directory.js';
-import { ofEach } from './blamed-partitions.js';
-import {
-  checkServing,
-  isCaughtUp,
-  type PartitionFeed,
-  type SteppingOptions,
-  stepOf,
-} from './partition-feeds.js';
+import { blaming, DAMAGE_CODES, ofEach, throwFirst } from './blamed-partitions.js';
 import { SilentProgress } from './silent-progress.js';
-import { checkedCursors, ledIndexes, whyNotOfHistory } from './subscription-start.js';
+import { checkedCursors, whyNotOfHistory } from './subscription-start.js';
 
-export interface SubscriptionOptions extends SteppingOptions {
+export interface SubscriptionOptions {
   directory: PartitionDirectory;
   request: SubscribeRequest;
+  context: CallContext;
+  clock: Clock;
+  /** Limits the scans of all subscriptions on this node. */
+  scans: Semaphore;
 }
 
+interface PartitionFeed {
+  partition: Partition;
+  feed: Feed;
+  /** The partition's index when the subscription began. The feed has caught up once it has sent that. */
+  caughtUpIndex: number;
+  encodedCursor: Uint8Array;
+}
+
+/** When one partition fails, the following ones are checked for the same failure for this long. */
+const POLL_OTHERS_MS_MAX = 100;
+
 /**
- * Follows many partitions of this node at once, a bounded step of one of them at a time, and only when the consumer
- * asks. From now on it begins only with those that this node leads: followers do not know what now is. Its checkpoints
- * say which ones those are.
+ * Follows many partitions of this node. It reads one bounded step of one partition at a time, and only on demand.
+ * A subscription from now on covers only the partitions that this node owns, because other copies may lag. Its
+ * checkpoints show which partitions those are.
  *
  * @throws INVALID_CHECKPOINT, INVALID_ARGUMENT (no such partition), STORAGE_DAMAGED, DEADLINE_EXCEEDED, NOT_OWNER,
- *   UNAVAILABLE when a replica has left, or is behind the checkpoint; what is of some partitions alone blames those
+ *   UNAVAILABLE when a copy has left or is behind the checkpoint. An error of only some partitions blames them.
  */
 export async function* subscribe(options: SubscriptionOptions): AsyncGenerator<SubscriptionStep> {
-  const { context, clock } = options;
   const wakeUp = new WakeUp();
   const feeds = await feedsOf(options);
   const stops = feeds.map(({ partition }) => partition.follow(() => wakeUp.ring()));
-  const onAbort = () => wakeUp.ring();
-  context.signal?.addEventListener('abort', onAbort);
-  const deadline = startDeadline(context, clock, () => wakeUp.ring());
+  const end = new CallEnd(options.context, options.clock, () => wakeUp.ring());
   try {
-    yield* steps(options, feeds, wakeUp, deadline);
+    yield* steps(options, feeds, wakeUp, end);
   } finally {
-    deadline.cancel();
-    context.signal?.removeEventListener('abort', onAbort);
+    end.close();
     for (const stop of stops) stop();
     for (const { feed } of feeds) feed.close();
   }
@@ -53,33 +61,33 @@ async function* steps(
   options: SubscriptionOptions,
   feeds: readonly PartitionFeed[],
   wakeUp: WakeUp,
-  deadline: Deadline,
+  end: CallEnd,
 ): AsyncGenerator<SubscriptionStep> {
   const { context, clock, directory } = options;
   const silence = new SilentProgress(clock);
   let hasCaughtUp = false;
-  const tellsRemovals = options.request.removals === true;
+  const { removals: wantsRemovals } = options.request;
   const stepWith = ({ events, removals }: StepContent, caughtUp = false): SubscriptionStep => {
     silence.sent();
     const checkpoint = checkpointOf(directory.clusterId, feeds);
-    return { events, checkpoint, caughtUp, ...(tellsRemovals && { removals, tellsRemovals }) };
+    return { events, checkpoint, caughtUp, ...(wantsRemovals === true && { removals, tellsRemovals: true }) };
   };
   for (;;) {
-    // Rung from here on means: look again before sleeping.
+    // Reset first, so that a change during this round prevents the sleep at its end.
     wakeUp.reset();
     if (context.signal?.aborted) return;
-    // One that has left, or is hurt, has nothing new ever: that must not look like silence.
+    // A copy that has left or is damaged gets no more events, which must not pass for an idle partition.
     checkServing(feeds);
-    for (const follower of feeds) {
-      while (follower.feed.isBehind) {
+    for (const one of feeds) {
+      while (one.feed.isBehind) {
         if (context.signal?.aborted) return;
-        checkDeadline(deadline);
-        const step = await stepOf(follower, feeds, options);
+        checkDeadline(end);
+        const step = await stepOf(one, feeds, options);
         if (step.isEmpty) silence.passed();
         if (step.isEmpty && !silence.isDue) continue;
         yield stepWith(step);
-        // Those of other partitions wait no longer than for what was there before, later than for one step.
-        if (hasCaughtUp || isCaughtUp(follower)) break;
+        // A partition sends its backlog in one go. After that, partitions alternate step by step.
+        if (hasCaughtUp || isCaughtUp(one)) break;
       }
     }
     if (!hasCaughtUp && feeds.every(isCaughtUp)) {
@@ -87,7 +95,7 @@ async function* steps(
       yield stepWith(NOTHING, true);
     }
     if (context.signal?.aborted) return;
-    checkDeadline(deadline);
+    checkDeadline(end);
     if (feeds.some(({ feed }) => feed.isBehind)) continue;
     if (silence.isDue) {
       yield stepWith(NOTHING);
@@ -108,24 +116,8 @@ function checkpointOf(clusterId: string, feeds: readonly PartitionFeed[]): strin
   return encodeCheckpoint({ clusterId, cursors });
 }
 
-interface Deadline {
-  isPassed: boolean;
-  cancel: () => void;
-}
-
-/** The timer decides, not the clock: the two may differ by a fraction of a millisecond, and it rings only once. */
-function startDeadline({ deadlineMs }: CallContext, clock: Clock, ring: () => void): Deadline {
-  const deadline: Deadline = { isPassed: false, cancel: () => undefined };
-  if (!Number.isFinite(deadlineMs)) return deadline;
-  deadline.cancel = clock.schedule(deadlineMs - clock.monotonicMs(), () => {
-    deadline.isPassed = true;
-    ring();
-  });
-  return deadline;
-}
-
-function checkDeadline({ isPassed }: Deadline): void {
-  if (!isPassed) return;
+export function checkDeadline({ isDeadlinePassed }: CallEnd): void {
+  if (!isDeadlinePassed) return;
   throw new RingfoldError(
     'DEADLINE_EXCEEDED',
     'the deadline of the subscription has passed; resume at its checkpoint',
@@ -134,30 +126,29 @@ function checkDeadline({ isPassed }: Deadline): void {
 
 async function feedsOf(options: SubscriptionOptions): Promise<PartitionFeed[]> {
   const { request, directory } = options;
-  // Whoever asks has named those that are meant, one by one.
+  // The caller has already expanded split partitions.
   const numbers = request.partitions.length > 0 ? request.partitions : directory.map.inOrder;
   if (request.start.kind === 'now') return await feedsFromNow(numbers, options);
   const cursorOf = startingCursors(request.start, directory.clusterId);
   return await ofEach(numbers, async (number) => {
     const partition = directory.partition(number);
     const { appliedIndexMin = 0, ...cursor } = cursorOf(number);
-    const ledIndex = await ledIndexOf(partition);
-    await checkReached(partition, cursor, appliedIndexMin, ledIndex);
+    const ownedIndex = await ownedIndexOf(partition);
+    await checkReached(partition, cursor, appliedIndexMin, ownedIndex);
     const canSkip = cursor.inherited !== undefined && !request.removals;
     const start = canSkip
       ? skippingRestored(cursor, partition.range, partition.restoration.restoredAtIndex)
       : cursor;
-    return feedOf(partition, request, start, ledIndex ?? partition.appliedIndex);
+    return feedOf(partition, request, start, ownedIndex ?? partition.appliedIndex);
   });
 }
 
 async function feedsFromNow(
   numbers: readonly number[],
-  { request, directory, context, clock }: SubscriptionOptions,
+  options: SubscriptionOptions,
 ): Promise<PartitionFeed[]> {
-  // Whoever asks has to hear of it before the deadline.
-  const patienceMs = (context.deadlineMs - clock.monotonicMs()) / 2;
-  const found = await ledIndexes(numbers, (number) => directory.partition(number), clock, patienceMs);
+  const { request, directory } = options;
+  const found = await ownedIndexes(numbers, options);
   return [...found].map(([number, fromIndex]) =>
     feedOf(directory.partition(number), request, { fromIndex, sentEvents: 0 }, fromIndex),
   );
@@ -179,8 +170,8 @@ function feedOf(
   return { partition, feed, caughtUpIndex, encodedCursor: feed.encodedCursor };
 }
 
-/** Up to where the partition is committed, if its leader is here. */
-async function ledIndexOf(partition: Partition): Promise<number | undefined> {
+/** Returns the partition's committed index if this node owns it. */
+async function ownedIndexOf(partition: Partition): Promise<number | undefined> {
   try {
     return await partition.readIndex();
   } catch (thrown) {
@@ -190,15 +181,15 @@ async function ledIndexOf(partition: Partition): Promise<number | undefined> {
   }
 }
 
-/** A follower may be behind what its subscriber has got elsewhere, and behind removals; a leader never is. */
+/** A copy that is not the owner's may be behind the subscriber's position, or behind a removal. It must catch up first. */
 async function checkReached(
   partition: Partition,
   cursor: Cursor,
   appliedIndexMin: number,
-  ledIndex: number | undefined,
+  ownedIndex: number | undefined,
 ): Promise<void> {
-  if (ledIndex === undefined) await partition.whenApplied(Math.max(reachedIndex(cursor), appliedIndexMin));
-  const error = whyNotOfHistory(partition, cursor, ledIndex);
+  if (ownedIndex === undefined) await partition.whenApplied(Math.max(reachedIndex(cursor), appliedIndexMin));
+  const error = whyNotOfHistory(partition, cursor, ownedIndex);
   if (error !== undefined) throw error;
 }
 
@@ -212,4 +203,106 @@ function startingCursors(
     const cursor = cursors.get(number);
     return cursor === undefined ? { fromIndex: 0, sentEvents: 0 } : decodeCursor(cursor);
   };
+}
+
+/**
+ * Returns the committed index of each partition that this node owns. A partition that is damaged or does not answer in
+ * time is left out, so that the others need not wait.
+ * @throws if none answers: the error of the first damaged partition, or else the first error
+ */
+async function ownedIndexes(
+  numbers: readonly number[],
+  { directory, context, clock }: SubscriptionOptions,
+): Promise<ReadonlyMap<number, number>> {
+  const found = new Map<number, number>();
+  const errors: RingfoldError[] = [];
+  const answers = numbers.map(async (number) => {
+    try {
+      found.set(number, await directory.partition(number).readIndex());
+    } catch (thrown) {
+      errors.push(RingfoldError.from(thrown));
+    }
+  });
+  // The answer must reach the caller before its deadline.
+  await within(clock, (context.deadlineMs - clock.monotonicMs()) / 2, Promise.all(answers));
+  if (found.size === 0) throw errors.find(({ code }) => DAMAGE_CODES.has(code)) ?? errors[0] ?? noAnswer();
+  // A copy, because late answers still change the map.
+  return new Map(found);
+}
+
+function noAnswer(): RingfoldError {
+  return new RingfoldError('UNAVAILABLE', 'no partition has said in time how far it is committed; try again');
+}
+
+function isCaughtUp({ feed, caughtUpIndex }: PartitionFeed): boolean {
+  return feed.cursor.scan === undefined && feed.cursor.fromIndex >= caughtUpIndex;
+}
+
+/** @throws as `throwFirst`, for the partitions that do not serve */
+function checkServing(feeds: readonly PartitionFeed[]): void {
+  const errors = new Map<number, RingfoldError>();
+  for (const { partition, feed } of feeds) {
+    try {
+      partition.checkServing();
+      feed.checkRange();
+    } catch (thrown) {
+      errors.set(partition.number, RingfoldError.from(thrown));
+    }
+  }
+  throwFirst(errors);
+}
+
+/** Reads the next step of one feed. @throws the step's error, blaming also the following feeds that fail alike */
+async function stepOf(
+  one: PartitionFeed,
+  feeds: readonly PartitionFeed[],
+  options: SubscriptionOptions,
+): Promise<FeedStep> {
+  try {
+    return await ownStepOf(one, options);
+  } catch (thrown) {
+    const error = RingfoldError.from(thrown);
+    const next = feeds.slice(feeds.indexOf(one) + 1).filter(({ feed }) => feed.isBehind);
+    const alike = await failingAlike(error, next, options);
+    throw blaming(
+      error,
+      [one, ...alike].map(({ partition }) => partition.number),
+    );
+  }
+}
+
+async function ownStepOf(one: PartitionFeed, { scans }: SubscriptionOptions): Promise<FeedStep> {
+  const { feed, partition } = one;
+  partition.checkServing();
+  try {
+    return feed.needsScan ? await scans.run(() => feed.step()) : await feed.step();
+  } catch (error) {
+    throw partition.reportDamage(error);
+  } finally {
+    one.encodedCursor = feed.encodedCursor;
+  }
+}
+
+/**
+ * Returns the leading feeds that fail with the same code. A failing store fails all partitions, and if they were
+ * reported one at a time, the caller would restart all the others after each. Steps read here are dropped with the
+ * stream and read again later.
+ */
+async function failingAlike(
+  { code }: RingfoldError,
+  feeds: readonly PartitionFeed[],
+  options: SubscriptionOptions,
+): Promise<readonly PartitionFeed[]> {
+  const endMs = options.clock.monotonicMs() + POLL_OTHERS_MS_MAX;
+  const alike: PartitionFeed[] = [];
+  for (const one of feeds) {
+    if (options.context.signal?.aborted || options.clock.monotonicMs() >= endMs) break;
+    const error = await ownStepOf(one, options).then(
+      () => undefined,
+      (thrown: unknown) => RingfoldError.from(thrown),
+    );
+    if (error?.code !== code) break;
+    alike.push(one);
+  }
+  return alike;
 }

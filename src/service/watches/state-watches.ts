@@ -4,14 +4,14 @@ import { LIMITS } from '../../core/limits.js';
 import type { Confirmation, ConfirmRequest, StateWatch, StateWatches } from '../../core/state-watch.js';
 import { AgeOrder } from '../../lib/age-order.js';
 import { assert } from '../../lib/assert.js';
+import type { LocalPartitions } from '../../partition/local-partitions.js';
 import type { Partition } from '../../partition/partition.js';
 import type { Interest } from '../../partition/read/interests.js';
-import type { Clock } from '../../ports/clock.js';
+import { type Clock, within } from '../../ports/clock.js';
 
 export interface NodeStateWatchesOptions {
   clock: Clock;
-  /** This node's copy of the customer's partition; undefined when it has none. */
-  partitionOf: (customerId: string) => Partition | undefined;
+  partitions: Pick<LocalPartitions, 'ofCustomer'>;
   watchesMax?: number;
   watchesPerStreamMax?: number;
 }
@@ -33,15 +33,16 @@ export const CONFIRMS_AT_ONCE_MAX = 4;
 const RETRY_CONFIRM_MS = 50;
 
 /**
- * The states that clients keep (docs/internals/decisions/0011): each is watched in one copy of its partition, from before it is read. A
- * watch ends once, and whoever keeps the state is told: it has changed, the copy was replaced, or there is no room.
+ * Watches the states in the near caches of clients (docs/internals/decisions/0011). A state is watched in one copy of its
+ * partition, from before it is read. A watch ends once, and the client is notified: when the state changes, the copy is
+ * replaced, or there is no room.
  */
 export class NodeStateWatches implements StateWatches {
   readonly options: NodeStateWatchesOptions;
   private readonly byAge = new AgeOrder<Watch>();
-  /** Under way. */
+  /** Active watches. */
   count = 0;
-  /** Clients were told so often, since the start. */
+  /** Notifications sent since the node started. */
   ended = 0;
 
   constructor(options: NodeStateWatchesOptions) {
@@ -71,12 +72,12 @@ interface Epoch {
   readonly watches: Set<Watch>;
 }
 
-/** A state that a client keeps, or is about to. */
+/** A state that a client has cached, or is about to cache. */
 class Watch implements Interest {
   readonly number: number;
   readonly customerId: string;
   readonly aggregateType: string;
-  /** Undefined when it is over: it may stay in the order of all for a while, and holds no stream and no copy then. */
+  /** Undefined once the watch has ended. It may stay in `byAge` for a while, and must not keep its stream or copy alive. */
   epoch: Epoch | undefined;
   private onOver: ((watch: Watch) => void) | undefined;
 
@@ -101,7 +102,7 @@ class Watch implements Interest {
     this.onOver?.(this);
   }
 
-  letGo(): void {
+  release(): void {
     this.epoch = undefined;
     this.onOver = undefined;
   }
@@ -113,7 +114,7 @@ class StreamStateWatch implements StateWatch {
   private readonly watches = new Map<number, Watch>();
   private readonly byAge = new AgeOrder<Watch>();
   private readonly epochs = new Map<number, Epoch>();
-  /** A state that is watched anew was dropped by the client: without a word, so it is not watched twice. */
+  /** A client drops states without notice. A new watch on a state replaces the old one, so that none is watched twice. */
   private readonly byState = new Map<string, Watch>();
   /** The newest epoch of each partition. */
   private readonly byPartition = new Map<number, Epoch>();
@@ -129,10 +130,10 @@ class StreamStateWatch implements StateWatch {
 
   begin(number: number, request: GetRequest): number {
     const { customerId, asOf, consistency } = request;
-    // What is not the newest when it is read is not told of either.
+    // A read that may be stale could already have missed a change, so it cannot be watched.
     if (this.isClosed || consistency !== 'linearizable' || asOf !== undefined) return 0;
     if (this.watches.has(number)) return 0;
-    const partition = this.all.options.partitionOf(customerId);
+    const partition = this.all.options.partitions.ofCustomer(customerId);
     if (partition === undefined) return 0;
     const { watchesPerStreamMax = WATCHES_PER_STREAM_MAX } = this.all.options;
     if (this.watches.size >= watchesPerStreamMax) this.byAge.oldest?.over();
@@ -167,17 +168,12 @@ class StreamStateWatch implements StateWatch {
   private async confirmation({ epochs, waitMs }: ConfirmRequest): Promise<Confirmation> {
     const confirmed: number[] = [];
     const lost: number[] = [];
-    // One that is named again and again is asked about once.
+    // An epoch that is named many times is checked once.
     const answers = Array.from(new Set(epochs), async (number) => {
       ((await this.isConfirmed(number)) ? confirmed : lost).push(number);
     });
-    let cancel = () => {};
-    const timeout = new Promise<void>((resolve) => {
-      cancel = this.all.options.clock.schedule(waitMs, resolve);
-    });
-    await Promise.race([Promise.all(answers), timeout]);
-    cancel();
-    // Copies: what comes later is for the next one.
+    await within(this.all.options.clock, waitMs, Promise.all(answers));
+    // Copies, because late answers still change the lists.
     return { confirmed: [...confirmed], lost: [...lost] };
   }
 
@@ -193,17 +189,17 @@ class StreamStateWatch implements StateWatch {
     this.ended = [];
   }
 
-  /** All that was acknowledged before the call is applied here, and what it has changed is told. */
+  /** True if every write acknowledged before the call is applied here, and has ended the watches that it affects. */
   private async isConfirmed(number: number): Promise<boolean> {
     const epoch = this.epochs.get(number);
     if (epoch === undefined) return false;
     try {
       await epoch.partition.readIndex();
-      // A snapshot may have taken this copy's place meanwhile: what it brought was told to nobody.
+      // A snapshot may have replaced this copy meanwhile, and its changes ended no watches.
       epoch.partition.checkServing();
       return this.epochs.get(number) === epoch;
     } catch {
-      // Another node leads, or none does, or nobody can say: then nobody keeps anything from here.
+      // This node is not known to own the partition, so states read here must not stay cached.
       this.lose(epoch);
       return false;
     }
@@ -220,7 +216,7 @@ class StreamStateWatch implements StateWatch {
     return epoch;
   }
 
-  /** The client finds out when it asks for it to be confirmed. */
+  /** The client finds out at its next `confirm`. */
   private lose(epoch: Epoch): void {
     this.epochs.delete(epoch.number);
     if (this.byPartition.get(epoch.partition.number) === epoch)
@@ -243,7 +239,7 @@ class StreamStateWatch implements StateWatch {
     this.byState.delete(stateKey(watch));
     epoch.watches.delete(watch);
     epoch.partition.interests.delete(watch);
-    watch.letGo();
+    watch.release();
     this.byAge.markEnded();
     this.all.markEnded();
   }

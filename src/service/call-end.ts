@@ -1,0 +1,29 @@
+import type { CallContext } from '../core/customer-store.js';
+import type { Cancel, Clock } from '../ports/clock.js';
+
+/** Wakes a streaming call that sleeps between its answers when the caller cancels, its deadline passes or the node stops. */
+export class CallEnd {
+  /** The timer decides, not the clock: the timer may fire a fraction of a millisecond early, and it fires only once. */
+  isDeadlinePassed = false;
+  private readonly signals: readonly (AbortSignal | undefined)[];
+  private readonly onEnd: () => void;
+  private readonly cancelTimer: Cancel | undefined;
+
+  /** Calls `onEnd` at once if the call has ended already. */
+  constructor({ signal, deadlineMs }: CallContext, clock: Clock, onEnd: () => void, stopping?: AbortSignal) {
+    this.signals = [signal, stopping];
+    this.onEnd = onEnd;
+    for (const one of this.signals) one?.addEventListener('abort', onEnd);
+    if (this.signals.some((one) => one?.aborted)) onEnd();
+    if (!Number.isFinite(deadlineMs)) return;
+    this.cancelTimer = clock.schedule(Math.max(0, deadlineMs - clock.monotonicMs()), () => {
+      this.isDeadlinePassed = true;
+      onEnd();
+    });
+  }
+
+  close(): void {
+    this.cancelTimer?.();
+    for (const one of this.signals) one?.removeEventListener('abort', this.onEnd);
+  }
+}
