@@ -39,7 +39,6 @@ import { Lookups } from './read/lookup.js';
 import { Positions } from './read/positions.js';
 import { PartitionRestore } from './restore/partition-restore.js';
 import { beingRestored, type Restoration } from './restore/restoration.js';
-import { RestoredCheckpoints } from './restore/restored-checkpoints.js';
 import { restoreStatesBefore, withStatesBefore } from './retention/exported-truncations.js';
 import { Retention } from './retention/retention.js';
 import { refuseOutdatedTruncations } from './retention/truncated-states.js';
@@ -114,7 +113,7 @@ export class Partition {
   private readonly rows: CustomerRows;
   private readonly keepers: CheckpointRows;
   readonly consumers: PartitionConsumers;
-  private readonly restoredCheckpoints: RestoredCheckpoints;
+  private readonly backupRestore: PartitionRestore;
   /** Its indexes and projections. */
   readonly views: ViewsJob;
   readonly copy: PartitionCopy;
@@ -194,11 +193,7 @@ export class Partition {
     });
     this.retention = this.retentionOfStreams();
     this.restoration = copy.restoration;
-    this.restoredCheckpoints = new RestoredCheckpoints({
-      ...{ model: environment.model, clock, keys: this.keys, rows: this.rows, keepers: this.keepers },
-      restoration: this.restoration,
-      readBarrier: () => this.attachedLog.readBarrier(),
-    });
+    this.backupRestore = new PartitionRestore(copy, environment.model);
     this.machine = new PartitionStateMachine({
       keys: this.keys,
       rows: this.rows,
@@ -369,13 +364,7 @@ export class Partition {
 
   /** The leader's share of a step of the restore of a whole backup. */
   restoreBackup(step: PartitionRestoreStep, context: CallContext): Promise<RestoredPartition> {
-    const restore = new PartitionRestore({
-      ...this.environment,
-      ...{ keys: this.keys, restoration: this.restoration, restoredCheckpoints: this.restoredCheckpoints },
-      log: () => this.attachedLog,
-      checkIntact: () => this.copy.checkIntact(),
-    });
-    return restore.take(step, context).catch((thrown: unknown) => Promise.reject(this.copy.report(thrown)));
+    return this.backupRestore.take(step, context);
   }
 
   /** A subscriber's way through this partition. `encodeCursor` errors aside, `step` may fail with STORAGE_DAMAGED. */

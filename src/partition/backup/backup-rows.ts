@@ -9,7 +9,7 @@ export { BACKUP_ROW_KINDS, type BackupRowKind };
 export interface BackupRow {
   readonly kind: BackupRowKind;
   readonly hash: number;
-  /** What follows the slot in the store's key. It begins with the hash. */
+  /** The store's key after the slot. It begins with the hash. */
   readonly key: Uint8Array;
   readonly value: Uint8Array;
 }
@@ -30,7 +30,7 @@ export function storeKeyOf({ kind, key }: BackupRow, keys = ANY_SLOT): Buffer {
   return keys.withRest(kind, key);
 }
 
-/** Names the stream of a commit or cut row. For a value row, `aggregateType` is the value's name. */
+/** Names the stream of a commit or truncation row. For a value row, `aggregateType` is the value's name. */
 export function streamOf(row: BackupRow): StreamKeyParts {
   return parseStreamKey(storeKeyOf(row))!;
 }

@@ -43,7 +43,7 @@ const HASH_BYTES = 4;
 export class CheckpointsMoment {
   private readonly range: KeyRange;
   /** By the number in the keys of their rows. */
-  private readonly keepers: ReadonlyMap<number, Omit<BackedUpCheckpoint, 'hasRows'>>;
+  private readonly checkpoints: ReadonlyMap<number, Omit<BackedUpCheckpoint, 'hasRows'>>;
   private readonly scans:
     | Record<'cutVersion' | Exclude<KindsWhere<'backup', 'keepers'>, 'keepers'>, RowScan>
     | undefined;
@@ -54,7 +54,7 @@ export class CheckpointsMoment {
     const row = storage.getSync(keys.keepers());
     const records = row === undefined ? [] : decodeCheckpoints(row).keepers;
     this.range = range;
-    this.keepers = new Map(records.map((record) => [record.number, portable(record, options)]));
+    this.checkpoints = new Map(records.map((record) => [record.number, portable(record, options)]));
     if (records.length === 0) return;
     this.scans = {
       cutVersion: storage.scan(keys.all('cutVersion')),
@@ -64,7 +64,7 @@ export class CheckpointsMoment {
   }
 
   get hasConsumers(): boolean {
-    return [...this.keepers.values()].some((checkpoint) => consumerOf(checkpoint) !== undefined);
+    return [...this.checkpoints.values()].some((checkpoint) => consumerOf(checkpoint) !== undefined);
   }
 
   /** The section, as encoded chunks; none if the partition has no view or consumer. Call it once. */
@@ -74,7 +74,7 @@ export class CheckpointsMoment {
     const truncated = new Set<string>();
     for await (const rows of pagesOf(scans.cutVersion))
       for (const { key } of rows) truncated.add(parseTruncationVersionKey(key).aggregateType);
-    const listed = [...this.keepers].map(([number, checkpoint]) => {
+    const listed = [...this.checkpoints].map(([number, checkpoint]) => {
       const hasRows =
         consumerOf(checkpoint) !== undefined ||
         hasSharedTotals(checkpoint) ||
@@ -99,8 +99,8 @@ export class CheckpointsMoment {
     await this.closed;
   }
 
-  private readonly customerKeysOf = (who: Uint8Array, value: Uint8Array): CustomerKeys | undefined => {
-    const customerId = asBuffer(who).toString('utf8', HASH_BYTES);
+  private readonly customerKeysOf = (customer: Uint8Array, value: Uint8Array): CustomerKeys | undefined => {
+    const customerId = asBuffer(customer).toString('utf8', HASH_BYTES);
     return this.has(customerId) ? { customerId, keys: decodeCustomerKeys(value) } : undefined;
   };
 
@@ -146,7 +146,7 @@ function portableSettings(record: CheckpointRecord, { fromIndex }: { fromIndex: 
   return fingerprintOf(settings, { recordedFromMs, beganAtIndex: fromIndex < beganAtIndex ? 1 : 0 });
 }
 
-/** The rows of the wanted keepers in chunks. A scan passes keepers in the order of their numbers. */
+/** Yields the rows of the wanted views and consumers in chunks. A scan passes them in the order of their numbers. */
 async function* chunksOf<Item extends CustomerKeys | KeyedTotal>(
   scan: RowScan,
   wanted: ReadonlyMap<number, BackedUpCheckpoint>,

@@ -161,7 +161,7 @@ export class CheckpointsPlan {
   }
 }
 
-/** The indexes and projections that a node keeps, as a list of keepers without rows. */
+/** The indexes and projections that a node keeps, as a list of checkpoints without rows. */
 export function encodedViewsOf({ indexes, projections }: Model): Uint8Array {
   const keepers = [...indexes, ...projections]
     .filter((view) => isInUse(view, FEATURE_LEVELS.rowBackups))
@@ -177,7 +177,7 @@ function isView(checkpoint: CheckpointDefinition): boolean {
   return consumerOf(checkpoint) === undefined;
 }
 
-/** Whether a part has rows that the target's view can go on with. */
+/** Whether a part has rows that the target's view can continue from. */
 function fits(checkpoint: BackedUpCheckpoint, view: CheckpointDefinition): boolean {
   const { id, aggregateType, isByCustomer } = view;
   return (

@@ -23,7 +23,7 @@ export class LiveRows {
     return this.customers;
   }
 
-  /** Call it for every row. Within a hash, customer rows must come before commits, cuts and values. */
+  /** Call it for every row. Within a hash, customer rows must come before commits, truncations and values. */
   isLive(row: BackupRow): boolean {
     if (row.hash !== this.hash) [this.hash, this.customers] = [row.hash, []];
     const { kind } = row;

@@ -15,7 +15,7 @@ const ROWS_PER_CHUNK_MAX = 8192;
  * Selects the rows of a part, and takes the digest of all live rows.
  *
  * An incremental part has the commits, values, append ids and tombstones that are new. If a hash has one of these, or has
- * any value, the part also has its tombstones, customer rows and cuts. A missing customer row so means "no values".
+ * any value, the part also has its tombstones, customer rows and truncations. So a missing customer row means "no values".
  */
 export class PartRows {
   readonly digest = new RowDigest();

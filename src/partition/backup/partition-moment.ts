@@ -5,8 +5,6 @@ import type { BackupItem, OpenPart, PartSummary } from '../../core/backup-admin.
 import { RingfoldError } from '../../core/errors.js';
 import { HistoryMarks, type MarkedPosition } from '../../core/stream/history-marks.js';
 import { NEVER_RESTORED } from '../../core/stream/restoration.js';
-import type { Clock } from '../../ports/clock.js';
-import type { Storage } from '../../ports/storage.js';
 import { notOfThisHistory } from '../history/snapshot-history.js';
 import type { Partition } from '../partition.js';
 import { highestVersion } from '../values/value-versions.js';
@@ -14,14 +12,9 @@ import { CheckpointsMoment } from './checkpoints-moment.js';
 import { MomentRows } from './moment-rows.js';
 import { PartRows } from './part-rows.js';
 
-export interface MomentEnvironment {
-  storage: Storage;
-  clock: Clock;
-}
-
 /**
- * What a backup holds of a partition, as it is stored when this is constructed. Construct it between two batches. It reads
- * open scans only, so it outlasts a split, a change of leader and the replacement of the replica.
+ * A partition's share of a backup, as it is stored when this is constructed. Construct it between two batches. It reads
+ * open scans only, so it outlasts a split, a change of owner and the replacement of the copy.
  */
 export class PartitionMoment {
   readonly position: Omit<OpenPart, 'partition' | 'nodeId'>;
@@ -30,15 +23,15 @@ export class PartitionMoment {
   private readonly marks: HistoryMarks;
   private readonly counters: Pick<PartSummary, 'restoredAtIndex' | 'indexBase' | 'versionsUntil'>;
   private readonly rows: MomentRows;
-  private readonly keepers: CheckpointsMoment;
+  private readonly checkpoints: CheckpointsMoment;
   private isClosed = false;
 
-  constructor(partition: Partition, { storage, clock }: MomentEnvironment) {
-    const { keys } = partition;
+  constructor(partition: Partition) {
+    const { keys, storage, clock } = partition.copy;
     this.partition = partition;
     const applied = storage.getSync(keys.applied());
     const index = applied === undefined ? 0 : decodeApplied(applied).index;
-    // What the partition knows of a split may be ahead of its rows.
+    // After a split, the partition's range in memory may be ahead of its rows.
     const rangeRow = storage.getSync(keys.rangeRow());
     const { start, end } =
       rangeRow === undefined ? (partition.foundedRange ?? keys.range) : decodeRange(rangeRow);
@@ -48,9 +41,15 @@ export class PartitionMoment {
     this.marks = new HistoryMarks(partition.marks.all.filter(({ firstIndex }) => firstIndex <= index));
     const isQuietAfter = (from: number) =>
       partition.appliedIndex >= index && partition.machine.tail.countAfter(from) === 0;
-    this.keepers = new CheckpointsMoment({ storage, keys, range: { start, end }, restoration, isQuietAfter });
+    this.checkpoints = new CheckpointsMoment({
+      storage,
+      keys,
+      range: { start, end },
+      restoration,
+      isQuietAfter,
+    });
     this.rows = new MomentRows(storage, keys, { start, end });
-    const { hasConsumers } = this.keepers;
+    const { hasConsumers } = this.checkpoints;
     this.position = { start, end, index, mark: this.marks.at(index), takenAtMs: clock.nowMs(), hasConsumers };
   }
 
@@ -70,7 +69,7 @@ export class PartitionMoment {
         }
       }
       yield part.takeChunk();
-      for await (const record of this.keepers.records()) yield { kind: 'keepers', record };
+      for await (const record of this.checkpoints.records()) yield { kind: 'keepers', record };
     } catch (thrown) {
       throw this.isClosed ? thrown : this.partition.reportDamage(thrown);
     }
@@ -90,7 +89,7 @@ export class PartitionMoment {
   async close(): Promise<void> {
     if (this.isClosed) return;
     this.isClosed = true;
-    await Promise.allSettled([this.rows.close(), this.keepers.close()]);
+    await Promise.allSettled([this.rows.close(), this.checkpoints.close()]);
   }
 }
 

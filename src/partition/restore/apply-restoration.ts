@@ -41,7 +41,7 @@ export function applyRestoration(
     case 'begin': {
       if (phase === undefined) return { kind: 'refused', error: notBegun() };
       if (phase !== 'reserved') break;
-      // Workers and searches may have begun keepers in the empty cluster. Those of the backup replace them.
+      // Workers and searches may have started consumers and views in the empty cluster. The backup's replace them.
       const known = keepers.latest();
       rows.versions.raise(batch, index, step.versionsUntil);
       keepers.putCheckpoints(batch, { ...known, keepers: [] });

@@ -2,57 +2,50 @@ import type { PartitionRestoreStep, RestoredPartition } from '../../core/backup-
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { Model } from '../../core/model/model.js';
-import type { LogEntry, RestorationStep } from '../../core/stream/log-entry.js';
+import type { RestorationStep } from '../../core/stream/log-entry.js';
 import { assert } from '../../lib/assert.js';
-import type { Clock } from '../../ports/clock.js';
-import type { PartitionLog } from '../../ports/partition-log.js';
-import type { Storage } from '../../ports/storage.js';
-import type { SlotKeys } from '../rows/keys.js';
+import type { PartitionCopy } from '../copy.js';
 import { BACKUP_ROW_KINDS } from '../rows/row-kinds.js';
 import { movedOn } from '../split/moved-on.js';
-import type { Outcome } from '../write/outcome.js';
 import { notBegun, otherRestore } from './apply-restoration.js';
-import type { Restoration } from './restoration.js';
-import type { RestoredCheckpoints } from './restored-checkpoints.js';
+import { RestoredCheckpoints } from './restored-checkpoints.js';
 import { restoredRows } from './restored-rows.js';
 
-export interface PartitionRestoreOptions {
-  storage: Storage;
-  keys: SlotKeys;
-  model: Model;
-  clock: Clock;
-  restoration: Restoration;
-  restoredCheckpoints: RestoredCheckpoints;
-  log: () => PartitionLog<LogEntry, Outcome>;
-  /** @throws UNAVAILABLE, STORAGE_DAMAGED when this copy is not to be read */
-  checkIntact: () => void;
-  finishedRestoreId: () => string | undefined;
-}
-
-/** The steps of a restore that a partition's leader takes. */
+/** The share of a partition's owner in the restore of a whole backup. */
 export class PartitionRestore {
-  private readonly options: PartitionRestoreOptions;
+  private readonly copy: PartitionCopy;
+  private readonly model: Model;
+  private readonly checkpoints: RestoredCheckpoints;
 
-  constructor(options: PartitionRestoreOptions) {
-    this.options = options;
+  /** It takes the copy and not a scope, because its own steps end every scope. */
+  constructor(copy: PartitionCopy, model: Model) {
+    this.copy = copy;
+    this.model = model;
+    this.checkpoints = new RestoredCheckpoints(copy, model);
   }
 
-  /** @throws INVALID_ARGUMENT, NOT_OWNER, UNAVAILABLE, and what proposing fails with */
+  /** @throws INVALID_ARGUMENT, NOT_OWNER, UNAVAILABLE, STORAGE_DAMAGED, and the errors of `PartitionLog.propose` */
   async take(step: PartitionRestoreStep, context: CallContext): Promise<RestoredPartition> {
-    const { keys, restoration, log, checkIntact } = this.options;
-    checkIntact();
-    // A new leader may not have applied the beginning of the restore yet.
-    await log().readBarrier();
-    checkIntact();
-    if (!keys.has(step.hash)) throw movedOn();
-    await this.run(step, context);
+    const { copy } = this;
+    const { keys, restoration } = copy;
+    try {
+      copy.checkIntact();
+      // A new owner may not have applied the beginning of the restore yet.
+      await copy.log.readBarrier();
+      copy.checkIntact();
+      if (!keys.has(step.hash)) throw movedOn();
+      await this.run(step, context);
+    } catch (thrown) {
+      throw copy.report(thrown);
+    }
     const { restoreId, phase, restoredAtIndex } = restoration.published;
     const hasBegun = restoreId === step.restoreId && phase !== 'reserved';
     return { ...keys.range, restoredAtIndex: hasBegun ? restoredAtIndex : 0 };
   }
 
   private async run(step: PartitionRestoreStep, context: CallContext): Promise<void> {
-    const { keys, model, restoration, finishedRestoreId } = this.options;
+    const { model } = this;
+    const { keys, restoration } = this.copy;
     const { restoreId } = step;
     const propose = (logged: RestorationStep) => this.propose(restoreId, logged, context);
     const { restoredAtIndex } = restoration.published;
@@ -74,34 +67,33 @@ export class PartitionRestore {
       }
       case 'keepers':
         this.checkFilling(restoreId);
-        return await this.options.restoredCheckpoints.take(step.content, (changes) => {
+        return await this.checkpoints.take(step.content, (changes) => {
           const set = { kind: 'set', derivedAtIndex: restoredAtIndex, ...changes } as const;
           return this.propose(restoreId, { kind: 'keepers', set }, { deadlineMs: Number.POSITIVE_INFINITY });
         });
       case 'open':
-        if (finishedRestoreId() !== restoreId) throw notKnownAsFinished();
+        if (restoration.finishedRestoreId !== restoreId) throw notKnownAsFinished();
         if (restoration.published.phase === 'filling') await propose({ kind: 'open' });
     }
   }
 
   private checkFilling(restoreId: string): void {
-    const { published } = this.options.restoration;
+    const { published } = this.copy.restoration;
     if (published.restoreId !== restoreId || published.phase !== 'filling') throw notBegun();
   }
 
-  /** The partition is empty, or has only what this restore has written. */
+  /** @throws unless the partition is empty or has only rows of this restore */
   private async checkFree(restoreId: string): Promise<void> {
-    const { restoration, checkIntact } = this.options;
     const hasRows = await this.hasRows();
-    checkIntact();
-    // After the scan: another attempt at this restore may have begun meanwhile.
-    const { restoreId: knownId, phase } = restoration.latest;
+    this.copy.checkIntact();
+    // Read after the scan: another attempt at this restore may have begun meanwhile.
+    const { restoreId: knownId, phase } = this.copy.restoration.latest;
     if (knownId !== restoreId && phase !== 'open') throw otherRestore();
     if (hasRows && (knownId !== restoreId || phase === 'reserved')) throw hasData();
   }
 
   private async hasRows(): Promise<boolean> {
-    const { storage, keys } = this.options;
+    const { storage, keys } = this.copy;
     for (const kind of BACKUP_ROW_KINDS) {
       const scan = storage.scan(keys.all(kind), { limit: 1 });
       const rows = await scan.next(1).finally(() => scan.close());
@@ -115,13 +107,13 @@ export class PartitionRestore {
     step: RestorationStep,
     context: Pick<CallContext, 'deadlineMs' | 'signal'>,
   ): Promise<void> {
-    const { log, clock } = this.options;
+    const { log, clock } = this.copy;
     const base = { space: '', customerId: '', actor: '', stampedAtMs: clock.nowMs() };
-    const outcome = await log().propose({ ...base, kind: 'restoration', restoreId, step }, context);
+    const outcome = await log.propose({ ...base, kind: 'restoration', restoreId, step }, context);
     if (outcome.kind === 'refused') throw outcome.error;
     assert(outcome.kind === 'restoration', 'a restoration entry becomes a step of a restore');
-    // Rows are safe once a majority has the entry. The other steps are followed by reads.
-    if (step.kind !== 'rows') await log().whenApplied(outcome.index);
+    // Rows are safe once the entry is durable. The other steps are followed by reads.
+    if (step.kind !== 'rows') await log.whenApplied(outcome.index);
   }
 }
 

@@ -18,7 +18,7 @@ export class Restoration {
   private readonly options: RestorationOptions;
   private durable = NEVER_RESTORED;
   private sealed = NEVER_RESTORED;
-  /** What the next decision must see. */
+  /** The state after the last applied entry, which the next decision must see. */
   latest = NEVER_RESTORED;
 
   constructor(options: RestorationOptions) {
@@ -32,7 +32,11 @@ export class Restoration {
     this.discard();
   }
 
-  /** What readers may see. It is another object after every change. */
+  get finishedRestoreId(): string | undefined {
+    return this.options.finishedRestoreId();
+  }
+
+  /** The state that readers may see. Every change makes a new object. */
   get published(): RestorationRecord {
     return this.durable;
   }
@@ -55,7 +59,7 @@ export class Restoration {
     const { durable, latest } = this;
     if (latest === NEVER_RESTORED) return false;
     if (durable.phase !== 'open' || latest.phase !== 'open') return true;
-    return latest.restoreId !== '' && latest.restoreId !== this.options.finishedRestoreId();
+    return latest.restoreId !== '' && latest.restoreId !== this.finishedRestoreId;
   }
 
   put(batch: RowBatch, record: RestorationRecord): void {
@@ -88,7 +92,7 @@ export function beingRestored(): RingfoldError {
   );
 }
 
-/** Nothing was done. */
+/** A call that fails with such an error has changed nothing. */
 export function isBeingRestored({ details }: RingfoldError): boolean {
   return details.isBeingRestored === true;
 }

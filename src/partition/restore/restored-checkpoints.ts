@@ -20,47 +20,36 @@ import { headOf, type StreamHead } from '../../core/stream/records.js';
 import { latin1Text } from '../../lib/bytes.js';
 import { groupBy } from '../../lib/group-by.js';
 import { Semaphore } from '../../lib/semaphore.js';
-import type { Clock } from '../../ports/clock.js';
 import { customerOfTotal } from '../backup/checkpoints-section.js';
 import { consumerOf } from '../consumers/consumer-checkpoints.js';
-import type { CheckpointRows } from '../rows/checkpoint-rows.js';
-import type { CustomerRows } from '../rows/customer-rows.js';
-import { customerAddress, type SlotKeys } from '../rows/keys.js';
+import type { PartitionCopy } from '../copy.js';
+import { customerAddress } from '../rows/keys.js';
 import { idOf } from '../views/derive-step.js';
 import { checkDerivedRows, checkedCheckpointsChunk, outOfOrder } from './check-checkpoints.js';
 import { mergedTotal } from './merged-total.js';
-
-export interface RestoredCheckpointsOptions {
-  keys: SlotKeys;
-  model: Model;
-  clock: Pick<Clock, 'nowMs'>;
-  rows: CustomerRows;
-  keepers: CheckpointRows;
-  restoration: { readonly restoredAtIndex: number };
-  /** Waits until this replica has applied all that is committed. @throws NOT_OWNER */
-  readBarrier: () => Promise<void> | undefined;
-}
 
 type RestoredSet = Pick<SetEntry, 'keepers' | 'cursor' | 'dropped'>;
 
 /** Resolves when the set is applied. It must not give up while its entry may still be applied. */
 type Propose = (set: RestoredSet) => Promise<void>;
 
-/** Turns the steps that restore views and consumers into changes of a closed partition. For its leader. */
+/** Turns the steps that restore views and consumers into changes of a closed partition. It runs on the owner. */
 export class RestoredCheckpoints {
-  private readonly options: RestoredCheckpointsOptions;
+  private readonly copy: PartitionCopy;
+  private readonly model: Model;
   /** A step reads what the steps before it have written. */
   private readonly lock = new Semaphore(1);
 
-  constructor(options: RestoredCheckpointsOptions) {
-    this.options = options;
+  constructor(copy: PartitionCopy, model: Model) {
+    this.copy = copy;
+    this.model = model;
   }
 
   /** A step that is repeated changes nothing. @throws INVALID_ARGUMENT, and what `propose` throws */
   async take(content: Uint8Array, propose: Propose): Promise<void> {
     const chunk = checkedCheckpointsChunk(content);
     await this.lock.run(async () => {
-      await this.options.readBarrier();
+      await this.copy.log.readBarrier();
       if (chunk.kind === 'list') return await this.list(chunk, propose);
       const record = this.recordOf(chunk.keeperId);
       checkDerivedRows(chunk, record);
@@ -69,14 +58,14 @@ export class RestoredCheckpoints {
     });
   }
 
-  /** What an earlier attempt has restored stays, unless the model or the backup's files have changed since. */
+  /** Keeps the rows of an earlier attempt, unless the model or the backup's files have changed since. */
   private async list({ keepers }: CheckpointList, propose: Propose): Promise<void> {
-    const { keys, restoration } = this.options;
+    const { keys, restoration } = this.copy;
     const wanted = keepers.map((checkpoint) => ({
       ...checkpoint,
       cursor: encodeCursor(skippingRestored(checkpoint.cursor, keys.range, restoration.restoredAtIndex)),
     }));
-    const known = this.options.keepers.latest().keepers;
+    const known = this.copy.checkpoints.latest().keepers;
     const dropped = known.filter((record) => !wanted.some((one) => isSame(one, record))).map(({ id }) => id);
     if (dropped.length > 0)
       await propose({ keepers: [], cursor: encodeCursor({ fromIndex: 0, sentEvents: 0 }), dropped });
@@ -107,18 +96,20 @@ export class RestoredCheckpoints {
     await propose({ keepers: [changeOf(record, { customers, totals })], cursor: record.cursor, dropped: [] });
   }
 
-  /** Undefined: the restore has left the stream out, so the log must not get its customer's id or keys. */
+  /** Undefined if the restore has left the stream out. Then the log must not get its customer's id or keys. */
   private restoredStream(
     customerId: string,
     { aggregateType }: CheckpointRecord,
     asOfIndex: number | undefined,
   ): StreamHead | undefined {
-    const { keys, rows } = this.options;
+    const { keys, customers } = this.copy;
     const address = customerAddress('', customerId, customerHash('', customerId));
     if (!keys.has(address.hash)) throw outOfOrder('has a customer of another partition');
-    const customer = rows.published(address);
+    const customer = customers.published(address);
     if (asOfIndex !== undefined && customer?.hasTombstone) {
-      const removed = rows.tombstone(address)?.streams.find((one) => one.aggregateType === aggregateType);
+      const removed = customers
+        .tombstone(address)
+        ?.streams.find((one) => one.aggregateType === aggregateType);
       if ((removed?.originIndex ?? 0) > asOfIndex) return undefined;
     }
     return headOf(customer, aggregateType);
@@ -129,9 +120,9 @@ export class RestoredCheckpoints {
    * and a repeated step skips as many. Merged totals may be much larger than the step's, and need several entries.
    */
   private async sharedTotals(chunk: DerivedRowsChunk, propose: Propose): Promise<void> {
-    const { keepers, keys, model, clock } = this.options;
+    const { checkpoints, keys, clock } = this.copy;
     const { keeperId, totals, totalsBefore = 0 } = chunk;
-    const projection = model.projections.find((one) => idOf(one) === keeperId);
+    const projection = this.model.projections.find((one) => idOf(one) === keeperId);
     for (;;) {
       const record = this.recordOf(keeperId);
       const taken = record.counter - 1;
@@ -139,7 +130,7 @@ export class RestoredCheckpoints {
       const merged: KeyedTotal[] = [];
       let sizeBytes = 0;
       for (const total of totals.slice(taken - totalsBefore)) {
-        const row = keepers.latestRow(keys.ofCheckpoint('total', record.number, total.key));
+        const row = checkpoints.latestRow(keys.ofCheckpoint('total', record.number, total.key));
         const next =
           row === undefined ? total : mergedTotal(decodeTotal(row), total, projection, clock.nowMs());
         merged.push(next);
@@ -153,7 +144,7 @@ export class RestoredCheckpoints {
   }
 
   private recordOf(id: string): CheckpointRecord {
-    const record = this.options.keepers.latest().keepers.find((one) => one.id === id);
+    const record = this.copy.checkpoints.latest().keepers.find((one) => one.id === id);
     if (record === undefined) throw outOfOrder('has rows of a view or consumer that it has not listed');
     return record;
   }

@@ -35,7 +35,7 @@ export interface RestoredRowsOptions {
 /** @limit grpc Rows in one step of a restore. The step is refused. */
 export const RESTORED_ROWS_MAX = 16_384;
 
-/** Revisions, versions and indexes go on from the restored ones, and must stay exact numbers. */
+/** Revisions, versions and indexes continue from the restored ones, and must stay exact numbers. */
 export const RESTORED_NUMBER_MAX = 2 ** 52;
 
 /** The range of a `Date`. */
@@ -45,7 +45,7 @@ const DIGEST_KEY_BYTES = 6 + 4 + 16;
 const REVISION_BYTES = 8;
 
 /**
- * Turns packed rows of a backup into those that a partition stores. Every replica has to apply and read them, so each is
+ * Turns packed rows of a backup into the rows that a partition stores. Every replica has to apply and read them, so each is
  * checked here: a row that does not decode would look like damage later.
  *
  * @throws INVALID_ARGUMENT, INVALID_MODEL
@@ -85,11 +85,11 @@ export function checkTruncationVersion(
   );
 }
 
-/** Checks rows, and adds those that are rebuilt from them. Stamping decodes each value once more. */
+/** Checks rows, and adds the rows that are rebuilt from them. Stamping decodes each value once more. */
 class RowBuilder implements Record<BackupRowKind, (key: Buffer, value: Uint8Array) => void> {
   readonly rows: RestoredRow[] = [];
   private readonly options: RestoredRowsOptions;
-  /** The key of the last commit. The next one is usually of the same stream. */
+  /** The key of the last commit. The next one usually belongs to the same stream. */
   private commitKey: Buffer = Buffer.alloc(0);
 
   constructor(options: RestoredRowsOptions) {

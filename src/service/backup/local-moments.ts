@@ -124,14 +124,12 @@ export class LocalMoments {
   private async open(momentId: string): Promise<OpenPart[]> {
     const { held, parts } = this.get(momentId);
     const { storage, writes, nodeId } = this.options.engine;
-    const { clock } = this.options;
     await Promise.all(held.map(({ hold }) => hold.positionsSaved));
     await Promise.all(held.map(async ({ tenure }) => tenure.readBarrier()));
     const openScans = () => {
       this.get(momentId);
       for (const { partition } of held)
-        if (!parts.has(partition.number))
-          parts.set(partition.number, new PartitionMoment(partition, { storage, clock }));
+        if (!parts.has(partition.number)) parts.set(partition.number, new PartitionMoment(partition));
     };
     // Between two batches, all scans see the store at the same applied index. A full disk takes no more batches.
     if (storage.state === 'stopped') openScans();
