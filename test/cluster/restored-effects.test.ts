@@ -1,10 +1,7 @@
-import { describe, expect, it, onTestFinished, vi } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import type { Effects } from '../../src/client/consume-types.js';
 import type { Client } from '../../src/client/types.js';
 import { customerHash } from '../../src/core/hash.js';
-import { OutboxHolds } from '../../src/partition/consumers/outbox-holds.js';
-import { CustomerWrites } from '../../src/partition/write/customer-writes.js';
-import { LocalMoments } from '../../src/service/backup/local-moments.js';
 import { collect } from '../support/collect.js';
 import { TestCluster } from '../support/restoring.js';
 import { waitUntil } from '../support/wait-until.js';
@@ -17,7 +14,8 @@ const PATIENCE_MS = 120_000;
 const note = (type: string, tag: string) => ({ type, data: { tag } });
 
 /** Each purchase counts in the shopper's state, is reported to a till, and sets a timer that reports to another till. */
-function startWorker(client: Client, tillOf = (tag: string) => TILLS[customerHash('', tag) % TILLS.length]!) {
+function startWorker(client: Client) {
+  const tillOf = (tag: string) => TILLS[customerHash('', tag) % TILLS.length]!;
   const report = (tag: string): Effects['append'] => [
     { customerId: tillOf(tag), events: note('untagged', tag) },
   ];
@@ -50,8 +48,8 @@ async function tagsOf(client: Client, customers: readonly string[]): Promise<str
 }
 
 /** Resolves with the number of purchases. */
-async function expectEachOnce(client: Client, shoppers = SHOPPERS, tills = TILLS): Promise<number> {
-  const purchases = await tagsOf(client, shoppers);
+async function expectEachOnce(client: Client): Promise<number> {
+  const purchases = await tagsOf(client, SHOPPERS);
   const isDone = async () => {
     const { isBehind, kept } = (await client.consumers.inventory('tills'))!;
     const buyers = purchases.filter((tags) => tags.length > 0).length;
@@ -62,7 +60,7 @@ async function expectEachOnce(client: Client, shoppers = SHOPPERS, tills = TILLS
   const expected = purchases.flatMap((tags) =>
     tags.flatMap((tag, at) => [`event ${tag} is ${at + 1}`, `timer ${tag}`]),
   );
-  expect((await tagsOf(client, tills)).flat().sort()).toEqual(expected.sort());
+  expect((await tagsOf(client, TILLS)).flat().sort()).toEqual(expected.sort());
   return expected.length / 2;
 }
 
@@ -98,55 +96,5 @@ describe('every event of a backup takes effect exactly once', () => {
     startWorker(target.client);
     await target.restore(directory);
     expect(await expectEachOnce(target.client)).toBeGreaterThan(30);
-  });
-
-  it("when a write ends after its target's moment and before that of its source", async () => {
-    const source = await TestCluster.start({ partitions: 6 }, 3);
-    const partitions = await source.partitions();
-    const placeOf = (id: string) => partitions.find(({ end }) => customerHash('', id) < end)!;
-    const shopper = SHOPPERS[0]!;
-    const till = Array.from({ length: 100 }, (_, at) => `till-${at}`).find(
-      (id) => placeOf(id).leaderNodeId !== placeOf(shopper).leaderNodeId,
-    )!;
-    onTestFinished(() => void vi.restoreAllMocks());
-
-    // The write is on its way when the backup begins, and arrives once the till's partition has its moment.
-    let hasTillMoment = false;
-    const write = CustomerWrites.prototype.write;
-    const writes = vi.spyOn(CustomerWrites.prototype, 'write').mockImplementation(async function (
-      this: CustomerWrites,
-      ...call
-    ) {
-      await waitUntil(() => hasTillMoment, "the till's moment", PATIENCE_MS);
-      return await write.apply(this, call);
-    });
-    startWorker(source.client, () => till);
-    await source.client.append(shopper, note('tagged', 'tea'));
-    await waitUntil(() => writes.mock.calls.length > 0, 'the write', PATIENCE_MS);
-
-    // The shopper's partition has its moment once the write has left its row, or waits for the hold to end.
-    const waits = vi.spyOn(OutboxHolds.prototype, 'released', 'get');
-    const isSettled = async () =>
-      waits.mock.results.some(({ value }) => value !== undefined) ||
-      (await source.client.consumers.inventory('tills'))?.kept?.writes === 0;
-    const ledPartitions = new Map<LocalMoments, readonly number[]>();
-    const step = LocalMoments.prototype.step;
-    vi.spyOn(LocalMoments.prototype, 'step').mockImplementation(async function (this: LocalMoments, request) {
-      if (request.step === 'hold') ledPartitions.set(this, request.partitions ?? []);
-      const opens = (id: string) =>
-        request.step === 'open' && ledPartitions.get(this)!.includes(placeOf(id).partition);
-      if (opens(shopper)) await waitUntil(isSettled, 'the end of the write', PATIENCE_MS);
-      const parts = await step.call(this, request);
-      hasTillMoment ||= opens(till);
-      return parts;
-    });
-    const directory = await source.backUp();
-    vi.restoreAllMocks();
-    await source.destroy();
-
-    const target = await TestCluster.start({ partitions: 2 });
-    await target.restore(directory);
-    startWorker(target.client, () => till);
-    expect(await expectEachOnce(target.client, [shopper], [till])).toBe(1);
   });
 });

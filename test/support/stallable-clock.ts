@@ -3,7 +3,8 @@ import type { Cancel, Clock } from '../../src/ports/clock.js';
 /** Another clock, whose timers can be made to rest, as those of a process that was stopped do. */
 export class StallableClock implements Clock {
   private readonly clock: Clock;
-  private isStalled = false;
+  /** Timers with at least this delay are held. */
+  private heldFromMs = Number.POSITIVE_INFINITY;
   private due: (() => void)[] = [];
 
   constructor(clock: Clock) {
@@ -22,7 +23,7 @@ export class StallableClock implements Clock {
     let isCancelled = false;
     const run = () => {
       if (isCancelled) return;
-      if (this.isStalled) this.due.push(run);
+      if (delayMs >= this.heldFromMs) this.due.push(run);
       else task();
     };
     const cancel = this.clock.schedule(delayMs, run);
@@ -36,12 +37,13 @@ export class StallableClock implements Clock {
     this.clock.defer(task);
   }
 
-  stall(): void {
-    this.isStalled = true;
+  /** @param delayMsMin shorter timers still fire */
+  stall(delayMsMin = Number.NEGATIVE_INFINITY): void {
+    this.heldFromMs = delayMsMin;
   }
 
   goOn(): void {
-    this.isStalled = false;
+    this.heldFromMs = Number.POSITIVE_INFINITY;
     for (const run of this.due.splice(0)) run();
   }
 }

@@ -3,6 +3,7 @@ import { systemClock } from '../../src/adapters/system-clock.js';
 import type { GetRequest } from '../../src/core/customer-store.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import type { StateWatch } from '../../src/core/state-watch.js';
+import type { Partition } from '../../src/partition/partition.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import {
   CONFIRM_EPOCHS_MAX,
@@ -27,9 +28,15 @@ const appendTo = (node: RingfoldNode, customerId: string, aggregateType = 'custo
   node.store.append(anAppend(customerId, [anOrder('o')], { aggregateType }), anyCall);
 const noWord = () => {};
 
-/** Two streams of one node, bounded as told. */
+/** The node's partitions, with stand-ins for the calls that a confirmation makes. */
+function confirmingBy(node: RingfoldNode, calls: Partial<Pick<Partition, 'readIndex' | 'checkServing'>>) {
+  const partition: Partition = Object.assign(Object.create(node.local.ofCustomer('ada')!), calls);
+  return { partitions: { ofCustomer: () => partition } };
+}
+
+/** Two streams of one node. */
 function streamsOf(node: RingfoldNode, bounds: Partial<NodeStateWatchesOptions> = {}) {
-  const watches = new NodeStateWatches({ ...node.watches.options, clock: systemClock, ...bounds });
+  const watches = new NodeStateWatches({ partitions: node.local, clock: systemClock, ...bounds });
   return { watches, one: watches.open(noWord), other: watches.open(noWord) };
 }
 
@@ -171,9 +178,11 @@ describe('watched states', () => {
 
   it('of an epoch that cannot be confirmed are forgotten without a word of each', async () => {
     const node = await aNode();
-    const { one, watches } = streamsOf(node);
+    const { one, watches } = streamsOf(
+      node,
+      confirmingBy(node, { readIndex: () => Promise.reject(anError()) }),
+    );
     const epoch = one.begin(1, aGet('ada'));
-    node.watches.options.partitionOf('ada')!.readIndex = () => Promise.reject(anError());
     expect(await one.confirm({ epochs: [epoch], waitMs: LONG_MS })).toEqual({ confirmed: [], lost: [epoch] });
     expect([one.takeEnded(), watches.count]).toEqual([[], 0]);
     expect(one.begin(2, aGet('ada'))).not.toBe(epoch);
@@ -181,23 +190,24 @@ describe('watched states', () => {
 
   it('are lost when a snapshot takes the place of their copy while they are being confirmed', async () => {
     const node = await aNode();
-    const { one } = streamsOf(node);
-    const epoch = one.begin(1, aGet('ada'));
-    const partition = node.watches.options.partitionOf('ada')!;
-    partition.readIndex = async () => {
-      partition.checkServing = () => {
-        throw anError();
-      };
+    let isReplaced = false;
+    const readIndex = async () => {
+      isReplaced = true;
       return 0;
     };
+    const checkServing = () => {
+      if (isReplaced) throw anError();
+    };
+    const { one } = streamsOf(node, confirmingBy(node, { readIndex, checkServing }));
+    const epoch = one.begin(1, aGet('ada'));
     expect(await one.confirm({ epochs: [epoch], waitMs: LONG_MS })).toEqual({ confirmed: [], lost: [epoch] });
   });
 
   it('belong to another epoch in another copy, and those of the old one are lost', async () => {
     const [old, young] = [await aNode(), await aNode()];
     let current = old;
-    const partitionOf = (customerId: string) => current.watches.options.partitionOf(customerId);
-    const { one, watches } = streamsOf(old, { partitionOf });
+    const ofCustomer = (customerId: string) => current.local.ofCustomer(customerId);
+    const { one, watches } = streamsOf(old, { partitions: { ofCustomer } });
     const before = one.begin(1, aGet('ada'));
     current = young;
     const after = one.begin(2, aGet('ada'));
@@ -212,9 +222,8 @@ describe('watched states', () => {
 
   it('whose confirmation takes too long are neither confirmed nor lost', async () => {
     const node = await aNode();
-    const { one, watches } = streamsOf(node);
+    const { one, watches } = streamsOf(node, confirmingBy(node, { readIndex: () => new Promise(() => {}) }));
     const epoch = one.begin(1, aGet('ada'));
-    node.watches.options.partitionOf('ada')!.readIndex = () => new Promise(() => {});
     expect(await one.confirm({ epochs: [epoch], waitMs: 1 })).toEqual({ confirmed: [], lost: [] });
     expect(watches.count).toBe(1);
   });
