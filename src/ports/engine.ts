@@ -66,7 +66,8 @@ export interface Catalog {
   /** Calls `listener` with each new record, before any partition is opened by it. */
   follow(listener: (record: ClusterRecord) => void): Cancel;
   /**
-   * Resolves with the index of a record that has the change, once the cluster has agreed on it.
+   * Resolves once the cluster has agreed on the change. After a change of accounts or the end of a restore, the result
+   * is the index of a record that has the change. After other commands it may be that of an earlier record.
    * @throws the error that the record refuses the command with; UNAVAILABLE
    */
   propose(command: ClusterCommand): Promise<number>;
@@ -90,11 +91,6 @@ export interface Ownership {
   ownerOf(partition: number): string | undefined;
   /** Whether this node takes the partition's writes, and so does its background work. */
   owns(partition: number): boolean;
-  /**
-   * Undefined unless this node is the owner. Unlike `owns`, it also covers an owner that only answers reads because its
-   * disk is full.
-   */
-  tenureOf(partition: number): Tenure | undefined;
   /** The nodes that can serve stale reads and feeds of the partition, best first. Failed nodes are left out. */
   readersOf(partition: number): string[];
   /** Whether another node has, or should have, a copy that can stand in for a damaged one. */
@@ -103,14 +99,6 @@ export interface Ownership {
   notOwner(partition: number): RingfoldError;
   /** Calls `listener` after the map, an owner or the copies of a partition have changed. */
   follow(listener: () => void): Cancel;
-}
-
-/** One period in which this node owns a partition. */
-export interface Tenure {
-  /** False for ever once another node may have owned the partition. */
-  readonly isUnbroken: boolean;
-  /** As `PartitionLog.readBarrier`. */
-  readBarrier(): Promise<void> | undefined;
 }
 
 /** The other nodes of the cluster, and calls to and from them. Each method name has one handler on a node. */

@@ -7,7 +7,7 @@ import type { LocalPartitions } from '../../partition/local-partitions.js';
 import type { Partition } from '../../partition/partition.js';
 import { nodeIsStopping } from '../../ports/call-checks.js';
 import type { Cancel, Clock } from '../../ports/clock.js';
-import type { Engine, Tenure } from '../../ports/engine.js';
+import type { Engine } from '../../ports/engine.js';
 
 export interface LocalMomentsOptions {
   engine: Engine;
@@ -29,7 +29,8 @@ const RETRY_AFTER_MS = 1000;
 
 interface HeldPartition {
   partition: Partition;
-  tenure: Tenure;
+  /** As `PartitionLog.tenure`, when the hold began. */
+  tenure: number;
   hold: ReturnType<Partition['consumers']['holdOutboxes']>;
 }
 
@@ -114,7 +115,8 @@ export class LocalMoments {
     for (const number of partitions) {
       const partition = this.options.partitions.partition(number);
       checkReadable(partition, digestsOnly);
-      const tenure = this.options.engine.ownership.tenureOf(number);
+      // Not `Ownership.owns`: a lone owner with a full disk takes no writes, but can still be backed up.
+      const { tenure } = partition.copy.log;
       if (tenure === undefined) throw disturbed(number);
       const hold = partition.consumers.holdOutboxes(HOLD_MS_MAX);
       moment.held.push({ partition, tenure, hold });
@@ -125,7 +127,7 @@ export class LocalMoments {
     const { held, parts } = this.get(momentId);
     const { storage, writes, nodeId } = this.options.engine;
     await Promise.all(held.map(({ hold }) => hold.positionsSaved));
-    await Promise.all(held.map(async ({ tenure }) => tenure.readBarrier()));
+    await Promise.all(held.map(async ({ partition }) => partition.copy.log.readBarrier()));
     const openScans = () => {
       this.get(momentId);
       for (const { partition } of held)
@@ -140,11 +142,13 @@ export class LocalMoments {
   /** A new leader, or a partition that was split off, has not held its effects. */
   private async release(momentId: string): Promise<void> {
     const moment = this.get(momentId);
-    await Promise.all(moment.held.map(async ({ tenure }) => tenure.readBarrier()));
+    await Promise.all(moment.held.map(async ({ partition }) => partition.copy.log.readBarrier()));
     this.get(momentId);
     for (const { partition, tenure, hold } of moment.held) {
       checkReadable(partition, moment.digestsOnly);
-      if (!tenure.isUnbroken || !hold.isUnbroken) throw disturbed(partition.number);
+      const isSameCopy = this.options.partitions.partition(partition.number) === partition;
+      if (!isSameCopy || partition.copy.log.tenure !== tenure || !hold.isUnbroken)
+        throw disturbed(partition.number);
     }
     for (const { hold } of moment.held.splice(0)) hold.release();
   }

@@ -3,7 +3,7 @@ import type { RingfoldError } from '../../../core/errors.js';
 import { PartitionMap } from '../../../core/partition-map.js';
 import type { LeaderUpdate } from '../../../core/raft/frame.js';
 import type { Cancel } from '../../../ports/clock.js';
-import type { Ownership, Tenure } from '../../../ports/engine.js';
+import type { Ownership } from '../../../ports/engine.js';
 import type { Membership } from '../../../ports/membership.js';
 import { groupOf } from '../groups.js';
 import type { GroupRuntime } from '../replica/group-runtime.js';
@@ -49,23 +49,6 @@ export class RaftOwnership implements Ownership {
 
   owns(partition: number): boolean {
     return this.replicaOf(partition)?.isLeader === true;
-  }
-
-  tenureOf(partition: number): Tenure | undefined {
-    // A log that a full disk has stopped still answers reads, if it has no other voter.
-    const leadingLog = () => {
-      const log = this.replicaOf(partition)?.log;
-      return log?.raft.role === 'leader' ? log : undefined;
-    };
-    const log = leadingLog();
-    if (log === undefined) return undefined;
-    const { term } = log.raft;
-    return {
-      readBarrier: () => log.readBarrier(),
-      get isUnbroken() {
-        return leadingLog() === log && log.raft.term === term;
-      },
-    };
   }
 
   /** A voter here comes first, then the nodes with the newest rows. */
