@@ -1,4 +1,5 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { rightLists } from '../../src/core/access/account.js';
 import type { ClusterRecord } from '../../src/core/cluster/record.js';
 import { FEATURE_LEVEL } from '../../src/core/feature-levels.js';
 import { newDatabase, openNode } from './engine.js';
@@ -22,18 +23,25 @@ describe('the catalog', () => {
   });
 
   it('shows an agreed change to its followers, until they stop following', async () => {
-    const { catalog, writes } = await openEngine();
+    const { catalog } = await openEngine();
     const seen: ClusterRecord[] = [];
     const stop = catalog.follow((record) => seen.push(record));
     const createAccount = async (name: string) => {
-      const change = { kind: 'create', name, rights: ['admin'], commonName: name } as const;
-      return await catalog.propose({ kind: 'change_access', change, by: 'test', atMs: 1 });
+      const rights = { ...rightLists(() => []), operate: true, masked: false };
+      const change = {
+        kind: 'grant',
+        name,
+        rights,
+        unmasks: false,
+        token: undefined,
+        commonName: name,
+      } as const;
+      return await catalog.propose({ kind: 'change_access', change, by: '', atMs: 1 });
     };
     const index = await createAccount('ada');
     expect(seen.at(-1)).toMatchObject({ index, accounts: [{ name: 'ada' }] });
     stop();
     await createAccount('grace');
-    await writes.write(() => undefined);
     expect([seen.at(-1)?.accounts.length, catalog.record?.accounts.length]).toEqual([1, 2]);
   });
 

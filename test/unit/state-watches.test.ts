@@ -142,7 +142,7 @@ describe('watched states', () => {
     const epoch = one.begin(1, aGet('ada'));
     expect(await confirmed(one, epoch, 12_345)).toEqual([epoch]);
     expect(await confirmed(other, epoch)).toEqual([]);
-    const partition = node.watches.options.partitionOf('ada')!;
+    const partition = node.local.ofCustomer('ada')!;
     partition.retire(anError());
     expect(one.takeEnded()).toEqual([1]);
     expect(await one.confirm({ epochs: [epoch], waitMs: LONG_MS })).toEqual({ confirmed: [], lost: [epoch] });
@@ -155,7 +155,7 @@ describe('watched states', () => {
     const node = await aNode();
     const { one, other } = streamsOf(node);
     const epoch = one.begin(1, aGet('ada'));
-    const partition = node.watches.options.partitionOf('ada')!;
+    const partition = node.local.ofCustomer('ada')!;
     const readIndex = partition.readIndex.bind(partition);
     let asked = 0;
     partition.readIndex = () => {
