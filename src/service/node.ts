@@ -1,5 +1,4 @@
 import { setMaxListeners } from 'node:events';
-import { DATA_CALLS } from '../api/data-calls.js';
 import type { AccessAdmin } from '../core/access/access-admin.js';
 import type { ClusterRecord } from '../core/cluster/record.js';
 import type { CustomerQueries } from '../core/customer-queries.js';
@@ -40,13 +39,13 @@ import { ViewStatus } from './queries/view-status.js';
 import { type NodeNumbers, reportNode } from './report-node.js';
 import { NodeRestores } from './restore/node-restores.js';
 import { RestoreRouting } from './restore/restore-routing.js';
-import { forwardStream, serveForwardedCalls, serveStream } from './routing/forwarding.js';
+import { serveForwardedCalls } from './routing/forwarding.js';
 import { OwnerWatch } from './routing/owner-watch.js';
 import { routeUpdates } from './routing/route-updates.js';
 import { routedExport } from './routing/routed-export.js';
 import { Router } from './routing/router.js';
 import { Routes } from './routing/routes.js';
-import { RoutedSubscription, type RoutedSubscriptionOptions } from './subscribe/routed-subscription.js';
+import { routedSubscribe } from './subscribe/routed-subscription.js';
 import { NodeStateWatches } from './watches/state-watches.js';
 
 /** The settings of a node on any engine. src/config.ts has their meanings, defaults and ranges. */
@@ -153,7 +152,7 @@ export class RingfoldNode {
       logger,
     );
     this.local = local;
-    this.watches = new NodeStateWatches({ clock, partitionOf: (customerId) => local.ofCustomer(customerId) });
+    this.watches = new NodeStateWatches({ clock, partitions: local });
 
     // ---- calls on one customer
 
@@ -209,14 +208,16 @@ export class RingfoldNode {
 
     // ---- dispatch
 
-    serveStream(peers, DATA_CALLS.subscribe, (request, context) =>
-      this.localStore.subscribe(request, context),
-    );
     this.handlers = handlersOf({
       store: this.localStore,
       streams: {
-        subscribe: (request, context) =>
-          new RoutedSubscription(request, context, this.subscriptionRoutes()).steps(),
+        subscribe: routedSubscribe(peers, {
+          engine,
+          directory: local,
+          local: this.localStore,
+          clock,
+          stopping,
+        }),
         export: routedExport(engine, this.router, this.localStore),
         watchRoutes: (_, context) => routeUpdates(this.admin.watchTopology(context), clock, engine),
       },
@@ -375,26 +376,5 @@ export class RingfoldNode {
       this.isRestorationPending = false;
       this.consumers.poll();
     });
-  }
-
-  private subscriptionRoutes(): RoutedSubscriptionOptions {
-    const { nodeId, catalog, ownership, peers } = this.engine;
-    return {
-      clock: this.parts.clock,
-      ownNodeId: nodeId,
-      clusterId: () => catalog.clusterId,
-      origins: () => this.record?.origins ?? [],
-      map: () => ownership.map,
-      partition: (number) => this.local.partition(number),
-      leaderOf: (number) => ownership.ownerOf(number),
-      serversOf: (number) => ownership.readersOf(number),
-      followLeaders: (listener) => ownership.follow(listener),
-      local: (request, context) => this.localStore.subscribe(request, context),
-      remote: {
-        subscribe: (nodeId, request, context) =>
-          forwardStream(peers, nodeId, DATA_CALLS.subscribe, request, context),
-      },
-      stopping: this.stopping.signal,
-    };
   }
 }

@@ -1,11 +1,19 @@
+import { DATA_CALLS } from '../../api/data-calls.js';
 import { decodeCheckpoint, decodeCursor } from '../../codec/checkpoint.js';
-import type { CallContext, SubscribeRequest, SubscriptionStep } from '../../core/customer-store.js';
+import type {
+  CallContext,
+  CustomerStore,
+  SubscribeRequest,
+  SubscriptionStep,
+} from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { WakeUp } from '../../lib/wake-up.js';
 import { nodeIsJoining, nodeIsStopping } from '../../ports/call-checks.js';
 import { within } from '../../ports/clock.js';
+import type { Peers } from '../../ports/engine.js';
 import { Ticker } from '../../ports/ticker.js';
 import { CallEnd } from '../call-end.js';
+import { forwardStream, serveStream } from '../routing/forwarding.js';
 import { inheritedCursors } from './inherited-checkpoint.js';
 import { LeaderIndexes } from './leader-indexes.js';
 import { checkDeadline } from './subscription.js';
@@ -25,6 +33,22 @@ import {
 const REVIEW_INTERVAL_MS = 1000;
 /** Time for all owners to answer, when the subscription cannot begin without them. */
 const BEGIN_MAX_MS = 10_000;
+
+/** Returns the handler of subscriptions over all partitions, and serves this node's share of those at other nodes. */
+export function routedSubscribe(
+  peers: Peers,
+  own: Omit<SubscriptionRoutes, 'remote'>,
+): CustomerStore['subscribe'] {
+  const { subscribe } = DATA_CALLS;
+  serveStream(peers, subscribe, (request, context) => own.local.subscribe(request, context));
+  const routes: SubscriptionRoutes = {
+    ...own,
+    remote: {
+      subscribe: (nodeId, request, context) => forwardStream(peers, nodeId, subscribe, request, context),
+    },
+  };
+  return (request, context) => new RoutedSubscription(request, context, routes).steps();
+}
 
 /**
  * One subscription over all partitions. Each node, this one included, serves the partitions of which it has the best
