@@ -32,10 +32,10 @@ async function errorsOf(files: readonly string[], mutants: readonly Mutant[]): P
   ]);
 }
 
-/** A load error or a timeout would show nothing about the scenario. */
+/** A load error, a timeout or a broken invariant of the product would show nothing about the scenario. */
 function expectFailedAssertions(errors: readonly string[]): void {
   expect(errors, 'the scenario passed').not.toEqual([]);
-  expect(errors.filter((error) => !error.startsWith('AssertionError'))).toEqual([]);
+  expect(errors.filter((error) => !/^AssertionError: (?!broken invariant)/.test(error))).toEqual([]);
 }
 
 describe('a scenario', () => {

@@ -3,30 +3,30 @@ import { CALM_NETWORK, type NetworkOptions } from './network-options.js';
 import type { SimTuning } from './sim-node.js';
 import { CALM_DISK, type DiskOptions } from './sim-store.js';
 
-/** What goes wrong by itself, each at random moments with this mean time between them; 0: never. */
+/** The mean time between two faults of each kind, which come at random moments. 0 turns a kind off. */
 export interface FaultIntervals {
   crashMs: number;
   /** The power of all nodes fails at once. */
   blackoutMs: number;
-  /** A node crashes in the midst of a write. */
+  /** A node crashes during a write. */
   crashInWriteMs: number;
   splitMs: number;
   oneWayMs: number;
   isolateMs: number;
-  /** A process stands still. */
+  /** A process is paused. */
   pauseMs: number;
-  /** The subject changes something: a leader, a configuration. */
+  /** A node is made to change a leader or a configuration. */
   disturbMs: number;
   clockJumpMs: number;
   /** A disk is full for a while. */
   fullDiskMs: number;
   /** A write fails, and with it the process. */
   diskErrorMs: number;
-  /** A node loses its disk, where a minority of all voters does. */
+  /** A node loses its disk. This never hits a majority of voters. */
   diskLossMs: number;
   /** A row of a node's store is damaged, under the same condition. */
   damageMs: number;
-  /** A read fails: replicas may stop by it for a while, and so do nodes that start. */
+  /** A read fails. That may stop a replica for a while, or a node that is starting. */
   readErrorMs: number;
   /** An operator drains a node, and may take it back. */
   drainMs: number;
@@ -34,7 +34,7 @@ export interface FaultIntervals {
   divideMs: number;
 }
 
-/** One seed's world. */
+/** The cluster, clients and faults of one seed. */
 export interface FaultProfile {
   nodeCount: number;
   founderCount: number;
@@ -45,32 +45,32 @@ export interface FaultProfile {
   clientStrayProbability: number;
   /** How often a client removes a stream; 0: never. */
   clientRemoveProbability: number;
-  /** Of clients that subscribe. */
+  /** Clients that subscribe. */
   subscriberCount: number;
-  /** Of clients that put and read values. */
+  /** Clients that put and read values. */
   valueClientCount: number;
-  /** Of clients that ask for indexes and projections; 0: nodes keep none. */
+  /** Clients that query indexes and projections. Without them the nodes have no views. */
   askerCount: number;
-  /** Of processes of a consumer. */
+  /** Processes that run the consumer. */
   consumerCount: number;
   keyCount: number;
   network: NetworkOptions;
   disk: DiskOptions;
   falseSuspicionProbability: number;
   intervals: FaultIntervals;
-  /** Whoever is elected is cut off or crashes soon after. */
+  /** The chance that a new leader is cut off or crashes soon after its election. */
   huntProbability: number;
   huntMsMean: number;
-  /** Who sends a snapshot, or fetches it, crashes, or leads no more; or they are cut off from each other. */
+  /** The chance that a snapshot is hit by a crash of either side, a change of leader or a network split. */
   snapshotHuntProbability: number;
   snapshotHuntMsMean: number;
-  /** How long cuts and crashes last. */
+  /** How long network splits and crashes last. */
   outageMsMean: number;
   clockSkewMsMax: number;
   /** How much faster or slower a node's clocks go, as a share. */
   clockDriftMax: number;
   tuning: SimTuning;
-  /** Clients and faults wait until the nodes of a subject that has to come together first have done so. */
+  /** Clients and faults wait until the cluster has formed. */
   beginsWhole: boolean;
 }
 
@@ -87,30 +87,44 @@ const SIZES = [
 ];
 
 /**
- * Each kind of fault is off in many seeds: those that remain are then undisturbed by the others, and find what a
- * mixture of everything would hide.
+ * Each kind of fault is off in many seeds: the remaining kinds then find bugs that a mixture of all would
+ * hide.
  */
 export function drawFaultProfile(random: Prng): FaultProfile {
   const { nodeCount, founderCount } = random.weighted(SIZES, ({ weight }) => weight);
-  const drawn = {
+  const subscriberCount = maybe(random, () => random.pick([1, 1, 2]));
+  const askerCount = maybe(random, () => 1);
+  // Subscribers and askers are checked against the clients' appends. They must get all of those, and nothing else.
+  const hasReadersOfAll = subscriberCount + askerCount > 0;
+  const consumerCount = hasReadersOfAll ? 0 : random.pick([0, 1, 2, 3]);
+  const seldom = () => maybe(random, () => random.between(200, 3000));
+  const profile: FaultProfile = {
     nodeCount,
     founderCount,
+    beginsWhole: random.chance(0.85),
     clientCount: random.between(12, 20),
     clientThinkMsMean: random.pick([3, 15]),
     clientTimeoutMs: random.pick([100, 400]),
     clientStrayProbability: 0.1,
-    clientRemoveProbability: 0,
-    subscriberCount: 0,
-    valueClientCount: 0,
-    askerCount: 0,
-    consumerCount: 0,
-    snapshotHuntProbability: 0,
-    snapshotHuntMsMean: 0,
+    clientRemoveProbability: maybe(random, () => random.pick([0.01, 0.05])),
+    subscriberCount,
+    valueClientCount: maybe(random, () => random.pick([2, 4])),
+    askerCount,
+    consumerCount,
+    snapshotHuntProbability: random.pick([0, 0.5, 1]),
+    snapshotHuntMsMean: random.pick([1, 5, 20]),
     keyCount: random.pick([2, 8, 16]),
     network: drawNetwork(random),
     disk: drawDisk(random),
     falseSuspicionProbability: maybe(random, () => 0.02),
-    intervals: drawIntervals(random, nodeCount),
+    intervals: {
+      ...drawIntervals(random, nodeCount),
+      diskLossMs: seldom(),
+      damageMs: seldom(),
+      readErrorMs: seldom(),
+      drainMs: maybe(random, () => random.between(200, 1000)),
+      divideMs: random.chance(DIVIDED_SHARE) ? random.between(200, 1500) : 0,
+    },
     huntProbability: maybe(random, () => random.float()),
     huntMsMean: random.pick([1, 3, 10, 100]),
     outageMsMean: random.pick(nodeCount < QUORUM_LEFT_FROM ? [10, 50, 150] : [30, 100, 300]),
@@ -120,58 +134,25 @@ export function drawFaultProfile(random: Prng): FaultProfile {
       logEntriesMax: random.pick([4, 8, 40, 1000]),
       appendBytesMax: random.pick([1, 300, 64 * 1024]),
       inFlightMessagesMax: random.pick([1, 4, 64]),
-      // So slow that a snapshot is long under way.
+      // At the low rate a snapshot takes long enough for faults to hit it.
       snapshotBytesPerSecond: random.pick([80_000, 64 * 1024 * 1024, 64 * 1024 * 1024]),
-      tailCommitsMax: 0,
-      stepEventsMax: 0,
-      retainedEvents: 0,
-    },
-    beginsWhole: random.chance(0.85),
-  };
-  // Drawn last, so that each seed of before is what it was in all else.
-  const seldom = () => maybe(random, () => random.between(200, 3000));
-  const intervals = {
-    ...drawn.intervals,
-    diskLossMs: seldom(),
-    damageMs: seldom(),
-    readErrorMs: seldom(),
-    drainMs: maybe(random, () => random.between(200, 1000)),
-  };
-  const profile = {
-    ...drawn,
-    intervals,
-    clientRemoveProbability: maybe(random, () => random.pick([0.01, 0.05])),
-    snapshotHuntProbability: random.pick([0, 0.5, 1]),
-    snapshotHuntMsMean: random.pick([1, 5, 20]),
-    subscriberCount: maybe(random, () => random.pick([1, 1, 2])),
-    tuning: {
-      ...drawn.tuning,
       tailCommitsMax: random.pick([1, 4, 1000]),
       stepEventsMax: random.pick([2, 8, 1000]),
+      retainedEvents: hasReadersOfAll ? 0 : maybe(random, () => random.pick([1, 8])),
     },
-    valueClientCount: maybe(random, () => random.pick([2, 4])),
-    askerCount: maybe(random, () => 1),
   };
-  const retainedEvents = maybe(random, () => random.pick([1, 8]));
-  // Whoever follows events, or counts them, is to get all of them in a simulation.
-  const canRetain = profile.subscriberCount + profile.askerCount === 0;
-  const tuning = canRetain ? { ...profile.tuning, retainedEvents } : profile.tuning;
-  const divideMs = random.chance(DIVIDED_SHARE) ? random.between(200, 1500) : 0;
-  // What they append would have to be told to others who follow events, or count them.
-  const consumerCount = canRetain ? random.pick([0, 1, 2, 3]) : 0;
-  const all = { ...profile, tuning, consumerCount, intervals: { ...intervals, divideMs } };
-  if (consumerCount === 0) return all;
-  // Timers go by the wall clocks of leaders, and nobody waits for them for an hour.
-  return { ...all, clockSkewMsMax: 1000, intervals: { ...all.intervals, clockJumpMs: 0 } };
+  if (consumerCount === 0) return profile;
+  // The timers of consumers follow the leader's wall clock, and a run cannot wait an hour for them.
+  return { ...profile, clockSkewMsMax: 1000, intervals: { ...profile.intervals, clockJumpMs: 0 } };
 }
 
-/** Of all seeds. */
+/** The share of seeds in which partitions are split. */
 const DIVIDED_SHARE = 0.2;
 
-/** Of fewer nodes nobody goes on while one is away. */
+/** A smaller cluster stops while one node is down. */
 const QUORUM_LEFT_FROM = 3;
 
-/** So many faults a second, of all kinds together: fewer would make long runs, more would leave no time to work. */
+/** Counts all kinds together. Fewer faults would make runs long, and more would leave the nodes no time to work. */
 const FAULTS_PER_SECOND = 12;
 
 const FILLERS = ['oneWayMs', 'pauseMs', 'crashInWriteMs', 'disturbMs'] as const;
@@ -201,7 +182,7 @@ function drawIntervals(random: Prng, nodeCount: number): FaultIntervals {
     divideMs: 0,
     ...(nodeCount === 1 && NOTHING_BETWEEN),
   };
-  // Where there is little else, by one that a cluster can live with.
+  // A seed with few faults gets more of one kind that a cluster survives.
   const filler = random.pick(nodeCount === 1 ? FILLERS_OF_ONE : FILLERS);
   const perSecond = Object.values(drawn).reduce((sum, one) => sum + (one === 0 ? 0 : 1000 / one), 0);
   if (perSecond < FAULTS_PER_SECOND / 2) return { ...drawn, [filler]: 1000 / FAULTS_PER_SECOND };

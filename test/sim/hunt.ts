@@ -6,8 +6,8 @@ import { simulate } from './simulation.js';
 import { TOY_SUBJECTS } from './toy-subjects.js';
 
 /**
- * Most bugs show within three seeds, and the rarest in about one of fifteen. Any change of the code gives seeds another
- * course, so the range is wide enough that such a bug is missed only once in a thousand times.
+ * Most bugs show within three seeds, and the rarest in about one of twenty. Any change of the code gives seeds another
+ * course, so the range is wide enough that such a bug is missed in fewer than 1 % of hunts.
  */
 const SEEDS_MAX = 100;
 

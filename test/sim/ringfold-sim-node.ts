@@ -37,11 +37,11 @@ import type {
 import { answerTo, askedModel, type SimAnswer, type SimQuestion } from './sim-questions.js';
 import type { StateDigests } from './state-digests.js';
 
-/** Of a read that takes what is there. */
+/** A read that accepts any state. */
 const ANYTHING = { consistency: 'eventual', sessionToken: '' } as const;
-/** So few that numbers of batches are forgotten again. */
+/** Small enough that the sequence numbers of old batches are dropped during a run. */
 const UNMERGED_BYTES_MAX = 16 * 1024;
-/** About what a commit in memory takes. */
+/** About the size of a commit in memory. */
 const TAIL_COMMIT_BYTES = 350;
 
 /** A whole node's process. */
@@ -92,14 +92,14 @@ export class RingfoldSimNode implements SimNode {
     const { store } = this.opened();
     const context = this.context(deadlineMs);
     if (read.of === 'state') return foundOf(await store.get(getOf(read), context));
-    const whole = await this.withCutOff(
+    const whole = await this.withTruncated(
       await tagsOf(store.read(readOf(read.key, 'linearizable'), context)),
       async (asOf) => await store.get({ ...getOf(read), consistency: 'linearizable', asOf }, context),
     );
     if (whole === undefined)
-      throw new RingfoldError('UNAVAILABLE', 'the stream was cut or removed meanwhile');
+      throw new RingfoldError('UNAVAILABLE', 'the stream was truncated or removed meanwhile');
     const { tags, removedLength } = whole;
-    // Whoever finds none is not told whether there were any: the state tells.
+    // An empty read does not show whether events were removed. The state does.
     if (tags.length === 0) return { ...foundOf(await store.get(getOf(read), context)), sessionToken: '' };
     return { values: tags, length: removedLength + tags.length, removedLength, sessionToken: '' };
   }
@@ -167,7 +167,7 @@ export class RingfoldSimNode implements SimNode {
       const request = getOf({ key, of: 'state', ...ANYTHING });
       let whole: StreamTags | undefined;
       while (whole === undefined)
-        whole = await this.withCutOff(
+        whole = await this.withTruncated(
           await tagsOf(partition.read(readOf(key, 'eventual'), hash)),
           async (asOf) => await partition.get({ ...request, asOf }, hash),
         );
@@ -179,8 +179,8 @@ export class RingfoldSimNode implements SimNode {
     return streams;
   }
 
-  /** What was not retained is in the state before the first event that was. Undefined: the stream has changed between. */
-  private async withCutOff(
+  /** Adds the truncated events from the state before the first retained one. Returns undefined if the stream has changed. */
+  private async withTruncated(
     left: StreamTags,
     get: (asOf: GetRequest['asOf']) => Promise<GetResult>,
   ): Promise<StreamTags | undefined> {
@@ -199,7 +199,7 @@ export class RingfoldSimNode implements SimNode {
     return { tags: [...tags, ...left.tags], removedLength: left.removedLength - tags.length };
   }
 
-  /** Leaders change; configurations do by themselves, since all but one node join. */
+  /** Transfers a leadership. Configurations change anyway, because all nodes but one join. */
   disturb(random: Prng, group?: number): boolean {
     const led = [...(this.node === undefined ? [] : raftOf(this.node).groups.replicas.all())].filter(
       (replica) => replica.group === (group ?? replica.group) && replica.log?.raft.role === 'leader',
@@ -214,7 +214,7 @@ export class RingfoldSimNode implements SimNode {
     return true;
   }
 
-  /** All nodes are members, and the group is where it should be: until then it is not over. */
+  /** Whether all nodes are members, and the group is on the nodes of its placement. */
   private isPlaced(group: number): boolean {
     const { record } = this.node!;
     const { groups, placement } = raftOf(this.node!);
@@ -257,7 +257,7 @@ export class RingfoldSimNode implements SimNode {
     if (storage.getSync(FOUNDING_KEY) !== undefined) return;
     const { nodeId, clock } = this.ports;
     const batch = storage.batch();
-    // Without partitions: the cluster is founded as new ones are, with all that this version can do.
+    // With no partitions in the identity, the cluster is founded at the newest feature level.
     const identity = { clusterId: '', nodeId, partitionCount: 0, foundedAtMs: clock.nowMs() };
     batch.put(FOUNDING_KEY, encodeFounding(identity));
     await storage.commit(batch);
@@ -286,7 +286,7 @@ export class RingfoldSimNode implements SimNode {
   }
 }
 
-/** Customers whose state has every append id, so that nothing can be missing in it unseen. */
+/** The state lists every append, so a lost one is noticed. */
 function retainingModel(maxCount: number): Model {
   if (maxCount === 0) return customerModel;
   const customer = defineAggregate({

@@ -91,9 +91,7 @@ describe('a seed', () => {
     const repeat = (world?: string) =>
       failureText({ ...result, subject: WHOLE_NODE, world }).match(/npm run .*/)?.[0];
     expect(repeat()).toBe('npm run sim -- --seed 7');
-    expect(repeat('fullDisks+withoutSubscribers')).toBe(
-      'npm run sim -- --seed 7 --world fullDisks+withoutSubscribers',
-    );
+    expect(repeat('fullDisks+manyValues')).toBe('npm run sim -- --seed 7 --world fullDisks+manyValues');
     expect(repeat('adjust')).not.toContain('--seed');
     expect(text.trimEnd().split('\n').at(-1)).toBe(`trace ${result.traceHash}`);
   });

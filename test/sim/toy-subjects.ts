@@ -21,7 +21,7 @@ class VoteNotOnDisk extends ToyReplica {
   }
 }
 
-/** Everything goes on as if the batch were durable as soon as it was handed to the disk. */
+/** A batch counts as durable as soon as it was handed to the disk. */
 class AnswerBeforeFsync extends ToyReplica {
   private written: Promise<void> = Promise.resolve();
 
@@ -31,7 +31,7 @@ class AnswerBeforeFsync extends ToyReplica {
   }
 }
 
-/** A leader answers from what it has, without asking whether it still leads. */
+/** A leader answers from its own state, without asking whether it still leads. */
 class ReadWithoutReadIndex extends ToyReplica {
   protected override async whenReadable(): Promise<void> {
     if (this.raft.role !== 'leader') await super.whenReadable();

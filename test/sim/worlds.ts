@@ -138,11 +138,6 @@ export function fullDisks(profile: FaultProfile): FaultProfile {
   return { ...profile, intervals: { ...profile.intervals, fullDiskMs: 700 } };
 }
 
-/** Reads often fail on any node, in addition to the faults that the seed drew. */
-export function unreadableDisks(profile: FaultProfile): FaultProfile {
-  return { ...profile, intervals: { ...profile.intervals, readErrorMs: 100 } };
-}
-
 /** Disks take far longer than messages do, and power fails often. */
 export function slowDisks(profile: FaultProfile): FaultProfile {
   return {
