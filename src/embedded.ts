@@ -41,7 +41,7 @@ import {
 import { formatHostPort, isLoopback, parseHostPort, portAfter } from './lib/host-port.js';
 import type { Logger } from './ports/logger.js';
 import { NODE_METRIC_DEFINITIONS } from './ports/node-metrics.js';
-import { type GrpcServer, startControlServer, startGrpcServer } from './server/grpc-server.js';
+import { type GrpcServer, startControlServer, startGrpcServer } from './server/grpc/grpc-server.js';
 import { refuseTaken } from './server/listen.js';
 import { MemoryBudget } from './server/memory-budget.js';
 import { type MetricsServer, startMetricsServer } from './server/metrics-server.js';

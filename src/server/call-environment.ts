@@ -1,11 +1,36 @@
 import type { Gate } from '../core/access/gate.js';
+import type { RingfoldError } from '../core/errors.js';
 import type { Clock } from '../ports/clock.js';
 import type { Logger } from '../ports/logger.js';
-import type { OpenCalls } from './open-calls.js';
 
 export interface CallEnvironment {
   clock: Clock;
   logger: Logger;
   openCalls: OpenCalls;
   gate: Gate;
+}
+
+type End = (reason: RingfoldError) => void;
+
+/**
+ * The calls in progress. A closing server waits for them, and ends the streams that would never end by themselves. The
+ * limit on concurrent streams per connection bounds their number.
+ */
+export class OpenCalls {
+  private readonly calls = new Set<{ end?: End }>();
+
+  get count(): number {
+    return this.calls.size;
+  }
+
+  /** Returns a function to call when the call is over. @param end ends a call that may never end by itself */
+  add(end?: End): () => void {
+    const call = { end };
+    this.calls.add(call);
+    return () => this.calls.delete(call);
+  }
+
+  endAll(reason: RingfoldError): void {
+    for (const { end } of this.calls) end?.(reason);
+  }
 }

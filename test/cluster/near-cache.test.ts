@@ -2,7 +2,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { systemClock } from '../../src/adapters/system-clock.js';
 import { type Client, connect } from '../../src/client/index.js';
 import { Prng } from '../../src/lib/prng.js';
-import { startGrpcServer } from '../../src/server/grpc-server.js';
+import { startGrpcServer } from '../../src/server/grpc/grpc-server.js';
 import { AcknowledgedRevisions } from '../support/acknowledged-revisions.js';
 import { percentile } from '../support/append-load.js';
 import { dispatcherOf } from '../support/fake-dispatcher.js';

@@ -14,7 +14,7 @@ import type { CallContext } from '../../src/core/customer-store.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import { z } from '../../src/core/model/index.js';
 import type { RunningNode } from '../../src/embedded.js';
-import { startGrpcServer } from '../../src/server/grpc-server.js';
+import { startGrpcServer } from '../../src/server/grpc/grpc-server.js';
 import { dispatcherOf } from '../support/fake-dispatcher.js';
 import { silentLogger } from '../support/open-node.js';
 import { startRealNode } from '../support/real-node.js';

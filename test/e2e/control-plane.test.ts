@@ -4,7 +4,7 @@ import { connect } from '../../src/client/connect.js';
 import { connectAdmin } from '../../src/client/connect-admin.js';
 import { type ErrorCode, RingfoldError } from '../../src/core/errors.js';
 import { CONTROL_LIMITS } from '../../src/server/admission.js';
-import { startControlServer } from '../../src/server/grpc-server.js';
+import { startControlServer } from '../../src/server/grpc/grpc-server.js';
 import { adminHandlers } from '../../src/service/handlers.js';
 import { controlPairs } from '../support/control-pair.js';
 import { dispatcherOf } from '../support/fake-dispatcher.js';
@@ -296,7 +296,9 @@ describe('a client that knows nothing but reflection', () => {
     });
     expect(await service.stream('Snapshot', { partition: 1 }, 1)).toEqual([]);
     expect((await service.unary('ListAccounts', {})).accounts ?? []).toEqual([]);
-    await expect(service.unary('ChangeAccess', { turn_off: {} })).rejects.toThrow('keeps no accounts');
+    await expect(service.unary('ChangeAccess', { turn_off: {} })).rejects.toThrow(
+      'no handler for changeAccess',
+    );
     await service.unary('RecordBackup', { cluster_id: 'any', backup: {} });
     const ofBackups = await callBackups();
     const called = new Set([

@@ -8,7 +8,7 @@ import type { ExchangeRequest } from '../../src/client/transport/exchange-stream
 import { EXCHANGE_CALLS_MAX } from '../../src/codec/exchange-frame.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import { LIMITS } from '../../src/core/limits.js';
-import { startGrpcServer } from '../../src/server/grpc-server.js';
+import { startGrpcServer } from '../../src/server/grpc/grpc-server.js';
 import { dispatcherOf } from '../support/fake-dispatcher.js';
 import { grpcPairs } from '../support/grpc-pair.js';
 import { waitUntil } from '../support/wait-until.js';

@@ -10,7 +10,7 @@ import { systemClock } from '../../src/adapters/system-clock.js';
 import { connect } from '../../src/client/connect.js';
 import type { Client } from '../../src/client/types.js';
 import { RingfoldError } from '../../src/core/errors.js';
-import { startGrpcServer } from '../../src/server/grpc-server.js';
+import { startGrpcServer } from '../../src/server/grpc/grpc-server.js';
 import { MemoryBudget } from '../../src/server/memory-budget.js';
 import { OpenPort } from '../../src/server/open-port.js';
 import { collect, until } from '../support/collect.js';

@@ -5,7 +5,7 @@ import { systemClock } from '../../src/adapters/system-clock.js';
 import { type Client, connect } from '../../src/client/index.js';
 import type { GetOptions, NearCacheOptions } from '../../src/client/types.js';
 import type { CustomerStore } from '../../src/core/customer-store.js';
-import { startGrpcServer } from '../../src/server/grpc-server.js';
+import { startGrpcServer } from '../../src/server/grpc/grpc-server.js';
 import { dispatcherOf } from '../support/fake-dispatcher.js';
 import { openTestNode, silentLogger } from '../support/open-node.js';
 import { waitUntil } from '../support/wait-until.js';

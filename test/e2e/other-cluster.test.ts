@@ -4,7 +4,7 @@ import { connect } from '../../src/client/index.js';
 import type { CallContext } from '../../src/core/customer-store.js';
 import { HASH_SPACE_SIZE } from '../../src/core/hash.js';
 import type { RouteUpdate } from '../../src/core/routes.js';
-import { type GrpcServer, startGrpcServer } from '../../src/server/grpc-server.js';
+import { type GrpcServer, startGrpcServer } from '../../src/server/grpc/grpc-server.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import { dispatcherOf } from '../support/fake-dispatcher.js';
 import { openTestNode, silentLogger } from '../support/open-node.js';

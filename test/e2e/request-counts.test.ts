@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { EXCHANGE } from '../../src/api/exchange.js';
 import { EXCHANGE_CALLS_MAX } from '../../src/codec/exchange-frame.js';
 import { ringfold } from '../../src/codec/generated/messages.js';
-import { EXCHANGE_MESSAGE_CALLS_MAX } from '../../src/server/request-counts.js';
+import { EXCHANGE_MESSAGE_CALLS_MAX } from '../../src/server/grpc/request-counts.js';
 import { type GuardedNode, startGuardedNode } from '../support/guarded-node.js';
 import { framed, rawConnection } from '../support/hoarders.js';
 import { askHttp } from '../support/http-api.js';

@@ -2,7 +2,7 @@ import { afterEach } from 'vitest';
 import { systemClock } from '../../src/adapters/system-clock.js';
 import { connect } from '../../src/client/connect.js';
 import type { Client } from '../../src/client/types.js';
-import { type GrpcServer, startGrpcServer } from '../../src/server/grpc-server.js';
+import { type GrpcServer, startGrpcServer } from '../../src/server/grpc/grpc-server.js';
 import { FakeCustomerStore } from './fake-customer-store.js';
 import { dispatcherOf } from './fake-dispatcher.js';
 import { RecordingLogger } from './recording-logger.js';

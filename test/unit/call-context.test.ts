@@ -1,7 +1,7 @@
 import { Metadata } from '@grpc/grpc-js';
 import { afterEach, expect, it, vi } from 'vitest';
 import { systemClock } from '../../src/adapters/system-clock.js';
-import { watchCall } from '../../src/server/call-context.js';
+import { watchCall } from '../../src/server/grpc/call-context.js';
 
 afterEach(() => {
   vi.restoreAllMocks();

@@ -3,7 +3,7 @@ import { describe, expect, it } from 'vitest';
 import type { ExchangeAnswer, ExchangeCall } from '../../src/api/exchange.js';
 import type { CustomerStore } from '../../src/core/customer-store.js';
 import { RingfoldError } from '../../src/core/errors.js';
-import { UNTAKEN_BYTES_MAX } from '../../src/server/exchange.js';
+import { UNTAKEN_BYTES_MAX } from '../../src/server/grpc/exchange.js';
 import { serveExchange } from '../support/served-exchange.js';
 import { aGet } from '../support/store-requests.js';
 import { waitUntil } from '../support/wait-until.js';

@@ -1,21 +1,21 @@
 import type { ServerDuplexStream } from '@grpc/grpc-js';
-import type { Handler } from '../api/call.js';
-import type { ExchangeAnswer, ExchangeCall, ExchangeFrame } from '../api/exchange.js';
-import { EXCHANGED_CALLS, type ExchangedName } from '../api/exchange.js';
-import { EXCHANGE_CALLS_MAX } from '../codec/exchange-frame.js';
-import type { AnswerRoom, CallContext, GetResult } from '../core/customer-store.js';
-import { RingfoldError } from '../core/errors.js';
-import type { Confirmation, ConfirmRequest, StateWatch, StateWatches } from '../core/state-watch.js';
-import { Cancellation } from '../lib/cancellation.js';
-import { TimeSlices } from '../lib/time-slices.js';
-import type { Dispatcher } from '../service/dispatch.js';
-import { buildBytesOf } from './answer-size.js';
+import type { Handler } from '../../api/call.js';
+import type { ExchangeAnswer, ExchangeCall, ExchangeFrame } from '../../api/exchange.js';
+import { EXCHANGED_CALLS, type ExchangedName } from '../../api/exchange.js';
+import { EXCHANGE_CALLS_MAX } from '../../codec/exchange-frame.js';
+import type { AnswerRoom, CallContext, GetResult } from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
+import type { Confirmation, ConfirmRequest, StateWatch, StateWatches } from '../../core/state-watch.js';
+import { Cancellation } from '../../lib/cancellation.js';
+import { TimeSlices } from '../../lib/time-slices.js';
+import type { Dispatcher } from '../../service/dispatch.js';
+import { buildBytesOf } from '../answer-size.js';
+import type { CallEnvironment } from '../call-environment.js';
+import { errorToStatus, failureOf } from '../error-mapping.js';
+import { BUILD_BYTES, type CallMemory, NO_ROOM, SMALL_BYTES } from '../memory-budget.js';
 import { admit, holdStream, watchCall } from './call-context.js';
-import type { CallEnvironment } from './call-environment.js';
 import { type Meter, meterOf } from './call-meter.js';
 import type { EncodedRequest } from './encoded-request.js';
-import { errorToStatus, failureOf } from './error-mapping.js';
-import { BUILD_BYTES, type CallMemory, NO_ROOM, SMALL_BYTES } from './memory-budget.js';
 
 /** The fewest calls started per turn of the event loop. The first answers leave while the next calls start. */
 const CALLS_PER_TURN_MIN = 16;

@@ -1,5 +1,5 @@
 /** The gRPC methods that carry a list of calls. Each call is dispatched by itself, and may fail by itself. */
-import type { OrError } from '../codec/method.js';
+import type { OrError } from '../../codec/method.js';
 import type {
   AppendRequest,
   AppendResult,
@@ -8,14 +8,14 @@ import type {
   GetRequest,
   GetResult,
   RestoreResult,
-} from '../core/customer-store.js';
-import { RingfoldError } from '../core/errors.js';
-import { customerHash } from '../core/hash.js';
-import { groupBy } from '../lib/group-by.js';
-import type { Logger } from '../ports/logger.js';
-import type { Dispatcher } from '../service/dispatch.js';
-import type { CallEnvironment } from './call-environment.js';
-import { failureOf } from './error-mapping.js';
+} from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
+import { customerHash } from '../../core/hash.js';
+import { groupBy } from '../../lib/group-by.js';
+import type { Logger } from '../../ports/logger.js';
+import type { Dispatcher } from '../../service/dispatch.js';
+import type { CallEnvironment } from '../call-environment.js';
+import { failureOf } from '../error-mapping.js';
 import { unary } from './unary.js';
 
 interface BatchEnvironment {

@@ -1,15 +1,15 @@
 /** The two gRPC servers of a node. Each binds its half of the table of calls to the dispatcher. */
 import { type Metadata, type ServiceError, type sendUnaryData, status } from '@grpc/grpc-js';
-import { type AnyCall, type Handler, rowsOf } from '../api/call.js';
-import { CLUSTER_ADMIN_SERVICE_NAME, CONTROL_CALLS } from '../api/control-calls.js';
-import { CLUSTER_HEADER, CUSTOMER_STORE_SERVICE, OTHER_CLUSTER } from '../api/customer-store-service.js';
-import { CUSTOMER_STORE_SERVICE_NAME, DATA_CALLS } from '../api/data-calls.js';
-import type { StateWatches } from '../core/state-watch.js';
-import type { Catalog } from '../ports/engine.js';
-import type { Dispatcher } from '../service/dispatch.js';
-import { Admission, type AdmissionLimits, CONTROL_LIMITS } from './admission.js';
+import { type AnyCall, type Handler, rowsOf } from '../../api/call.js';
+import { CLUSTER_ADMIN_SERVICE_NAME, CONTROL_CALLS } from '../../api/control-calls.js';
+import { CLUSTER_HEADER, CUSTOMER_STORE_SERVICE, OTHER_CLUSTER } from '../../api/customer-store-service.js';
+import { CUSTOMER_STORE_SERVICE_NAME, DATA_CALLS } from '../../api/data-calls.js';
+import type { StateWatches } from '../../core/state-watch.js';
+import type { Catalog } from '../../ports/engine.js';
+import type { Dispatcher } from '../../service/dispatch.js';
+import { Admission, type AdmissionLimits, CONTROL_LIMITS } from '../admission.js';
+import type { CallEnvironment } from '../call-environment.js';
 import { batchHandlers } from './batch-calls.js';
-import type { CallEnvironment } from './call-environment.js';
 import { exchange } from './exchange.js';
 import { type GrpcServer, type ListenOptions, type Plane, startPlane } from './plane.js';
 import { serverStream } from './server-stream.js';

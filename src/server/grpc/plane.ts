@@ -7,22 +7,22 @@ import {
 import type { PackageDefinition } from '@grpc/proto-loader';
 import { ReflectionService } from '@grpc/reflection';
 import { HealthImplementation } from 'grpc-health-check';
-import { FILE_DESCRIPTORS } from '../codec/file-descriptors.js';
-import { type Gate, OPEN_GATE } from '../core/access/gate.js';
-import { RingfoldError } from '../core/errors.js';
-import { formatHostPort } from '../lib/host-port.js';
-import type { Cancel, Clock } from '../ports/clock.js';
-import type { Logger } from '../ports/logger.js';
+import { FILE_DESCRIPTORS } from '../../codec/file-descriptors.js';
+import { type Gate, OPEN_GATE } from '../../core/access/gate.js';
+import { RingfoldError } from '../../core/errors.js';
+import { formatHostPort } from '../../lib/host-port.js';
+import type { Cancel, Clock } from '../../ports/clock.js';
+import type { Logger } from '../../ports/logger.js';
+import type { CallEnvironment } from '../call-environment.js';
+import { OpenCalls } from '../call-environment.js';
+import { addressToBind } from '../listen.js';
+import { MemoryBudget } from '../memory-budget.js';
+import { OpenPort } from '../open-port.js';
+import { type ServerTls, serverCredentials } from '../server-tls.js';
 import { checkLargeSender } from './call-context.js';
-import type { CallEnvironment } from './call-environment.js';
 import { GRPC_MESSAGE_BYTES_MAX, meterCalls } from './call-meter.js';
 import { renewConnections } from './connection-renewal.js';
 import { withEncodedRequests } from './encoded-request.js';
-import { addressToBind } from './listen.js';
-import { MemoryBudget } from './memory-budget.js';
-import { OpenCalls } from './open-calls.js';
-import { OpenPort } from './open-port.js';
-import { type ServerTls, serverCredentials } from './server-tls.js';
 
 /**
  * A closing server that has answered all calls closes each connection that is silent for this long. This exceeds a

@@ -12,15 +12,15 @@ import {
   type ServerInterceptor,
   status,
 } from '@grpc/grpc-js';
-import { RingfoldError } from '../core/errors.js';
-import { errorToStatus } from './error-mapping.js';
+import { RingfoldError } from '../../core/errors.js';
+import { errorToStatus } from '../error-mapping.js';
 import {
   type CallMemory,
   type ConnectionMemory,
   NO_ROOM,
   SMALL_BYTES,
   TOO_MANY_CALLS,
-} from './memory-budget.js';
+} from '../memory-budget.js';
 
 /**
  * Larger than a request, so that one oversized call in an `Exchange` message can be refused alone.

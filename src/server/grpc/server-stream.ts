@@ -1,12 +1,12 @@
 import type { ServerWritableStream } from '@grpc/grpc-js';
-import type { CallKind } from '../api/call.js';
-import type { CallContext } from '../core/customer-store.js';
+import type { CallKind } from '../../api/call.js';
+import type { CallContext } from '../../core/customer-store.js';
+import type { CallEnvironment } from '../call-environment.js';
+import { errorToStatus, failureOf } from '../error-mapping.js';
+import { StreamPace } from '../stream-pace.js';
 import { admit, holdStream, takeRequest, type WatchedCall, watchCall } from './call-context.js';
-import type { CallEnvironment } from './call-environment.js';
 import { meterOf } from './call-meter.js';
 import type { EncodedRequest } from './encoded-request.js';
-import { errorToStatus, failureOf } from './error-mapping.js';
-import { StreamPace } from './stream-pace.js';
 
 type Call<Request, Response> = ServerWritableStream<EncodedRequest<Request>, Response>;
 

@@ -4,11 +4,11 @@
  * descriptors, so a new field needs no code here.
  */
 import descriptor from 'protobufjs/ext/descriptor/index.js';
-import { FILE_DESCRIPTORS } from '../codec/file-descriptors.js';
-import { Reader } from '../codec/protobuf-runtime.js';
-import { checkEventCount } from '../codec/wire/append.js';
-import { checkItemCount } from '../codec/wire/checks.js';
-import { RingfoldError } from '../core/errors.js';
+import { FILE_DESCRIPTORS } from '../../codec/file-descriptors.js';
+import { Reader } from '../../codec/protobuf-runtime.js';
+import { checkEventCount } from '../../codec/wire/append.js';
+import { checkItemCount } from '../../codec/wire/checks.js';
+import { RingfoldError } from '../../core/errors.js';
 
 /** @limit grpc Items in any other list of a request. `REQUEST_TOO_LARGE`. */
 const LIST_ITEMS_MAX = 16_384;

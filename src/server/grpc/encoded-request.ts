@@ -1,7 +1,7 @@
 import type { ServiceDefinition } from '@grpc/grpc-js';
-import type { OrError } from '../codec/method.js';
-import { checkRequestSize } from '../codec/wire/checks.js';
-import { RingfoldError } from '../core/errors.js';
+import type { OrError } from '../../codec/method.js';
+import { checkRequestSize } from '../../codec/wire/checks.js';
+import { RingfoldError } from '../../core/errors.js';
 import { countParts } from './request-counts.js';
 
 /** Roughly the memory of a decoded list item or nested message. */
