@@ -7,7 +7,7 @@ import { assert } from '../lib/assert.js';
 import type { BackgroundWrites } from '../ports/background-writes.js';
 import type { Cancel, Clock } from '../ports/clock.js';
 import type { Digest } from '../ports/digest.js';
-import type { PartitionLog } from '../ports/partition-log.js';
+import type { LogErasure, PartitionLog } from '../ports/partition-log.js';
 import type { ByteRange, RowScan, ScanOptions, Storage } from '../ports/storage.js';
 import { Tail } from './feed/tail.js';
 import { beingRestored, Restoration } from './restore/restoration.js';
@@ -22,6 +22,7 @@ import type { Outcome } from './write/outcome.js';
 export interface CopyEnvironment {
   storage: Storage;
   writes: BackgroundWrites;
+  logErasure: LogErasure;
   clock: Clock;
   digest: Digest;
   customerCache: CustomerRecordCache;
@@ -41,6 +42,7 @@ export class PartitionCopy implements RowReader {
   readonly keys: SlotKeys;
   readonly storage: Storage;
   readonly writes: BackgroundWrites;
+  readonly logErasure: LogErasure;
   readonly clock: Clock;
   readonly customers: CustomerRows;
   readonly checkpoints: CheckpointRows;
@@ -68,6 +70,7 @@ export class PartitionCopy implements RowReader {
     this.openedRange = range;
     this.storage = storage;
     this.writes = environment.writes;
+    this.logErasure = environment.logErasure;
     this.clock = clock;
     this.customers = new CustomerRows(storage, this.keys, digest, customerCache);
     this.checkpoints = new CheckpointRows(storage, this.keys);
@@ -143,6 +146,7 @@ export class PartitionCopy implements RowReader {
     this.retired = reason;
     this.stopFollowingLog?.();
     this.end(reason);
+    this.wakeFeeds();
   }
 
   quarantineFor(reason: string): void {
@@ -175,6 +179,16 @@ export class PartitionCopy implements RowReader {
 
   scan(range: ByteRange, options?: ScanOptions): RowScan {
     return this.storage.scan(range, options);
+  }
+
+  /**
+   * The index up to which the partition was committed at some moment after the call. All of that is readable here.
+   * @throws NOT_OWNER, UNAVAILABLE, STORAGE_DAMAGED
+   */
+  async readIndex(): Promise<number> {
+    this.checkServing();
+    await this.log.readBarrier();
+    return this.log.appliedIndex;
   }
 
   /** Runs a synchronous read, and quarantines the copy if it meets damage. */

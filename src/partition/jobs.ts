@@ -49,6 +49,9 @@ export interface JobObserver {
   observe(job: JobName, partition: number, operation: ScopeOperation): Promise<void> | undefined;
 }
 
+/** A proposal of a job that has not started within this time fails, and the job tries again. */
+export const PROPOSAL_TIMEOUT_MS = 5000;
+
 const RETRY_MS = 500;
 /** A node learns of the end of a restore from the catalog, not from the partition's log. So closed partitions are polled. */
 const CLOSED_POLL_MS = 100;

@@ -1,4 +1,3 @@
-import { encodeCursor } from '../codec/checkpoint.js';
 import { decodeQuarantine, encodeQuarantine } from '../codec/rows.js';
 import { encodeSessionToken } from '../codec/session-token.js';
 import { RingfoldError } from '../core/errors.js';
@@ -8,13 +7,15 @@ import type { PartitionMap } from '../core/partition-map.js';
 import type { MarkedPosition } from '../core/stream/history-marks.js';
 import type { Engine } from '../ports/engine.js';
 import type { Logger } from '../ports/logger.js';
+import type { LogErasure } from '../ports/partition-log.js';
 import type { Job } from './jobs.js';
-import { Partition, type PartitionEnvironment, type PartitionSplits } from './partition.js';
+import { Partition, type PartitionEnvironment } from './partition.js';
+import type { PartitionSplits } from './split/splitting.js';
 
 /** The share of a partition's environment that comes from the node, not from the engine. */
 export type NodeEnvironment = Omit<
   PartitionEnvironment,
-  'storage' | 'writes' | 'sessionToken' | 'encodeCursor' | 'featureLevel' | 'splits' | 'onDamage'
+  'storage' | 'writes' | 'sessionToken' | 'logErasure' | 'logger' | 'featureLevel' | 'splits' | 'onDamage'
 >;
 
 /** A session token names a partition's log. A partition that starts anew gets another generation. */
@@ -92,6 +93,7 @@ export class LocalPartitions {
     number: number,
     slot: number,
     splits: PartitionSplits,
+    logErasure: LogErasure,
     stopLog: (error: RingfoldError) => void,
   ): Partition {
     const { storage, writes, catalog } = this.engine;
@@ -100,7 +102,7 @@ export class LocalPartitions {
     const range = foundedRange ?? this.map.ranges[number] ?? { start: 0, end: 0 };
     const partition: Partition = new Partition(number, { range, foundedRange }, slot, {
       ...this.environment,
-      ...{ storage, writes, splits, encodeCursor },
+      ...{ storage, writes, splits, logErasure, logger: this.logger },
       sessionToken: (range, position) => this.sessionToken(range, position),
       featureLevel: () => catalog.featureLevel,
       onDamage: (_, error) => {
@@ -145,10 +147,9 @@ export class LocalPartitions {
 
   private load(partition: Partition): void {
     try {
-      partition.splitting.load();
-      partition.restoration.load();
+      partition.load();
     } catch (error) {
-      if (partition.reportDamage(error).code !== 'STORAGE_DAMAGED') throw error;
+      if (partition.copy.report(error).code !== 'STORAGE_DAMAGED') throw error;
     }
   }
 
@@ -157,11 +158,11 @@ export class LocalPartitions {
     try {
       row = this.engine.storage.getSync(partition.keys.quarantine());
     } catch (error) {
-      if (partition.reportDamage(error).code !== 'STORAGE_DAMAGED') throw error;
+      if (partition.copy.report(error).code !== 'STORAGE_DAMAGED') throw error;
     }
     if (row === undefined) return;
     const { reason } = decodeQuarantine(row);
-    partition.quarantineFor(reason);
+    partition.copy.quarantineFor(reason);
     this.logger.error({ partition: partition.number }, `partition not served: ${reason}`);
   }
 

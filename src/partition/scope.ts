@@ -88,8 +88,9 @@ export class PartitionScope implements RowReader {
     return this.read(() => this.copy.storage.getSync(key));
   }
 
+  /** Undefined also for a customer who has left with a split, although its rows stay on disk for a while. */
   customer(address: CustomerAddress): CustomerRecord | undefined {
-    return this.read(() => this.copy.customers.published(address));
+    return this.read(() => (this.keys.has(address.hash) ? this.copy.customer(address) : undefined));
   }
 
   /** Undefined: the customer has no such stream, or no longer. */
@@ -118,9 +119,32 @@ export class PartitionScope implements RowReader {
     }
   }
 
+  /** Fences a stream of results: none is passed on after the scope has ended, and neither is the stream's end. */
+  async *iterate<Item>(items: AsyncIterable<Item>): AsyncIterable<Item> {
+    try {
+      for await (const item of items) {
+        this.check();
+        yield item;
+      }
+    } catch (thrown) {
+      throw this.report(thrown);
+    }
+    this.check();
+  }
+
   /** The rows of a range, read in pages. No iterator is held between pages, so they may be of different moments. */
   rows(range: ByteRange): RowCursor {
     return new RowCursor(this, range);
+  }
+
+  /** As `rows`, a page of up to `limit` rows at a time. */
+  async *pages({ start, end }: ByteRange, limit: number): AsyncIterable<Row[]> {
+    for (;;) {
+      const rows = await this.page({ start, end }, { limit });
+      if (rows.length > 0) yield rows;
+      if (rows.length < limit) return;
+      start = Buffer.concat([rows.at(-1)!.key, Buffer.of(0)]);
+    }
   }
 
   /** The first `limit` rows of a range, or all if it has fewer. */
@@ -189,6 +213,11 @@ export class PartitionScope implements RowReader {
     return this.perform('propose', () => this.untilEnd(this.copy.log.propose(entry, { deadlineMs, signal })));
   }
 
+  /** As `LogErasure.dropApplied`. */
+  dropLog(): Promise<boolean> {
+    return this.perform('write', () => this.copy.logErasure.dropApplied(this.partition));
+  }
+
   /** Calls `listener` after each batch that feeds must see, until the scope ends. */
   follow(listener: () => void): Cancel {
     if (this.signal.aborted) return () => undefined;
@@ -206,7 +235,8 @@ export class PartitionScope implements RowReader {
   /**
    * Calls `fill` when the next batch is made, unless the scope has ended by then, and writes all of its rows or none.
    * `fill` sees the rows of all earlier batches.
-   * @param readAtIndex the applied index at which the rows were computed. Rows of streams removed since are dropped.
+   * @param readAtIndex the applied index at which the rows were computed. Rows of streams that were removed since,
+   * or that have left with a split, are dropped.
    */
   write(fill: (batch: RowBatch) => void, readAtIndex?: number): Promise<void> {
     return this.perform('write', () =>

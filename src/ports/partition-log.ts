@@ -48,6 +48,12 @@ export interface ProposeOptions {
   isCancelled?: boolean;
 }
 
+/** Removed data is in a log too, until the log drops its entries. */
+export interface LogErasure {
+  /** Resolves with true once no entry that the partition had applied at the call is stored. False: ask again later. */
+  dropApplied(partition: number): Promise<boolean>;
+}
+
 /** What a log drives: the partition's side. */
 export interface StateMachine<Entry, Outcome> {
   /** Why nothing can be applied any more: a row that decisions rest on is damaged. */

@@ -3,12 +3,12 @@ import type { AccessAdmin } from '../core/access/access-admin.js';
 import type { ClusterRecord } from '../core/cluster/record.js';
 import type { CustomerQueries } from '../core/customer-queries.js';
 import type { CustomerStore } from '../core/customer-store.js';
-import { RingfoldError } from '../core/errors.js';
 import { FEATURE_LEVEL } from '../core/feature-levels.js';
 import type { Model } from '../core/model/model.js';
 import { summaryOf } from '../core/model/model-summary.js';
 import type { PartitionMap } from '../core/partition-map.js';
 import { Semaphore } from '../lib/semaphore.js';
+import { ErasureRounds } from '../partition/erasure/erasure-job.js';
 import { type JobObserver, JobRunner } from '../partition/jobs.js';
 import { LocalPartitions } from '../partition/local-partitions.js';
 import type { Partition } from '../partition/partition.js';
@@ -56,6 +56,9 @@ export interface NodeSettings {
   tailBytesPerPartition: number;
   scanConcurrency: number;
   deriveIntervalMs: number;
+  eraseWithinMs: number;
+  /** No option sets it. Tests shorten the time between rounds of retention. */
+  truncationIntervalMs?: number;
 }
 
 /** What a node needs besides its engine. */
@@ -140,6 +143,8 @@ export class RingfoldNode {
       {
         ...{ model: parts.model, clock, random, digest },
         jobs: this.jobs,
+        erasureRounds: new ErasureRounds(clock, settings.eraseWithinMs),
+        truncationIntervalMs: settings.truncationIntervalMs,
         foldCache: this.foldCache,
         customerCache: new ByteBoundedCache(settings.customerCacheBytes),
         tailSizeBytesMax: settings.tailBytesPerPartition,
@@ -237,7 +242,6 @@ export class RingfoldNode {
 
     this.tickers = [
       new Ticker(clock, WATCH_INTERVAL_MS, () => {
-        this.dropOutdated();
         this.restores.openFinished();
         this.gate.tick();
       }),
@@ -350,22 +354,6 @@ export class RingfoldNode {
     for (const ticker of this.tickers) ticker.stop();
     await this.jobs.stop();
     await this.engine.close();
-  }
-
-  private dropOutdated(): void {
-    for (const partition of this.local.owned()) {
-      partition.expire().catch((thrown: unknown) => {
-        const { code, message } = RingfoldError.from(thrown);
-        const { logger } = this.parts;
-        logger.debug({ partition: partition.number, code }, `values could not be expired yet: ${message}`);
-      });
-      partition.retain().catch((thrown: unknown) => {
-        const { code, message, retryable } = RingfoldError.from(thrown);
-        const { logger } = this.parts;
-        const level = retryable ? 'debug' : 'warn';
-        logger[level]({ partition: partition.number, code }, `a stream could not be cut: ${message}`);
-      });
-    }
   }
 
   /** A restore closes and opens all partitions at about the same time, so consumers are looked after once for many. */

@@ -50,15 +50,27 @@ it('what was removed leaves the files of all replicas, their logs too, and so do
 
   // Who reads the store at length, as when a snapshot is sent, sees it as it was, whatever is compacted.
   const partitions = cluster.nodes.map(({ node }) => node.partitions[0]!);
-  await waitUntil(() => partitions.every(({ hasErasures }) => !hasErasures), 'all is forgotten', WITHIN_MS);
+  await waitUntil(
+    () => partitions.every(({ erasure }) => !erasure.eraser.hasErasures),
+    'all is forgotten',
+    WITHIN_MS,
+  );
   await append(100);
   const scans = cluster.nodes.map(({ storage }) => storage.scan(partitions[0]!.keys.all('customer')));
   await store.remove(aRemove('ada'), anyCall);
-  await waitUntil(() => partitions.every(({ isErasing }) => isErasing), 'the rows are deleted', WITHIN_MS);
+  await waitUntil(
+    () => partitions.every(({ erasure }) => erasure.isUnfinished),
+    'the rows are deleted',
+    WITHIN_MS,
+  );
   expect(await isSecretIn()).toBe(true);
   for (const scan of scans) await scan.close();
   await waitUntil(async () => !(await isSecretIn()), 'nothing is left after the scans', WITHIN_MS);
-  await waitUntil(() => partitions.every(({ hasErasures }) => !hasErasures), 'all is forgotten', WITHIN_MS);
+  await waitUntil(
+    () => partitions.every(({ erasure }) => !erasure.eraser.hasErasures),
+    'all is forgotten',
+    WITHIN_MS,
+  );
 });
 
 it.each(['', ' after a split'])(

@@ -15,6 +15,7 @@ import { run } from '../support/command-line.js';
 import { stayAtFeatureLevel } from '../support/consumed-node.js';
 import type { FakeClient } from '../support/fake-client.js';
 import { connectFormat1Admin } from '../support/format-1-admin.js';
+import * as jobs from '../support/job-rounds.js';
 import { runBackup } from '../support/node-backups.js';
 import { anyCall, openTestNode } from '../support/open-node.js';
 import { startRealNode } from '../support/real-node.js';
@@ -270,7 +271,7 @@ describe('a target', () => {
     onTestFinished(() => node.close());
     for (let count = 0; count < 20; count++)
       await node.store.append(anAppend('ana', [anEvent('filled', {})], { aggregateType: 'tank' }), anyCall);
-    for (const partition of node.partitions) await partition.retain();
+    for (const partition of node.partitions) await jobs.retain(partition);
     const directory = join(await temporaryDirectory(), 'b');
     await runBackup(node, [directory]);
 

@@ -4,7 +4,6 @@ import type { ConsumeOptions, Effects } from '../../src/client/consume-types.js'
 import type { Client } from '../../src/client/types.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import { defineAggregate, z } from '../../src/core/model/index.js';
-import { Retention } from '../../src/partition/retention/retention.js';
 import { CustomerWrites } from '../../src/partition/write/customer-writes.js';
 import { collect } from '../support/collect.js';
 import { TestCluster } from '../support/restoring.js';
@@ -171,9 +170,9 @@ describe('a consumer after a restore', () => {
 
   it('keeps its unread events from retention', async () => {
     const events = { tagged: { schema: z.strictObject({ tag: z.string() }), fold: () => ({}) } };
-    const aggregates = [
-      defineAggregate({ type: 'log', stateVersion: 1, initial: {}, retain: { maxCount: 2 }, events }),
-    ];
+    const aggregates = ['log', 'unread'].map((type) =>
+      defineAggregate({ type, stateVersion: 1, initial: {}, retain: { maxCount: 2 }, events }),
+    );
     const write = async (client: Client, customerId: string, count: number) => {
       for (let at = 0; at < count; at++)
         await client.append(customerId, tagged('line'), { aggregate: 'log' });
@@ -184,11 +183,19 @@ describe('a consumer after a restore', () => {
     await write(source.client, 'ida', 20);
     const target = await TestCluster.start({ partitions: 1, aggregates });
     await target.restore(await source.backUp());
-    const rounds = vi.spyOn(Retention.prototype, 'run');
-    onTestFinished(() => rounds.mockRestore());
-    await write(target.client, 'ida', 11);
-    rounds.mockClear();
-    await waitUntil(() => rounds.mock.settledResults.length >= 4, 'some rounds of retention');
+    await write(target.client, 'ida', 10);
+    // Both streams become due with one write, so the round that truncates the second has passed the first.
+    const lines = (count: number) => Array.from({ length: count }, () => tagged('line'));
+    await target.client.append('ida', lines(15), { aggregate: 'unread' });
+    const appends = [
+      { aggregate: 'log', events: lines(1) },
+      { aggregate: 'unread', events: lines(5) },
+    ];
+    await target.client.write('ida', { appends });
+    await waitUntil(
+      async () => (await collect(target.client.read('ida', { aggregate: 'unread' }))).length === 5,
+      'a round of retention',
+    );
     expect(await worker(target.client, undefined, { aggregates: ['log'] }).finish(31)).toHaveLength(31);
   });
 

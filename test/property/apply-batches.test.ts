@@ -13,9 +13,10 @@ import type { LogEntry, SetEntry } from '../../src/core/stream/log-entry.js';
 import { headOf } from '../../src/core/stream/records.js';
 import { timedUuid } from '../../src/lib/uuid.js';
 import { PartitionCopy } from '../../src/partition/copy.js';
+import { Eraser } from '../../src/partition/erasure/eraser.js';
+import { Leftovers } from '../../src/partition/erasure/leftovers.js';
 import { FoldCache } from '../../src/partition/read/fold-cache.js';
 import { Interests } from '../../src/partition/read/interests.js';
-import { Restoration } from '../../src/partition/restore/restoration.js';
 import { ByteBoundedCache } from '../../src/partition/rows/byte-bounded-cache.js';
 import {
   customerDigest,
@@ -26,6 +27,7 @@ import {
 } from '../../src/partition/rows/keys.js';
 import { cellOf, kindsWhere } from '../../src/partition/rows/row-kinds.js';
 import { Splitting } from '../../src/partition/split/splitting.js';
+import { ExpiryJob } from '../../src/partition/values/expiry-job.js';
 import type { Outcome } from '../../src/partition/write/outcome.js';
 import { PartitionStateMachine } from '../../src/partition/write/state-machine.js';
 import type { Row } from '../../src/ports/storage.js';
@@ -290,23 +292,19 @@ async function replicaOf(
   const copy = new PartitionCopy(0, { start: 0, end: HASH_SPACE_SIZE }, 1, {
     ...{ storage, writes, clock: new ManualClock(), digest: sha256Digest, tailSizeBytesMax: 1000 },
     customerCache: new ByteBoundedCache(SMALL_CACHE_BYTES),
+    logErasure: { dropApplied: async () => true },
     finishedRestoreId: () => undefined,
     onDamage: () => undefined,
   });
-  const { keys, customers: rows, checkpoints: keepers } = copy;
-  const splitting = new Splitting({
-    ...{ storage, keys, keepers, writes, copy, onOpened: () => undefined },
-    ...{ splitOffAt: () => undefined, putReplica: () => false, onNarrowed: () => undefined },
-  });
+  const { keys } = copy;
+  const interests = new Interests();
+  const noSplits = { splitOffAt: () => undefined, putReplica: () => false, open: async () => undefined };
+  const splitting = new Splitting(copy, noSplits, interests);
   const machine = new PartitionStateMachine({
-    ...{ keepers, splitting, onSplit: () => undefined, onLeftover: () => undefined },
-    ...{ keys, rows, copy, foldCache: new FoldCache(1000).of(1) },
-    ...{ interests: new Interests(), onRemoval: () => undefined },
-    onExpiry: () => undefined,
-    onForgotten: () => undefined,
-    restoration: new Restoration({ storage, keys, finishedRestoreId: () => undefined }),
-    onRestoration: () => undefined,
-    retention: { isDue: () => false, note: () => undefined },
+    ...{ copy, splitting, interests, foldCache: new FoldCache(1000).of(1) },
+    expiry: new ExpiryJob(),
+    retention: { isDue: () => false, queue: () => undefined },
+    erasure: { eraser: new Eraser(sha256Digest, splitting, 0), leftovers: new Leftovers() },
   });
   machine.startAt(0, knowsAppendIds ? 0 : undefined);
   const outcomes: Outcome[] = [];

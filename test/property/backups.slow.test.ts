@@ -17,6 +17,7 @@ import { DirectoryTarget } from '../../src/tools/backup/take/backup-target.js';
 import { takeBackup } from '../../src/tools/backup/take/take-backup.js';
 import { verifyBackup } from '../../src/tools/backup/verify/verify-backup.js';
 import { linesOf } from '../../src/tools/histories/history-lines.js';
+import * as jobs from '../support/job-rounds.js';
 import { ManualClock } from '../support/manual-clock.js';
 import { anyCall, openTestNode } from '../support/open-node.js';
 import { anAppend, anEvent, anOrder, appendIdOf, aWrite, stateOf } from '../support/store-requests.js';
@@ -219,7 +220,7 @@ describe('of streams that retain their latest events', () => {
   };
   const retain = async () => {
     nowMs += 3_600_000;
-    for (const partition of source.partitions) await partition.retain();
+    for (const partition of source.partitions) await jobs.retain(partition);
   };
   const stateIn = async (node: RingfoldNode) => (await stateOf(node.store, 'ana', stream)).state;
 

@@ -6,6 +6,7 @@ import { Prng } from '../../src/lib/prng.js';
 import { kindAndSlotOf, ROW_KINDS } from '../../src/partition/rows/keys.js';
 import type { Row } from '../../src/ports/key-value-store.js';
 import { HurtStore } from '../support/hurt-store.js';
+import * as jobs from '../support/job-rounds.js';
 import { moveReplica } from '../support/moved-replica.js';
 import { anyCall } from '../support/open-node.js';
 import { anAppend, anEvent, aRemove, eventsOf } from '../support/store-requests.js';
@@ -59,7 +60,7 @@ class History {
             this.stream(customerId, type).fill(undefined);
           }
         } else if (chance < 0.15) {
-          for (const partition of node.partitions) await partition.erase();
+          for (const partition of node.partitions) await jobs.erase(partition);
         } else {
           const aggregateType = this.random.pick(AGGREGATES);
           const numbers = Array.from({ length: this.random.between(1, 3) }, () => ++this.lastNumber);

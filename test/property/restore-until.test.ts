@@ -7,6 +7,7 @@ import { utf8Text } from '../../src/lib/bytes.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import { run } from '../support/command-line.js';
 import type { FakeClient } from '../support/fake-client.js';
+import * as jobs from '../support/job-rounds.js';
 import { runBackup } from '../support/node-backups.js';
 import { anyCall, openTestNode } from '../support/open-node.js';
 import {
@@ -111,7 +112,7 @@ it('--until keeps the events before a time, and later removals, and forgets the 
             else if (made.kind === 'put')
               await source.store.write(aWrite(made.customerId, [{ name: 'note', value: `${at}` }]), anyCall);
             else {
-              for (const partition of source.partitions) await partition.retain();
+              for (const partition of source.partitions) await jobs.retain(partition);
               const directory = join(repository, `${at}`);
               expect(
                 (await runBackup(source, [directory, ...(last === undefined ? [] : ['--since', last])]))

@@ -4,6 +4,7 @@ import { MemoryStore } from '../../src/adapters/memory/memory-store.js';
 import { systemClock } from '../../src/adapters/system-clock.js';
 import { createModel, defineAggregate, z } from '../../src/core/model/index.js';
 import type { RingfoldNode } from '../../src/service/node.js';
+import * as jobs from '../support/job-rounds.js';
 import { anyCall, openTestNode } from '../support/open-node.js';
 import { anAppend, anEvent, appendIdOf, aRemove, eventsOf, stateOf } from '../support/store-requests.js';
 import { times } from '../support/thorough.js';
@@ -114,8 +115,8 @@ class Run {
     else if (step.do === 'wait') this.nowMs += step.minutes * MINUTE_MS;
     else if (step.do === 'retain') {
       this.nowMs += 60 * MINUTE_MS;
-      for (const partition of node.partitions) await partition.retain();
-    } else if (step.do === 'erase') for (const partition of node.partitions) await partition.erase();
+      for (const partition of node.partitions) await jobs.retain(partition);
+    } else if (step.do === 'erase') for (const partition of node.partitions) await jobs.erase(partition);
     else if (step.do === 'remove') await this.remove(step.customer);
     else if (step.do === 'retry') await this.retry();
     else {

@@ -6,6 +6,7 @@ import { createModel, defineAggregate, z } from '../../src/core/model/index.js';
 import { NO_BYTES } from '../../src/lib/bytes.js';
 import { type BackupRow, streamOf } from '../../src/partition/backup/backup-rows.js';
 import type { RingfoldNode } from '../../src/service/node.js';
+import * as jobs from '../support/job-rounds.js';
 import { ManualClock } from '../support/manual-clock.js';
 import { checkedRowsOf, runBackup } from '../support/node-backups.js';
 import { anyCall, openTestNode } from '../support/open-node.js';
@@ -75,8 +76,8 @@ async function act(node: RingfoldNode, made: Step, at: number): Promise<void> {
     await node.store.remove({ customerId: made.customerId, aggregateType: made.aggregateType }, anyCall);
   } else if (made.kind === 'upkeep') {
     for (const partition of node.partitions) {
-      await partition.retain();
-      if (made.erases) await partition.erase();
+      await jobs.retain(partition);
+      if (made.erases) await jobs.erase(partition);
     }
   }
 }
@@ -117,7 +118,7 @@ it('a chain of backups has the rows of the cluster, whatever was removed, trunca
         let since: string[] = [];
         for (const [at, made] of [...steps, { kind: 'backup' } as const].entries()) {
           await clock.advance(400);
-          for (const partition of node.partitions) await partition.expire();
+          for (const partition of node.partitions) await jobs.expire(partition);
           await act(node, made, at);
           if (made.kind !== 'backup') continue;
           const path = join(directory, `${at}`);

@@ -21,6 +21,7 @@ import { openChain } from '../../src/tools/backup/repository/repository.js';
 import { scrubRepository } from '../../src/tools/backup/scrub/scrub-repository.js';
 import { verifyBackup } from '../../src/tools/backup/verify/verify-backup.js';
 import { run } from '../support/command-line.js';
+import * as jobs from '../support/job-rounds.js';
 import { ManualClock } from '../support/manual-clock.js';
 import { backupAdminOf, checkedRowsOf } from '../support/node-backups.js';
 import { anyCall, openTestNode } from '../support/open-node.js';
@@ -104,7 +105,7 @@ class World {
     } else if (step.kind === 'remove') {
       // Without an audit, a removal has the time of the first backup that has seen it.
       await store.remove(step, { ...anyCall, principal: ANONYMOUS });
-    } else if (step.kind === 'retain') for (const partition of partitions) await partition.retain();
+    } else if (step.kind === 'retain') for (const partition of partitions) await jobs.retain(partition);
     else if (step.kind === 'backup') await this.#backUp(`backup-${at}`, step.isFull);
     else await this.scrub(this.repository, step.spared);
   }

@@ -11,6 +11,7 @@ import type {
 import { customerModel, defineAggregate, z } from '../../src/core/model/index.js';
 import { Prng } from '../../src/lib/prng.js';
 import type { RingfoldNode } from '../../src/service/node.js';
+import * as jobs from '../support/job-rounds.js';
 import { anyCall, openTestNode } from '../support/open-node.js';
 import { ShortPagesStore } from '../support/short-pages.js';
 import { anAppend, anEvent, aRemove, aSubscription } from '../support/store-requests.js';
@@ -116,7 +117,7 @@ async function run(seed: number): Promise<void> {
   for (let round = 0; round < ROUNDS; round++) {
     for (let changes = random.below(12); changes > 0; changes--) await change();
     for (let takes = random.below(4); takes > 0; takes--) await takeSome(random.between(1, 12));
-    if (random.below(5) === 0) for (const partition of node.partitions) await partition.erase();
+    if (random.below(5) === 0) for (const partition of node.partitions) await jobs.erase(partition);
     if (random.below(4) === 0) {
       await node.close();
       node = await openTestNode({ store, settings, model });

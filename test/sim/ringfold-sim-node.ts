@@ -65,6 +65,8 @@ export class RingfoldSimNode implements SimNode {
     const storage = await this.openStorage();
     await this.giveIdentity(storage);
     const node = await openRaftNode(this.parts(storage), {
+      // An hour is longer than a simulated life.
+      truncationIntervalMs: 0,
       ...testSettings,
       partitions,
       replicationFactor,

@@ -2,7 +2,6 @@ import { customerHash } from '../../src/core/hash.js';
 import { equalKeyRanges, findKeyRange } from '../../src/core/key-range.js';
 import { RaftTiming } from '../../src/engines/raft/replica/raft-timing.js';
 import { FeedStep } from '../../src/partition/feed/feed-step.js';
-import { Retention } from '../../src/partition/retention/retention.js';
 import type { StoreImage } from '../support/sorted-store.js';
 import { foundCluster } from './founded-cluster.js';
 import { patchGetter, patchMethod } from './patch-method.js';
@@ -108,14 +107,6 @@ patchGetter(FeedStep.prototype, 'isFull', (isFull) => {
     return (
       isFull.call(this) || this.events.length >= (tuningInForce?.stepEventsMax ?? Number.POSITIVE_INFINITY)
     );
-  };
-});
-
-// Not once an hour, which is longer than a simulated life.
-patchMethod(Retention.prototype, 'run', (run) => {
-  return function (...given) {
-    this.nextRoundAtMs = 0;
-    return run.apply(this, given);
   };
 });
 

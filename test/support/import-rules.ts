@@ -69,6 +69,9 @@ export const COMPOSITION_ROOTS: readonly string[] = [
 /** A backup holds rows, so the code that reads and writes backups knows their formats. */
 const ROW_FORMATS = /^(codec\/|partition\/(backup\/|rows\/(keys|row-kinds)\.ts$))/;
 
+/** Jobs, and the folders that hold their parts. They reach a partition only through its scope. */
+const JOB_FILES = /-job\.ts$|^partition\/(erasure|retention|split)\/(?!apply-)/;
+
 const NATIVE_PACKAGES = ['classic-level', '@node-rs/crc32'];
 
 const TIME_AND_CHANCE = [
@@ -182,6 +185,8 @@ function brokenByTarget(path: string, layer: string, specifier: string, target: 
   if (!/\.(js|cjs|json)$/.test(specifier)) return 'relative imports end in .js';
   if (target.startsWith('..')) return 'src imports nothing from outside src, tests least of all';
   const targetLayer = layerOf(target);
+  if (JOB_FILES.test(path) && /^ports\/(storage|key-value-store|background-writes)\.ts$/.test(target))
+    return 'a job reads and writes through its scope; take row types from partition/scope.ts';
   if (target.startsWith('codec/generated/') && layer !== 'codec') {
     return 'only src/codec imports generated code';
   }

@@ -20,6 +20,15 @@ describe('imports', () => {
     expect(circularImports(files)).toEqual([]);
   });
 
+  it.each([
+    ['partition/values/new-job.ts', 1],
+    ['partition/erasure/part.ts', 1],
+    ['partition/erasure/apply-remove.ts', 0],
+  ])('of the storage port are refused in jobs and their parts: %s', (path, count) => {
+    const broken = brokenImportRules([{ path, source: "import type { Row } from '../../ports/storage.js'" }]);
+    expect(broken).toEqual(Array(count).fill(expect.stringContaining('through its scope')));
+  });
+
   it('are told where they form one', () => {
     const files = [
       { path: 'main.ts', source: "import './a/one.js'" },

@@ -12,6 +12,7 @@ import { timedUuid } from '../../src/lib/uuid.js';
 import { type BackupRow, packRows } from '../../src/partition/backup/backup-rows.js';
 import { RESTORED_ROWS_MAX } from '../../src/partition/restore/restored-rows.js';
 import { collect } from '../support/collect.js';
+import * as jobs from '../support/job-rounds.js';
 import { MemoryCluster, type MemoryNode } from '../support/memory-cluster.js';
 import { anyCall } from '../support/open-node.js';
 import { type RaftNodeSettings, raftOf } from '../support/raft-node.js';
@@ -227,10 +228,10 @@ describe('a restored cluster', () => {
 
   it('deletes values whose time is over, and gives out higher versions than the old one', async () => {
     const { member, store, restore } = await start(1);
-    for (const partition of member.node.partitions) await partition.expire();
+    for (const partition of member.node.partitions) await jobs.expire(partition);
     await restore.all(rows);
     expect(await valuesOf(store, 'guest-2')).toHaveProperty('code');
-    for (const partition of member.node.partitions) await partition.expire();
+    for (const partition of member.node.partitions) await jobs.expire(partition);
     expect(await valuesOf(store, 'guest-2')).toEqual({});
     await store.write(aWrite('guest-1', [{ name: 'seat', value: '1A' }]), anyCall);
     expect((await valuesOf(store, 'guest-1')).seat!.version).toBeGreaterThan(1000);

@@ -21,6 +21,7 @@ import { groupOf } from '../../src/engines/raft/groups.js';
 import { utf8Text } from '../../src/lib/bytes.js';
 import { ROW_KINDS } from '../../src/partition/rows/row-kinds.js';
 import type { RingfoldNode } from '../../src/service/node.js';
+import * as jobs from '../support/job-rounds.js';
 import { anyCall, openTestNode } from '../support/open-node.js';
 import { raftOf } from '../support/raft-node.js';
 import { drain } from '../support/rows.js';
@@ -224,7 +225,7 @@ describe('an index', () => {
     await start();
     await vi.waitFor(async () => {
       for (const partition of node.partitions) {
-        await partition.erase();
+        await jobs.erase(partition);
       }
       const all = await drain(store.scan({ start: Buffer.of(0), end: Buffer.of(0xff) }));
       const rows = all.map(({ key }) => Buffer.from(key).toString('latin1'));
@@ -306,7 +307,7 @@ it('an index that another leader has dropped meanwhile is counted again', async 
     anyCall,
   );
   expect(outcome).toMatchObject({ isApplied: true });
-  await partition.erase();
+  await jobs.erase(partition);
   expect(await find('by-email')).toEqual(['ada']);
 });
 

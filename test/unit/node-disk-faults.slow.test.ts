@@ -14,6 +14,7 @@ import {
 import type { RingfoldNode } from '../../src/service/node.js';
 import { ConsumedNode } from '../support/consumed-node.js';
 import { aHistory } from '../support/histories.js';
+import * as jobs from '../support/job-rounds.js';
 import { anyCall, openTestNode } from '../support/open-node.js';
 import { damage, damageAll } from '../support/rows.js';
 import { anAppend, anEvent, anOrder, aWrite, eventsOf, orderIdsOf } from '../support/store-requests.js';
@@ -134,7 +135,7 @@ describe('a partition is quarantined for a damaged row', () => {
     await node.admin.splitPartition({ partition: 0 });
     await waitUntil(() => node.partitions.length === 2, 'the partition is split');
     // The node may have begun by itself.
-    await Promise.allSettled([partition.erase()]);
+    await Promise.allSettled([jobs.erase(partition)]);
     expect(partition.quarantine?.code).toBe('STORAGE_DAMAGED');
   });
 

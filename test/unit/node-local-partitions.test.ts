@@ -7,7 +7,7 @@ import { RecordingLogger } from '../support/recording-logger.js';
 
 const damage = new RingfoldError('STORAGE_DAMAGED', 'a row is damaged');
 
-const NO_SPLITS = { splitOffAt: () => undefined, putReplica: () => false, open: () => undefined };
+const NO_SPLITS = { splitOffAt: () => undefined, putReplica: () => false, open: async () => undefined };
 
 let node: RingfoldNode;
 let damaged: number[];
@@ -23,7 +23,9 @@ beforeEach(async () => {
 
 /** Makes a copy of the partition in this slot, and serves from it. */
 function place(slot: number): Partition {
-  const partition = node.local.create(0, slot, NO_SPLITS, () => damaged.push(0));
+  const partition = node.local.create(0, slot, NO_SPLITS, { dropApplied: async () => true }, () =>
+    damaged.push(0),
+  );
   node.local.set(0, partition);
   return partition;
 }
@@ -34,7 +36,7 @@ const nextBatch = () => node.engine.writes.write(() => undefined);
 describe('damage', () => {
   it('of the copy in use is told, and remembered for the next time', async () => {
     const copy = place(5);
-    copy.reportDamage(damage);
+    copy.copy.report(damage);
     await nextBatch();
     expect([damaged, isMarked(copy)]).toEqual([[0], true]);
     expect(logger.lines).toEqual(['error: partition no longer served: a row is damaged']);
@@ -44,18 +46,18 @@ describe('damage', () => {
   it('of a copy that was replaced harms neither the new one nor anybody who opens it again', async () => {
     const old = place(5);
     const copy = place(6);
-    old.reportDamage(damage);
+    old.copy.report(damage);
     await nextBatch();
     expect([damaged, isMarked(old), isMarked(copy)]).toEqual([[], false, false]);
     expect([copy.quarantine, place(6).quarantine]).toEqual([undefined, undefined]);
     // Who still reads the old one is told.
-    expect(() => old.checkServing()).toThrow('is damaged and not served');
+    expect(() => old.copy.checkServing()).toThrow('is damaged and not served');
   });
 
   it('of a copy that has left the node is nobody’s concern', async () => {
     const old = place(5);
     node.local.set(0, undefined);
-    old.reportDamage(damage);
+    old.copy.report(damage);
     await nextBatch();
     expect([damaged, isMarked(old)]).toEqual([[], false]);
   });

@@ -7,7 +7,10 @@ import { encodeCursor } from '../../src/codec/checkpoint.js';
 import { customerModel, defineAggregate, z } from '../../src/core/model/index.js';
 import { encodeKey } from '../../src/core/model/ordered-key.js';
 import { groupOf } from '../../src/engines/raft/groups.js';
+import type { Partition } from '../../src/partition/partition.js';
+import { PartitionScope } from '../../src/partition/scope.js';
 import type { RingfoldNode } from '../../src/service/node.js';
+import * as jobs from '../support/job-rounds.js';
 import { anyCall, openTestNode } from '../support/open-node.js';
 import { raftOf } from '../support/raft-node.js';
 import { anAppend, anOrder, aRead, aRemove, eventsOf, stateOf } from '../support/store-requests.js';
@@ -32,8 +35,11 @@ afterEach(() => node.close());
 const append = (...args: Parameters<typeof anAppend>) => node.store.append(anAppend(...args), anyCall);
 const remove = (...args: Parameters<typeof aRemove>) => node.store.remove(aRemove(...args), anyCall);
 const erase = async () => {
-  for (const partition of node.partitions) await partition.erase();
+  for (const partition of node.partitions) await jobs.erase(partition);
 };
+
+const eraseWith = (partition: Partition, dropLog: () => Promise<boolean>) =>
+  partition.erasure.round(Object.assign(partition.scope(), { dropLog }));
 
 describe('a removal', () => {
   it('keeps them so through repeated removals, erasures and restarts', async () => {
@@ -93,7 +99,7 @@ describe('clearing what was removed', () => {
     node = await openTestNode({ store: new CountingStore(), settings: { partitions: 1 } });
     for (let i = 0; i < 50; i++) await append(`customer-${i}`, [anOrder('1')]);
     for (let i = 0; i < 50; i++) await remove(`customer-${i}`);
-    expect(await node.partitions[0]!.erase()).toBe(50);
+    expect(await jobs.erase(node.partitions[0]!)).toBe(50);
     // The log, four kinds of rows, and once more for the files that are left over.
     expect(compactions).toBe(6);
   });
@@ -112,10 +118,10 @@ describe('clearing what was removed', () => {
       await append('ada', [anOrder('1')], late);
       await remove('ada');
       const retryLate = async () => (await append('ada', [anOrder('1')], late)).repeated;
-      expect(await partition.erase(() => false, retryLate)).toBe(1);
-      expect(await partition.erase()).toBe(1);
-      expect(await partition.erase()).toBe(0);
-      expect(partition.hasErasures).toBe(false);
+      expect(await eraseWith(partition, retryLate)).toBe(1);
+      expect(await jobs.erase(partition)).toBe(1);
+      expect(await jobs.erase(partition)).toBe(0);
+      expect(partition.erasure.eraser.hasErasures).toBe(false);
     });
 
     it('does it after a restart, too', async () => {
@@ -123,9 +129,9 @@ describe('clearing what was removed', () => {
       const partition = await openWith(one);
       await append('ada', [anOrder('1')], late);
       await remove('ada');
-      expect(await partition.erase()).toBe(1);
+      expect(await jobs.erase(partition)).toBe(1);
       await append('ada', [anOrder('1')], late);
-      expect(await (await openWith(one)).erase()).toBe(1);
+      expect(await jobs.erase(await openWith(one))).toBe(1);
     });
 
     it('does it once more when that came to the log with what an index derived before', async () => {
@@ -133,7 +139,7 @@ describe('clearing what was removed', () => {
       await append('ada', [anOrder('1')]);
       const derivedAtIndex = partition.appliedIndex;
       await remove('ada');
-      expect(await partition.erase()).toBe(1);
+      expect(await jobs.erase(partition)).toBe(1);
       const changed = {
         ...{ id: 'index/city/1', counter: 0, aggregateType: 'customer' },
         isByCustomer: false,
@@ -149,22 +155,17 @@ describe('clearing what was removed', () => {
           },
           anyCall,
         );
-      expect(await partition.erase()).toBe(1);
-      expect(await partition.erase()).toBe(0);
+      expect(await jobs.erase(partition)).toBe(1);
+      expect(await jobs.erase(partition)).toBe(0);
     });
 
     it('does nothing while the log cannot be dropped, and forgets nothing', async () => {
       const partition = await openWith(store());
       await append('ada', [anOrder('1')], late);
       await remove('ada');
-      expect(
-        await partition.erase(
-          () => false,
-          async () => false,
-        ),
-      ).toBe(0);
-      expect(partition.hasErasures).toBe(true);
-      expect(await partition.erase()).toBe(1);
+      expect(await eraseWith(partition, async () => false)).toBe(0);
+      expect(partition.erasure.eraser.hasErasures).toBe(true);
+      expect(await jobs.erase(partition)).toBe(1);
     });
   });
 
@@ -174,11 +175,17 @@ describe('clearing what was removed', () => {
     node = await openTestNode({ store: small, settings: { partitions: 1 } });
     for (let i = 0; i < 5; i++) await append(`customer-${i}`, [anOrder('1')]);
     for (let i = 0; i < 5; i++) await remove(`customer-${i}`);
-    let asked = 0;
-    expect(await node.partitions[0]!.erase(() => ++asked > 2)).toBe(0);
+    const partition = node.partitions[0]!;
+    let scans = 0;
+    const scope = new PartitionScope(partition.copy, {
+      ...{ signal: partition.copy.signal, ignoresRestore: true, nextRound: async () => undefined },
+      observe: (operation) =>
+        operation === 'scan' && ++scans > 20 ? Promise.reject(new Error('stopped')) : undefined,
+    });
+    await expect(partition.erasure.round(scope)).rejects.toThrow('stopped');
     await node.close();
     node = await openTestNode({ store: small, settings: { partitions: 1 } });
-    expect(await node.partitions[0]!.erase()).toBe(5);
+    expect(await jobs.erase(node.partitions[0]!)).toBe(5);
   });
 });
 
@@ -200,7 +207,7 @@ describe('after a removal', () => {
     expect(await filesWith(directory, secret)).not.toEqual([]);
     await onDisk.store.remove(aRemove('user-7'), anyCall);
     let erased = 0;
-    for (const partition of onDisk.partitions) erased += await partition.erase();
+    for (const partition of onDisk.partitions) erased += await jobs.erase(partition);
     expect(erased).toBe(1);
     expect(await filesWith(directory, secret)).toEqual([]);
     for (let i = 0; i < 30; i++) {

@@ -12,6 +12,7 @@ import { createModel, defineAggregate, defineProjection, z } from '../../src/cor
 import { NO_BYTES, utf8Text } from '../../src/lib/bytes.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import { StreamRehearsal } from '../../src/tools/rehearse/stream-rehearsal.js';
+import * as jobs from '../support/job-rounds.js';
 import { anyCall, openTestNode } from '../support/open-node.js';
 import { damageAll } from '../support/rows.js';
 import {
@@ -82,10 +83,10 @@ const revisions = async (customerId: string, more = {}) =>
   (await eventsOf(node.store, customerId, { aggregateType, ...more })).map(({ revision }) => revision);
 const retain = async () => {
   nowMs += HOUR_MS;
-  for (const partition of node.partitions) await partition.retain();
+  for (const partition of node.partitions) await jobs.retain(partition);
 };
 const erase = async () => {
-  for (const partition of node.partitions) await partition.erase();
+  for (const partition of node.partitions) await jobs.erase(partition);
 };
 
 describe('a stream that retains its latest events', () => {
@@ -135,7 +136,7 @@ describe('a stream that retains its latest events', () => {
     const lengths = [];
     for (const count of [100, 25, 25]) {
       await measure('ada', count);
-      for (const partition of node.partitions) await partition.retain();
+      for (const partition of node.partitions) await jobs.retain(partition);
       lengths.push((await revisions('ada')).length);
     }
     expect(lengths).toEqual([100, 100, 125]);

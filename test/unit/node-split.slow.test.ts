@@ -10,6 +10,7 @@ import type { Partition } from '../../src/partition/partition.js';
 import { SlotKeys } from '../../src/partition/rows/keys.js';
 import { HASHED_KINDS } from '../../src/partition/rows/row-kinds.js';
 import type { RingfoldNode } from '../../src/service/node.js';
+import * as jobs from '../support/job-rounds.js';
 import { anyCall, openTestNode } from '../support/open-node.js';
 import { drain } from '../support/rows.js';
 import {
@@ -78,8 +79,8 @@ async function split(partition: number, atHash?: number): Promise<number> {
 
 async function cleared(partition: Partition): Promise<void> {
   await waitUntil(async () => {
-    await partition.erase();
-    return !partition.isErasing;
+    await jobs.erase(partition);
+    return !partition.erasure.isUnfinished;
   }, 'the rows are cleared');
 }
 
@@ -155,7 +156,7 @@ describe('a split partition', () => {
     const [partition] = node.partitions;
     const before = partition!.appliedIndex;
     laterMs = 60_000;
-    await partition!.expire();
+    await jobs.expire(partition!);
     expect(partition!.appliedIndex).toBe(before);
   });
 

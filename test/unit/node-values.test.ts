@@ -10,6 +10,7 @@ import { LIMITS } from '../../src/core/limits.js';
 import { builtInModel } from '../../src/core/model/built-in-model.js';
 import { FOUNDING_KEY } from '../../src/partition/rows/keys.js';
 import type { RingfoldNode } from '../../src/service/node.js';
+import * as jobs from '../support/job-rounds.js';
 import { anyCall, openTestNode } from '../support/open-node.js';
 import { anOrder, appendIdOf, aRemove, aWrite, valuesOf } from '../support/store-requests.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
@@ -28,7 +29,7 @@ afterEach(() => node.close());
 const write = (...args: Parameters<typeof aWrite>) => node.store.write(aWrite(...args), anyCall);
 const remove = (...args: Parameters<typeof aRemove>) => node.store.remove(aRemove(...args), anyCall);
 const values = (customerId = 'ada') => valuesOf(node.store, customerId);
-const expire = () => Promise.all(node.partitions.map((partition) => partition.expire()));
+const expire = () => Promise.all(node.partitions.map((partition) => jobs.expire(partition)));
 const orders = (...ids: string[]) => ({
   ...{ aggregateType: 'customer', expected: { kind: 'any' as const } },
   events: ids.map((id) => anOrder(id)),
@@ -164,7 +165,8 @@ describe('a value that has ended', () => {
       clock: { ...clock, monotonicMs: () => systemClock.monotonicMs() + laterMs },
     });
     const erase = async () => {
-      for (const partition of onDisk.partitions) for (let run = 0; run < 3; run++) await partition.erase();
+      for (const partition of onDisk.partitions)
+        for (let run = 0; run < 3; run++) await jobs.erase(partition);
     };
     const secret = 'Zq8Xw3Kv7Bn2Lr5Tj';
     for (let at = 0; at < 20; at++)
@@ -172,7 +174,7 @@ describe('a value that has ended', () => {
     await onDisk.store.write(aWrite('ada', [{ name: 'seen', value: secret, ttlMs: 1000 }]), anyCall);
     if (deletion !== undefined) await onDisk.store.write(aWrite('ada', deletion), anyCall);
     nowMs += 1000;
-    await Promise.all(onDisk.partitions.map((partition) => partition.expire()));
+    await Promise.all(onDisk.partitions.map((partition) => jobs.expire(partition)));
     expect(await valuesOf(onDisk.store, 'ada')).toEqual({});
     await erase();
     expect(await filesWith(directory, secret)).not.toEqual([]);
@@ -180,7 +182,7 @@ describe('a value that has ended', () => {
     await erase();
     expect(await filesWith(directory, secret)).toEqual([]);
     expect(await valuesOf(onDisk.store, 'user-8')).toMatchObject({ cart: { value: 'value-8' } });
-    expect(onDisk.partitions.map(({ hasErasures }) => hasErasures)).not.toContain(true);
+    expect(onDisk.partitions.map(({ erasure }) => erasure.eraser.hasErasures)).not.toContain(true);
     await onDisk.close();
   });
 });
@@ -195,7 +197,7 @@ describe('a removal', () => {
     for (let at = 0; at < 20; at++) await put(`user-${at}`, at === 7 ? secret : `value-${at}`);
     expect(await filesWith(directory, secret)).not.toEqual([]);
     const erase = async () => {
-      for (const partition of onDisk.partitions) while ((await partition.erase()) > 0);
+      for (const partition of onDisk.partitions) while ((await jobs.erase(partition)) > 0);
     };
     await onDisk.store.remove(aRemove('user-7'), anyCall);
     await erase();

@@ -1,6 +1,7 @@
 import { beforeEach, describe, expect, it } from 'vitest';
 import { decodeTombstone } from '../../src/codec/rows.js';
 import { HurtStore, keysOf, verdictOf } from '../support/hurt-store.js';
+import * as jobs from '../support/job-rounds.js';
 import { anyCall } from '../support/open-node.js';
 import {
   anAppend,
@@ -29,7 +30,7 @@ const append = (number: number) =>
 const remove = () => hurt.use(({ store }) => store.remove(aRemove('ada'), anyCall));
 const erase = () =>
   hurt.use(async ({ partitions }) => {
-    for (const partition of partitions) await partition.erase();
+    for (const partition of partitions) await jobs.erase(partition);
   });
 const status = () => hurt.use(async ({ store }) => (await stateOf(store, 'ada')).result.status);
 const orderIds = () => hurt.use(async ({ store }) => orderIdsOf(await eventsOf(store, 'ada')));

@@ -4,6 +4,7 @@ import { CLUSTER_GROUP } from '../../src/engines/raft/groups.js';
 import type { BackupRow } from '../../src/partition/backup/backup-rows.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import { HurtStore, keysOf, verdictOf } from '../support/hurt-store.js';
+import * as jobs from '../support/job-rounds.js';
 import { MemoryCluster } from '../support/memory-cluster.js';
 import { checkedRowsOf, runBackup } from '../support/node-backups.js';
 import { anyCall } from '../support/open-node.js';
@@ -80,7 +81,7 @@ it('restores the backup of a store whose recovery has rebuilt a tombstone', asyn
   await hurt.use(async ({ store, partitions }) => {
     await store.append(removed, anyCall);
     await store.remove({ customerId: 'bob' }, anyCall);
-    for (const partition of partitions) await partition.erase();
+    for (const partition of partitions) await jobs.erase(partition);
   });
   await hurt.damage(keysOf('bob').tombstone);
   await hurt.accept();

@@ -5,6 +5,7 @@ import { NO_BYTES } from '../../src/lib/bytes.js';
 import { customerAddress } from '../../src/partition/rows/keys.js';
 import { collect } from '../support/collect.js';
 import { HurtStore, keysOf, verdictOf } from '../support/hurt-store.js';
+import * as jobs from '../support/job-rounds.js';
 import { anyCall } from '../support/open-node.js';
 import { anAppend, anEvent, appendIdOf, eventsOf, stateOf } from '../support/store-requests.js';
 
@@ -26,8 +27,8 @@ beforeEach(async () => {
         anAppend('ada', [anEvent('measured', {})], { aggregateType, appendId: appendIdOf(number) }),
         anyCall,
       );
-    for (const partition of partitions) await partition.retain();
-    for (const partition of partitions) await partition.erase();
+    for (const partition of partitions) await jobs.retain(partition);
+    for (const partition of partitions) await jobs.erase(partition);
   });
 });
 

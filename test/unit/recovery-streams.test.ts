@@ -4,6 +4,7 @@ import { customerModel, defineAggregate, z } from '../../src/core/model/index.js
 import { AppendIds } from '../../src/tools/import/append-ids.js';
 import { jsonlParser } from '../../src/tools/import/jsonl.js';
 import { HurtStore, keysOf, verdictOf } from '../support/hurt-store.js';
+import * as jobs from '../support/job-rounds.js';
 import { anyCall } from '../support/open-node.js';
 import {
   anAppend,
@@ -52,7 +53,7 @@ const statusOf = (customerId: string) =>
 const remove = (customerId: string) => hurt.use(({ store }) => store.remove(aRemove(customerId), anyCall));
 const erase = () =>
   hurt.use(async ({ partitions }) => {
-    for (const partition of partitions) await partition.erase();
+    for (const partition of partitions) await jobs.erase(partition);
   });
 const retry = (number: number, orderId: string) =>
   hurt.use(({ store }) =>

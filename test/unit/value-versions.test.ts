@@ -12,6 +12,7 @@ import type { RingfoldNode } from '../../src/service/node.js';
 import { stayAtFeatureLevel } from '../support/consumed-node.js';
 import { aHistory } from '../support/histories.js';
 import { HurtStore, keysOf } from '../support/hurt-store.js';
+import * as jobs from '../support/job-rounds.js';
 import { anyCall, openTestNode, type TestNodeOptions } from '../support/open-node.js';
 import { anAppend, anOrder, appendIdOf, aRemove, aWrite, valuesOf } from '../support/store-requests.js';
 import { waitUntil } from '../support/wait-until.js';
@@ -82,7 +83,7 @@ describe('a restored value', () => {
     const node = await open({ clock: { ...systemClock, nowMs: () => nowMs } });
     await node.store.restore(aCart(FAR, {}, nowMs + 60_000), anyCall);
     nowMs += 60_001;
-    await node.partitions[0]!.expire();
+    await jobs.expire(node.partitions[0]!);
     expect(await valuesOf(node.store, 'ida')).toEqual({});
   });
 

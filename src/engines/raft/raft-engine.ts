@@ -180,11 +180,9 @@ export class RaftEngine implements Engine<LocalPartitions> {
       new Ticker(clock, ASK_MEMBERS_INTERVAL_MS, () => this.member.askMembers()),
     ];
     this.eraseSchedule = new EraseSchedule({
-      partitions: () => this.partitions.all(),
-      logOf: ({ number }) => this.groups.replicas.get(groupOf(number))?.log,
-      snapshotsOf: ({ number }) => this.groups.snapshots.sentNow(groupOf(number)),
+      groups: this.groups,
+      slots: this.slots,
       writes: this.writes,
-      clearSlots: (isStopped) => this.slots.clear(isStopped),
       clock,
       logger,
       withinMs: settings.eraseWithinMs,
@@ -357,7 +355,13 @@ export class RaftEngine implements Engine<LocalPartitions> {
       return new ClusterState(this.storage, new SlotKeys(slot), (record) => this.applyRecord(record));
     if (this.ownership.map.isEmpty) return undefined;
     const stopLog = (error: RingfoldError) => this.groups.replicas.get(group)?.log?.stop(error);
-    const partition = this.partitions.create(partitionOf(group), slot, this.splitter, stopLog);
+    const partition = this.partitions.create(
+      partitionOf(group),
+      slot,
+      this.splitter,
+      this.eraseSchedule,
+      stopLog,
+    );
     return new PartitionMachine(partition, this.settings.mailboxRequestsMax);
   }
 

@@ -1,126 +1,57 @@
 import { decodeErasure, decodeFoldedState } from '../../codec/rows.js';
-import type { BackgroundWrites } from '../../ports/background-writes.js';
-import type { Clock } from '../../ports/clock.js';
 import type { Digest } from '../../ports/digest.js';
-import type { ByteRange, Row, RowBatch, Storage } from '../../ports/storage.js';
 import { customerDigest, hashOf, parseDigestKey, parseStreamKey, type SlotKeys } from '../rows/keys.js';
 import { cellOf, kindsWhere, type RowKind } from '../rows/row-kinds.js';
-import type { SplitCopy } from '../split/split-copy.js';
+import type { ByteRange, PartitionScope, Row, RowBatch } from '../scope.js';
+import type { Splitting } from '../split/splitting.js';
 import { ERASED_VALUES } from '../write/apply-append.js';
+import { deleteRows } from './delete-rows.js';
 import { FileClearing } from './file-clearing.js';
 
-/** Rows deleted in one batch. */
-const ROWS_PER_BATCH = 1000;
-/**
- * Of values that were deleted one by one, or whose time was over: to clear them means to write all values of the partition
- * anew.
- */
+/** Deleted and expired values are cleared only this often, because that rewrites all values of the partition. */
 const ENDED_VALUES_INTERVAL_MS = 3_600_000;
-/** Removed streams cleared in one run. */
+/** Removed streams cleared at a time. */
 export const ERASURES_PER_RUN = 1000;
-/** More customers than so are not compacted one by one. */
+/** With more customers than this, the whole partition is compacted at once. */
 const HASHES_APART_MAX = 4;
 
-/** Rows that are left of a removed stream. */
+/** The kinds of rows that a removed stream leaves behind. */
 const STREAM_ROW_KINDS = kindsWhere('removal', 'stream');
 /** What to compact after the removal of a stream, and after that of values. */
 const STREAM_KINDS = kindsWhere('removal', 'stream', 'updated');
 const VALUE_KINDS = kindsWhere('removal', 'values', 'updated');
 
-/** What a run has done. */
-export interface Erased {
-  streams: number;
-  /** Nothing is left. */
-  isDone: boolean;
-}
-
-const NOTHING_YET: Erased = { streams: 0, isDone: false };
-
-/** Streams whose rows are deleted, and may still be in files. */
-interface Deleted {
-  readonly erasures: readonly Erasure[];
-  readonly files: FileClearing;
-}
-
-/**
- * One removed stream whose rows are still on disk; with an empty type, the values of a customer, or of the whole partition
- * those that have ended.
- */
-interface Erasure {
-  key: Uint8Array;
-  value: Uint8Array;
+/** One removed stream whose rows are still on disk. With an empty type, it stands for removed values. */
+interface Erasure extends Row {
   hash: number;
   customerDigest: Buffer;
   aggregateType: string;
   lastRevision: number;
+  /** It stands for the deleted and expired values of all customers. */
   isOfPartition?: boolean;
 }
 
 /**
- * Clears removed streams from disk. The work to do is in erasure rows, so a restart goes on with it.
- *
- * The order: delete, then have the values leave the files, then forget the erasure: as long as its row is there, all of
- * this is done again.
+ * Clears removed streams from disk. It deletes their rows, gets those out of the files, and only then deletes the erasure
+ * row. As long as that row exists, all of this is done again, so a restart loses nothing.
  */
 export class Eraser {
-  private readonly storage: Storage;
-  private readonly keys: SlotKeys;
+  /** There may be erasure rows. */
+  hasErasures = true;
   private readonly digest: Digest;
-  private readonly writes: BackgroundWrites;
-  private readonly clock: Pick<Clock, 'monotonicMs'>;
-  private readonly splitCopy: () => SplitCopy | undefined;
-  private deleted: Deleted | undefined;
+  private readonly splitting: Splitting;
+  /** Erasures whose rows are deleted, and may still be in files. */
+  private deleted: { erasures: readonly Erasure[]; files: FileClearing } | undefined;
   private endedClearedAtMs: number;
 
-  /** @param splitCopy what was removed leaves it as well: a split waits for as long as a node is away */
-  constructor(
-    storage: Storage,
-    keys: SlotKeys,
-    digest: Digest,
-    writes: BackgroundWrites,
-    clock: Pick<Clock, 'monotonicMs'>,
-    splitCopy: () => SplitCopy | undefined,
-  ) {
-    this.storage = storage;
-    this.keys = keys;
-    this.digest = digest;
-    this.writes = writes;
-    this.clock = clock;
-    this.splitCopy = splitCopy;
-    this.endedClearedAtMs = clock.monotonicMs();
-  }
-
   /**
-   * Clears what is waiting, up to a bound, and stops in between when told to; what is left is done next time.
-   *
-   * @param dropLog the entries up to now leave the log, which has what was removed as well; false when they could not
+   * @param splitting removed data must leave the copy of a split too, since a split waits while a node is away
+   * @param nowMs on the monotonic clock
    */
-  async run(isStopped: () => boolean, dropLog: () => Promise<boolean>): Promise<Erased> {
-    if (this.deleted === undefined) {
-      const ended = this.endedValues();
-      const erasures = [...(await this.waiting()), ...(ended?.isDue ? [ended] : [])];
-      if (erasures.length === 0) return { streams: 0, isDone: ended === undefined };
-      // Before the files are cleared: what is deleted after that stays in them.
-      if (!(await dropLog())) return NOTHING_YET;
-      for (const erasure of erasures) {
-        if (isStopped()) return NOTHING_YET;
-        await this.deleteRows(erasure);
-      }
-      const copy = this.splitCopy()?.keys;
-      const ofCustomers = [this.keys, ...(copy === undefined ? [] : [copy])];
-      const ranges = [
-        ...kindsWhere('removal', 'log').map((kind) => this.keys.all(kind)),
-        ...ofCustomers.flatMap((keys) => this.rangesOf(keys, erasures)),
-      ];
-      this.deleted = { erasures, files: new FileClearing(this.storage, ranges) };
-    }
-    const { erasures, files } = this.deleted;
-    if (!(await files.goOn(isStopped))) return NOTHING_YET;
-    await this.writes.write((batch) => this.forget(erasures, batch));
-    if (erasures.some(({ isOfPartition }) => isOfPartition)) this.endedClearedAtMs = this.clock.monotonicMs();
-    this.deleted = undefined;
-    // There may be more than one run clears.
-    return { streams: erasures.filter(({ isOfPartition }) => !isOfPartition).length, isDone: false };
+  constructor(digest: Digest, splitting: Splitting, nowMs: number) {
+    this.digest = digest;
+    this.splitting = splitting;
+    this.endedClearedAtMs = nowMs;
   }
 
   /** Rows are deleted, and wait for scans to end before they can leave the files. */
@@ -128,69 +59,55 @@ export class Eraser {
     return this.deleted !== undefined;
   }
 
-  private forget(erasures: readonly Erasure[], batch: RowBatch): void {
-    // Unless the stream was removed once more meanwhile, or came to the log once more.
-    const done = erasures.filter(({ key, value }) => {
-      const now = this.storage.getSync(key);
-      return now !== undefined && Buffer.compare(now, value) === 0;
-    });
-    for (const { key } of done) batch.delete(key);
+  /** Clears up to `ERASURES_PER_RUN` streams, as far as it can now. Returns how many are done. */
+  async clear(scope: PartitionScope): Promise<number> {
+    if (this.deleted === undefined) {
+      const erasures = await this.dueErasures(scope);
+      // The log goes before the files are compacted: what is deleted after that stays in them.
+      if (erasures.length === 0 || !(await scope.dropLog())) return 0;
+      for (const erasure of erasures) await this.deleteRows(scope, erasure);
+      this.deleted = { erasures, files: new FileClearing(scope, this.rangesOf(scope, erasures)) };
+    }
+    const { erasures, files } = this.deleted;
+    if (!(await files.goOn(scope))) return 0;
+    await scope.write((batch) => forget(scope, erasures, batch));
+    if (erasures.some(({ isOfPartition }) => isOfPartition))
+      this.endedClearedAtMs = scope.clock.monotonicMs();
+    this.deleted = undefined;
+    scope.tail.forgetRemovedCustomers();
+    return erasures.filter(({ isOfPartition }) => !isOfPartition).length;
   }
 
-  /** What to compact: each customer's place, or with many of them the whole partition at once. */
-  private rangesOf(keys: SlotKeys, erasures: readonly Erasure[]): ByteRange[] {
-    const hashes = [...new Set(erasures.map((erasure) => erasure.hash))];
-    const isOfAll = erasures.some(({ isOfPartition }) => isOfPartition);
-    const kinds = new Set(
-      erasures.flatMap<RowKind>((erasure) => (isOfValues(erasure) ? VALUE_KINDS : STREAM_KINDS)),
-    );
-    // Removals delete what is kept under a customer's name, and that lies in the order of other keys.
-    const isKept = this.storage.getSync(this.keys.keepers()) !== undefined;
-    const kept = isKept ? kindsWhere('removal', 'keeper').map((kind) => keys.all(kind)) : [];
-    const ofCustomers = [...kinds].flatMap((kind) =>
-      hashes.length > HASHES_APART_MAX || cellOf(kind, 'key') !== 'hash' || isOfAll
-        ? [keys.all(kind)]
-        : hashes.map((hash) => keys.ofHash(kind, hash)),
-    );
-    return [...ofCustomers, ...kept];
+  private async dueErasures(scope: PartitionScope): Promise<Erasure[]> {
+    if (!this.hasErasures) return [];
+    const { keys, clock } = scope;
+    // A removal that comes during the reads sets it again.
+    this.hasErasures = false;
+    let isAnyLeft = true;
+    try {
+      const key = keys.endedValues();
+      const value = scope.get(key);
+      const erasures = (await scope.page(keys.all('erasure'), { limit: ERASURES_PER_RUN })).map(erasureOf);
+      isAnyLeft = value !== undefined || erasures.length > 0;
+      if (value === undefined || clock.monotonicMs() < this.endedClearedAtMs + ENDED_VALUES_INTERVAL_MS)
+        return erasures;
+      const ofNobody = { hash: 0, customerDigest: Buffer.alloc(0), aggregateType: '', lastRevision: 0 };
+      return [...erasures, { key, value, ...ofNobody, isOfPartition: true }];
+    } finally {
+      this.hasErasures ||= isAnyLeft;
+    }
   }
 
-  private endedValues(): (Erasure & { isDue: boolean }) | undefined {
-    const key = this.keys.endedValues();
-    const value = this.storage.getSync(key);
-    if (value === undefined) return undefined;
-    const isDue = this.clock.monotonicMs() >= this.endedClearedAtMs + ENDED_VALUES_INTERVAL_MS;
-    const ofNobody = { hash: 0, customerDigest: Buffer.alloc(0), aggregateType: '', lastRevision: 0 };
-    return { key, value, ...ofNobody, isOfPartition: true, isDue };
-  }
-
-  private async waiting(): Promise<Erasure[]> {
-    const rows = await this.rowsOf(this.keys.all('erasure'), ERASURES_PER_RUN);
-    return rows.map(({ key, value }) => {
-      const { hash, customerDigest, rest } = parseDigestKey(key);
-      const aggregateType = rest.toString('utf8');
-      return { key, value, hash, customerDigest, aggregateType, lastRevision: decodeErasure(value) };
-    });
-  }
-
-  private async deleteRows(erasure: Erasure): Promise<void> {
-    // There are few enough of them to be deleted with the removal.
+  private async deleteRows(scope: PartitionScope, erasure: Erasure): Promise<void> {
+    // A customer has few values, so the removal itself has deleted them.
     if (isOfValues(erasure)) return;
     for (const kind of STREAM_ROW_KINDS) {
-      let range = this.keys.ofHash(kind, erasure.hash);
-      for (;;) {
-        const rows = await this.rowsOf(range, ROWS_PER_BATCH);
-        const doomed = rows.filter((row) => this.isDoomed(row, kind, erasure));
-        if (doomed.length > 0) {
-          await this.writes.write((batch) => {
-            const mirrored = this.splitCopy()?.mirrored(batch) ?? batch;
-            for (const row of doomed) mirrored.delete(row.key);
-          });
-        }
-        const last = rows.at(-1);
-        if (last === undefined || rows.length < ROWS_PER_BATCH) break;
-        range = { start: Buffer.concat([last.key, Buffer.of(0)]), end: range.end };
-      }
+      await deleteRows(
+        scope,
+        scope.keys.ofHash(kind, erasure.hash),
+        (row) => this.isDoomed(row, kind, erasure),
+        (batch) => this.splitting.mirrored(batch),
+      );
     }
   }
 
@@ -202,24 +119,54 @@ export class Eraser {
     if (!erasure.customerDigest.equals(digest)) return false;
     if (kind === 'commit') return key.firstRevision <= erasure.lastRevision;
     const { revision } = decodeFoldedState(row.value);
-    // The state at a cut is that after the last event that goes. When the stream itself is removed, some came after it.
+    // A truncation keeps the state after the last event that goes. A removal has later events, so that state goes too.
     return kind === 'cut' ? revision < erasure.lastRevision : revision <= erasure.lastRevision;
   }
 
-  private async rowsOf(range: ByteRange, limit: number): Promise<Row[]> {
-    const scan = this.storage.scan(range, { limit });
-    try {
-      const rows: Row[] = [];
-      while (rows.length < limit) {
-        const some = await scan.next(limit - rows.length);
-        if (some.length === 0) break;
-        rows.push(...some);
-      }
-      return rows;
-    } finally {
-      await scan.close();
-    }
+  /** What to compact: the log, and each customer's rows, or with many customers the whole partition. */
+  private rangesOf(scope: PartitionScope, erasures: readonly Erasure[]): ByteRange[] {
+    const hashes = [...new Set(erasures.map((erasure) => erasure.hash))];
+    const isWhole = hashes.length > HASHES_APART_MAX || erasures.some(({ isOfPartition }) => isOfPartition);
+    const kinds = new Set(
+      erasures.flatMap<RowKind>((erasure) => (isOfValues(erasure) ? VALUE_KINDS : STREAM_KINDS)),
+    );
+    // A removal also deletes the customer's rows in views, which are in the order of other keys.
+    const viewKinds = scope.get(scope.keys.keepers()) === undefined ? [] : kindsWhere('removal', 'keeper');
+    const rangesIn = (keys: SlotKeys) => [
+      ...[...kinds].flatMap((kind) =>
+        isWhole || cellOf(kind, 'key') !== 'hash'
+          ? [keys.all(kind)]
+          : hashes.map((hash) => keys.ofHash(kind, hash)),
+      ),
+      ...viewKinds.map((kind) => keys.all(kind)),
+    ];
+    const { copy } = this.splitting;
+    return [
+      ...kindsWhere('removal', 'log').map((kind) => scope.keys.all(kind)),
+      ...rangesIn(scope.keys),
+      ...(copy === undefined ? [] : rangesIn(copy.keys)),
+    ];
   }
+}
+
+/** An erasure row that has changed stays: the stream was removed again, or came to the log again. */
+function forget(scope: PartitionScope, erasures: readonly Erasure[], batch: RowBatch): void {
+  for (const { key, value } of erasures) {
+    const now = scope.get(key);
+    if (now !== undefined && Buffer.compare(now, value) === 0) batch.delete(key);
+  }
+}
+
+function erasureOf({ key, value }: Row): Erasure {
+  const { hash, customerDigest, rest } = parseDigestKey(key);
+  return {
+    key,
+    value,
+    hash,
+    customerDigest,
+    aggregateType: rest.toString('utf8'),
+    lastRevision: decodeErasure(value),
+  };
 }
 
 function isOfValues({ aggregateType }: Erasure): boolean {

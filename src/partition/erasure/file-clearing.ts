@@ -1,42 +1,45 @@
-import type { ByteRange, Storage } from '../../ports/storage.js';
+import type { ByteRange, PartitionScope } from '../scope.js';
+
+/** The files of a store. A scope offers this, and so does `Storage`. */
+type Files = Pick<PartitionScope, 'scansBegun' | 'scansEnded' | 'compact'>;
+
+/** Compacting this empty range makes the store delete the files that it no longer needs. */
+const NO_ROWS: ByteRange = { start: Buffer.of(0xff), end: Buffer.of(0xff) };
 
 /**
- * Gets rows that were just deleted out of the store's files, which takes more than a compaction. What a scan can see
- * that began before the deletion is kept through any compaction; and files that a scan has open outlive the compaction
- * that has replaced them, until the next one. A scan is open for as long as a snapshot is sent to another node.
+ * Gets deleted rows out of the store's files, which takes more than a compaction. A compaction keeps what a scan that
+ * began before the deletion can see. And files that a scan has open outlive the compaction that replaces them, until the
+ * next one. A scan stays open for as long as a snapshot is sent to another node.
  *
- * So: wait for those scans, compact, wait for the scans that were open then, and have the store look for files that
- * nobody needs. Nothing here takes time: whoever has to wait comes back later.
+ * So it waits for those scans, compacts, waits for the scans that were open then, and has the store delete obsolete
+ * files. It never blocks: the caller comes back later.
  */
 export class FileClearing {
-  private readonly storage: Storage;
   private readonly ranges: readonly ByteRange[];
   private readonly deletedAt: number;
   private compactedAt: number | undefined;
 
-  /** @param ranges where rows were deleted, durably */
-  constructor(storage: Storage, ranges: readonly ByteRange[]) {
-    this.storage = storage;
+  /** @param ranges where rows were just deleted, durably */
+  constructor(files: Files, ranges: readonly ByteRange[]) {
     this.ranges = ranges;
-    this.deletedAt = storage.scansBegun;
+    this.deletedAt = files.scansBegun;
   }
 
-  /** True when it is done; otherwise to be called again. */
-  async goOn(isStopped: () => boolean): Promise<boolean> {
-    const { storage, ranges } = this;
+  /**
+   * Returns true when it is done. Otherwise call it again.
+   * @param isStopped for a caller without a scope
+   */
+  async goOn(files: Files, isStopped = () => false): Promise<boolean> {
     if (this.compactedAt === undefined) {
-      if (storage.scansEnded < this.deletedAt) return false;
-      for (const range of ranges) {
+      if (files.scansEnded < this.deletedAt) return false;
+      for (const range of this.ranges) {
         if (isStopped()) return false;
-        await storage.compact(range);
+        await files.compact(range);
       }
-      this.compactedAt = storage.scansBegun;
+      this.compactedAt = files.scansBegun;
     }
-    if (isStopped() || storage.scansEnded < this.compactedAt) return false;
-    await storage.compact(NO_ROWS);
+    if (isStopped() || files.scansEnded < this.compactedAt) return false;
+    await files.compact(NO_ROWS);
     return true;
   }
 }
-
-/** Compacted, it has the store delete the files that are needed no more. */
-const NO_ROWS: ByteRange = { start: Buffer.of(0xff), end: Buffer.of(0xff) };

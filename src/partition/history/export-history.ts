@@ -13,10 +13,8 @@ import type { Stage } from '../../core/model/stage.js';
 import { headOf, type StreamHead } from '../../core/stream/records.js';
 import { NO_BYTES } from '../../lib/bytes.js';
 import type { Digest } from '../../ports/digest.js';
-import type { Row, Storage } from '../../ports/storage.js';
 import { messageSizeBytes } from '../read/message-size.js';
 import { recordedEvent } from '../read/recorded-event.js';
-import type { CustomerRows } from '../rows/customer-rows.js';
 import {
   type CustomerAddress,
   customerAddress,
@@ -26,17 +24,16 @@ import {
   parseCustomerKey,
   parseDigestKey,
   parseStreamKey,
-  type SlotKeys,
 } from '../rows/keys.js';
 import { RowCursor } from '../rows/row-cursor.js';
 import type { RowKind } from '../rows/row-kinds.js';
+import type { RowReader } from '../rows/row-reader.js';
+import type { Row } from '../scope.js';
 import { KnownAppends } from '../write/known-appends.js';
 
 export interface HistorySource {
   partition: number;
-  storage: Storage;
-  keys: SlotKeys;
-  rows: CustomerRows;
+  rows: RowReader;
   digest: Digest;
 }
 
@@ -68,7 +65,7 @@ export async function* exportHistories(
   source: HistorySource,
   { lastIndex, customerId, start, hasKnownAppends, intake }: ExportOptions,
 ): AsyncGenerator<ExportChunk> {
-  const { storage, keys } = source;
+  const { keys } = source.rows;
   const hash = customerId === undefined ? undefined : customerHash('', customerId);
   const rangeOf = (kind: RowKind) => (hash === undefined ? keys.all(kind) : keys.ofHash(kind, hash));
   const position = start ?? {
@@ -81,7 +78,7 @@ export async function* exportHistories(
     },
   };
   const open = (kind: Exclude<keyof ExportCursor, 'partition'>) =>
-    new RowCursor(storage, keys.after(kind, position[kind], rangeOf(kind)));
+    new RowCursor(source.rows, keys.after(kind, position[kind], rangeOf(kind)));
   const [tombstones, values, commits] = [open('tombstone'), open('value'), open('commit')];
   const appendIds = hasKnownAppends ? open('appendId') : undefined;
   const known = new KnownAppends(source, { lastIndex, intake }, hash ?? hashAfterSlot(position.appendId));
@@ -139,10 +136,7 @@ function eventsOf(
 ): readonly RecordedEvent[] {
   const key = parseStreamKey(row.key)!;
   if (customerId !== undefined && key.customerId !== customerId) return [];
-  const head = headOf(
-    rows.published(customerAddress(key.space, key.customerId, key.hash)),
-    key.aggregateType,
-  );
+  const head = headOf(rows.customer(customerAddress(key.space, key.customerId, key.hash)), key.aggregateType);
   // Rows of removed streams stay on disk for a while.
   if (head === undefined || key.firstRevision < head.firstRevision) return [];
   const commit = decodeCommit(row.value);
@@ -155,15 +149,15 @@ function eventsOf(
  * asked for.
  */
 function livingValue(
-  { storage, rows }: HistorySource,
+  { rows }: HistorySource,
   { key }: Row,
   only: string | undefined,
 ): (CustomerValue & { customerId: string }) | undefined {
   const { space, customerId, hash, aggregateType: name } = parseStreamKey(key)!;
   if (only !== undefined && customerId !== only) return undefined;
-  const record = rows.published(customerAddress(space, customerId, hash));
+  const record = rows.customer(customerAddress(space, customerId, hash));
   if (!record?.values.some((head) => head.name === name)) return undefined;
-  const row = storage.getSync(key);
+  const row = rows.get(key);
   if (row === undefined) return undefined;
   const { value, version, expiresAtMs } = decodeStoredValue(row);
   return { value, version, expiresAtMs, name, customerId };
@@ -175,7 +169,7 @@ export async function* removedHistories(source: HistorySource, row: Row): AsyncG
   const { hash, customerDigest: digest } = parseDigestKey(row.key);
   const alive = await livingCustomer(source, hash, digest);
   const named = { customerId: alive?.customerId ?? '', customerHash: hash, customerDigest: digest };
-  const streams = alive && (source.rows.published(alive)?.streams ?? []);
+  const streams = alive && (source.rows.customer(alive)?.streams ?? []);
   let isFirst = true;
   for await (const removedAppends of removedAppendsOf(
     source,
@@ -217,7 +211,7 @@ export async function* removedAppendsOf(
   lastIndex = Number.POSITIVE_INFINITY,
 ): AsyncGenerator<RemovedAppend[]> {
   const { hash, customerDigest: digest } = parseDigestKey(tombstone.key);
-  const appendIds = new RowCursor(source.storage, source.keys.appendIdsOf(hash, digest));
+  const appendIds = new RowCursor(source.rows, source.rows.keys.appendIdsOf(hash, digest));
   let removedAppends: RemovedAppend[] = [];
   for (let row = await appendIds.next(); row !== undefined; row = await appendIds.next()) {
     const { firstRevision, lastRevision, requestDigest, index } = decodeAppendRecord(row.value);
@@ -234,11 +228,11 @@ export async function* removedAppendsOf(
 
 /** Of a customer that was not removed altogether, or has come back. */
 export async function livingCustomer(
-  { storage, keys, digest: digestOf }: HistorySource,
+  { rows, digest: digestOf }: HistorySource,
   hash: number,
   digest: Uint8Array,
 ): Promise<CustomerAddress | undefined> {
-  const customers = new RowCursor(storage, keys.ofHash('customer', hash));
+  const customers = new RowCursor(rows, rows.keys.ofHash('customer', hash));
   for (let row = await customers.next(); row !== undefined; row = await customers.next()) {
     const { space, customerId } = parseCustomerKey(row.key)!;
     if (Buffer.compare(customerDigest(digestOf, space, customerId), digest) === 0)
@@ -249,14 +243,14 @@ export async function livingCustomer(
 
 /** Whether the append is one of a stream that is there: append ids do not tell their aggregate. */
 function isAlive(
-  { storage, keys }: HistorySource,
+  { rows }: HistorySource,
   { address, streams }: LivingCustomer,
   appendId: Uint8Array,
   firstRevision: number,
 ): boolean {
   return streams.some((head) => {
     if (firstRevision < head.firstRevision) return false;
-    const row = storage.getSync(keys.commit(address, head.aggregateType, firstRevision));
+    const row = rows.get(rows.keys.commit(address, head.aggregateType, firstRevision));
     return row !== undefined && Buffer.compare(decodeCommit(row).appendId, appendId) === 0;
   });
 }

@@ -1,122 +1,134 @@
 import { decodeExportCursor, type ExportCursor } from '../../codec/export-cursor.js';
-import { decodeCommit } from '../../codec/rows.js';
-import type { SnapshotPiece } from '../../core/cluster-admin.js';
-import type { CustomerHistory, ExportChunk } from '../../core/customer-store.js';
+import type { SnapshotPiece, SnapshotRequest } from '../../core/cluster-admin.js';
+import type {
+  CallContext,
+  CustomerHistory,
+  ExportChunk,
+  ExportRequest,
+  RestoreResult,
+} from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { Model } from '../../core/model/model.js';
-import type { AppendEntry, RestoreEntry } from '../../core/stream/log-entry.js';
-import { customerAddress, hashAfterSlot } from '../rows/keys.js';
-import type { Outcome } from '../write/outcome.js';
-import { exportHistories, type HistorySource, livingCustomer } from './export-history.js';
-import { type RestoredCounts, restoreHistory } from './restore-history.js';
+import type { Digest } from '../../ports/digest.js';
+import type { PartitionCopy } from '../copy.js';
+import type { Positions } from '../read/positions.js';
+import { restoreStatesBefore, withStatesBefore } from '../retention/exported-truncations.js';
+import { hashAfterSlot } from '../rows/keys.js';
+import { PartitionScope } from '../scope.js';
+import { movedOn } from '../split/moved-on.js';
+import { checkRestoredEventLevels } from '../write/customer-event-levels.js';
+import { exportHistories, livingCustomer } from './export-history.js';
+import {
+  checkFeatureLevel,
+  type RestoredCounts,
+  type RestoreOptions,
+  restoreHistory,
+} from './restore-history.js';
 import { restoreValues } from './restore-values.js';
-import { type SnapshotOptions, snapshotHistories } from './snapshot-history.js';
-
-export interface RestoreContext {
-  stampedAtMs: number;
-  principal: string;
-  /** As in RestoreOptions. */
-  keepsAudits: boolean;
-  keepsImportMarks: boolean;
-  keepsVersions: boolean;
-  propose: (entry: RestoreEntry | AppendEntry) => Promise<Outcome>;
-  /** Resolves when all that was committed before the call can be read. */
-  caughtUp: () => Promise<unknown>;
-}
+import { snapshotHistories } from './snapshot-history.js';
 
 interface HistoriesEnvironment {
   model: Model;
+  digest: Digest;
   featureLevel: () => number;
 }
 
-/** What is stored of a partition's customers, taken out and put in as it is. */
+/** Takes out and puts in what is stored of a partition's customers, as it is. */
 export class Histories {
-  private readonly source: HistorySource;
+  private readonly copy: PartitionCopy;
+  private readonly positions: Positions;
   private readonly environment: HistoriesEnvironment;
 
-  constructor(source: HistorySource, environment: HistoriesEnvironment) {
-    this.source = source;
+  constructor(copy: PartitionCopy, positions: Positions, environment: HistoriesEnvironment) {
+    this.copy = copy;
+    this.positions = positions;
     this.environment = environment;
   }
 
-  /** Of one customer, or of all. @param lastIndex commits after it are left out */
-  export(customerId: string | undefined, after: Uint8Array, lastIndex: number): AsyncIterable<ExportChunk> {
+  /** Exports one customer, or all, as of the call. @throws UNAVAILABLE when the partition is split meanwhile */
+  async *export({ customerId, after, lastHash }: ExportRequest): AsyncIterable<ExportChunk> {
+    const { model, digest, featureLevel } = this.environment;
+    const scope = new PartitionScope(this.copy);
+    const { partition, range } = scope;
+    const lastIndex = await scope.readIndex();
+    if (lastHash !== undefined && range.end !== lastHash + 1) throw movedOn();
     const cursor = after.length === 0 ? undefined : decodeExportCursor(after);
-    // That of another partition says only that all of this one is wanted.
-    const start = cursor?.partition === this.source.partition ? cursor : undefined;
-    if (start !== undefined) this.checkPlaces(start);
-    const { model, featureLevel } = this.environment;
+    // The cursor of another partition means that all of this one is wanted.
+    const start = cursor?.partition === partition ? cursor : undefined;
+    if (start !== undefined) checkPlaces(scope, start);
     // Until the upgrade an export has only lines that the older release can import.
     const hasKnownAppends = featureLevel() >= FEATURE_LEVELS.keptVersions;
-    return exportHistories(this.source, {
-      lastIndex,
-      customerId,
-      start,
-      hasKnownAppends,
-      intake: model.intake,
-    });
-  }
-
-  /** As of one moment, and only what is new if that is wanted. */
-  snapshot(options: SnapshotOptions): AsyncIterable<SnapshotPiece> {
-    return snapshotHistories(this.source, options);
-  }
-
-  async restore(history: CustomerHistory, context: RestoreContext): Promise<RestoredCounts> {
-    const customerId = history.customerId || (await this.livingCustomerOf(history, context));
-    const result = await this.restoreAs(customerId, history, context);
-    if (customerId !== '') return { ...result, ...(await this.restoreValues(history, context)) };
-    // An append may have come between the look and the removal, which must not be held against it.
-    const appended = await this.livingCustomerOf(history, context);
-    return appended === '' ? result : await this.restoreAs(appended, history, context);
-  }
-
-  private async restoreValues(
-    { customerId, customerHash, values = [], revivesValues = false }: CustomerHistory,
-    context: RestoreContext,
-  ): Promise<Partial<RestoredCounts>> {
-    if (values.length === 0) return {};
-    const address = customerAddress('', customerId, customerHash);
-    return await restoreValues(address, values, { ...context, revivesValues, rows: this.source.rows });
-  }
-
-  /** Whoever was removed elsewhere may live here: then the id is known after all. Empty: nobody does. */
-  private async livingCustomerOf(
-    { customerHash, customerDigest }: CustomerHistory,
-    { caughtUp }: RestoreContext,
-  ): Promise<string> {
-    await caughtUp();
-    return (await livingCustomer(this.source, customerHash, customerDigest))?.customerId ?? '';
-  }
-
-  private restoreAs(
-    customerId: string,
-    history: CustomerHistory,
-    context: RestoreContext,
-  ): Promise<RestoredCounts> {
-    const { storage, keys, digest } = this.source;
-    const address = customerAddress('', customerId, history.customerHash);
-    return restoreHistory(
-      { ...history, customerId },
-      {
-        ...{ ...context, digest },
-        commitAt: (aggregateType, firstRevision) => {
-          const row = storage.getSync(keys.commit(address, aggregateType, firstRevision));
-          return row === undefined ? undefined : decodeCommit(row);
-        },
-      },
+    const options = { lastIndex, customerId, start, hasKnownAppends, intake: model.intake };
+    yield* scope.iterate(
+      withStatesBefore(scope, exportHistories({ partition, rows: scope, digest }, options)),
     );
   }
 
-  /** One of a store that is divided otherwise would leave customers out. */
-  private checkPlaces({ commit, tombstone, value, appendId }: ExportCursor): void {
-    const { start, end } = this.source.keys.range;
-    const isFrom = (place: Uint8Array) => place.length === 0 || (hashAfterSlot(place) ?? -1) >= start;
-    // Removals and values may be done further than events, and the partition have been split in between.
-    if ([commit, tombstone, value, appendId].every(isFrom) && (hashAfterSlot(commit) ?? 0) < end) return;
-    const { partition } = this.source;
-    const message = `\`after\` is no cursor of partition ${partition} of this cluster; begin the export anew without it`;
-    throw new RingfoldError('INVALID_ARGUMENT', message);
+  /**
+   * All that is stored, or what is new since an earlier snapshot, as of one moment after the call.
+   * @throws INVALID_ARGUMENT when `since` is no position of this partition's history; UNAVAILABLE when the partition is
+   * split meanwhile
+   */
+  async *snapshot(request: SnapshotRequest): AsyncIterable<SnapshotPiece> {
+    const scope = new PartitionScope(this.copy);
+    await scope.readIndex();
+    yield* scope.iterate(snapshotHistories(scope, this.environment.digest, request));
   }
+
+  /** Stores an exported history. Like a write, it outlasts a split if its customer stays. */
+  async restore(history: CustomerHistory, context: CallContext): Promise<RestoreResult> {
+    const { copy } = this;
+    const { model, digest } = this.environment;
+    const level = this.environment.featureLevel();
+    copy.checkServing();
+    if (!copy.keys.has(history.customerHash)) throw movedOn();
+    checkFeatureLevel(level, FEATURE_LEVELS.restoredHistories, 'restore histories');
+    if (history.values !== undefined) checkFeatureLevel(level, FEATURE_LEVELS.customerValues, 'keep values');
+    checkRestoredEventLevels(history.events, model, level);
+    const options = { copy, digest, context, featureLevel: level, stampedAtMs: copy.clock.nowMs() };
+    if (history.events.some(({ stateBefore }) => stateBefore !== undefined)) {
+      checkFeatureLevel(level, FEATURE_LEVELS.retention, 'restore streams without their oldest events');
+      await restoreStatesBefore(history, options);
+    }
+    const scope = new PartitionScope(copy);
+    try {
+      const { index, ...counts } = await restoreCustomer(history, options);
+      return { ...counts, sessionToken: this.positions.writeToken(history.customerHash, index) };
+    } catch (thrown) {
+      throw scope.report(thrown);
+    }
+  }
+}
+
+async function restoreCustomer(history: CustomerHistory, options: RestoreOptions): Promise<RestoredCounts> {
+  const customerId = history.customerId || (await livingCustomerOf(history, options));
+  const result = await restoreHistory({ ...history, customerId }, options);
+  if (customerId !== '') return { ...result, ...(await restoreValues(history, options)) };
+  // An append may have come between the lookup and the removal, and the removal must not apply to it.
+  const appended = await livingCustomerOf(history, options);
+  return appended === '' ? result : await restoreHistory({ ...history, customerId: appended }, options);
+}
+
+/** A customer who was removed elsewhere may exist here, and then its id is known after all. Empty if it does not. */
+async function livingCustomerOf(
+  { customerHash, customerDigest }: CustomerHistory,
+  { copy, digest }: RestoreOptions,
+): Promise<string> {
+  await copy.readIndex();
+  const source = { partition: copy.number, rows: copy, digest };
+  return (await livingCustomer(source, customerHash, customerDigest))?.customerId ?? '';
+}
+
+/** The cursor of a store with other partitions would leave customers out. */
+function checkPlaces(
+  { partition, range }: PartitionScope,
+  { commit, tombstone, value, appendId }: ExportCursor,
+): void {
+  const { start, end } = range;
+  const isFrom = (place: Uint8Array) => place.length === 0 || (hashAfterSlot(place) ?? -1) >= start;
+  // Removals and values may be done further than events, and the partition have been split in between.
+  if ([commit, tombstone, value, appendId].every(isFrom) && (hashAfterSlot(commit) ?? 0) < end) return;
+  const message = `\`after\` is no cursor of partition ${partition} of this cluster; begin the export anew without it`;
+  throw new RingfoldError('INVALID_ARGUMENT', message);
 }

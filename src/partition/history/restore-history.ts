@@ -1,5 +1,7 @@
 import { isDeepStrictEqual } from 'node:util';
+import { decodeCommit } from '../../codec/rows.js';
 import type {
+  CallContext,
   CustomerHistory,
   KnownAppend,
   RecordedEvent,
@@ -8,39 +10,35 @@ import type {
   StreamRemoval,
 } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
+import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { LIMITS } from '../../core/limits.js';
 import type { RestoredCommit, RestoreEntry } from '../../core/stream/log-entry.js';
 import type { Commit } from '../../core/stream/records.js';
 import { NO_BYTES, utf8Text } from '../../lib/bytes.js';
 import type { Digest } from '../../ports/digest.js';
-import { customerDigest } from '../rows/keys.js';
+import type { PartitionCopy } from '../copy.js';
+import { type CustomerAddress, customerAddress, customerDigest } from '../rows/keys.js';
 import type { Outcome } from '../write/outcome.js';
 import { checkStoredEvent } from '../write/prepare-append.js';
 
-/** Each one is looked up when the entry is applied, while all others of the node wait. */
+/** Each id is looked up when the entry is applied, which blocks the node. */
 const REMOVED_APPENDS_PER_ENTRY = 1000;
 
-/** With the index of the last entry. */
+/** `index` is that of the last entry. */
 export type RestoredCounts = Omit<RestoreResult, 'sessionToken'> & { index: number };
 
 export interface RestoreOptions {
+  copy: PartitionCopy;
   digest: Digest;
+  context: CallContext;
   stampedAtMs: number;
-  principal: string;
-  /** All members know that a tombstone may say who removed a stream. */
-  keepsAudits: boolean;
-  /** All members know that a commit may be marked as imported. */
-  keepsImportMarks: boolean;
-  /** All members know entries with the versions of values, and with known appends. */
-  keepsVersions: boolean;
-  propose: (entry: RestoreEntry) => Promise<Outcome>;
-  /** A commit of the customer that is stored here. */
-  commitAt: (aggregateType: string, firstRevision: number) => Commit | undefined;
+  /** What older members would not understand is left out of the entries. */
+  featureLevel: number;
 }
 
 /**
- * Offers a customer's history entry by entry, in its order: each entry that becomes something comes after all before it.
- * What was stored when it fails is found there by the next attempt.
+ * Proposes a customer's history entry by entry. An entry takes effect only after all before it. After a failure, the next
+ * attempt recognises what is stored already.
  *
  * @throws INVALID_ARGUMENT, INVALID_EVENT, and what proposing fails with
  */
@@ -49,13 +47,14 @@ export async function restoreHistory(
   options: RestoreOptions,
 ): Promise<RestoredCounts> {
   const { customerId, removedAppends, knownAppends = [] } = history;
-  const removals = options.keepsAudits
-    ? history.removals
-    : history.removals.map(({ audit: _, ...removal }) => removal);
+  const removals =
+    options.featureLevel >= FEATURE_LEVELS.accounts
+      ? history.removals
+      : history.removals.map(({ audit: _, ...removal }) => removal);
   const digest = customerId === '' ? history.customerDigest : customerDigest(options.digest, '', customerId);
   const common = {
     ...{ kind: 'restore' as const, space: '', customerId, customerHash: history.customerHash },
-    ...{ customerDigest: digest, stampedAtMs: options.stampedAtMs, actor: options.principal },
+    ...{ customerDigest: digest, stampedAtMs: options.stampedAtMs, actor: options.context.principal },
   };
   const entries: RestoreEntry[] = [];
   const hasRemovals = removals.length + removedAppends.length > 0;
@@ -64,25 +63,30 @@ export async function restoreHistory(
     const streams = at === 0 ? lastOfEach(removals) : [];
     const entry = { ...common, commit: undefined, removals: streams, removedAppends: appends };
     // Without a removal, only the newer entry makes the ids of a customer who has nothing left count.
-    entries.push(options.keepsVersions && removals.length === 0 ? { ...entry, knownAppends: [] } : entry);
+    entries.push(
+      options.featureLevel >= FEATURE_LEVELS.keptVersions && removals.length === 0
+        ? { ...entry, knownAppends: [] }
+        : entry,
+    );
   }
-  for (const commit of commitsOf(history, options.keepsImportMarks))
+  for (const commit of commitsOf(history, options.featureLevel >= FEATURE_LEVELS.importedEvents))
     entries.push({ commit, removals: [], removedAppends: [], ...common });
   for (let at = 0; at < knownAppends.length; at += REMOVED_APPENDS_PER_ENTRY) {
     const appends = knownAppends.slice(at, at + REMOVED_APPENDS_PER_ENTRY);
     entries.push({ ...common, commit: undefined, removals: [], ...appendIdsOf(appends, options) });
   }
 
+  const address = customerAddress('', customerId, history.customerHash);
   const result = {
     ...{ events: 0, repeatedEvents: 0, movedEvents: 0, removedEvents: 0, removals: 0, index: 0 },
     ...{ values: 0, repeatedValues: 0, removedValues: 0 },
   };
   for (let at = 0; at < entries.length; ) {
     const offered = entries.slice(at, at + LIMITS.restoredAtATimeMax);
-    const outcomes = await proposeInOrder(offered, options.propose);
+    const outcomes = await proposeInOrder(offered, options);
     for (const [place, outcome] of outcomes.entries()) {
       const { commit } = offered[place]!;
-      if (commit !== undefined) checkSame(commit, outcome, options);
+      if (commit !== undefined) checkSame(commit, outcome, options.copy, address);
       count(outcome, commit?.commit.events.length ?? 0, result);
     }
     at += outcomes.length;
@@ -93,28 +97,28 @@ export async function restoreHistory(
 /** Older members can remember an id without events as that of a removed append. A retry then changes nothing either. */
 function appendIdsOf(
   knownAppends: readonly KnownAppend[],
-  { keepsVersions }: RestoreOptions,
+  { featureLevel }: RestoreOptions,
 ): Pick<RestoreEntry, 'removedAppends' | 'knownAppends'> {
-  if (keepsVersions) return { removedAppends: [], knownAppends };
+  if (featureLevel >= FEATURE_LEVELS.keptVersions) return { removedAppends: [], knownAppends };
   const removedAppends = knownAppends
     .filter(({ hasNoEvents }) => hasNoEvents)
     .map(({ appendId, requestDigest }) => ({ appendId, requestDigest, firstRevision: 0, lastRevision: 0 }));
   return { removedAppends };
 }
 
-/** Of as many as the mailbox has room for, at least one. @throws what proposing fails with */
+/** Proposes as many entries as the mailbox has room for, and at least one. @throws what proposing fails with */
 async function proposeInOrder(
   entries: readonly RestoreEntry[],
-  propose: RestoreOptions['propose'],
+  { copy, context }: RestoreOptions,
 ): Promise<Outcome[]> {
-  const answers = await Promise.allSettled(entries.map(propose));
+  const answers = await Promise.allSettled(entries.map((entry) => copy.log.propose(entry, context)));
   const outcomes: Outcome[] = [];
   for (const answer of answers) {
     if (answer.status === 'fulfilled') {
       outcomes.push(answer.value);
       continue;
     }
-    // It was full from there on. To begin the history anew would fill it with the same entries again.
+    // The mailbox is full. Starting the history again would only fill it with the same entries.
     const isFull = RingfoldError.from(answer.reason).code === 'RESOURCE_EXHAUSTED';
     if (isFull && outcomes.length > 0) break;
     throw answer.reason;
@@ -122,7 +126,7 @@ async function proposeInOrder(
   return outcomes;
 }
 
-/** One for each stream: the removal that says most. */
+/** Returns the latest removal of each stream. */
 function lastOfEach(removals: readonly StreamRemoval[]): StreamRemoval[] {
   const sorted = [...removals].sort((a, b) => a.lastRevision - b.lastRevision);
   return [...new Map(sorted.map((removal) => [removal.aggregateType, removal])).values()];
@@ -143,12 +147,14 @@ function count(outcome: Outcome, events: number, result: RestoredCounts): void {
 function checkSame(
   { aggregateType, firstRevision, commit }: RestoredCommit,
   outcome: Outcome,
-  { commitAt }: RestoreOptions,
+  copy: PartitionCopy,
+  address: CustomerAddress,
 ): void {
   if (outcome.kind !== 'restored' || outcome.commit !== 'repeated') return;
-  const stored = commitAt(aggregateType, outcome.firstRevision);
+  const row = copy.get(copy.keys.commit(address, aggregateType, outcome.firstRevision));
   // It was removed meanwhile.
-  if (stored === undefined) return;
+  if (row === undefined) return;
+  const stored = decodeCommit(row);
   const isSame = stored.events.length === commit.events.length && stored.events.every(isEqualTo(commit));
   if (isSame) return;
   throw new RingfoldError(
@@ -172,7 +178,7 @@ function isEqualTo({ events }: Commit): (stored: StoredEvent, at: number) => boo
   };
 }
 
-/** However it was laid out. */
+/** Ignores white space and the order of fields. */
 function isSameJson(one: Uint8Array, other: Uint8Array): boolean {
   if (Buffer.compare(one, other) === 0) return true;
   return one.length > 0 && other.length > 0 && isDeepStrictEqual(parsed(one), parsed(other));
@@ -182,7 +188,7 @@ function parsed(json: Uint8Array): unknown {
   return JSON.parse(utf8Text(json));
 }
 
-/** The appends that the events are of: those that follow each other with one append id. */
+/** Groups the events into their appends: consecutive events with one append id. */
 function* commitsOf(
   { events, afterAppendId = NO_BYTES }: CustomerHistory,
   keepsImportMarks: boolean,

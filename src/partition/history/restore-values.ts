@@ -1,23 +1,10 @@
-import type { CustomerValue } from '../../core/customer-store.js';
+import type { CustomerHistory, CustomerValue } from '../../core/customer-store.js';
+import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { AppendEntry } from '../../core/stream/log-entry.js';
 import { type CustomerRecord, removedValueVersion, type Tombstone } from '../../core/stream/records.js';
 import { NO_BYTES } from '../../lib/bytes.js';
-import type { CustomerRows } from '../rows/customer-rows.js';
-import type { CustomerAddress } from '../rows/keys.js';
-import type { Outcome } from '../write/outcome.js';
-
-export interface RestoreValuesOptions {
-  rows: CustomerRows;
-  stampedAtMs: number;
-  principal: string;
-  /** All members know entries in which values keep their versions. */
-  keepsVersions: boolean;
-  /** Also put back what was deleted or removed here. */
-  revivesValues: boolean;
-  propose: (entry: AppendEntry) => Promise<Outcome>;
-  /** Resolves when all that was committed before the call can be seen. */
-  caughtUp: () => Promise<unknown>;
-}
+import { type CustomerAddress, customerAddress } from '../rows/keys.js';
+import type { RestoredCounts, RestoreOptions } from './restore-history.js';
 
 /**
  * Puts values back that were exported, where there are none of their names. What was removed or deleted since the copy was
@@ -26,28 +13,31 @@ export interface RestoreValuesOptions {
  * @throws what proposing fails with
  */
 export async function restoreValues(
-  address: CustomerAddress,
-  values: readonly CustomerValue[],
-  options: RestoreValuesOptions,
-): Promise<{ values: number; repeatedValues: number; removedValues: number; index: number }> {
-  const { rows, propose, caughtUp } = options;
+  { customerId, customerHash, values = [], revivesValues = false }: CustomerHistory,
+  options: RestoreOptions,
+): Promise<Partial<RestoredCounts>> {
+  if (values.length === 0) return {};
+  const { copy, context } = options;
+  const rows = copy.customers;
+  const address = customerAddress('', customerId, customerHash);
+  const propose = (entry: AppendEntry) => copy.log.propose(entry, context);
   const result = { values: 0, repeatedValues: 0, removedValues: 0, index: 0 };
-  await caughtUp();
+  await copy.readIndex();
   const before = rows.latestTombstone(address);
   for (const value of values) {
-    if (!options.revivesValues && isRemoved(value, rows.latest(address), before)) {
+    if (!revivesValues && isRemoved(value, rows.latest(address), before)) {
       result.removedValues++;
       continue;
     }
-    const outcome = await propose(entryOf(address, value, options));
+    const outcome = await propose(entryOf(address, value, revivesValues, options));
     if (outcome.kind === 'refused' && outcome.error.code !== 'REVISION_CONFLICT') throw outcome.error;
     if (outcome.kind !== 'appended' || outcome.repeated) {
       result.repeatedValues++;
       continue;
     }
     result.index = outcome.index;
-    await caughtUp();
-    // A removal may have come between the look and the value.
+    await copy.readIndex();
+    // A removal may have come between the check and the value.
     if (rows.latestTombstone(address)?.customerRemovedIndex === before?.customerRemovedIndex) {
       result.values++;
       continue;
@@ -59,7 +49,7 @@ export async function restoreValues(
       expiresAtMs: 0,
     };
     await propose({
-      ...entryOf(address, value, options),
+      ...entryOf(address, value, revivesValues, options),
       appendId: NO_BYTES,
       restoredVersion: undefined,
       values: [deletion],
@@ -69,7 +59,7 @@ export async function restoreValues(
   return result;
 }
 
-/** Of a customer that has come back since, what is older than the removal. */
+/** If the customer has come back since its removal, only values from before the removal count as removed. */
 function isRemoved(
   { version }: CustomerValue,
   customer: CustomerRecord | undefined,
@@ -79,18 +69,21 @@ function isRemoved(
   return removedVersion > 0 && (customer === undefined || version <= removedVersion);
 }
 
-/** With the same append id each time: what was deleted after a restoration does not come back by the next one. */
+/** The append id is the same each time, so a value that was deleted after one import does not return with the next. */
 function entryOf(
   { space, customerId }: CustomerAddress,
   { name, value, version, expiresAtMs }: CustomerValue,
-  { rows, stampedAtMs, principal, keepsVersions, revivesValues }: RestoreValuesOptions,
+  revivesValues: boolean,
+  { copy, stampedAtMs, context: { principal }, featureLevel }: RestoreOptions,
 ): AppendEntry {
-  const appendId = revivesValues ? NO_BYTES : rows.furtherAppendId(value, `restored ${version} ${name}`);
+  const appendId = revivesValues
+    ? NO_BYTES
+    : copy.customers.furtherAppendId(value, `restored ${version} ${name}`);
   return {
     ...{ kind: 'append', space, customerId, stampedAtMs, actor: principal, isStamped: true, streams: [] },
     // What the caller had sent is not known.
     ...{ appendId, requestDigest: NO_BYTES },
     values: [{ name, value, expectedVersion: 0, expiresAtMs }],
-    ...(keepsVersions && version > 0 && { restoredVersion: version }),
+    ...(featureLevel >= FEATURE_LEVELS.keptVersions && version > 0 && { restoredVersion: version }),
   };
 }

@@ -9,11 +9,10 @@ import {
   indexOfCommit,
 } from '../../codec/rows.js';
 import { exportCodec } from '../../codec/wire/history.js';
-import type { SnapshotMoment, SnapshotPiece } from '../../core/cluster-admin.js';
+import type { SnapshotMoment, SnapshotPiece, SnapshotRequest } from '../../core/cluster-admin.js';
 import type { CustomerHistory, EarlierState, RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import type { KeyRange } from '../../core/key-range.js';
-import type { HistoryMarks, MarkedPosition } from '../../core/stream/history-marks.js';
+import type { MarkedPosition } from '../../core/stream/history-marks.js';
 import {
   type CustomerRecord,
   headOf,
@@ -21,9 +20,8 @@ import {
   writtenAtIndex,
 } from '../../core/stream/records.js';
 import { NO_BYTES } from '../../lib/bytes.js';
-import type { BackgroundWrites } from '../../ports/background-writes.js';
-import type { Cancel, Clock } from '../../ports/clock.js';
-import type { Row, RowScan } from '../../ports/storage.js';
+import type { Cancel } from '../../ports/clock.js';
+import type { Digest } from '../../ports/digest.js';
 import { isNewSince } from '../backup/part-rows.js';
 import { recordedEvent } from '../read/recorded-event.js';
 import {
@@ -37,6 +35,8 @@ import {
   type RowKind,
   type SlotKeys,
 } from '../rows/keys.js';
+import type { PartitionScope, Row, RowScan } from '../scope.js';
+import { movedOn } from '../split/moved-on.js';
 import {
   ChunkBuilder,
   type HistorySource,
@@ -54,26 +54,19 @@ const ROWS_PER_PAGE = 256;
  */
 const SNAPSHOT_PAUSE_MS_MAX = 60_000;
 
-export interface SnapshotOptions {
-  /** Undefined: all is wanted. */
-  since: MarkedPosition | undefined;
-  removalsOnly: boolean | undefined;
-  writes: BackgroundWrites;
-  clock: Clock;
-  marks: () => HistoryMarks;
-}
-
 /**
  * All that is stored of a range's customers, as of one moment. What is new since an earlier snapshot is told so that both
  * together say the same as a whole one: events and removals since then, and every value, but those that have not changed
  * without their bytes.
  */
 export async function* snapshotHistories(
-  source: HistorySource,
-  options: SnapshotOptions,
+  scope: PartitionScope,
+  digest: Digest,
+  { since, removalsOnly }: SnapshotRequest,
 ): AsyncGenerator<SnapshotPiece> {
-  const { clock, since, removalsOnly } = options;
-  const { moment, rows } = await openMoment(source, options);
+  const { clock, partition } = scope;
+  const source = { partition, rows: scope, digest };
+  const { moment, rows } = await openMoment(scope, since);
   let isAbandoned = false;
   const abandon = () => {
     isAbandoned = true;
@@ -106,10 +99,9 @@ class MomentRows {
   readonly tombstones: ScanCursor;
   readonly cuts: ScanCursor;
 
-  constructor({ storage, keys }: HistorySource, { start, end }: KeyRange) {
-    const open = (kind: RowKind) => {
-      return new ScanCursor(storage.scan(keys.ofHashes(kind, { start, end })), keys);
-    };
+  constructor(scope: PartitionScope) {
+    const { keys, range } = scope;
+    const open = (kind: RowKind) => new ScanCursor(scope.scan(keys.ofHashes(kind, range)), keys);
     this.customers = open('customer');
     this.commits = open('commit');
     this.values = open('value');
@@ -123,23 +115,32 @@ class MomentRows {
   }
 }
 
-/** Between two batches, so that all scans see the store as of the same applied index. */
+/**
+ * Opens the scans between two batches, so that all see the store at the same applied index.
+ * @throws UNAVAILABLE while the rows do not have a split that is applied
+ */
 async function openMoment(
-  source: HistorySource,
-  { since, writes, clock, marks }: SnapshotOptions,
+  scope: PartitionScope,
+  since: MarkedPosition | undefined,
 ): Promise<{ moment: SnapshotMoment; rows: MomentRows }> {
+  const { keys, range } = scope;
   let opened: { moment: SnapshotMoment; rows: MomentRows } | undefined;
-  await writes.write(() => {
-    const applied = source.storage.getSync(source.keys.applied());
-    const { index } = applied === undefined ? { index: 0 } : decodeApplied(applied);
-    if (since !== undefined && (since.index > index || !marks().has(since)))
-      throw notOfThisHistory(source.partition);
-    // What the partition knows of a split may be ahead of the rows.
-    const row = source.storage.getSync(source.keys.rangeRow());
-    const { start, end } = row === undefined ? source.keys.range : decodeRange(row);
-    const moment = { start, end, index, mark: marks().at(index), takenAtMs: clock.nowMs() };
-    opened = { moment, rows: new MomentRows(source, moment) };
-  });
+  try {
+    await scope.write(() => {
+      const applied = scope.get(keys.applied());
+      const { index } = applied === undefined ? { index: 0 } : decodeApplied(applied);
+      if (since !== undefined && (since.index > index || !scope.marks.has(since)))
+        throw notOfThisHistory(scope.partition);
+      const row = scope.get(keys.rangeRow());
+      const { start, end } = row === undefined ? range : decodeRange(row);
+      if (end !== range.end) throw movedOn();
+      const moment = { start, end, index, mark: scope.marks.at(index), takenAtMs: scope.clock.nowMs() };
+      opened = { moment, rows: new MomentRows(scope) };
+    });
+  } catch (thrown) {
+    await opened?.rows.close();
+    throw thrown;
+  }
   return opened!;
 }
 
@@ -235,9 +236,9 @@ interface PlacedRecord {
   record: CustomerRecord;
 }
 
-function placedRecord({ keys }: HistorySource, { key, value }: Row): PlacedRecord {
+function placedRecord({ rows }: HistorySource, { key, value }: Row): PlacedRecord {
   const { space, customerId } = parseCustomerKey(key)!;
-  const path = keys.afterSlot(key);
+  const path = rows.keys.afterSlot(key);
   return {
     address: customerAddress(space, customerId, hashOf(key)),
     path,

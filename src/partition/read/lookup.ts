@@ -7,7 +7,7 @@ import type { PartitionCopy } from '../copy.js';
 import { inNewestVersion, notRetained, stateBefore } from '../retention/truncated-states.js';
 import type { CustomerAddress } from '../rows/keys.js';
 import { CachedState, type SlotFoldCache } from './fold-cache.js';
-import type { FoldedStateWriter } from './folded-state-writer.js';
+import type { FoldedStatesJob } from './folded-states-job.js';
 import { type FoldStart, type FoldTarget, StreamFold } from './stream-fold.js';
 
 /** A lookup's answer, before it becomes a GetResult. */
@@ -25,9 +25,9 @@ const ATTEMPTS_MAX = 3;
 export class Lookups {
   readonly cache: SlotFoldCache;
   private readonly copy: PartitionCopy;
-  private readonly foldedStates: FoldedStateWriter;
+  private readonly foldedStates: FoldedStatesJob;
 
-  constructor(copy: PartitionCopy, cache: SlotFoldCache, foldedStates: FoldedStateWriter) {
+  constructor(copy: PartitionCopy, cache: SlotFoldCache, foldedStates: FoldedStatesJob) {
     this.copy = copy;
     this.cache = cache;
     this.foldedStates = foldedStates;
@@ -198,7 +198,13 @@ export class Lookups {
     if (head === undefined || head.firstRevision > folded.revision) return;
     const isCurrent = head.lastRevision === folded.revision;
     this.cache.set(address.customerId, aggregate.type, new CachedState(folded, isCurrent));
-    if (events >= aggregate.snapshotEvery) this.foldedStates.offer(address, aggregate.type, folded);
+    if (events >= aggregate.snapshotEvery)
+      this.foldedStates.offer({
+        address,
+        aggregateType: aggregate.type,
+        folded,
+        readAtIndex: this.copy.log.appliedIndex,
+      });
   }
 }
 

@@ -1,12 +1,11 @@
 import type { CustomerHistory, ExportChunk, RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { Model } from '../../core/model/model.js';
-import type { TruncationEntry } from '../../core/stream/log-entry.js';
 import { type FoldedState, headOf } from '../../core/stream/records.js';
 import { utf8Text } from '../../lib/bytes.js';
+import type { RestoreOptions } from '../history/restore-history.js';
 import { customerAddress } from '../rows/keys.js';
 import type { RowReader } from '../rows/row-reader.js';
-import type { Outcome } from '../write/outcome.js';
 import { inNewestVersion, stateBefore } from './truncated-states.js';
 
 /**
@@ -90,16 +89,19 @@ export function withNewestStates(history: CustomerHistory, model: Model): Custom
  */
 export async function restoreStatesBefore(
   { events, customerId }: CustomerHistory,
-  context: { stampedAtMs: number; principal: string; propose: (entry: TruncationEntry) => Promise<Outcome> },
+  { copy, context, stampedAtMs }: RestoreOptions,
 ): Promise<void> {
   for (const { stateBefore: before, aggregateType, revision: firstRevision, appendId } of events) {
     if (before === undefined || firstRevision === 0) continue;
-    const outcome = await context.propose({
-      ...{ kind: 'cut', space: '', customerId, aggregateType, firstRevision, nextAppendId: appendId },
-      ...{ stampedAtMs: context.stampedAtMs, actor: context.principal },
-      ...{ expectedFirstRevision: undefined, countedIndex: 0 },
-      before: { ...before, revision: firstRevision - 1 },
-    });
+    const outcome = await copy.log.propose(
+      {
+        ...{ kind: 'cut', space: '', customerId, aggregateType, firstRevision, nextAppendId: appendId },
+        ...{ stampedAtMs, actor: context.principal },
+        ...{ expectedFirstRevision: undefined, countedIndex: 0 },
+        before: { ...before, revision: firstRevision - 1 },
+      },
+      context,
+    );
     if (outcome.kind === 'refused') throw outcome.error;
   }
 }

@@ -3,97 +3,136 @@ import {
   decodeSplitCopy,
   encodeRange,
   type RangeRow,
+  type SplitCopyRow,
   type SplitOff,
 } from '../../codec/replica-rows.js';
-import type { KeyRange } from '../../core/key-range.js';
+import type { PartitionSplit } from '../../core/cluster/record.js';
+import { RingfoldError } from '../../core/errors.js';
+import { customerHash } from '../../core/hash.js';
 import type { SplitEntry } from '../../core/stream/log-entry.js';
-import type { RowBatch } from '../../ports/storage.js';
 import type { PartitionCopy } from '../copy.js';
+import type { Interests } from '../read/interests.js';
 import type { SlotKeys } from '../rows/keys.js';
+import type { RowBatch } from '../scope.js';
 import type { Outcome } from '../write/outcome.js';
-import { SplitCopy, type SplitCopyOptions } from './split-copy.js';
+import { movedOn } from './moved-on.js';
+import { SplitCopy } from './split-copy.js';
 
-export interface SplittingOptions extends SplitCopyOptions {
-  /** How the new partition's group begins; undefined unless all who vote in this one have a copy of the part. */
-  splitOffAt: (entry: SplitEntry, rangeEnd: number) => SplitOff | undefined;
-  /** Makes a replica of the new partition of what is in that slot, unless this one only learns. */
-  putReplica: (splitOff: SplitOff, keys: SlotKeys, range: RangeRow, batch: RowBatch) => boolean;
-  /** The range is another one: who keeps something of the others is to be told. */
-  onNarrowed: (range: KeyRange) => void;
-  copy: PartitionCopy;
-  onOpened: () => void;
+/** The engine's share of a split. */
+export interface PartitionSplits {
+  /** How the new partition's log begins. Undefined unless all voters of `partition` have a copy of the part. */
+  splitOffAt(partition: number, entry: SplitEntry, rangeEnd: number): SplitOff | undefined;
+  /** Makes the rows in the slot of `keys` a replica of the new partition. Returns false if this node is to have none. */
+  putReplica(
+    partition: number,
+    splitOff: SplitOff,
+    keys: SlotKeys,
+    range: RangeRow,
+    batch: RowBatch,
+  ): boolean;
+  /** Called once the split is durable. Resolves when requests find the new partition, here or on another node. */
+  open(split: PartitionSplit): Promise<void>;
 }
 
-/** What a partition has to do with splits: its range, the part that is about to leave it, and those who ask for that later. */
+/** A partition's side of its splits: its range, and the copy of the part that is about to leave it. */
 export class Splitting {
   /** The part that is about to be split off. */
   copy: SplitCopy | undefined;
-  /** A copy that was made in vain: to be cleared. */
+  /** A copy that was made in vain, and is to be cleared. */
   unused: SplitCopy | undefined;
-  private readonly options: SplittingOptions;
-  /** Of the entry that made the range what it is. */
-  private splitIndex = 0;
-  /** Those who have left can be found where they are now. */
+  /** Resolves when the customers that have left can be found in their new partition. */
   opened: Promise<void> = Promise.resolve();
+  private readonly parent: PartitionCopy;
+  private readonly engine: PartitionSplits;
+  private readonly interests: Interests;
+  /** The index of the entry that gave the partition its range. */
+  private splitIndex = 0;
   private resolveOpened: () => void = () => undefined;
 
-  constructor(options: SplittingOptions) {
-    this.options = options;
+  constructor(parent: PartitionCopy, engine: PartitionSplits, interests: Interests) {
+    this.parent = parent;
+    this.engine = engine;
+    this.interests = interests;
   }
 
-  /** What the partition's rows say of it. @throws STORAGE_DAMAGED, STORAGE_FAILED */
+  /** Reads the range and the copy from the partition's rows. @throws STORAGE_DAMAGED, STORAGE_FAILED */
   load(): void {
-    const { storage, keys } = this.options;
-    const range = storage.getSync(keys.rangeRow());
+    const { parent } = this;
+    const { keys } = parent;
+    const range = parent.get(keys.rangeRow());
     if (range !== undefined) {
       const { start, end, index } = decodeRange(range);
       keys.range = { start, end };
-      this.options.copy.openedRange = keys.range;
+      parent.openedRange = keys.range;
       this.splitIndex = index;
     }
-    const copy = storage.getSync(keys.splitCopy());
+    const copy = parent.get(keys.splitCopy());
     if (copy === undefined) return;
-    const known = new SplitCopy(decodeSplitCopy(copy), true, this.options);
+    const known = new SplitCopy(decodeSplitCopy(copy), true, parent);
     if (keys.has(known.atHash)) this.copy = known;
     else this.unused = known;
   }
 
-  /** From now on the copy gets all that is applied. */
-  begin(split: { child: number; atHash: number; slot: number }): SplitCopy {
-    this.copy = new SplitCopy(split, false, this.options);
+  /** From now on the copy gets the rows of all entries that are applied. */
+  begin(split: SplitCopyRow): SplitCopy {
+    this.copy = new SplitCopy(split, false, this.parent);
     return this.copy;
   }
 
-  /** The partition's rows go. Returns the slot of a complete copy, which is to go with them; 0: there is none. */
+  dropIncompleteCopy(): void {
+    if (this.copy?.isComplete === false) this.copy = undefined;
+  }
+
+  /** Call when the partition's rows are given up. Returns the slot of a complete copy, which goes with them, or 0. */
   end(): number {
     const { copy } = this;
     this.copy = undefined;
-    return copy?.isComplete === true ? copy.keys.slot : 0;
+    if (copy === undefined) return 0;
+    if (copy.isComplete) return copy.keys.slot;
+    // The copy must not be completed, not even in the same batch, because nothing would discard its slot.
+    this.parent.endScopes(new RingfoldError('UNAVAILABLE', 'this copy is being replaced; try again'));
+    return 0;
   }
 
-  /** For the rows that an entry becomes. */
+  /** Wraps a batch, so that its rows reach the copy too. */
   mirrored(batch: RowBatch): RowBatch {
     return this.copy === undefined ? batch : this.copy.mirrored(batch);
   }
 
-  /** What was found out before the partition was split is of customers that it may not have any more. */
+  /** What was derived before the last split may be about customers that have left. */
   isOfEarlierRange(derivedAtIndex: number): boolean {
     return derivedAtIndex < this.splitIndex;
   }
 
+  /** Proposes to give the hashes from `atHash` on to a new partition. @throws UNAVAILABLE when a replica is not ready */
+  async propose(
+    split: Pick<SplitEntry, 'child' | 'atHash' | 'ready' | 'leader'>,
+    deadlineMs: number,
+  ): Promise<void> {
+    const { clock, log } = this.parent;
+    const common = { space: '', customerId: '', actor: '', stampedAtMs: clock.nowMs() };
+    const outcome = await log.propose({ kind: 'split', ...common, ...split }, { deadlineMs });
+    if (outcome.kind === 'refused') throw outcome.error;
+    if (outcome.kind === 'split' && outcome.isApplied) return;
+    throw new RingfoldError(
+      'UNAVAILABLE',
+      'not all replicas have a copy of the part that is to be split off',
+    );
+  }
+
   apply(entry: SplitEntry, index: number, batch: RowBatch): Outcome {
-    const { keys, splitOffAt, putReplica } = this.options;
+    const { parent, engine, copy } = this;
+    const { keys, number } = parent;
     const { start, end } = keys.range;
     const { child, atHash } = entry;
-    const splitOff = atHash > start && atHash < end ? splitOffAt(entry, end) : undefined;
+    const splitOff = atHash > start && atHash < end ? engine.splitOffAt(number, entry, end) : undefined;
     if (splitOff === undefined) return { kind: 'split', isApplied: false, index };
-    const { copy } = this;
     this.copy = undefined;
-    // A learner needs none: the new partition's leader sends it a snapshot.
+    // A learner needs no copy: the new partition's leader sends it a snapshot.
     const isReplica =
       copy?.isComplete === true &&
       copy.child === child &&
-      putReplica(splitOff, copy.keys, { start: atHash, end, index }, batch);
+      engine.putReplica(number, splitOff, copy.keys, { start: atHash, end, index }, batch);
     if (isReplica) batch.delete(keys.splitCopy());
     else this.unused = copy;
     this.splitIndex = index;
@@ -101,14 +140,22 @@ export class Splitting {
     this.opened = new Promise((resolve) => {
       this.resolveOpened = resolve;
     });
-    this.options.onNarrowed({ start, end: atHash });
+    parent.narrow({ start, end: atHash });
+    this.endForeignInterests();
     return { kind: 'split', isApplied: true, index };
   }
 
-  /** The new partition is there for everybody who asks here, or another node has it. */
-  markChildOpened(): void {
-    // Whoever began to keep something since the split is to look again as well.
-    this.options.onOpened();
+  /** Opens the new partition, once the split is durable. */
+  async openChild(child: number): Promise<void> {
+    const { parent } = this;
+    await this.engine.open({ partition: parent.number, child, atHash: parent.keys.range.end });
+    // Work that began after the split was applied has seen the tail and the routes from before it.
+    parent.endScopes(movedOn());
+    this.endForeignInterests();
     this.resolveOpened();
+  }
+
+  private endForeignInterests(): void {
+    this.interests.endUnless((customerId) => this.parent.keys.has(customerHash('', customerId)));
   }
 }

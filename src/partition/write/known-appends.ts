@@ -3,18 +3,13 @@ import type { CustomerHistory, KnownAppend } from '../../core/customer-store.js'
 import type { Stage } from '../../core/model/stage.js';
 import { type CustomerRecord, knownAppend } from '../../core/stream/records.js';
 import type { Digest } from '../../ports/digest.js';
-import type { Row, Storage } from '../../ports/storage.js';
-import { customerDigest, hashOf, parseCustomerKey, parseDigestKey, type SlotKeys } from '../rows/keys.js';
+import { customerDigest, hashOf, parseCustomerKey, parseDigestKey } from '../rows/keys.js';
 import { RowCursor } from '../rows/row-cursor.js';
+import type { RowReader } from '../rows/row-reader.js';
+import type { Row } from '../scope.js';
 
 /** Append ids in one history; a customer may have any number. */
 const IDS_PER_HISTORY = 1000;
-
-interface KnownAppendsSource {
-  storage: Storage;
-  keys: SlotKeys;
-  digest: Digest;
-}
 
 interface KnownAppendsOptions {
   /** Appends after it are left out. */
@@ -34,13 +29,17 @@ export class KnownAppends {
   private ofHash: { hash: number; rows: Row[] } | undefined;
 
   /** @param firstHash no append id has a lower one */
-  constructor({ storage, keys, digest }: KnownAppendsSource, options: KnownAppendsOptions, firstHash = 0) {
+  constructor(
+    { rows, digest }: { rows: RowReader; digest: Digest },
+    options: KnownAppendsOptions,
+    firstHash = 0,
+  ) {
     this.digest = digest;
     this.options = options;
-    const { start, end } = keys.range;
+    const { start, end } = rows.keys.range;
     this.customers = new RowCursor(
-      storage,
-      keys.ofHashes('customer', { start: Math.max(start, firstHash), end }),
+      rows,
+      rows.keys.ofHashes('customer', { start: Math.max(start, firstHash), end }),
     );
   }
 

@@ -16,6 +16,7 @@ import type { StateMachine } from '../../ports/partition-log.js';
 import type { RowBatch } from '../../ports/storage.js';
 import type { PartitionCopy } from '../copy.js';
 import { applyRemove } from '../erasure/apply-remove.js';
+import type { ErasureJob } from '../erasure/erasure-job.js';
 import type { Tail, TailCommit, TailRemoval } from '../feed/tail.js';
 import { applyRestore } from '../history/apply-restore.js';
 import type { SlotFoldCache } from '../read/fold-cache.js';
@@ -23,40 +24,26 @@ import type { Interests } from '../read/interests.js';
 import { applyRestoration } from '../restore/apply-restoration.js';
 import { beingRestored, type Restoration } from '../restore/restoration.js';
 import { applyTruncation } from '../retention/apply-truncation.js';
-import type { Retention } from '../retention/retention.js';
+import type { RetentionJob } from '../retention/retention-job.js';
 import type { CheckpointRows } from '../rows/checkpoint-rows.js';
 import type { CustomerRows } from '../rows/customer-rows.js';
 import { type CustomerAddress, customerAddress, type SlotKeys } from '../rows/keys.js';
 import { movedOn } from '../split/moved-on.js';
 import type { Splitting } from '../split/splitting.js';
+import type { ExpiryJob } from '../values/expiry-job.js';
 import { type AppendDecision, applyAppend, type Erasure } from './apply-append.js';
 import { applySet, keptOf } from './apply-set.js';
 import type { Outcome } from './outcome.js';
 
 export interface StateMachineOptions {
-  keys: SlotKeys;
-  rows: CustomerRows;
-  keepers: CheckpointRows;
-  foldCache: SlotFoldCache;
   copy: PartitionCopy;
-  /** Told of every change. */
+  foldCache: SlotFoldCache;
   interests: Interests;
-  /** There is something to be cleared from disk. */
-  onRemoval: () => void;
-  /** A value was put that ends at this time. */
-  onExpiry: (atMs: number) => void;
   splitting: Splitting;
-  /** Something of a customer who has left is to be cleared from the log. */
-  onLeftover: () => void;
-  /** Customers who have left were deleted from an index or projection. */
-  onForgotten: () => void;
-  /** The partition was split, durably: its new one can be opened. */
-  onSplit: (child: number) => void;
-  restoration: Restoration;
-  /** A restore has closed or opened the partition, durably. */
-  onRestoration: () => void;
-  /** Looks after streams that keep only their latest events. */
-  retention: Pick<Retention, 'isDue' | 'note'>;
+  /** The jobs learn of new work as soon as its rows are durable. */
+  expiry: ExpiryJob;
+  retention: Pick<RetentionJob, 'isDue' | 'queue'>;
+  erasure: Pick<ErasureJob, 'eraser' | 'leftovers'>;
 }
 
 /** What was applied, but is not yet shown to readers. */
@@ -64,10 +51,12 @@ type Applied =
   | { kind: 'commit'; entry: TailCommit }
   /** Something is to be cleared from disk. */
   | { kind: 'erasure' }
-  /** Of a value. */
+  /** A value was put that expires at this time. */
   | { kind: 'expiry'; atMs: number }
   | { kind: 'split'; child: number; index: number }
+  /** The log has something of a customer who has left. */
   | { kind: 'leftover' }
+  /** Customers who have left were deleted from a view. */
   | { kind: 'forgotten' }
   /** The stream may have more events than it should. */
   | { kind: 'growth'; address: CustomerAddress; aggregateType: string }
@@ -76,43 +65,54 @@ type Applied =
 /** What the log drives: entries become rows, and what has become durable is shown to readers. */
 export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
   private readonly options: StateMachineOptions;
+  private readonly copy: PartitionCopy;
+  /** The rows that entries are decided from. */
+  private readonly target: {
+    keys: SlotKeys;
+    rows: CustomerRows;
+    keepers: CheckpointRows;
+    restoration: Restoration;
+  };
   private applied: Applied[] = [];
   private sealed: Applied[] = [];
   /** The last entry that was applied, durably or not. */
   lastIndex = 0;
 
   constructor(options: StateMachineOptions) {
+    const { keys, customers, checkpoints, restoration } = options.copy;
     this.options = options;
+    this.copy = options.copy;
+    this.target = { keys, rows: customers, keepers: checkpoints, restoration };
   }
 
   get stoppedBy(): RingfoldError | undefined {
-    return this.options.copy.quarantine;
+    return this.copy.quarantine;
   }
 
   get appendIdsUntilMs(): number | undefined {
-    return this.options.rows.appendIdsUntilMs;
+    return this.copy.customers.appendIdsUntilMs;
   }
 
-  /** The newest commits that readers may see. */
   get tail(): Tail {
-    return this.options.copy.tail;
+    return this.copy.tail;
   }
 
-  /** Everything up to this index is on disk, and nothing is known of what comes after: at an open, and after one. */
+  /** Starts from the rows on disk, which reach to `appliedIndex`. */
   startAt(appliedIndex: number, appendIdsUntilMs: number | undefined): void {
     this.discard();
-    this.options.rows.startFrom(appendIdsUntilMs);
+    this.copy.customers.startFrom(appendIdsUntilMs);
     this.lastIndex = appliedIndex;
-    this.options.copy.restartTail(appliedIndex);
-    this.options.copy.wakeFeeds();
+    this.copy.restartTail(appliedIndex);
+    this.copy.wakeFeeds();
   }
 
   apply(entry: LogEntry, index: number, own: RowBatch): Outcome {
-    const { splitting, restoration } = this.options;
+    const { splitting } = this.options;
+    const { restoration } = this.copy;
     this.lastIndex = index;
     const batch = splitting.mirrored(own);
     try {
-      if (entry.kind === 'restoration') return applyRestoration(entry, index, this.options, batch);
+      if (entry.kind === 'restoration') return applyRestoration(entry, index, this.target, batch);
       if (restoration.latest.phase !== 'open') return { kind: 'refused', error: beingRestored() };
       if (entry.kind === 'split') return this.applySplit(entry, index, batch);
       if (entry.kind === 'set') {
@@ -122,84 +122,85 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
           this.applied.push({ kind: 'leftover' });
           return { kind: 'set', isApplied: false, index };
         }
-        // It was derived from the empty partition, for keepers that the restore has replaced.
+        // It was derived from the empty partition, for views that the restore has replaced.
         if (entry.keepers.length > 0 && entry.derivedAtIndex < restoration.latest.restoredAtIndex)
           return { kind: 'set', isApplied: false, index };
-        const { rows: customers, keepers, keys } = this.options;
+        const { rows: customers, keepers, keys } = this.target;
         const { outcome, gone } = applySet(entry, index, { customers, keepers, keys }, batch);
         for (const { address, removed } of gone.late) this.putErasure(removed, address, index, batch);
         if (gone.hasLeavers) this.applied.push({ kind: 'forgotten' });
         return outcome;
       }
       const address = addressOf(entry);
-      if (!this.options.keys.has(address.hash)) {
-        // The log has something of a customer who is elsewhere: it must not outlive a removal there.
+      if (!this.copy.keys.has(address.hash)) {
+        // The entry is in this log, and must not outlive a removal in the customer's new partition.
         this.applied.push({ kind: 'leftover' });
         return { kind: 'refused', error: movedOn() };
       }
       if (entry.kind === 'remove') return this.applyRemove(entry, address, index, batch);
-      const { rows } = this.options;
+      const { rows } = this.target;
       const decision =
         entry.kind === 'append'
           ? applyAppend(entry, address, index, rows, batch)
           : entry.kind === 'cut'
-            ? applyTruncation(entry, address, index, this.options, batch)
+            ? applyTruncation(entry, address, index, this.target, batch)
             : applyRestore(entry, address, index, rows, batch);
       return this.putCommits(decision, address, index, batch);
     } catch (error) {
       if (!(error instanceof RingfoldError)) throw error;
-      const noted = this.options.copy.report(error);
-      // What only this copy could not read was decided by the others: it must not go on as if it had applied it.
-      if (this.options.copy.quarantine === undefined) throw noted;
+      const reported = this.copy.report(error);
+      // Only this copy could not read, and the others have applied the entry. It must not go on as if it had too.
+      if (this.copy.quarantine === undefined) throw reported;
       // A damaged row: nothing was put yet. This copy can decide nothing any more.
-      return { kind: 'refused', error: noted };
+      return { kind: 'refused', error: reported };
     }
   }
 
   seal(): void {
-    this.options.rows.seal();
-    this.options.keepers.seal();
-    this.options.restoration.seal();
+    this.copy.customers.seal();
+    this.copy.checkpoints.seal();
+    this.copy.restoration.seal();
     this.sealed = this.applied;
     this.applied = [];
   }
 
   publish(): void {
     const { sealed } = this;
+    const { expiry, retention, erasure } = this.options;
     this.sealed = [];
-    // Readers look at the customer rows first, so these must be new before the caches say they are old.
-    this.options.rows.publish();
-    const changed = this.options.keepers.publish();
-    const hasRestoreMoved = this.options.restoration.publish();
+    // Readers go by the customer rows, so these are published before cached states are marked as outdated.
+    this.copy.customers.publish();
+    const changed = this.copy.checkpoints.publish();
+    const hasRestoreMoved = this.copy.restoration.publish();
     if (hasRestoreMoved) this.skipRestoredRows();
-    // On every replica, since any of them may lead next.
-    if (changed !== undefined) this.options.copy.tail.keepAfter(changed.keepers.map(indexInTail));
+    // This happens on every replica, since any of them may lead next.
+    if (changed !== undefined) this.copy.tail.keepAfter(changed.keepers.map(indexInTail));
     for (const applied of sealed) {
       if (applied.kind === 'commit') this.publishCommit(applied.entry);
       else if (applied.kind === 'removal') this.publishRemoval(applied.removal);
-      else if (applied.kind === 'expiry') this.options.onExpiry(applied.atMs);
-      else if (applied.kind === 'leftover') this.options.onLeftover();
-      else if (applied.kind === 'forgotten') this.options.onForgotten();
+      else if (applied.kind === 'expiry') expiry.expect(applied.atMs);
+      else if (applied.kind === 'leftover') erasure.leftovers.expect();
+      else if (applied.kind === 'forgotten') erasure.leftovers.markForgotten();
       else if (applied.kind === 'split') this.publishSplit(applied.child, applied.index);
-      else if (applied.kind === 'growth') this.options.retention.note(applied.address, applied.aggregateType);
-      else this.options.onRemoval();
+      else if (applied.kind === 'growth') retention.queue(applied.address, applied.aggregateType);
+      else erasure.eraser.hasErasures = true;
     }
-    if (hasRestoreMoved) this.options.onRestoration();
-    if (sealed.length > 0 || hasRestoreMoved) this.options.copy.wakeFeeds();
+    if (hasRestoreMoved) this.publishRestoration();
+    if (sealed.length > 0 || hasRestoreMoved) this.copy.wakeFeeds();
   }
 
   discard(): void {
     this.applied = [];
     this.sealed = [];
-    this.options.rows.discard();
-    this.options.keepers.discard();
-    this.options.restoration.discard();
+    this.copy.customers.discard();
+    this.copy.checkpoints.discard();
+    this.copy.restoration.discard();
   }
 
   /** Restored commits never pass through the tail: feeds find them in the store. */
   private skipRestoredRows(): void {
-    const { restoredAtIndex } = this.options.restoration;
-    if (restoredAtIndex >= this.options.copy.tail.startIndex) this.options.copy.restartTail(restoredAtIndex);
+    const { restoredAtIndex } = this.copy.restoration;
+    if (restoredAtIndex >= this.copy.tail.startIndex) this.copy.restartTail(restoredAtIndex);
   }
 
   private applySplit(entry: SplitEntry, index: number, batch: RowBatch): Outcome {
@@ -209,10 +210,18 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
     return outcome;
   }
 
-  /** The tail has commits of those who have left: what is further back is read from the store, which is told apart. */
+  /** The tail has commits of customers who have left, so it starts anew. Scans of the store keep to the range. */
   private publishSplit(child: number, index: number): void {
-    this.options.copy.restartTail(index);
-    this.options.onSplit(child);
+    this.copy.restartTail(index);
+    this.options.erasure.leftovers.expect();
+    void this.options.splitting.openChild(child);
+  }
+
+  /** A restore has closed or opened the partition. Whoever has read it has seen it empty. */
+  private publishRestoration(): void {
+    this.copy.endScopes(beingRestored());
+    this.options.interests.close();
+    this.options.expiry.expect(0);
   }
 
   private putCommits(
@@ -221,7 +230,7 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
     index: number,
     batch: RowBatch,
   ): Outcome {
-    const { keys } = this.options;
+    const { keys } = this.target;
     const { customerId } = address;
     const isHistory = outcome.kind === 'restored';
     for (const { aggregateType, firstRevision, commit } of commits) {
@@ -240,29 +249,29 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
     return outcome;
   }
 
-  /** The log has something that was removed, and is to be cleared: on disk, so that it is after a restart as well. */
+  /** Records that removed data is to be cleared. The record is a row, so that it outlasts a restart. */
   private putErasure(
     { aggregateType, lastRevision }: Erasure,
     address: CustomerAddress,
     index: number,
     batch: RowBatch,
   ): void {
-    const { keys, rows } = this.options;
+    const { keys, rows } = this.target;
     const key = keys.erasure(address.hash, rows.digestOf(address), aggregateType);
     batch.put(key, encodeErasure(lastRevision, index));
     this.applied.push({ kind: 'erasure' });
   }
 
   private applyRemove(entry: RemoveEntry, address: CustomerAddress, index: number, batch: RowBatch): Outcome {
-    const { keys, rows } = this.options;
-    const forget = keptOf(address, this.options);
+    const { keys, rows } = this.target;
+    const forget = keptOf(address, this.target);
     const { outcome, removed } = applyRemove(entry, address, index, rows, keys, batch);
     forget(
       removed.map(({ aggregateType }) => aggregateType),
       batch,
     );
     this.recordRemovals(removed, address, index);
-    // Of a customer that had no events, nobody is told anything.
+    // Feeds report only removed streams. Whatever else was removed needs an erasure all the same.
     if (outcome.kind === 'removed' && outcome.removedStreams + outcome.removedValues > removed.length)
       this.applied.push({ kind: 'erasure' });
     return outcome;
@@ -274,7 +283,7 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
     index: number,
   ): void {
     if (removed.length === 0) return;
-    const digest = this.options.rows.digestOf(address);
+    const digest = this.copy.customers.digestOf(address);
     const removals = removed.map((stream) => streamRemoval(stream, address, digest));
     removals.sort((a, b) => (a.aggregateType < b.aggregateType ? -1 : 1));
     this.applied.push({ kind: 'removal', removal: { index, removals } });
@@ -282,21 +291,21 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
 
   private publishCommit(entry: TailCommit): void {
     this.options.foldCache.outdate(entry.customerId, entry.aggregateType);
-    this.options.copy.tail.append(entry);
+    this.copy.tail.append(entry);
     this.options.interests.changed(entry.customerId, entry.aggregateType);
   }
 
   private publishRemoval(removal: TailRemoval): void {
-    this.options.copy.tail.remove(removal);
+    this.copy.tail.remove(removal);
     for (const { customerId, aggregateType } of removal.removals) {
       this.options.foldCache.delete(customerId, aggregateType);
       this.options.interests.changed(customerId, aggregateType);
     }
-    this.options.onRemoval();
+    this.options.erasure.eraser.hasErasures = true;
   }
 }
 
-/** After which index a keeper reads the tail, now or when its scan is over. */
+/** The index after which a view or consumer reads the tail, now or when its scan is over. */
 function indexInTail({ cursor }: CheckpointRecord): number {
   const { fromIndex, scan } = decodeCursor(cursor);
   return scan?.toIndex ?? fromIndex;

@@ -1,9 +1,10 @@
 import type { Patch, RevertedFix } from '../mutant.js';
 
 const COPY_BEGUN_AFTER_SPLIT: Patch = {
-  file: 'src/engines/raft/split/partition-splitter.ts',
-  find: 'if (!partition.keys.has(atHash)) return slots.abandon(slot);',
-  replace: '',
+  file: 'src/partition/split/copy-job.ts',
+  find: 'const slot = await slots.allocate();',
+  replace: `const slot = await slots.allocate();
+    scope = Object.assign(Object.create(scope), { signal: new AbortController().signal });`,
 };
 
 export const REVERTED_STORY_FIXES: readonly RevertedFix[] = [
@@ -23,9 +24,9 @@ export const REVERTED_STORY_FIXES: readonly RevertedFix[] = [
     scenario: 'test/scenarios/folded-state-after-split.test.ts',
     patches: [
       {
-        file: 'src/partition/read/folded-state-writer.ts',
-        find: 'if (!this.keys.has(address.hash)) return false;',
-        replace: '',
+        file: 'src/partition/scope.ts',
+        find: 'this.keys.has(address.hash) ? this.copy.customer(address) : undefined',
+        replace: 'this.copy.customer(address)',
       },
     ],
   },

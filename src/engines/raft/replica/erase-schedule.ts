@@ -1,138 +1,101 @@
 import { RingfoldError } from '../../../core/errors.js';
-import { ERASURES_PER_RUN } from '../../../partition/erasure/eraser.js';
-import type { Partition } from '../../../partition/partition.js';
+import { SCANS_INTERVAL_MS } from '../../../partition/erasure/erasure-job.js';
 import type { BackgroundWrites } from '../../../ports/background-writes.js';
-import type { Cancel, Clock } from '../../../ports/clock.js';
+import { type Clock, sleep } from '../../../ports/clock.js';
 import type { Logger } from '../../../ports/logger.js';
+import type { LogErasure } from '../../../ports/partition-log.js';
+import { groupOf } from '../groups.js';
+import type { ReplicatedLog } from './replicated-log.js';
+import type { SlotRegistry } from './slot-registry.js';
+
+type DroppableLog = Pick<ReplicatedLog<never, unknown>, 'dropApplied' | 'hasDropped'>;
 
 export interface EraseScheduleOptions {
-  /** Those that are on this node at the moment. */
-  partitions: () => Iterable<Partition>;
-  /** Removed data is in the log, too, until its entries are dropped. */
-  logOf: (partition: Partition) => DroppableLog | undefined;
-  /** Snapshots of it that are on their way, and would be out of date without what has come to the log since. */
-  snapshotsOf: (partition: Partition) => ReadonlySet<unknown>;
+  groups: {
+    replicas: { get(group: number): { log: DroppableLog | undefined } | undefined };
+    snapshots: { sentNow(group: number): ReadonlySet<unknown> };
+  };
+  slots: Pick<SlotRegistry, 'clear'>;
   writes: BackgroundWrites;
-  /** Clears what other replicas left behind that were on this node. False: something waits for scans to end. */
-  clearSlots: (isStopped: () => boolean) => Promise<boolean>;
   clock: Clock;
   logger: Logger;
-  /** Removed data is gone from disk within this time, unless clearing it takes longer than half of it. */
+  /** Removed data is gone from disk within this time, unless clearing it takes more than half of it. */
   withinMs: number;
 }
 
-interface DroppableLog {
-  /** With a batch to come. */
-  dropApplied(): void;
-  readonly hasDropped: boolean;
-}
-
-/** What waits for a scan to end is looked after so soon again. */
-const SCANS_INTERVAL_MS = 1000;
-/** A log that has no part in so many batches is dropped another time. */
+/** A log that takes no part in this many batches is dropped in a later round. */
 const BATCHES_MAX = 10;
 
-/** Clears what was removed, one partition after the other, so that the disk has other work only now and then. */
-export class EraseSchedule {
+/** Erases removed data where only this engine keeps it: in logs, and in the slots of replicas that have left. */
+export class EraseSchedule implements LogErasure {
   private readonly options: EraseScheduleOptions;
-  private cancel: Cancel | undefined;
-  private isStopped = false;
-  private doSlotsWait = false;
-  /** Snapshots that were on their way when the log was first to be dropped. */
-  private readonly awaited = new WeakMap<Partition, ReadonlySet<unknown>>();
-  /** When all were last looked after. */
-  private allAtMs: number;
-  private run: Promise<void> = Promise.resolve();
+  private readonly stopping = new AbortController();
+  /** The snapshots that were in flight when a log was first to be dropped. */
+  private readonly awaited = new WeakMap<DroppableLog, ReadonlySet<unknown>>();
+  private running: Promise<void> | undefined;
 
   constructor(options: EraseScheduleOptions) {
     this.options = options;
-    this.allAtMs = options.clock.monotonicMs();
   }
 
   start(): void {
-    if (this.isStopped) return;
-    const { clock, withinMs } = this.options;
-    const untilAllMs = Math.max(0, this.allAtMs + withinMs / 2 - clock.monotonicMs());
-    const delayMs = this.isWaitingForScans ? Math.min(SCANS_INTERVAL_MS, untilAllMs) : untilAllMs;
-    this.cancel = clock.schedule(delayMs, () => {
-      this.run = this.eraseAll(delayMs === untilAllMs).then(() => this.start());
-    });
+    this.running = this.clearSlotsRegularly();
   }
 
   async stop(): Promise<void> {
-    this.isStopped = true;
-    this.cancel?.();
-    await this.run;
+    this.stopping.abort();
+    await this.running;
   }
 
-  private get isWaitingForScans(): boolean {
-    return this.doSlotsWait || [...this.options.partitions()].some(({ isErasing }) => isErasing);
-  }
-
-  /** @param isOfAll otherwise of those that wait for scans to end */
-  private async eraseAll(isOfAll: boolean): Promise<void> {
-    const { partitions, logger, clock } = this.options;
-    if (isOfAll) this.allAtMs = clock.monotonicMs();
-    if (isOfAll || this.doSlotsWait) await this.clearSlots();
-    for (const partition of [...partitions()]) {
-      if (this.isStopped) return;
-      if (!isOfAll && !partition.isErasing) continue;
-      try {
-        const streams = await this.erase(partition);
-        if (streams > 0)
-          logger.info({ partition: partition.number, streams }, 'removed streams cleared from disk');
-      } catch (error) {
-        // The erasure rows are still there: it is tried again next time.
-        const { code, message } = RingfoldError.from(error);
-        logger.warn({ partition: partition.number, code }, `clearing removed streams failed: ${message}`);
-      }
-    }
-  }
-
-  /** All that waits, however many runs that takes. */
-  private async erase(partition: Partition): Promise<number> {
-    for (let streams = 0; ; ) {
-      const more = await partition.erase(
-        () => this.isStopped,
-        () => this.dropLog(partition),
-      );
-      streams += more;
-      if (more < ERASURES_PER_RUN) return streams;
-    }
-  }
-
-  /** False when the log is at rest, or its node busy, or a snapshot on its way: later, then. */
-  private async dropLog(partition: Partition): Promise<boolean> {
-    const { logOf, writes } = this.options;
-    const log = logOf(partition);
-    if (log === undefined || this.awaitsSnapshots(partition)) return false;
+  /** Returns false while the log is paused, the node is busy, or a snapshot is in flight. */
+  async dropApplied(partition: number): Promise<boolean> {
+    const { groups, writes } = this.options;
+    const group = groupOf(partition);
+    const log = groups.replicas.get(group)?.log;
+    if (log === undefined || this.awaitsSnapshots(log, groups.snapshots.sentNow(group))) return false;
     log.dropApplied();
     for (let batches = 0; batches < BATCHES_MAX && !log.hasDropped; batches++) {
       await writes.write(() => undefined);
     }
-    // It is in a batch; after this one that is on disk.
+    // The deletion is in a batch now, and is on disk after the next one.
     await writes.write(() => undefined);
     return log.hasDropped;
   }
 
-  /** Of those that come meanwhile one more may be out of date: else a receiver that never has enough would be in the way. */
-  private awaitsSnapshots(partition: Partition): boolean {
-    const underWay = this.options.snapshotsOf(partition);
-    const awaited = this.awaited.get(partition) ?? underWay;
-    const left = new Set([...awaited].filter((snapshot) => underWay.has(snapshot)));
-    if (left.size > 0) this.awaited.set(partition, left);
-    else this.awaited.delete(partition);
+  /**
+   * The receiver of a snapshot needs the entries after it. Wait only for snapshots already in flight, or a slow follower
+   * could block erasure for ever.
+   */
+  private awaitsSnapshots(log: DroppableLog, inFlight: ReadonlySet<unknown>): boolean {
+    const awaited = this.awaited.get(log) ?? inFlight;
+    const left = new Set([...awaited].filter((snapshot) => inFlight.has(snapshot)));
+    if (left.size > 0) this.awaited.set(log, left);
+    else this.awaited.delete(log);
     return left.size > 0;
   }
 
-  private async clearSlots(): Promise<void> {
+  private async clearSlotsRegularly(): Promise<void> {
+    const { clock, withinMs } = this.options;
+    const { signal } = this.stopping;
+    for (let delayMs = withinMs / 2; ; ) {
+      await sleep(clock, delayMs, signal);
+      if (signal.aborted) return;
+      const nextRoundAtMs = clock.monotonicMs() + withinMs / 2;
+      const waitsForScans = await this.clearSlots();
+      const untilRoundMs = Math.max(0, nextRoundAtMs - clock.monotonicMs());
+      delayMs = waitsForScans ? Math.min(SCANS_INTERVAL_MS, untilRoundMs) : untilRoundMs;
+    }
+  }
+
+  /** Returns whether something waits for scans to end. */
+  private async clearSlots(): Promise<boolean> {
     try {
-      this.doSlotsWait = !(await this.options.clearSlots(() => this.isStopped));
+      return !(await this.options.slots.clear(() => this.stopping.signal.aborted));
     } catch (error) {
-      // Trying again every second would only repeat the warning.
-      this.doSlotsWait = false;
       const { code, message } = RingfoldError.from(error);
       this.options.logger.warn({ code }, `clearing replicas that have left failed: ${message}`);
+      // Trying again every second would only repeat the warning.
+      return false;
     }
   }
 }

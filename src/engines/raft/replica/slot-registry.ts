@@ -92,7 +92,7 @@ export class SlotRegistry {
         // delete.
         this.emptied.set(slot, new FileClearing(this.storage, ranges));
       }
-      if (!(await this.emptied.get(slot)!.goOn(isStopped))) continue;
+      if (!(await this.emptied.get(slot)!.goOn(this.storage, isStopped))) continue;
       await this.writes.write((batch) => {
         this.discarded.delete(slot);
         this.put(batch);

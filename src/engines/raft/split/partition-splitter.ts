@@ -4,8 +4,9 @@ import type { PartitionSplit } from '../../../core/cluster/record.js';
 import { RingfoldError } from '../../../core/errors.js';
 import type { SplitEntry } from '../../../core/stream/log-entry.js';
 import { asBuffer } from '../../../lib/bytes.js';
-import type { Partition, PartitionSplits } from '../../../partition/partition.js';
+import type { Partition } from '../../../partition/partition.js';
 import type { SlotKeys } from '../../../partition/rows/keys.js';
+import type { PartitionSplits } from '../../../partition/split/splitting.js';
 import type { BackgroundWrites } from '../../../ports/background-writes.js';
 import type { Clock } from '../../../ports/clock.js';
 import type { Logger } from '../../../ports/logger.js';
@@ -59,7 +60,6 @@ export class PartitionSplitter implements PartitionSplits {
   private readonly bandwidth: Bandwidth;
   /** New partitions with a proposal in flight, either the split entry or the record change. */
   private readonly proposed = new Set<number>();
-  private readonly copying = new Set<Partition>();
   /** New partitions whose replica is not open yet, each with the log that applied the split. */
   private readonly opening = new Map<number, AnyLog>();
   private isStopped = false;
@@ -94,7 +94,7 @@ export class PartitionSplitter implements PartitionSplits {
       if (copy?.child !== child || !copy.isComplete) continue;
       // A copy is durable only when its work has ended. A snapshot replaces the replica together with its copy.
       const mayBeLost =
-        this.copying.has(partition) || this.options.snapshots.isFetching(groupOf(partition.number));
+        partition.splitCopy.isBusy || this.options.snapshots.isFetching(groupOf(partition.number));
       return mayBeLost ? NO : YES;
     }
     return NO;
@@ -140,21 +140,20 @@ export class PartitionSplitter implements PartitionSplits {
     return true;
   }
 
-  open(partition: Partition, child: number): void {
+  open(split: PartitionSplit): Promise<void> {
     const { replicas, ownership, cluster, logger } = this.options;
-    const atHash = partition.range.end;
-    logger.info({ partition: partition.number, child, atHash }, 'the partition was split');
+    const { child } = split;
+    logger.info(split, 'the partition was split');
     const opened = this.opening.has(child) ? replicas.openSplitOff(groupOf(child), true) : Promise.resolve();
-    opened
+    return opened
       .catch((thrown: unknown) => {
         const { message } = RingfoldError.from(thrown);
         logger.warn({ partition: child }, `a new partition could not be opened yet: ${message}`);
       })
       .finally(() => {
         this.opening.delete(child);
-        ownership.recordSplit({ partition: partition.number, child, atHash });
+        ownership.recordSplit(split);
         cluster.table.touch();
-        partition.splitting.markChildOpened();
         this.poll();
       });
   }
@@ -175,48 +174,16 @@ export class PartitionSplitter implements PartitionSplits {
       const isVoter = raft.configuration.replicas.some(
         ({ id, role }) => id === raft.replicaId && role === 'voter',
       );
-      if (isVoter && !this.copying.has(partition)) this.copy(partition, split);
+      if (isVoter)
+        partition.splitCopy.request({
+          split,
+          slots: this.options.slots,
+          pace: this.bandwidth,
+          onComplete: () => this.poll(),
+        });
     } else if (copy.isComplete && raft.role === 'leader' && raft.hasCommittedInTerm) {
       this.once(split.child, () => this.splitIfAllAreReady(partition, split), 'splitting a partition');
     }
-  }
-
-  private copy(partition: Partition, { child, atHash }: PartitionSplit): void {
-    const { slots, logger } = this.options;
-    const { log } = this.replicaOf(partition.number);
-    this.copying.add(partition);
-    const work = async () => {
-      const slot = await slots.allocate();
-      // The others have split the partition meanwhile. A copy made now would block the next split.
-      if (!partition.keys.has(atHash)) return slots.abandon(slot);
-      const copy = partition.splitting.begin({ child, atHash, slot });
-      // A stopped replica is reopened before it is retired, and its successor writes nothing to this copy.
-      const isStopped = () =>
-        this.isStopped ||
-        log?.stopped !== undefined ||
-        partition.isRetired ||
-        partition.splitting.copy !== copy;
-      try {
-        await partition.whenDurable();
-        const take = (count: number) => this.bandwidth.take(count);
-        await copy.run(isStopped, take, (batch) => slots.switchOn(batch, slot));
-      } finally {
-        if (!copy.isComplete && partition.splitting.copy === copy) partition.splitting.copy = undefined;
-        slots.abandon(slot);
-      }
-    };
-    work()
-      .then(() => this.poll())
-      .catch((thrown: unknown) => {
-        if (this.isStopped || partition.isRetired) return;
-        // A damaged row takes this replica out of its group, which then replaces it.
-        const { message } = partition.reportDamage(thrown);
-        logger.warn(
-          { partition: partition.number },
-          `copying a part of a partition failed, and begins again: ${message}`,
-        );
-      })
-      .finally(() => this.copying.delete(partition));
   }
 
   private async splitIfAllAreReady(partition: Partition, { child, atHash }: PartitionSplit): Promise<void> {
@@ -229,7 +196,7 @@ export class PartitionSplitter implements PartitionSplits {
     // A voter that the log no longer reaches is about to get a snapshot, and loses its copy with it.
     const voterProgress = raft.progress().filter(({ replica }) => replica.role === 'voter');
     if (voterProgress.some(({ matchIndex }) => matchIndex < raft.logStart.index)) return;
-    await partition.split(
+    await partition.splitting.propose(
       { child, atHash, ready: voters.map(({ id }) => id), leader: raft.replicaId },
       clock.monotonicMs() + SPLIT_DEADLINE_MS,
     );

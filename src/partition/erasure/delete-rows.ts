@@ -1,0 +1,24 @@
+import type { ByteRange, PartitionScope, Row, RowBatch } from '../scope.js';
+
+/** Rows deleted in one batch. */
+export const ROWS_PER_BATCH = 1000;
+
+/**
+ * Deletes the rows of a range that `isDoomed` picks, a page at a time.
+ * @param through wraps each batch, for deletions that must reach another slot too
+ */
+export async function deleteRows(
+  scope: PartitionScope,
+  range: ByteRange,
+  isDoomed: (row: Row) => boolean,
+  through = (batch: RowBatch) => batch,
+): Promise<void> {
+  for await (const rows of scope.pages(range, ROWS_PER_BATCH)) {
+    const doomed = rows.filter(isDoomed);
+    if (doomed.length === 0) continue;
+    await scope.write((own) => {
+      const batch = through(own);
+      for (const { key } of doomed) batch.delete(key);
+    });
+  }
+}

@@ -1,0 +1,35 @@
+import { parseDerivedKey } from '../rows/keys.js';
+import { DERIVED_ROW_KINDS, type DerivedRowKind } from '../rows/row-kinds.js';
+import type { PartitionScope } from '../scope.js';
+import { ROWS_PER_BATCH } from './delete-rows.js';
+
+/**
+ * Deletes the rows of dropped indexes, projections and consumers, from the files too. Their numbers are never used
+ * again, so nothing is written there meanwhile.
+ */
+export async function clearDroppedViews(scope: PartitionScope): Promise<void> {
+  for (const kind of DERIVED_ROW_KINDS)
+    if (await deleteDropped(scope, kind)) await scope.compact(scope.keys.all(kind));
+}
+
+/** Returns whether it deleted anything. A view that is still in use costs one page. */
+async function deleteDropped(scope: PartitionScope, kind: DerivedRowKind): Promise<boolean> {
+  let hasDeleted = false;
+  let { start, end } = scope.keys.all(kind);
+  for (;;) {
+    const rows = await scope.page({ start, end }, { limit: ROWS_PER_BATCH });
+    const [first] = rows;
+    if (first === undefined) return hasDeleted;
+    const { checkpoint } = parseDerivedKey(first.key);
+    const { keepers: known, nextNumber } = scope.checkpoints();
+    // The rows of a new view may be durable a moment before readers know it.
+    if (checkpoint >= nextNumber || known.some(({ number }) => number === checkpoint)) {
+      start = scope.keys.ofCheckpoint(kind, checkpoint + 1);
+      continue;
+    }
+    await scope.write((batch) => {
+      for (const { key } of rows) if (parseDerivedKey(key).checkpoint === checkpoint) batch.delete(key);
+    });
+    hasDeleted = true;
+  }
+}

@@ -1,0 +1,96 @@
+import { Semaphore } from '../../lib/semaphore.js';
+import type { Clock } from '../../ports/clock.js';
+import type { Logger } from '../../ports/logger.js';
+import type { Job } from '../jobs.js';
+import type { CheckpointRows } from '../rows/checkpoint-rows.js';
+import type { PartitionScope } from '../scope.js';
+import { clearDroppedViews } from './dropped-views.js';
+import { ERASURES_PER_RUN, type Eraser } from './eraser.js';
+import { Leftovers } from './leftovers.js';
+
+/** Work that waits for scans to end is tried again after this time. */
+export const SCANS_INTERVAL_MS = 1000;
+
+/** When the partitions of a node erase: in common rounds and one at a time, so that the disk is mostly left alone. */
+export class ErasureRounds extends Semaphore {
+  private readonly clock: Clock;
+  private readonly startedAtMs: number;
+  private readonly intervalMs: number;
+
+  /** @param withinMs removed data is gone from disk within this time, unless clearing it takes more than half of it */
+  constructor(clock: Clock, withinMs: number) {
+    super(1);
+    this.clock = clock;
+    this.startedAtMs = clock.monotonicMs();
+    this.intervalMs = withinMs / 2;
+  }
+
+  /** When the first round after `afterMs` begins, on the monotonic clock. */
+  nextAtMs(afterMs = this.clock.monotonicMs()): number {
+    const { startedAtMs, intervalMs } = this;
+    const atMs = startedAtMs + (Math.floor((afterMs - startedAtMs) / intervalMs) + 1) * intervalMs;
+    // Rounding may give the time of a round as the one after it.
+    return atMs > afterMs ? atMs : atMs + intervalMs;
+  }
+}
+
+/** Clears from disk what a partition must no longer hold: removed data, customers that have left, and dropped views. */
+export class ErasureJob implements Job {
+  readonly name = 'erasure';
+  readonly on = 'replica';
+  readonly retryMs = 5000;
+  readonly eraser: Eraser;
+  readonly leftovers = new Leftovers();
+  private readonly checkpoints: CheckpointRows;
+  private readonly rounds: ErasureRounds;
+  private readonly logger: Logger;
+  private roundAtMs: number;
+  /** Whether the last attempt has left work that must not wait for the next round. */
+  private isHurried: boolean | undefined;
+
+  constructor(eraser: Eraser, checkpoints: CheckpointRows, rounds: ErasureRounds, logger: Logger) {
+    this.eraser = eraser;
+    this.checkpoints = checkpoints;
+    this.rounds = rounds;
+    this.logger = logger;
+    this.roundAtMs = rounds.nextAtMs();
+  }
+
+  /** Work goes on as soon as the open scans have ended. */
+  get isUnfinished(): boolean {
+    return this.leftovers.isUrgent || this.eraser.isWaitingForScans;
+  }
+
+  async run(scope: PartitionScope): Promise<void> {
+    const { clock } = scope;
+    this.isHurried ??= this.isUnfinished;
+    for (;;) {
+      const untilRoundMs = Math.max(0, this.roundAtMs - clock.monotonicMs());
+      const delayMs = this.isHurried ? Math.min(SCANS_INTERVAL_MS, untilRoundMs) : untilRoundMs;
+      await scope.sleep(delayMs);
+      // A timer may fire a little early.
+      const beganAtMs = Math.max(clock.monotonicMs(), delayMs === untilRoundMs ? this.roundAtMs : 0);
+      await this.rounds.run(async () => {
+        while ((await this.round(scope)) >= ERASURES_PER_RUN);
+      });
+      this.roundAtMs = this.rounds.nextAtMs(beganAtMs);
+      this.isHurried = this.isUnfinished;
+    }
+  }
+
+  /** Clears what can be cleared now, up to a bound. Returns the number of removed streams among that. */
+  async round(scope: PartitionScope): Promise<number> {
+    await this.leftovers.clear(scope);
+    if (this.checkpoints.hasDropped) {
+      this.checkpoints.hasDropped = false;
+      await clearDroppedViews(scope).catch((thrown: unknown) => {
+        this.checkpoints.hasDropped = true;
+        throw thrown;
+      });
+    }
+    const streams = await this.eraser.clear(scope);
+    if (streams > 0)
+      this.logger.info({ partition: scope.partition, streams }, 'removed streams cleared from disk');
+    return streams;
+  }
+}

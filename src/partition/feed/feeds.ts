@@ -1,0 +1,35 @@
+import { encodeCursor } from '../../codec/checkpoint.js';
+import { isSameRange, type KeyRange } from '../../core/key-range.js';
+import type { Model } from '../../core/model/model.js';
+import { type Cursor, reachedIndex } from '../../core/stream/cursor.js';
+import type { PartitionCopy } from '../copy.js';
+import { PartitionScope } from '../scope.js';
+import { Feed } from './feed.js';
+import type { FeedFilter } from './feed-step.js';
+
+/** Opens subscribers' feeds of a partition, and encodes their cursors. */
+export class Feeds {
+  private readonly copy: PartitionCopy;
+  private readonly model: Model;
+  private readonly foundedRange: KeyRange | undefined;
+
+  constructor(copy: PartitionCopy, model: Model, foundedRange: KeyRange | undefined) {
+    this.copy = copy;
+    this.model = model;
+    this.foundedRange = foundedRange;
+  }
+
+  /** The feed ends with its scope: at a split, a restore, damage, or when the copy is replaced. */
+  open(filter: FeedFilter, cursor: Cursor): Feed {
+    const scope = new PartitionScope(this.copy);
+    return new Feed(scope, this.model, filter, cursor, (after) => this.encodeCursor(after, scope.range));
+  }
+
+  /** Adds what a cursor is checked by when it returns: its history mark, and its range unless that is the founded one. */
+  encodeCursor(cursor: Cursor, range = this.copy.keys.range): Uint8Array {
+    const { fromIndex, sentEvents, scan, appliedIndexMin, inherited } = cursor;
+    const mark = this.copy.log.marks.at(reachedIndex(cursor));
+    const named = isSameRange(range, this.foundedRange) ? undefined : range;
+    return encodeCursor({ fromIndex, sentEvents, scan, appliedIndexMin, inherited, mark, range: named });
+  }
+}
