@@ -54,7 +54,7 @@ export function parseConfig(sources: ConfigSources): Config {
   return fitting(config as unknown as Config);
 }
 
-/** @throws INVALID_CONFIGURATION when some options do not go together */
+/** @throws INVALID_CONFIGURATION when options conflict */
 function fitting(config: Config): Config {
   const conflicts = conflictsOf(config).map(
     ({ option, message }) => new RingfoldError('INVALID_CONFIGURATION', message, { details: { option } }),
@@ -92,13 +92,13 @@ function readConfigFile(path: string): ConfigFile {
   }
 }
 
-/** Their values are told to nobody: errors end up in logs. */
+/** Their values never appear in errors, because errors end up in logs. */
 const SECRETS: readonly OptionName[] = ['gossipKey'];
 
 interface GivenValue {
   value: unknown;
   source: 'flag' | 'environment' | 'file' | 'default';
-  /** Where to look, for people. */
+  /** Where the option was set, for messages. */
   place: string;
 }
 

@@ -1,13 +1,13 @@
 import { isLoopback, PORT_MAX, parseHostPort } from '../lib/host-port.js';
 import { type Config, flagOf, type OptionName } from './options.js';
 
-/** Options that are fine each for itself, but not together. */
+/** Options that are valid alone, but not together. */
 export interface Conflict {
   readonly option: OptionName;
   readonly message: string;
 }
 
-/** A leader whose beats get lost twice must not be taken for gone. */
+/** Two lost heartbeats must not cause an election. */
 const HEARTBEATS_PER_ELECTION_TIMEOUT_MIN = 3;
 /** In the order of their offsets from the port of `listen`: 1, 2, 3, 4. */
 const DERIVED = ['controlListen', 'peerListen', 'gossipListen', 'metricsListen'] as const;

@@ -3,25 +3,25 @@ import { parseDurationMs } from '../lib/duration.js';
 import { advertisableHost, canonicalAddress, HOST_PORT_RANGE } from '../lib/host-port.js';
 import { parseSizeBytes } from '../lib/size.js';
 
-/** How an option is read and told about. */
+/** How an option is parsed and described. */
 export interface OptionKind<Schema extends ZodType = ZodType> {
   /** Takes what a flag or the environment (text) or a file (JSON) says. */
   readonly schema: Schema;
   /** `list`: the flag may be given several times; `switch`: it takes no value. */
   readonly kind: 'value' | 'list' | 'switch';
-  /** Of the flag's value, for `--data-dir <path>`; empty for a switch. */
+  /** Names the flag's value, as in `--data-dir <path>`. Empty for a switch. */
   readonly placeholder: string;
   /** What may be given, completing the words "must be". */
   readonly range: string;
   /** As it would be written; empty for none. */
   readonly default: string;
-  /** What it is by default, where that depends on the machine. */
+  /** The default, if it depends on the machine. */
   readonly memoryShare?: MemoryShare;
   /** A sentence or two. */
   readonly meaning: string;
 }
 
-/** So much of the memory, on machines of any size. */
+/** A share of the machine's memory. */
 export interface MemoryShare {
   readonly divisor: number;
   /** `512MiB` */
@@ -34,7 +34,7 @@ export function text(placeholder: string, byDefault: string, meaning: string) {
   return option(z.string().min(1), { placeholder, range: `a ${placeholder}`, default: byDefault, meaning });
 }
 
-/** One text for each address, or none. */
+/** Turns an address into its canonical form, or fails. */
 const hostAndPort = z.string().transform(canonicalAddress).pipe(z.string());
 
 export function address(byDefault: string, meaning: string) {
@@ -46,7 +46,7 @@ export function address(byDefault: string, meaning: string) {
   });
 }
 
-/** Where it is empty something else is derived from. */
+/** An address that is derived from another one when it is empty. */
 export function optionalAddress(otherwise: string, meaning: string) {
   return option(z.literal('').or(hostAndPort), {
     placeholder: 'host:port',
@@ -56,7 +56,7 @@ export function optionalAddress(otherwise: string, meaning: string) {
   });
 }
 
-/** Of a port that a node can do without. */
+/** The address of a port that can be switched off. */
 export function addressOrOff(otherwise: string, meaning: string) {
   return option(z.literal(['', 'off']).or(hostAndPort), {
     placeholder: 'host:port',
@@ -76,7 +76,7 @@ export function hostNameList(meaning: string) {
   });
 }
 
-/** Each in the form in which browsers send it. */
+/** A list of origins, in the form in which browsers send them. */
 export function originList(meaning: string) {
   const origin = z
     .string()
@@ -92,7 +92,7 @@ export function originList(meaning: string) {
   });
 }
 
-/** What other machines call this one. */
+/** The name under which other machines reach this one. */
 export function optionalHost(meaning: string) {
   const schema = z.string().transform(advertisableHost).pipe(z.string());
   return option(z.literal('').or(schema), {
@@ -137,13 +137,13 @@ export function size(min: string, max: string, byDefault: string, meaning: strin
   });
 }
 
-/** 0 stands for no bound at all. */
+/** A size, where 0 means no limit. */
 export function sizeOrNone(min: string, max: string, byDefault: string, meaning: string) {
   const { schema, range, ...shown } = size(min, max, byDefault, meaning);
   return { ...shown, schema: numeric(parseSizeBytes, 0, 0).or(schema), range: `${range}, or 0` };
 }
 
-/** Follows the memory unless it is set. */
+/** A size whose default is a share of the memory. */
 export function cacheSize(memoryShare: MemoryShare, meaning: string) {
   const { divisor, atMost } = memoryShare;
   const byDefault = `1/${divisor} of the memory, at most ${atMost}`;
@@ -169,7 +169,7 @@ export function choice<const Choice extends string>(
   return option(z.enum(choices), { placeholder: 'choice', range, default: byDefault, meaning });
 }
 
-/** On the command line the flag alone says true. */
+/** A boolean. On the command line, the flag alone means true. */
 export function toggle(meaning: string) {
   const schema = z.preprocess((given) => ({ true: true, false: false })[String(given)], z.boolean());
   return option(schema, {
@@ -191,7 +191,7 @@ export function list(placeholder: string, meaning: string) {
   });
 }
 
-/** Of nodes that run: port 0 is none. */
+/** Addresses of running nodes, so port 0 is invalid. */
 export function addressList(meaning: string) {
   return option(listOf(hostAndPort.refine((given) => !given.endsWith(':0'))), {
     kind: 'list',

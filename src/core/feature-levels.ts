@@ -1,11 +1,11 @@
 /**
- * What nodes of an older version cannot read waits until the cluster's record says that all members know it
- * (`ringfold upgrade`). Level 1 is all that the first release wrote.
+ * Data that older nodes cannot read is written only after the cluster record says that all members know it (`ringfold
+ * upgrade`). Level 1 is the first release.
  */
 export const FEATURE_LEVELS = {
   /** Terms carry marks, so that positions of another history are noticed. */
   historyMarks: 2,
-  /** Appends say when their events were taken, and rows whether a time was given. */
+  /** Appends carry the time at which their events were received, and rows record whether the caller gave a time. */
   stampedAppends: 2,
   /** Histories from an export or a backup are stored as they were. */
   restoredHistories: 2,
@@ -17,7 +17,7 @@ export const FEATURE_LEVELS = {
   partitionSplits: 4,
   /** Streams of some aggregates keep their latest events only. */
   retention: 4,
-  /** Consumers share events, and keep what they lead to. */
+  /** Consumers share events, and store their results. */
   consumers: 5,
   /** The record has accounts, and tombstones say who removed a stream. */
   accounts: 6,
@@ -41,5 +41,5 @@ export const FEATURE_LEVELS = {
   rowBackups: 7,
 } as const;
 
-/** The highest one that this version's software knows: that of new clusters, and of their data directories. */
+/** The highest level that this software knows. New clusters and their data directories start at it. */
 export const FEATURE_LEVEL = Math.max(...Object.values(FEATURE_LEVELS));

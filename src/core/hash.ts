@@ -14,7 +14,7 @@ const PRIME_5 = 0x165667b1;
 export const HASH_SPACE_SIZE = 2 ** 32;
 
 const encoder = new TextEncoder();
-/** Room for a space and a customer id of their greatest length at three bytes a UTF-16 unit. */
+/** Fits the longest space and customer id, at three bytes for each UTF-16 unit. */
 const scratch = new Uint8Array(2048);
 
 /** The unsigned 32-bit hash of a customer. */

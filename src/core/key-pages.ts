@@ -1,16 +1,16 @@
 import { compareBytes, latin1Text } from '../lib/bytes.js';
 import type { EncodedKeyRange } from './model/derived.js';
 
-/** A part of what an index, a projection or the customers themselves have, in the order of their keys. */
+/** Asks for a page of an index, a projection or the list of customers, in key order. */
 export interface KeyQuery {
   readonly range: EncodedKeyRange;
-  /** The last place of the page before. */
+  /** The last position of the previous page. */
   readonly after: KeyPlace | undefined;
   readonly limit: number;
   readonly isDescending: boolean;
 }
 
-/** Where a row stands: by its key, then by its customer. */
+/** A row's position: rows are ordered by key, then by customer. */
 export interface KeyPlace {
   readonly key: Uint8Array;
   /** The customer's hash (4 bytes) and id; empty in projections. */
@@ -18,7 +18,7 @@ export interface KeyPlace {
 }
 
 export interface KeyRow extends KeyPlace {
-  /** Of projections: the total as JSON. */
+  /** In a projection, the total as JSON. */
   readonly value: Uint8Array;
 }
 
@@ -28,7 +28,7 @@ export interface KeyPage {
   readonly hasMore: boolean;
 }
 
-/** Rows of a page, about: a page that has more ends early. */
+/** The approximate size of a page. A page that exceeds it ends early. */
 export const PAGE_BYTES_MAX = 1024 * 1024;
 const ROW_OVERHEAD_BYTES = 16;
 
@@ -41,8 +41,8 @@ export function comparePlaces(one: KeyPlace, other: KeyPlace): number {
 }
 
 /**
- * One page of several that hold different customers, each with the first `limit` rows of its own.
- * @param combine one row of all those of one place
+ * Merges pages of different customers, each of which has the first `limit` rows of its own.
+ * @param combine merges all rows at one position into one
  */
 export function mergePages(
   pages: readonly KeyPage[],
@@ -53,7 +53,7 @@ export function mergePages(
   if (filled.length < 2) return filled[0] ?? NO_PAGE;
   const order = (one: KeyPlace, other: KeyPlace) =>
     isDescending ? comparePlaces(other, one) : comparePlaces(one, other);
-  // What comes after the end of a page that has more may still lack something.
+  // Rows after the end of an incomplete page may still lack that page's part.
   const ends = filled.flatMap(({ rows, hasMore }) => (hasMore ? rows.slice(-1) : []));
   const end =
     ends.length === 0 ? undefined : ends.reduce((one, other) => (order(other, one) < 0 ? other : one));
@@ -72,7 +72,7 @@ export function mergePages(
 
 const NO_PAGE: KeyPage = { rows: [], hasMore: false };
 
-/** A projection has the same keys in many partitions: there are far fewer places to sort than rows. */
+/** A projection has the same keys in many partitions, so there are far fewer positions to sort than rows. */
 function byPlace(pages: readonly KeyPage[]): [KeyRow, ...KeyRow[]][] {
   const places = new Map<string, [KeyRow, ...KeyRow[]]>();
   for (const { rows } of pages) {

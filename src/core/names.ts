@@ -53,4 +53,4 @@ function checkName(name: string, what: string, bytesMax: number): void {
  * In the metadata of a correction by `ringfold import`: the events that it led to, so that the next version of a line is
  * compared with this one.
  */
-export const CORRECTED_TO_MEMBER = 'correctedTo';
+export const CORRECTED_TO_FIELD = 'correctedTo';

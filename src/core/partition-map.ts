@@ -2,15 +2,15 @@ import { assert } from '../lib/assert.js';
 import { equalKeyRanges, findKeyRange, type KeyRange } from './key-range.js';
 
 /**
- * Which partition has which hashes. A partition keeps its number and the beginning of its range for good; what is split
- * off gets the next number. So numbers are in the order of the ranges only as long as nothing was split.
+ * Maps hashes to partitions. A partition never changes its number or the start of its range, and a part that is split
+ * off gets the next number. So numbers follow the order of the ranges only until the first split.
  */
 export class PartitionMap {
-  /** By number. One that is about to be split off is empty. */
+  /** Indexed by number. A partition that is about to be split off has an empty range. */
   readonly ranges: readonly KeyRange[];
-  /** The numbers of those that have hashes, in the order of their ranges. */
+  /** The numbers of the partitions with a range that is not empty, in the order of their ranges. */
   readonly inOrder: readonly number[];
-  /** Partitions that the cluster was founded with. */
+  /** The number of partitions that the cluster was founded with. */
   readonly foundedCount: number;
   private readonly founded: readonly KeyRange[];
   private readonly ordered: readonly KeyRange[];
@@ -41,27 +41,27 @@ export class PartitionMap {
   }
 
   /**
-   * What a partition had when it was made, as far as positions without a range speak of it: those of partitions that were
-   * split, or split off, name their range.
+   * The range that a position means if it names none. Positions in partitions that were split, or split off, name their
+   * range.
    */
   foundedRange(number: number): KeyRange | undefined {
     return this.founded[number];
   }
 
   /**
-   * The partition that the cluster was founded with that had the hash. Clients and session tokens go by its number, since
-   * the clients of the first release know of no others.
+   * The partition that had the hash when the cluster was founded. Clients and session tokens use this number, because
+   * clients of the first release know no others.
    */
   foundedNumberOf(hash: number): number {
     assert(this.founded.length > 0, 'a cluster is known before its partitions are looked for');
     return findKeyRange(this.founded, hash);
   }
 
-  /** With the upper part of one partition's range given to another one that has nothing yet. */
+  /** Returns a map in which the upper part of a partition's range belongs to a new partition. */
   split({ partition, child, atHash }: { partition: number; child: number; atHash: number }): PartitionMap {
     const { start, end } = this.ranges[partition]!;
     const ranges = [...this.ranges];
-    // Others may be under way of which nothing was heard yet.
+    // This node may not have heard of other splits that are under way.
     while (ranges.length < child) ranges.push({ start: 0, end: 0 });
     ranges[partition] = { start, end: atHash };
     ranges[child] = { start: atHash, end };

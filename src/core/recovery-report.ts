@@ -1,31 +1,33 @@
-/** What `ringfold recover` is told. */
+/** The options of `ringfold recover`. */
 export interface RecoverOptions {
   dataDirectory: string;
-  /** Go on without what is lost. Otherwise nothing is changed. */
+  /** Continue without the lost data. Otherwise nothing is changed. */
   acceptLoss: boolean;
   /** Make this node's data a cluster of its own, although other nodes have replicas of it. Default: no. */
   forceNewCluster?: boolean;
-  /** Breaks the work off; nothing is changed then. */
+  /** Aborts the work, and then nothing is changed. */
   signal?: AbortSignal;
 }
 
-/** What `ringfold recover` tells of a store. With `--json` it is printed as it is. */
+/** The report of `ringfold recover`. `--json` prints it as it is. */
 export interface RecoveryReport {
-  /** Nothing is damaged; or was, and now the rest is fit to be served. */
+  /** Nothing is damaged, or the store was repaired and can be served. */
   healthy: boolean;
   findings: readonly Finding[];
-  /** How much is gone for good, by kind; kinds of which nothing is gone are left out. */
+  /** What is permanently lost, by kind. Kinds without a loss are left out. */
   lost: Readonly<Partial<Losses>>;
   partitions: readonly RecoveredPartition[];
-  /** Other nodes have replicas of what is here: they make good what is damaged, and no loss is accepted. */
+  /** Other nodes have replicas of this data. They replace what is damaged, so no loss is accepted. */
   hasCopiesElsewhere?: true;
-  /** The node leaves its cluster: what is here becomes, or would become, one of its own. */
+  /** The node leaves its cluster, and its data becomes, or would become, a new one. */
   isNewCluster?: true;
-  /** Events that could be read, but no longer served: in the format of `ringfold export`. */
+  /** Holds events that were readable but cannot be served, in the format of `ringfold export`. */
   salvageFile?: string;
 }
 
-/** damage: something is lost or cannot be trusted. warning: wrong, but mended without a loss. note: good to know. */
+/**
+ * damage: something is lost or cannot be trusted. warning: a fault that is repaired without loss. note: information.
+ */
 export type Severity = 'note' | 'warning' | 'damage';
 
 export interface Finding {
@@ -36,25 +38,25 @@ export interface Finding {
 }
 
 export interface Losses {
-  /** Events that are known to have been there. */
+  /** Events that are known to have existed. */
   events: number;
-  /** Customers of whom no event is left that can be served. */
+  /** Customers with no event left that can be served. */
   customers: number;
-  /** Append ids of events that are still there: a retry is recognised, but not whether it has the same events. */
+  /** Append ids of surviving events. A retry is still recognised, but its events cannot be compared. */
   appendIds: number;
   values: number;
   /** What a consumer remembered of a stream: its state, timers, parked events and pending writes. */
   consumerStates: number;
-  /** What was remembered of removed streams. */
+  /** Records of removed streams. */
   tombstones: number;
-  /** Acknowledged batches. What else is counted is what the rows that are left tell of their contents. */
+  /** Acknowledged batches. The other counts cover their contents only as far as the remaining rows reveal them. */
   batches: number;
   /**
-   * Appends and removals of which no row is left. Their events are counted in `events` where something else tells of
-   * them: a later event of the stream.
+   * Appends and removals of which no row is left. Their events count in `events` if a later event of the stream reveals
+   * them.
    */
   logEntries: number;
-  /** Entries after a gap in a log that were not applied yet: nothing tells whether they were acknowledged. */
+  /** Unapplied entries after a gap in a log. It is unknown whether they were acknowledged. */
   unappliedEntries: number;
   /** Partitions that only other nodes have, when this one leaves its cluster. */
   partitions: number;

@@ -1,10 +1,10 @@
-/** Who owns what, as smart clients are told. */
+/** The owners of the partitions, as sent to smart clients. */
 export interface RouteUpdate {
   /** Empty: the node is too old to say. */
   readonly clusterId: string;
-  /** Of the table of the node that tells; grows with every change of what it knows. */
+  /** The version of the sending node's table. It grows with every change. */
   readonly version: number;
-  /** Everything is in it: what was known before is void. Otherwise it holds what has changed. */
+  /** The update replaces everything known before. Otherwise it holds only the changes. */
   readonly isComplete: boolean;
   /** Set in complete updates. Absent: the node is too old to say. */
   readonly featureLevel?: number;
@@ -14,15 +14,17 @@ export interface RouteUpdate {
 
 export interface RouteNode {
   readonly nodeId: string;
-  /** `host:port` of its data plane; empty: it belongs to the cluster no more. */
+  /** `host:port` of the node's data plane. Empty if the node has left the cluster. */
   readonly address: string;
   readonly zone: string;
 }
 
 export interface RoutePartition {
-  /** As the cluster was founded: those that were split off since have the number of the one that had their hashes. */
+  /**
+   * The number at the cluster's founding. A partition that was split off has the number of the one that had its hashes.
+   */
   readonly partition: number;
-  /** Half-open range of customer hashes. A partition keeps its start for good, and no other one has it. */
+  /** The half-open range of customer hashes. A partition's start is unique and never changes. */
   readonly start: number;
   readonly end: number;
   /** Empty: none is known at the moment. */

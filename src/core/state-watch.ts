@@ -1,30 +1,30 @@
 import type { GetRequest, GetResult } from './customer-store.js';
 
 /**
- * What a node does for clients that keep states: it tells them when what they keep has changed, and makes sure, when it
- * is asked, that it has told all.
+ * Serves clients that cache states. The node notifies them when a cached state has changed, and confirms on request
+ * that it has sent all notifications.
  */
 export interface StateWatches {
   /**
-   * For one stream of a client.
-   * @param onEnded there is something to be taken with `takeEnded`
+   * Opens the watches of one client stream.
+   * @param onEnded is called when `takeEnded` has something to return
    */
   open(onEnded: () => void): StateWatch;
 }
 
-/** The watches of one stream. What it ends goes to the client before whatever is answered after. */
+/** The watches of one stream. An ended watch reaches the client before any later answer. */
 export interface StateWatch {
   /**
-   * Watches a state, from before it is read.
+   * Starts to watch a state. Call it before the state is read.
    *
    * @param watch the client's number for it
-   * @returns the epoch that it belongs to; 0: it is not watched
+   * @returns the watch's epoch, or 0 if the state is not watched
    */
   begin(watch: number, request: GetRequest): number;
-  /** Nobody keeps it: the read has failed. */
+  /** Ends a watch whose read has failed. */
   cancel(watch: number): void;
   confirm(request: ConfirmRequest): Promise<Confirmation>;
-  /** Watches that are over since the last call: the state has changed, or there is no room for them. */
+  /** Returns the watches that have ended since the last call, because the state has changed or there is no room. */
   takeEnded(): number[];
   /** The stream is gone. */
   close(): void;
@@ -33,19 +33,19 @@ export interface StateWatch {
 /** A state that was read, and where it is watched. */
 export interface WatchedLookup {
   readonly found: GetResult;
-  /** Of the stream: the copy of the partition that tells of changes; 0: it is not watched. */
+  /** Identifies, within the stream, the copy of the partition that reports changes. 0 if the state is not watched. */
   readonly epoch: number;
 }
 
 export interface ConfirmRequest {
   readonly epochs: readonly number[];
-  /** What is not known by then is left out. */
+  /** Epochs that cannot be confirmed within this time are left out. */
   readonly waitMs: number;
 }
 
 export interface Confirmation {
-  /** All that was acknowledged before the call is told of. */
+  /** In these epochs, every change that was acknowledged before the call has been reported. */
   readonly confirmed: readonly number[];
-  /** Nothing is watched in these any more. */
+  /** These epochs no longer watch anything. */
   readonly lost: readonly number[];
 }

@@ -1,12 +1,12 @@
 import { Queue } from './queue.js';
 
-/** Things in the order in which they came, to find the oldest one that is still wanted. */
+/** Items in order of arrival, for finding the oldest one that has not ended. */
 export class AgeOrder<Item extends { readonly isOver: boolean }> {
   private readonly items = new Queue<Item>();
   private overCount = 0;
 
   add(item: Item): void {
-    // When much of it is of no use: each item is moved a few times on average.
+    // Compacting only when half has ended moves each item a few times on average.
     if (this.overCount * 2 > this.items.size) {
       this.items.replace(this.items.slice().filter(({ isOver }) => !isOver));
       this.overCount = 0;
@@ -14,18 +14,18 @@ export class AgeOrder<Item extends { readonly isOver: boolean }> {
     this.items.push(item);
   }
 
-  /** One of those that were added is over now. */
+  /** Records that one of the items has ended. */
   markEnded(): void {
     this.overCount++;
   }
 
-  /** Undefined: all are over. */
+  /** Undefined if all have ended. */
   get oldest(): Item | undefined {
     while (this.items.first?.isOver) this.items.shift();
     return this.items.first;
   }
 
-  /** As `oldest`, which is not in the order any more. */
+  /** Removes and returns `oldest`. */
   takeOldest(): Item | undefined {
     const { oldest } = this;
     this.items.shift();

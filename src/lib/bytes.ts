@@ -1,4 +1,4 @@
-/** The text of UTF-8 bytes; bytes that are no UTF-8 become replacement characters. */
+/** Decodes UTF-8. Invalid bytes become replacement characters. */
 export function utf8Text(bytes: Uint8Array): string {
   return asBuffer(bytes).toString('utf8');
 }
@@ -12,7 +12,7 @@ export function asBuffer(bytes: Uint8Array): Buffer {
   return Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
 }
 
-/** A character for each byte: bytes as the key of a map. */
+/** One character for each byte, so that bytes can be the key of a map. */
 export function latin1Text(bytes: Uint8Array): string {
   return asBuffer(bytes).toString('latin1');
 }
@@ -21,7 +21,7 @@ export function hexText(bytes: Uint8Array): string {
   return asBuffer(bytes).toString('hex');
 }
 
-/** Below 0, 0 or above 0: the order of a store's rows. */
+/** Compares in the order of a store's rows: negative, 0 or positive. */
 export function compareBytes(one: Uint8Array, other: Uint8Array): number {
   return Buffer.compare(one, other);
 }

@@ -1,4 +1,4 @@
-/** Whether something was cancelled. A signal is made for those who ask: that costs more than many a call. */
+/** Whether a call was cancelled. The signal is created only on request, because it costs more than many calls do. */
 export class Cancellation {
   private controller: AbortController | undefined;
   private isDone = false;

@@ -1,17 +1,17 @@
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import { isIP, type Socket } from 'node:net';
 
-/** Room for a first packet that got lost, which the system repeats after 1 s. */
+/** Leaves time for a lost first packet, which the system sends again after 1 s. */
 const CONNECT_MS_MAX = 3_000;
-/** Where Node.js tells of each socket that `net.connect` makes. */
+/** The diagnostics channel on which Node.js announces each socket of `net.connect`. */
 const NEW_SOCKETS = 'net.client.socket';
 
-/** What grpc-js asks of its credentials for each address, as far as it matters here. */
+/** The part of grpc-js's connector interface that is used here. */
 interface Connector {
   waitForReady(): Promise<void>;
   connect(socket: Socket): Promise<{ socket: Socket }>;
   destroy(): void;
-  /** With TLS. */
+  /** Only with TLS. */
   connectionOptions?: { servername?: string };
 }
 
@@ -20,10 +20,10 @@ interface Credentials<Args extends unknown[]> {
 }
 
 /**
- * Ends attempts to connect that grpc-js would leave alone. It keeps no hold of a socket that is connecting: an address
- * that swallows packets keeps the process alive for 130 s after the channel was closed, and a node that hangs is waited
- * for without end. With these credentials an attempt fails after CONNECT_MS_MAX, ends when its channel is closed, and
- * never keeps the process alive by itself.
+ * Bounds the connection attempts of grpc-js, which does not track a socket while it connects. An address that drops
+ * packets would keep the process alive for 130 s after the channel was closed, and a hung node would be awaited for
+ * ever. With these credentials an attempt fails after CONNECT_MS_MAX, ends when its channel is closed, and never keeps
+ * the process alive.
  */
 export function boundConnecting<Args extends unknown[], Bound extends Credentials<Args>>(
   credentials: Bound,
@@ -35,18 +35,18 @@ export function boundConnecting<Args extends unknown[], Bound extends Credential
 
 function bounded(connector: Connector): Connector {
   const { connectionOptions } = connector;
-  // TLS asks for names only (RFC 6066), and Node.js warns of addresses. The certificate has to name the host anyway.
+  // SNI takes names only (RFC 6066), and Node.js warns about addresses. The certificate must still name the host.
   if (isIP(connectionOptions?.servername ?? '') !== 0) delete connectionOptions!.servername;
   const attempts = new Set<Socket>();
   const begin = (socket: Socket) => {
     socket.unref();
     attempts.add(socket);
     const giveUp = () => {
-      // A node greets whoever connects.
+      // A live node sends first, so silence means that it hangs.
       if (attempts.delete(socket) && socket.bytesRead === 0)
         socket.destroy(new Error(`nobody answered within ${CONNECT_MS_MAX} ms`));
     };
-    // What came while this process itself was busy is taken first.
+    // Data that arrived while this process was busy is read first.
     setTimeout(() => setImmediate(giveUp), CONNECT_MS_MAX).unref();
     socket.once('close', () => attempts.delete(socket));
   };
@@ -63,8 +63,8 @@ function bounded(connector: Connector): Connector {
 }
 
 /**
- * `resolve` lets grpc-js go on. It makes its socket one microtask after the next one, so that exactly that moment lies
- * between the two below, and no socket of anybody else is taken for it.
+ * `resolve` lets grpc-js continue, and it creates its socket two microtasks later. The subscription covers exactly that
+ * moment, so it cannot catch another socket.
  */
 function withSocketMadeAfter(resolve: () => void, begin: (socket: Socket) => void): void {
   let made: Socket | undefined;

@@ -1,4 +1,4 @@
-/** Why grpc-js has no connection, without the words that it puts around what happened. */
+/** Extracts the cause from a connection error of grpc-js. */
 export function connectionFailure(details: string): string {
   return details
     .replace(/^No connection established\. Last error: (Error: )?/, '')

@@ -1,4 +1,4 @@
-/** Of plain JSON: objects, arrays, and what is in them. Returns the value. */
+/** Freezes a plain JSON value at every depth, and returns it. */
 export function deepFreeze<Value>(value: Value): Value {
   if (typeof value !== 'object' || value === null || Object.isFrozen(value)) return value;
   Object.freeze(value);

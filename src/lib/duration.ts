@@ -8,8 +8,8 @@ const MS_BY_UNIT: Readonly<Record<string, number>> = {
 const DURATION = /^(\d+(?:\.\d+)?) ?(ms|s|m|h|d|)$/;
 
 /**
- * Milliseconds of a duration such as `500ms`, `60s`, `1.5h` or `7d`; a number alone is in milliseconds.
- * Fractions of a millisecond are rounded. Undefined when it is no duration.
+ * Parses a duration such as `500ms`, `60s`, `1.5h` or `7d`, and rounds to whole milliseconds. A bare number means
+ * milliseconds. Undefined for an invalid text.
  */
 export function parseDurationMs(text: string): number | undefined {
   const match = DURATION.exec(text.trim());

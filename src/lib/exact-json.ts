@@ -1,7 +1,7 @@
 import { jsonPath } from './json-path.js';
 import { shorten } from './shorten.js';
 
-/** A JSON text says something that would be lost or changed in a value of JavaScript. */
+/** A JSON text contains something that a JavaScript value would lose or change. */
 export class InexactJsonError extends Error {
   override readonly name = 'InexactJsonError';
   /** Like `items[0].price`; empty for the value as a whole. */
@@ -9,8 +9,8 @@ export class InexactJsonError extends Error {
   /** Without the path: `is 9007199254740993, which …`. */
   readonly reason: string;
 
-  constructor(members: readonly PropertyKey[], reason: string) {
-    const path = shorten(jsonPath(members), 200);
+  constructor(fields: readonly PropertyKey[], reason: string) {
+    const path = shorten(jsonPath(fields), 200);
     super(`${path === '' ? 'it' : path} ${reason}`);
     this.path = path;
     this.reason = reason;
@@ -18,8 +18,8 @@ export class InexactJsonError extends Error {
 }
 
 /**
- * `JSON.parse` for what people hand over: numbers that would be rounded are refused, and so are members that are there
- * twice, of which only the last would be left.
+ * `JSON.parse` for users' input. It refuses numbers that would be rounded, and duplicate fields, of which only the last
+ * would survive.
  *
  * @throws SyntaxError, InexactJsonError
  */
@@ -30,18 +30,20 @@ export function parseExactJson(text: string): unknown {
 }
 
 /**
- * Refuses halves of surrogate pairs, as a text has that was cut within an emoji: JSON can write them, UTF-8 cannot, and
- * readers in many languages stumble over them.
+ * Refuses lone surrogates, which remain when a text is truncated inside an emoji. JSON can express them but UTF-8
+ * cannot, and parsers in many languages fail on them.
  *
- * @param text is JSON
+ * @param text valid JSON
  * @throws InexactJsonError
  */
 export function checkWholeCharacters(text: string): void {
-  // So their escapes begin, and those of whole pairs.
+  // Every escaped surrogate begins like this, whether alone or in a pair.
   if (text.includes('\\ud') || text.includes('\\uD')) checkParts(text, checkString);
 }
 
-/** `JSON.parse` for what cannot be refused any more: a number that would be rounded becomes a text with its digits. */
+/**
+ * `JSON.parse` for data that can no longer be refused. A number that would be rounded becomes a string of its digits.
+ */
 export function parseKeepingDigits(text: string): unknown {
   const value: unknown = JSON.parse(text);
   if (!hasLongNumber(text)) return value;
@@ -49,12 +51,12 @@ export function parseKeepingDigits(text: string): unknown {
   return JSON.parse(text.replace(TOKEN, (token) => (isKept(token) ? token : `"${token}"`)));
 }
 
-/** False for nearly all texts, and then no number in them would be rounded. */
+/** A quick test, false for nearly all texts. If it is false, no number would be rounded. */
 export function hasLongNumber(text: string): boolean {
   return LONG_NUMBER.test(text);
 }
 
-/** Whether more than `depthMax` arrays and objects of a JSON text lie within each other. Linear for any text. */
+/** Whether a JSON text nests arrays and objects deeper than `depthMax`. Takes linear time for any text. */
 export function isNestedDeeper(text: string, depthMax: number): boolean {
   if (countUpTo(text, '[', depthMax + 1) + countUpTo(text, '{', depthMax + 1) <= depthMax) return false;
   let depth = 0;
@@ -76,19 +78,19 @@ function countUpTo(text: string, character: string, countMax: number): number {
   return count;
 }
 
-/** 16 digits, or an exponent of 3, where a number may begin; text that looks like that is found as well. */
+/** Matches 16 digits or a three-digit exponent where a number may begin. It can also match inside strings. */
 const LONG_NUMBER = /(?:^|[[:,\s])-?\d(?:[\d.]{15}|[\d.]*[eE][+-]?\d{3})/;
 
-/** Much quicker than looking at each part of the text, and false for nearly all. */
+/** Much faster than checking each token, and false for nearly all texts. */
 function mayBeInexact(text: string, value: unknown): boolean {
-  return hasLongNumber(text) || nameCount(text) !== memberCount(value, 0);
+  return hasLongNumber(text) || nameCount(text) !== fieldCount(value, 0);
 }
 
 const QUOTE = 34;
 const SPACE = 32;
 const ZERO = 48;
 
-/** Of members as written. Within strings a quote has a backslash, so `\":` there counts, and is looked into for nothing. */
+/** Counts field names in the text. `\":` inside a string counts too, which only causes a needless full check. */
 function nameCount(text: string): number {
   let count = 0;
   for (let colon = text.indexOf(':'); colon !== -1; colon = text.indexOf(':', colon + 1)) {
@@ -99,51 +101,51 @@ function nameCount(text: string): number {
   return count;
 }
 
-/** Deeper values are looked into in another way, which needs no stack. */
+/** Deeper values get the full check, which needs no recursion. */
 const COUNTED_DEPTH_MAX = 100;
 
-function memberCount(value: unknown, depth: number): number {
+function fieldCount(value: unknown, depth: number): number {
   if (typeof value !== 'object' || value === null || depth > COUNTED_DEPTH_MAX) return 0;
   let count = 0;
   if (Array.isArray(value)) {
-    for (const item of value) count += memberCount(item, depth + 1);
+    for (const item of value) count += fieldCount(item, depth + 1);
   } else {
-    // Without a list of them: this is on the way of every append.
-    for (const name in value) count += 1 + memberCount((value as Record<string, unknown>)[name], depth + 1);
+    // This runs for every append, so it creates no list of keys.
+    for (const name in value) count += 1 + fieldCount((value as Record<string, unknown>)[name], depth + 1);
   }
   return count;
 }
 
-/** Strings, numbers and punctuation; what is between them says nothing here. */
+/** Matches strings, numbers and punctuation. The other tokens do not matter here. */
 const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*|[{}[\],]/g;
 
 interface Container {
-  /** Names that an object has so far; undefined for an array. */
+  /** The field names of an object so far; undefined for an array. */
   readonly names: Set<string> | undefined;
-  /** Where in it the text is; undefined before a name. */
-  member: string | number | undefined;
+  /** The current field or index; undefined before a name. */
+  field: string | number | undefined;
 }
 
 /** Why a string or a number cannot be kept; undefined when it can. */
 type PartCheck = (token: string) => string | undefined;
 
-/** Looks at every part of a text that is JSON; that it is, is not checked. @throws InexactJsonError */
+/** Checks every token of a text, which must be valid JSON. @throws InexactJsonError */
 function checkParts(text: string, check: PartCheck): void {
   const open: Container[] = [];
   const refuse = (reason: string): never => {
     throw new InexactJsonError(
-      open.flatMap(({ member }) => member ?? []),
+      open.flatMap(({ field }) => field ?? []),
       reason,
     );
   };
   for (const [token] of text.matchAll(TOKEN)) {
     const inside = open.at(-1);
-    if (token === '{') open.push({ names: new Set(), member: undefined });
-    else if (token === '[') open.push({ names: undefined, member: 0 });
+    if (token === '{') open.push({ names: new Set(), field: undefined });
+    else if (token === '[') open.push({ names: undefined, field: 0 });
     else if (token === '}' || token === ']') open.pop();
-    else if (token === ',') inside!.member = inside!.names ? undefined : (inside!.member as number) + 1;
+    else if (token === ',') inside!.field = inside!.names ? undefined : (inside!.field as number) + 1;
     else {
-      const isNew = inside === undefined || !token.startsWith('"') || beginMember(inside, token);
+      const isNew = inside === undefined || !token.startsWith('"') || beginField(inside, token);
       if (!isNew) refuse('is there twice, and only the last would be kept');
       const reason = check(token);
       if (reason !== undefined) refuse(reason);
@@ -165,22 +167,22 @@ function textOf(token: string): string {
   return token.includes('\\') ? JSON.parse(token) : token.slice(1, -1);
 }
 
-/** A string is a name or a value. @returns false for a name that was there before */
-function beginMember(inside: Container, token: string): boolean {
+/** Handles a string, which is a field name or a value. @returns false for a duplicate name */
+function beginField(inside: Container, token: string): boolean {
   const { names } = inside;
-  if (names === undefined || inside.member !== undefined) return true;
+  if (names === undefined || inside.field !== undefined) return true;
   const text = textOf(token);
-  inside.member = text;
+  inside.field = text;
   if (names.has(text)) return false;
   names.add(text);
   return true;
 }
 
-/** So many digits of a number can be asked for. */
+/** The highest precision that `toPrecision` accepts. */
 const DIGITS_MAX = 100;
-/** Other languages write a double with so many digits: 0.10000000000000001 is 0.1. */
+/** Other languages print a double with this many digits: 0.10000000000000001 is 0.1. */
 const DOUBLE_DIGITS = 17;
-/** Below this, further digits of a double's binary fraction mean nothing to anybody. */
+/** Below this, further digits of a double's binary fraction carry no information. */
 const SMALL_NUMBER_MAX = 1e9;
 
 /**
@@ -192,7 +194,7 @@ export function isExactNumber(written: string): boolean {
   if (!Number.isFinite(number)) return false;
   const digits = significantDigits(written);
   if (digits === '' || digits === significantDigits(String(number))) {
-    // From 1e21 on it gets an exponent, and other languages read a double where an integer was.
+    // From 1e21 on it is printed with an exponent, and other languages would read the integer as a double.
     return Math.abs(number) < 1e21 || !/^-?\d+$/.test(written) || BigInt(number) === BigInt(written);
   }
   const isWhole = Math.abs(number) > Number.MAX_SAFE_INTEGER && !/[eE]/.test(written);
@@ -204,7 +206,7 @@ export function isExactNumber(written: string): boolean {
 function significantDigits(number: string): string {
   const digits = number.split(/[eE]/, 1)[0]!.replace(/^[-0.]+|\./g, '');
   let end = digits.length;
-  // Not /0+$/, which takes time by the square of the length.
+  // /0+$/ would take quadratic time.
   while (digits.charCodeAt(end - 1) === ZERO) end--;
   return digits.slice(0, end);
 }

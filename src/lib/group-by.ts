@@ -1,4 +1,4 @@
-/** As `Map.groupBy`, which Node 20 does not have: groups, and what is in them, in order of appearance. */
+/** Like `Map.groupBy`, which Node 20 lacks. Groups and their items keep the order of appearance. */
 export function groupBy<Item, Key>(items: Iterable<Item>, keyOf: (item: Item) => Key): Map<Key, Item[]> {
   const groups = new Map<Key, Item[]>();
   for (const item of items) {

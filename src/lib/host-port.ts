@@ -29,8 +29,8 @@ export function parseHostPort(text: string): HostPort | undefined {
 }
 
 /**
- * The same with the host as it is written. For texts of other nodes: all versions of Ringfold must agree on what they
- * accept, so this must not change.
+ * Like `parseHostPort`, but keeps the host as written. It reads texts from other nodes, and all versions of Ringfold
+ * must agree on what they accept, so it must not change.
  */
 export function splitHostPort(text: string): HostPort | undefined {
   const match = IPV6_AND_PORT.exec(text) ?? NAME_AND_PORT.exec(text);
@@ -39,8 +39,8 @@ export function splitHostPort(text: string): HostPort | undefined {
 }
 
 /**
- * One text for each IP address: IPv6 as in RFC 5952, IPv4 in four decimal numbers, also when it is mapped to IPv6. Names
- * stay as they are. Undefined: an IPv6 address that is none.
+ * Returns the one form of an IP address: IPv6 as in RFC 5952, and IPv4 as four decimal numbers, even if it is mapped to
+ * IPv6. Names are unchanged. Undefined for an invalid IPv6 address.
  */
 function canonicalHost(host: string): string | undefined {
   const isIpv6 = host.includes(':');
@@ -51,7 +51,7 @@ function canonicalHost(host: string): string | undefined {
   const canonical = new URL(url).hostname.replace(/[[\]]/g, '');
   const mapped = MAPPED_IPV4.exec(canonical);
   if (mapped !== null) return ipv4Text(Number.parseInt(mapped[1]!, 16), Number.parseInt(mapped[2]!, 16));
-  // Elsewhere a zone means nothing.
+  // A zone has a meaning only in link-local addresses.
   return zone !== undefined && LINK_LOCAL.test(canonical) ? `${canonical}%${zone}` : canonical;
 }
 
@@ -82,7 +82,7 @@ function meaningsOf(text: string): string[] {
   return hosts.map((host) => formatHostPort({ host, port: address.port }));
 }
 
-/** A name or address by which other machines may reach a host; undefined for those that only this machine understands. */
+/** Returns a name or address that other machines can use; undefined if it only has a meaning on this machine. */
 export function advertisableHost(text: string): string | undefined {
   const host = canonicalHost(text.replace(/^\[(.*)\]$/, '$1'));
   if (host === undefined || LISTEN_ON_ALL.includes(host) || host.includes('%')) return undefined;

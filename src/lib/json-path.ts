@@ -1,9 +1,9 @@
-/** Where something is within a value, as a program would write it: `items[0].price`, `["first name"]`. */
-export function jsonPath(members: readonly PropertyKey[]): string {
+/** Formats a path into a value as a program would write it: `items[0].price`, `["first name"]`. */
+export function jsonPath(fields: readonly PropertyKey[]): string {
   let path = '';
-  for (const member of members) {
-    const name = String(member);
-    if (typeof member === 'number') path += `[${name}]`;
+  for (const field of fields) {
+    const name = String(field);
+    if (typeof field === 'number') path += `[${name}]`;
     else if (!/^[\w$]+$/.test(name)) path += `[${JSON.stringify(name)}]`;
     else path += path === '' ? name : `.${name}`;
   }

@@ -7,7 +7,7 @@ export interface ListenFailure {
   readonly details: Readonly<Record<string, string | number>>;
 }
 
-/** For an address that is none. */
+/** Describes an invalid address. */
 export function badListenAddress(address: string): ListenFailure {
   return {
     code: 'INVALID_CONFIGURATION',
@@ -16,7 +16,7 @@ export function badListenAddress(address: string): ListenFailure {
   };
 }
 
-/** For what the system said. */
+/** Describes an error of the operating system. */
 export function listenFailureOf(wanted: HostPort, cause: unknown): ListenFailure {
   const address = formatHostPort(wanted);
   const reason = cause instanceof Error ? cause.message : String(cause);

@@ -14,19 +14,19 @@ export class MomentError extends Error {
   }
 }
 
-/** Six digits with a sign are how JavaScript writes years beyond 9999: what was exported can be read again. */
+/** JavaScript writes years beyond 9999 with a sign and six digits, and an export must be readable again. */
 const DAY = String.raw`((?:\d{4}|[+-]\d{6})-\d{2}-\d{2})`;
 const TIME = String.raw`(\d{2}:\d{2})(?::(\d{2})(?:\.(\d+))?)?`;
 const ZONE = String.raw` ?(Z|UTC|[+-]\d{2}(?::?\d{2})?)`;
 const MOMENT = new RegExp(`^${DAY}(?:[T ]${TIME}(?:${ZONE})?)?$`, 'i');
 
 /**
- * A moment as RFC 3339 writes it, to the millisecond. Seconds may be left out; a space may stand for the `T` and before
- * the offset, which may also be `+0200`, `+02` or `UTC`.
+ * Parses an RFC 3339 time, to the millisecond. Seconds are optional. A space may replace the `T` and precede the
+ * offset, which may also be `+0200`, `+02` or `UTC`.
  *
- * @param zone of texts that name none. Without it a day alone begins at midnight UTC, and a time of day is refused: it
- *   would be another moment on every machine.
- * @throws MomentError also for days and times that there are not, and for those that the zone's clocks showed twice
+ * @param zone applies to texts without one. Without it, a date alone means midnight UTC, and a time of day is refused,
+ * because it would be another moment on every machine.
+ * @throws MomentError also for dates and times that do not exist, or that occur twice in the zone
  */
 export function parseMoment(text: string, zone?: TimeZone): Date {
   const parts = MOMENT.exec(text);
@@ -92,7 +92,7 @@ function startOfDay(midnightMs: number, day: string, zone: TimeZone): number {
   throw new MomentError(`calendars of ${zone.name} skipped ${day}`);
 }
 
-/** Such as `2026-01-31T10:15:00.000Z`: of the years 0 to 9999, texts sort as their times do. */
+/** Formats like `2026-01-31T10:15:00.000Z`. For the years 0 to 9999, the texts sort in the order of time. */
 export function momentText(milliseconds: number): string {
   return new Date(milliseconds).toISOString();
 }

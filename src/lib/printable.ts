@@ -1,6 +1,5 @@
 /**
- * Text of customers for a terminal: control characters are shown instead of obeyed, so that no one's name can
- * recolour the screen or hide what stands beside it.
+ * Escapes control characters for a terminal, so that a customer's name cannot recolour the screen or hide other text.
  */
 export function printable(text: string): string {
   return text.replace(UNPRINTABLE, escaped);
@@ -15,7 +14,7 @@ function escaped(character: string): string {
   return `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`;
 }
 
-/** Control characters of both sets, line and paragraph separators, and those that turn the writing direction. */
+/** C0 and C1 controls, line and paragraph separators, and the marks that change the writing direction. */
 const UNPRINTABLE = /[\p{Cc}\u061c\u2028\u2029\u200e\u200f\u202a-\u202e\u2066-\u2069]/gu;
 
 /** `1 event`, `6,919 events`. */

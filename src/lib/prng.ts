@@ -1,8 +1,8 @@
 /**
- * Seeded chance: the same seed gives the same numbers, on every machine and for good. Not for secrets.
+ * Seeded random numbers: a seed gives the same numbers on every machine and in every version. Not for secrets.
  *
- * xoshiro128** 1.1 by David Blackman and Sebastiano Vigna, https://prng.di.unimi.it/xoshiro128starstar.c:
- * four words of state, a period of 2^128 - 1, and 32-bit arithmetic only, which is what JavaScript is fast at.
+ * This is xoshiro128** 1.1 by David Blackman and Sebastiano Vigna, https://prng.di.unimi.it/xoshiro128starstar.c. It
+ * has four words of state and a period of 2^128 - 1, and needs only 32-bit arithmetic, which is fast in JavaScript.
  */
 export class Prng {
   private a: number;
@@ -10,7 +10,7 @@ export class Prng {
   private c: number;
   private d: number;
 
-  /** The four words of state as they are, not all zero. Use `seeded` unless you have them from elsewhere. */
+  /** Takes the four words of state, which must not all be zero. Most callers want `seeded`. */
   constructor(a: number, b: number, c: number, d: number) {
     this.a = a | 0;
     this.b = b | 0;
@@ -19,8 +19,8 @@ export class Prng {
   }
 
   /**
-   * A generator of its own for each list of numbers: `seeded(seed, 7)` is the 8th of many that share a seed and do
-   * not depend on each other. Safe integers only.
+   * Returns an independent generator for each list of safe integers: `seeded(seed, 7)` is the eighth of many that share
+   * a seed.
    */
   static seeded(...seed: readonly number[]): Prng {
     const [a, b, c, d] = LANES.map((lane) => mixAll(lane, seed)) as [number, number, number, number];
@@ -49,7 +49,7 @@ export class Prng {
 
   /** An integer in [0, end), each as likely as the others; `end` is 1 to 2^32. */
   below(end: number): number {
-    // Of 2^32 numbers the last few would make the small remainders likelier: draw again.
+    // The highest few of the 2^32 numbers would favour small remainders, so they are drawn again.
     const fairEnd = 2 ** 32 - (2 ** 32 % end);
     let drawn = this.uint32();
     while (drawn >= fairEnd) drawn = this.uint32();
@@ -66,12 +66,12 @@ export class Prng {
     return this.float() < probability;
   }
 
-  /** One of the items, which are at least one. */
+  /** Picks one item of a list that is not empty. */
   pick<Item>(items: readonly Item[]): Item {
     return items[this.below(items.length)]!;
   }
 
-  /** One of the items, which are at least one, each as likely as its share of all weights. */
+  /** Picks one item of a list that is not empty, with a probability proportional to its weight. */
   weighted<Item>(items: readonly Item[], weightOf: (item: Item) => number): Item {
     let left = this.float() * items.reduce((sum, item) => sum + weightOf(item), 0);
     for (const item of items) {
@@ -92,7 +92,6 @@ export class Prng {
     return shuffled;
   }
 
-  /** So many random bytes. */
   bytes(length: number): Uint8Array {
     const bytes = new Uint8Array(length);
     for (let at = 0; at < length; at++) bytes[at] = this.uint32() >>> 24;

@@ -1,17 +1,17 @@
-/** So many used places may stand before the oldest item, however few items there are. */
+/** The array is not compacted until this many places at its start are unused. */
 const USED_PLACES_MAX = 64;
 
 /**
- * First in, first out. Taking the oldest item moves no other: its place stays behind, and the array is cut once half of
- * it is such places, so that each item is moved at most once on average.
+ * First in, first out. Taking the oldest item leaves an unused place. The array is compacted once half of it is unused,
+ * so each item is moved at most once on average.
  */
 export class Queue<Item> {
   private readonly sizeMax: number;
   private items: (Item | undefined)[] = [];
-  /** Where the oldest item is. */
+  /** The index of the oldest item. */
   private start = 0;
 
-  /** @param sizeMax items that it takes; no bound unless given, for queues whose users bound them by bytes */
+  /** @param sizeMax the most items that it takes. Unbounded by default, for users who bound the bytes themselves. */
   constructor(sizeMax = Number.POSITIVE_INFINITY) {
     this.sizeMax = sizeMax;
   }
@@ -46,7 +46,7 @@ export class Queue<Item> {
   shift(): Item | undefined {
     if (this.start === this.items.length) return undefined;
     const item = this.items[this.start];
-    // Or what it refers to would stay in memory until the array is cut.
+    // Otherwise the item would stay in memory until the array is compacted.
     this.items[this.start++] = undefined;
     if (this.start > USED_PLACES_MAX && this.start * 2 > this.items.length) this.replace(this.slice());
     return item;
@@ -57,7 +57,7 @@ export class Queue<Item> {
     if (size < this.size) this.items.length = this.start + size;
   }
 
-  /** These instead of all that there were. The array belongs to the queue from now on. */
+  /** Replaces all items. The queue takes ownership of the array. */
   replace(items: Item[]): void {
     this.items = items;
     this.start = 0;

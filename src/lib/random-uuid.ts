@@ -1,7 +1,7 @@
 import { randomFillSync } from 'node:crypto';
 
 const UUID_BYTES = 16;
-/** Fetched from the system at once: a call for each UUID would cost more than the rest of an append's decoding. */
+/** Random bytes are fetched in bulk: a system call for each UUID would cost more than decoding an append. */
 const POOL_BYTES = UUID_BYTES * 256;
 
 const pool = new Uint8Array(POOL_BYTES);
@@ -13,7 +13,7 @@ export function randomUuid(): Uint8Array {
     randomFillSync(pool);
     used = 0;
   }
-  // Not `slice`: small arrays get memory of their own as soon as somebody needs them as a buffer.
+  // `slice` would return a small array, which gets memory of its own as soon as it is used as a buffer.
   const bytes = Buffer.allocUnsafe(UUID_BYTES);
   for (let at = 0; at < UUID_BYTES; at++) bytes[at] = pool[used + at]!;
   used += UUID_BYTES;

@@ -1,4 +1,4 @@
-/** At most `lengthMax` characters of a text, for messages: what a user sent must not make them endless. */
+/** Truncates a text to `lengthMax` characters, so that a user's input cannot make a message endless. */
 export function shorten(text: string, lengthMax: number): string {
   if (text.length <= lengthMax) return text;
   // Never half of a surrogate pair.

@@ -13,8 +13,8 @@ const SHOWN_UNITS = ['KiB', 'MiB', 'GiB', 'TiB'];
 const SIZE = /^(\d+(?:\.\d+)?) ?([A-Za-z]*)$/;
 
 /**
- * Bytes of a size such as `64MiB`, `1.5 GiB` or `500kB`; a number alone is in bytes. Fractions of a byte
- * are rounded. Units count in any case: `mib` is MiB, but `MB` stays a million. Undefined when it is no size.
+ * Parses a size such as `64MiB`, `1.5 GiB` or `500kB`, and rounds to whole bytes. A bare number means bytes. Case does
+ * not matter: `mib` is MiB, and `MB` is a million. Undefined for an invalid text.
  */
 export function parseSizeBytes(text: string): number | undefined {
   const match = SIZE.exec(text.trim());

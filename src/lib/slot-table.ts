@@ -1,13 +1,11 @@
 /**
- * Values by small whole numbers, which are given out again once they are free. What a Map would do, without its cost
- * where values come and go fast: a Map that moves to new memory leaves the old one pointing to all that was in it, so
- * that the young garbage collection keeps what is long dead.
+ * Stores values under small integers, and reuses free ones. A Map costs more when values come and go fast: after it has
+ * grown, its old table still points to the values, so the young-generation collector keeps dead objects alive.
  */
 export class SlotTable<Value> {
   private readonly slots: (Value | undefined)[] = [];
   private readonly free: number[] = [];
 
-  /** Values in it. */
   get size(): number {
     return this.slots.length - this.free.length;
   }
@@ -23,7 +21,7 @@ export class SlotTable<Value> {
     return this.slots[slot];
   }
 
-  /** @returns the value that it had, and that has no number any more */
+  /** @returns the value that had this number */
   remove(slot: number): Value | undefined {
     const value = this.slots[slot];
     if (value === undefined) return undefined;

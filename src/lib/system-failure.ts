@@ -1,15 +1,15 @@
-/** What the system refused for a reason that says nothing of the files' contents, and that a person can remove. */
+/** A failure of the operating system that an operator can fix, and that says nothing about the files' contents. */
 export interface SystemFailure {
   readonly kind: 'full' | 'outOfFiles' | 'forbidden';
   readonly reason: string;
   readonly remedy: string;
-  /** Of the file, when it is known. */
+  /** The file, if it is known. */
   readonly path?: string;
 }
 
 interface KnownFailure extends SystemFailure {
   readonly codes: readonly string[];
-  /** As `strerror` says it: LevelDB hands on no codes. */
+  /** The text of `strerror`, because LevelDB reports no codes. */
   readonly text: RegExp;
 }
 
@@ -45,7 +45,7 @@ const KNOWN: readonly KnownFailure[] = [
   },
 ];
 
-/** Looks through all causes; undefined for any other failure. */
+/** Searches the chain of causes. Undefined for any other failure. */
 export function systemFailureOf(thrown: unknown): SystemFailure | undefined {
   if (!(thrown instanceof Error)) return undefined;
   const { code = '', path } = thrown as NodeJS.ErrnoException;

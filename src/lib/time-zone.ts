@@ -1,8 +1,9 @@
 const HOUR_MS = 3_600_000;
-/** More than any offset: one of the two days beside a moment has the offset before a change of clocks, the other after. */
+/**
+ * Longer than any offset, so the days before and after a moment have the offsets from both sides of a change of clocks.
+ */
 const DAY_MS = 24 * HOUR_MS;
 
-/** What clocks show in some part of the world. */
 export interface TimeZone {
   readonly name: string;
   /**
@@ -26,8 +27,8 @@ export function offsetMs(text: string): number | undefined {
 }
 
 /**
- * `Europe/Berlin` and all others of the IANA database, `UTC`, or an offset like `+02:00`. Abbreviations are none: CST
- * is a time of China, of Cuba and of Chicago.
+ * Accepts an IANA name such as `Europe/Berlin`, `UTC`, or an offset such as `+02:00`. It refuses abbreviations: CST is
+ * a time of China, of Cuba and of Chicago.
  *
  * @returns undefined when there is no such zone
  */
@@ -59,6 +60,6 @@ function offsetAt(format: Intl.DateTimeFormat, instantMs: number): number {
   // Without an offset it is GMT itself.
   if (parts === null) return 0;
   const [, minutes = '', seconds = 0] = parts;
-  // Before there were zones, towns had the time of their sun, to the second.
+  // Before time zones, towns used their solar time, so old offsets have seconds.
   return offsetMs(minutes)! + (minutes.startsWith('-') ? -1000 : 1000) * Number(seconds);
 }

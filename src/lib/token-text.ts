@@ -1,4 +1,4 @@
-/** Every token begins so: people and scanners for secrets recognise one where it does not belong. */
+/** The prefix of every token. It lets people and secret scanners recognise a leaked one. */
 export const TOKEN_PREFIX = 'rf_';
 
 /** Within a word, only the full length counts: `perf_` and a UUID is somebody's id. */

@@ -9,14 +9,14 @@ export function uuidText(bytes: Uint8Array): string {
   return parts.join('-');
 }
 
-/** Makes a UUID that begins with its time of one that is all random, in place. RFC 9562, section 5.7. */
+/** Turns a random UUID into one of version 7, which begins with its time, in place (RFC 9562, section 5.7). */
 export function timedUuid(uuid: Uint8Array, timeMs: number): Uint8Array {
   asBuffer(uuid).writeUIntBE(timeMs, 0, 6);
   uuid[6] = (uuid[6]! & 0x0f) | 0x70;
   return uuid;
 }
 
-/** The 16 bytes of a UUID's text; undefined when it is none. Any version and variant. */
+/** Parses a UUID of any version and variant into 16 bytes. Undefined for an invalid text. */
 export function uuidBytes(text: string): Uint8Array | undefined {
   return UUID_TEXT.test(text) ? Buffer.from(text.replaceAll('-', ''), 'hex') : undefined;
 }

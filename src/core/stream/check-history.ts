@@ -16,8 +16,8 @@ const ACTOR_LENGTH_MAX = 1024;
 const VERSION_MAX = 2 ** 32 - 1;
 
 /**
- * Whatever a history says becomes an entry that every replica has to apply, so nothing may be in it that an append or a
- * removal could not have left.
+ * A history becomes entries that every replica must apply, so it may contain only what appends and removals could have
+ * left.
  *
  * @throws INVALID_ARGUMENT
  */
@@ -62,7 +62,7 @@ function checkValueVersion(version: number): void {
     );
 }
 
-/** Who names a customer twice, by id and by hash, must mean the same one. */
+/** If a history has both a customer's id and hash, they must match. */
 function checkPlace({ customerId, customerHash: hash, customerDigest }: CustomerHistory): void {
   if (!isWhole(hash, 2 ** 32 - 1)) throw invalid(`customer_hash ${hash} is not a number of 32 bits`);
   if (customerId !== '' && hash !== customerHash('', customerId))
@@ -78,7 +78,7 @@ function checkRemovedAppend({ appendId, firstRevision, lastRevision, requestDige
   checkRevision(lastRevision);
   if (lastRevision < firstRevision)
     throw invalid(`an append ends at revision ${lastRevision}, before it begins (${firstRevision})`);
-  // None: what the caller had sent was not known there either.
+  // The digest is empty if the source did not know the original request either.
   if (requestDigest.length !== 0 && requestDigest.length !== DIGEST_BYTES)
     throw invalid(`request_digest has ${DIGEST_BYTES} bytes, or none; this one has ${requestDigest.length}`);
 }
@@ -98,14 +98,14 @@ function checkEvent(event: RecordedEvent): void {
   checkRecordedAt(stateBefore.recordedAtMs);
 }
 
-/** Later events of the stream are numbered from there on, and must not run out of numbers. */
+/** Later events are numbered from here, and must not run out of numbers. */
 function checkRevision(revision: number): void {
   const { restoredRevisionMax } = LIMITS;
   if (!isWhole(revision, restoredRevisionMax))
     throw invalid(`${revision} is no revision from 0 to ${restoredRevisionMax}`);
 }
 
-/** Later events of the stream are not recorded before that. */
+/** Later events of the stream are never recorded earlier than this. */
 function checkRecordedAt(timeMs: number): void {
   const { restoredTimeMsMax } = LIMITS;
   if (!isWhole(timeMs, restoredTimeMsMax))

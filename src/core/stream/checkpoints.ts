@@ -1,14 +1,17 @@
-/** What a partition keeps besides its customers: indexes and projections. The same on every replica. */
+/**
+ * The checkpoints of a partition's views and consumers. They are the same on every replica. The protos call a
+ * checkpoint and its rows a "keeper".
+ */
 export interface Checkpoints {
   readonly keepers: readonly CheckpointRecord[];
-  /** Of the next new one. */
+  /** The number for the next new checkpoint. */
   readonly nextNumber: number;
 }
 
 export interface CheckpointRecord {
   /** Kind, name and version: `index/email/1`. */
   readonly id: string;
-  /** In the keys of its rows; never used again. */
+  /** Appears in the keys of its rows, and is never reused. */
   readonly number: number;
   /** Grows with every change. */
   readonly counter: number;
@@ -17,24 +20,24 @@ export interface CheckpointRecord {
   readonly aggregateType: string;
   /** A projection whose keys are customer ids. */
   readonly isByCustomer: boolean;
-  /** Of the definition that it was begun with. */
+  /** The fingerprint of the definition that it began with. */
   readonly fingerprint: string;
 }
 
 export const NO_CHECKPOINTS: Checkpoints = { keepers: [], nextNumber: 1 };
 
-/** Who is found by a key. Most keys have one customer, which is found without a scan. */
+/** The customers that an index key finds. Most keys have one customer, who is found without a scan. */
 export interface Posting {
-  /** Empty: the one that was here is gone. */
+  /** Empty if this customer no longer has the key. */
   readonly customerId: string;
-  /** Others, who have rows of their own. */
+  /** The number of further customers. They have rows of their own. */
   readonly more: number;
 }
 
-/** What a projection says of a key, in one partition. */
+/** A projection's total for a key, in one partition. */
 export interface Total {
   /** JSON in UTF-8. */
   readonly value: Uint8Array;
-  /** 0: it stays. */
+  /** 0 if it never expires. */
   readonly expiresAtMs: number;
 }

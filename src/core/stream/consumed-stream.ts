@@ -2,16 +2,16 @@ import type { WriteRequest } from '../customer-store.js';
 
 /** What a consumer knows of a stream, besides its position in the partition's events. */
 export interface ConsumedStream {
-  /** The first event that was not dealt with; those before it may come once more. */
+  /** The first event that is not handled yet. Earlier events may be delivered again. */
   readonly nextRevision: number;
-  /** That event has failed: it and those after it are read from the stream. */
+  /** Set if that event has failed. It and later events are then read from the stream. */
   readonly waiting: WaitingEvent | undefined;
-  /** JSON, the consumer's own; empty: nothing. */
+  /** The consumer's own state, as JSON. Empty if it has none. */
   readonly state: Uint8Array;
   readonly timers: readonly ConsumerTimer[];
-  /** To be done in their order, before the next event. */
+  /** Pending writes. They are executed in order, before the next event. */
   readonly writes: readonly WriteRequest[];
-  /** What has led to them. Older rows do not say. */
+  /** What caused the writes. Older rows do not record it. */
   readonly writesOf: Origin | undefined;
   readonly parked: readonly ParkedEvent[];
 }
@@ -28,9 +28,9 @@ export interface ConsumerTimer {
   /** JSON. */
   readonly data: Uint8Array;
   readonly dueAtMs: number;
-  /** Of its delivery. */
+  /** The key of its delivery. */
   readonly key: string;
-  /** The consumers that have led to the event that it comes from. */
+  /** The consumers whose writes caused the event that set this timer. */
   readonly chain: readonly string[];
   readonly attempts: number;
   /** Why the last attempt failed; empty: there was none. */
@@ -40,7 +40,7 @@ export interface ConsumerTimer {
 /** The event or timer that a handler was called for. */
 export interface Origin {
   readonly revision: number;
-  /** In place of an event. */
+  /** Set if the handler was called for a timer instead of an event. */
   readonly timer: ConsumerTimer | undefined;
   readonly attempts: number;
 }
@@ -63,7 +63,7 @@ export const UNKNOWN_STREAM: ConsumedStream = {
   parked: [],
 };
 
-/** Nothing is lost when it is forgotten, once the consumer's position has passed the events before `nextRevision`. */
+/** Whether the row can be deleted once the consumer's position has passed the events before `nextRevision`. */
 export function isForgettable({ waiting, state, timers, writes, parked }: ConsumedStream): boolean {
   return waiting === undefined && state.length + timers.length + writes.length + parked.length === 0;
 }

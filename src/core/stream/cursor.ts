@@ -4,18 +4,18 @@ import type { KeyRange } from '../key-range.js';
 export interface Cursor {
   /** Every commit up to this index was sent. */
   fromIndex: number;
-  /** Of the commit at `fromIndex + 1`, so many events were sent as well. */
+  /** This many events of the commit at `fromIndex + 1` were sent as well. */
   sentEvents: number;
-  /** While the past is being sent from the store, in key order instead of commit order. */
+  /** Set while old events are sent from the store, in key order instead of commit order. */
   scan?: ScanCursor;
   /**
-   * Asks for a replica that has applied so much: one that has not may still have what was removed before. Between nodes,
-   * in what a subscription begins with; no cursor that comes out of one has it.
+   * Requires a replica that has applied this index, because one that lags may still have removed data. Only nodes set
+   * it, in the cursor that starts a subscription. No returned cursor has it.
    */
   appliedIndexMin?: number;
-  /** Of the history that the cursor is of, at `reachedIndex`. Absent: from before there were marks. */
+  /** The history mark at `reachedIndex`. Absent in cursors from before marks existed. */
   mark?: number;
-  /** Of the partition. Absent: as the cluster was founded. */
+  /** The partition's range. Absent if it is still the range at the cluster's founding. */
   range?: KeyRange;
   /** What was passed before a restore. It counts until `fromIndex` has reached the index of the restored rows. */
   inherited?: readonly InheritedCursor[];
@@ -26,7 +26,7 @@ export interface InheritedCursor extends Pick<Cursor, 'fromIndex' | 'sentEvents'
   range: KeyRange;
 }
 
-/** The highest index that the cursor speaks of. */
+/** The highest index that the cursor refers to. */
 export function reachedIndex({ fromIndex, sentEvents, scan }: Cursor): number {
   return Math.max(sentEvents > 0 ? fromIndex + 1 : fromIndex, scan?.toIndex ?? 0);
 }
@@ -36,6 +36,6 @@ export interface ScanCursor {
   toIndex: number;
   /** The last event that the scan has passed; absent before the first. */
   last?: { customerId: string; aggregateType: string; revision: number };
-  /** Of those who are told of removals: these come first. The key of the last one that the scan has passed. */
+  /** The key of the last removal that the scan has passed. Subscribers who want removals get them first. */
   lastRemoval?: Uint8Array;
 }

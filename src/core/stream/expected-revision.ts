@@ -5,10 +5,10 @@ import { RingfoldError } from '../errors.js';
 export const IMPOSSIBLE_REVISION = Number.MAX_SAFE_INTEGER;
 
 /**
- * Whether a stream is as the caller expects. `actual` is its last revision, undefined when it has no events (never
- * had any, or was removed).
+ * Checks a stream against the caller's expectation. `actual` is its last revision, or undefined if it has no events.
  *
- * @returns undefined when it is, else REVISION_CONFLICT with `actualRevision` ("none" for no events) in details
+ * @returns undefined if it matches, otherwise REVISION_CONFLICT with `actualRevision` ("none" for no events) in its
+ * details
  */
 export function expectationFailure(
   expected: ExpectedRevision,

@@ -1,19 +1,19 @@
 /**
- * Each term's first entry carries a random mark, and every replica keeps where each one begins. A store that was put
- * back from a copy begins a new term when it is opened, with a mark of its own: whoever remembers a position from after
- * the copy has a mark that this history does not have there.
+ * Each term's first entry carries a random mark, and every replica records where each mark begins. A store that is
+ * opened from a copy begins a new term with a new mark. A position from after the copy then has a mark that this
+ * history lacks.
  */
 export interface HistoryMark {
-  /** Of the entry that carries it. */
+  /** The index of the entry that carries the mark. */
   readonly firstIndex: number;
   /** 1 to 2^48 - 2, or `FORGOTTEN_MARK`. */
   readonly mark: number;
 }
 
-/** A place in a partition's log, and in which history. */
+/** A position in a partition's log, and the history that it belongs to. */
 export interface MarkedPosition {
   readonly index: number;
-  /** The one in force at the index; 0: there was none yet. */
+  /** The mark in force at the index; 0 before the first mark. */
   readonly mark: number;
 }
 
@@ -24,15 +24,16 @@ export interface MarkedPosition {
  */
 export const HISTORY_MARKS_MAX = 1000;
 
-/** Stands where marks were that are not known any more: no position there is good. */
+/** Replaces marks that were dropped. No position under it is valid. */
 export const FORGOTTEN_MARK = 2 ** 48 - 1;
 
 /** In a cursor from a short checkpoint, which has room for the marks of a few partitions only. */
 export const OMITTED_MARK = 2 ** 48;
 
 /**
- * How far a recovered partition's log jumps ahead. Subscribers may have seen lost commits with indexes above those that are
- * left, and would take a new commit with such an index for one they know. No store loses so many without any later row.
+ * How far a recovered partition's log jumps ahead. Subscribers may have seen lost commits beyond the remaining ones,
+ * and would mistake a new commit at such an index for one that they know. No store loses this many entries without
+ * leaving a later row.
  */
 export const INDEXES_SKIPPED = 1_000_000;
 
@@ -44,9 +45,9 @@ export function markOf(randomUuid: Uint8Array): number {
 
 /** What has to change on disk when there are too many marks. */
 export interface ForgottenMarks {
-  /** Its mark is the forgotten one from now on. */
+  /** The mark at this index becomes `FORGOTTEN_MARK`. */
   readonly firstIndex: number;
-  /** The mark here is not wanted any more. */
+  /** The mark at this index is deleted. */
   readonly lastIndex: number;
 }
 
@@ -58,11 +59,12 @@ export class HistoryMarks {
     this.marks = [...marks];
   }
 
-  /** Answers what is forgotten instead, if there are too many. */
+  /** Adds a mark. If there are too many, it returns which are forgotten. */
   add(mark: HistoryMark): ForgottenMarks | undefined {
     this.marks.push(mark);
     if (this.marks.length <= HISTORY_MARKS_MAX) return undefined;
-    // The first one stays: positions without a mark are judged by it. It must not seem to last until the next one known.
+    // The first mark stays, because positions without a mark are judged by it. It must not seem to last until the next
+    // known mark.
     const { firstIndex } = this.marks[1]!;
     const { firstIndex: lastIndex } = this.marks[2]!;
     this.marks.splice(1, 2, { firstIndex, mark: FORGOTTEN_MARK });
@@ -79,7 +81,7 @@ export class HistoryMarks {
     return this.marks[this.countUpTo(index) - 1]?.mark ?? 0;
   }
 
-  /** Whether this history has the position. Of one that it has not reached yet nothing can be said. */
+  /** Whether this history contains the position. The result has no meaning for an index that it has not reached. */
   has({ index, mark }: MarkedPosition): boolean {
     return mark !== FORGOTTEN_MARK && this.at(index) === mark;
   }
@@ -89,7 +91,7 @@ export class HistoryMarks {
     return this.marks.some(({ firstIndex }) => firstIndex > index && firstIndex % INDEXES_SKIPPED === 0);
   }
 
-  /** How many begin at the index or before. */
+  /** Counts the marks that begin at or before the index. */
   private countUpTo(index: number): number {
     let low = 0;
     let high = this.marks.length;

@@ -2,8 +2,8 @@ import type { ExpectedRevision, KnownAppend, RemovalAudit, RemovedAppend } from 
 import type { Commit, FoldedState } from './records.js';
 
 /**
- * An entry of a partition's log: the changes asked of one customer, validated, but not decided. What becomes of
- * it is decided when it is applied.
+ * An entry of a partition's log: the requested changes of one customer. They are validated, and their outcome is
+ * decided when the entry is applied.
  */
 export type LogEntry =
   | AppendEntry
@@ -22,25 +22,25 @@ export interface EntryBase {
   actor: string;
 }
 
-/** One atomic change of a customer: all of it is done, or nothing. */
+/** One atomic change of a customer. */
 export interface AppendEntry extends EntryBase {
   kind: 'append';
-  /** 16 bytes. Empty: it is not remembered, for what may be proposed any number of times. */
+  /** 16 bytes. Empty if the entry is safe to propose repeatedly, and then no id is stored. */
   appendId: Uint8Array;
-  /** Of what the caller sent, so that a retry is recognised even after the model has changed. */
+  /** The digest of the caller's request, so that a retry is recognised even after the model has changed. */
   requestDigest: Uint8Array;
-  /** One, below feature level 3. */
+  /** Exactly one below feature level 3. */
   streams: readonly StreamAppend[];
-  /** None, below feature level 3. */
+  /** Empty below feature level 3. */
   values: readonly ValueWrite[];
   /**
-   * Events without a time occurred at `stampedAtMs`, and their rows say that none was given. Otherwise, as the first
-   * release has it, they occur when they are recorded: late, after the leader's clock was ahead.
+   * Events without a time occurred at `stampedAtMs`, and their rows record that none was given. If false, as in the
+   * first release, they occur when they are recorded, which is too late if the leader's clock was once ahead.
    */
   isStamped: boolean;
   /** Only for a stamped append to one stream without values, from feature level 7 on. */
   isImported?: boolean;
-  /** The version that its values had elsewhere, and keep. From feature level 7 on. */
+  /** The version that its values had in the source, and keep. From feature level 7 on. */
   restoredVersion?: number;
 }
 
@@ -50,14 +50,14 @@ export interface StreamAppend {
   events: readonly EntryEvent[];
 }
 
-/** Puts a value in place of whatever was there, or deletes it. */
+/** Replaces or deletes a value. */
 export interface ValueWrite {
   name: string;
   /** Undefined: delete. */
   value: Uint8Array | undefined;
-  /** 0: there must be none. Undefined: whatever is there. */
+  /** 0: the value must not exist. Undefined: any version. */
   expectedVersion: number | undefined;
-  /** Of the leader's wall clock. 0: it stays. */
+  /** On the leader's wall clock. 0 if it never expires. */
   expiresAtMs: number;
 }
 
@@ -76,36 +76,36 @@ export interface RemoveEntry extends EntryBase {
   /** Undefined: every stream of the customer. */
   aggregateType: string | undefined;
   expectedRevision: number | undefined;
-  /** The tombstone is to tell that the whole customer was removed. From feature level 3 on. */
+  /** The tombstone records that the whole customer was removed. From feature level 3 on. */
   isOfCustomer: boolean;
 }
 
-/** The oldest events of a stream go, and the state that they led to stays in their place. From feature level 4 on. */
+/** Deletes the oldest events of a stream, and stores the state that they led to. From feature level 4 on. */
 export interface TruncationEntry extends EntryBase {
   kind: 'cut';
   aggregateType: string;
-  /** Of the events that stay: where an append begins. */
+  /** The first revision that stays. It is the first of an append. */
   firstRevision: number;
   /**
-   * The entry is refused when the stream begins elsewhere by now: it was removed, or cut already. Undefined: there is no
-   * stream yet; the state was stored elsewhere, and the events that follow it are to come.
+   * The entry is refused if the stream now begins elsewhere, because it was removed or truncated. Undefined for a
+   * restored state: the stream does not exist yet, and its later events follow.
    */
   expectedFirstRevision: number | undefined;
-  /** It is refused as well when an index or projection of the aggregate has not counted everything up to this index. */
+  /** The entry is also refused if a view of the aggregate has not processed everything up to this index. */
   countedIndex: number;
   /**
-   * Of a restored state: the append that follows it. Where that is known, the state is not wanted: the events before are
-   * there, or were removed. Otherwise empty.
+   * For a restored state, the id of the next append; otherwise empty. If that id is known, the state is ignored,
+   * because the earlier events exist or were removed.
    */
   nextAppendId: Uint8Array;
   /** The state before `firstRevision`. */
   before: FoldedState;
 }
 
-/** What was stored elsewhere, or here before: kept as it is. */
+/** Restores data that was stored elsewhere or earlier, without changing it. */
 export interface RestoreEntry extends EntryBase {
   kind: 'restore';
-  /** They name the customer when its id is not known any more (`customerId` is empty). */
+  /** The hash and digest name the customer when its id is no longer known (`customerId` is empty). */
   customerHash: number;
   customerDigest: Uint8Array;
   commit: RestoredCommit | undefined;
@@ -118,9 +118,9 @@ export interface RestoreEntry extends EntryBase {
 export interface RestoredCommit {
   aggregateType: string;
   firstRevision: number;
-  /** Its index counts for nothing. */
+  /** Its index is ignored. */
   commit: Commit;
-  /** Without this one of the customer's appends the commit is refused. Empty: it needs none. */
+  /** The commit is refused unless the customer has this append. Empty if it needs none. */
   afterAppendId: Uint8Array;
 }
 
@@ -131,33 +131,33 @@ export interface RestoredRemoval {
   audit?: RemovalAudit;
 }
 
-/** What the leader derived for indexes and projections that stand at the same place: of no customer (`customerId` is empty). */
+/** The changes that the leader derived for views or consumers at the same position. `customerId` is empty. */
 export interface SetEntry extends EntryBase {
   kind: 'set';
   keepers: readonly CheckpointChange[];
-  /** Where they stand after it, encoded. */
+  /** Their encoded position after this entry. */
   cursor: Uint8Array;
-  /** What was applied when it was derived. */
+  /** The applied index at which the changes were derived. */
   derivedAtIndex: number;
-  /** Ids of those that nobody needs any more. */
+  /** The ids of checkpoints that are no longer needed. */
   dropped: readonly string[];
-  /** Known keepers take the entry's fingerprints, and keep their rows. From feature level 7 on. */
+  /** Existing checkpoints take the entry's fingerprints, and keep their rows. From feature level 7 on. */
   isRedefining?: boolean;
 }
 
-/** The hashes from `atHash` on leave the partition for a new one: of no customer (`customerId` is empty). */
+/** Moves the hashes from `atHash` on into a new partition. `customerId` is empty. */
 export interface SplitEntry extends EntryBase {
   kind: 'split';
   /** The new partition's number. */
   child: number;
   atHash: number;
-  /** Replicas that have a copy of the part. Nothing happens unless all who vote are among them. */
+  /** The replicas that have a copy of the part. Nothing happens unless all voters are among them. */
   ready: readonly number[];
-  /** The one of them that leads the new partition first. */
+  /** The replica that leads the new partition first. */
   leader: number;
 }
 
-/** A step of the restore of a whole backup: of no customer (`customerId` is empty). From feature level 7 on. */
+/** A step in restoring a whole backup. `customerId` is empty. From feature level 7 on. */
 export interface RestorationEntry extends EntryBase {
   kind: 'restoration';
   restoreId: string;
@@ -167,7 +167,7 @@ export interface RestorationEntry extends EntryBase {
 export type RestorationStep =
   /** reserve: closes the partition. release: opens a reserved one again. open: opens a filled one. */
   | { kind: 'reserve' | 'release' | 'open' }
-  /** Lets a reserved partition take rows, and drops its keepers. */
+  /** Lets a reserved partition take rows, and drops its checkpoints. */
   | { kind: 'begin'; indexBase: number; versionsUntil: number }
   | { kind: 'rows'; rows: readonly RestoredRow[] }
   /** The counters of the set are ignored. */
@@ -176,7 +176,7 @@ export type RestorationStep =
 export type SetChanges = Omit<SetEntry, keyof EntryBase>;
 
 export interface RestoredRow {
-  /** In the leader's slot. Each replica puts its own there. */
+  /** The key in the leader's slot. Each replica substitutes its own slot. */
   key: Uint8Array;
   value: Uint8Array;
 }
@@ -184,7 +184,7 @@ export interface RestoredRow {
 export interface CheckpointChange {
   /** `index/email/1` */
   id: string;
-  /** Its number before the change, 0 for a new one: the entry is refused when it has another. */
+  /** The counter before the change, or 0 for a new checkpoint. The entry is refused if the counter differs. */
   counter: number;
   customers: readonly CustomerKeysChange[];
   totals: readonly TotalChange[];
@@ -197,14 +197,14 @@ export interface CustomerKeysChange {
   customerId: string;
   /** Encoded, each once. */
   keys: readonly Uint8Array[];
-  /** Besides those that the customer has; otherwise in place of them. */
+  /** The keys are added to the customer's keys. Otherwise they replace them. */
   areAdded: boolean;
 }
 
 export interface TotalChange {
   key: Uint8Array;
-  /** JSON; undefined: it is gone. */
+  /** JSON. Undefined deletes the total. */
   value: Uint8Array | undefined;
-  /** 0: it stays. */
+  /** 0 if it never expires. */
   expiresAtMs: number;
 }

@@ -1,8 +1,8 @@
 import type { KnownAppend, RemovalAudit, StoredEvent } from '../customer-store.js';
 
-/** What an append became, as it is stored: see `Commit` in proto/ringfold/internal/storage.proto. */
+/** A stored append. See `Commit` in proto/ringfold/internal/storage.proto. */
 export interface Commit {
-  /** Its place in its partition's log. */
+  /** Its index in the partition's log. */
   index: number;
   recordedAtMs: number;
   appendId: Uint8Array;
@@ -10,7 +10,7 @@ export interface Commit {
   actor: string;
   /** An import appended it. */
   isImported?: boolean;
-  /** A restore wrote it: its place in the history that the backup was taken of. */
+  /** For a restored commit, its index in the history that was backed up. */
   originIndex?: number;
 }
 
@@ -28,7 +28,7 @@ export interface ValueHead {
   name: string;
   /** Grows with every put. Compare it with other versions only, never with a log index. */
   version: number;
-  /** 0: it stays. */
+  /** 0 if it never expires. */
   expiresAtMs: number;
 }
 
@@ -48,7 +48,7 @@ export function writtenAtIndex({ index, version }: Pick<StoredValue, 'index' | '
 export interface CustomerRecord {
   streams: readonly StreamHead[];
   values: readonly ValueHead[];
-  /** Some stream was removed: ask the tombstone as well. */
+  /** A stream was removed, so the tombstone must be read too. */
   hasTombstone: boolean;
 }
 
@@ -62,7 +62,7 @@ export interface RemovedStream {
   aggregateType: string;
   lastRevision: number;
   lastRecordedAtMs: number;
-  /** Of the removal in the partition's log. */
+  /** The index of the removal in the partition's log. */
   index: number;
   /** As a commit's. Absent also for a removal that a restore took from the ledger. */
   originIndex?: number;
@@ -74,9 +74,9 @@ export const UNKNOWN_TYPE = '';
 
 export interface Tombstone {
   streams: readonly RemovedStream[];
-  /** Streams that live, but for their oldest events: the state that these led to is in a row of its own. */
+  /** Streams whose oldest events were truncated. The state that these events led to has a row of its own. */
   cuts?: readonly RemovedStream[];
-  /** Of the last removal of the whole customer in the partition's log; undefined when none is known. */
+  /** The index of the last removal of the whole customer; undefined if none is known. */
   customerRemovedIndex?: number;
   /** Undefined: the same as `customerRemovedIndex`. Read it with `removedValueVersion`. */
   customerRemovedVersion?: number;
@@ -87,7 +87,7 @@ export function removedValueVersion(tombstone: Tombstone | undefined): number {
   return tombstone?.customerRemovedVersion ?? tombstone?.customerRemovedIndex ?? 0;
 }
 
-/** Up to where the events of a stream are gone, whether somebody removed them or they were not retained. */
+/** Returns how far a stream's events are gone, by removal or by truncation. */
 export function goneOf(tombstone: Tombstone | undefined, aggregateType: string): RemovedStream | undefined {
   const isOfType = (stream: RemovedStream) => stream.aggregateType === aggregateType;
   const removed = tombstone?.streams.find(isOfType);
@@ -101,9 +101,9 @@ export interface AppendRecord {
   lastRevision: number;
   /** 0: the events were removed where the row was restored from. */
   index: number;
-  /** Empty when it is not known any more what the caller had sent. */
+  /** Empty if the original request is no longer known. */
   requestDigest: Uint8Array;
-  /** The stream had no events before. Undefined: written before that was kept. */
+  /** The stream had no events before. Undefined in rows of older versions. */
   beganStream?: boolean;
   /** Only values were written: the revisions mean nothing. */
   hasNoEvents?: boolean;

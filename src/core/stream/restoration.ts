@@ -1,4 +1,4 @@
-/** What a partition remembers of the restore that has filled it. The same on every replica. */
+/** A partition's record of the restore that filled it. It is the same on every replica. */
 export interface RestorationRecord {
   /** Empty: there was none, or its reservation was released. */
   readonly restoreId: string;

@@ -10,7 +10,7 @@ import {
   stagesFor,
   withoutSecrets,
 } from '../../core/model/stage.js';
-import { CORRECTED_TO_MEMBER, checkEventType } from '../../core/names.js';
+import { CORRECTED_TO_FIELD, checkEventType } from '../../core/names.js';
 import { asBuffer, utf8Bytes } from '../../lib/bytes.js';
 import { deepFreeze } from '../../lib/deep-freeze.js';
 import { checkBounds, checkTime, parseJson } from './prepare-append.js';
@@ -38,9 +38,7 @@ function isStaged(
   aggregateType: string,
   { type, metadata }: ProposedEvent,
 ): boolean {
-  return (
-    stagesFor(intake, aggregateType, type).length > 0 || asBuffer(metadata).includes(CORRECTED_TO_MEMBER)
-  );
+  return stagesFor(intake, aggregateType, type).length > 0 || asBuffer(metadata).includes(CORRECTED_TO_FIELD);
 }
 
 /** A request whose events are parsed for their stages, and put together again from what these make of them. */
@@ -143,12 +141,12 @@ function withoutQuotedSecrets(
   aggregateType: string,
   event: IncomingEvent,
 ): IncomingEvent {
-  const quotes = event.metadata[CORRECTED_TO_MEMBER];
+  const quotes = event.metadata[CORRECTED_TO_FIELD];
   if (!Array.isArray(quotes)) return event;
   const hidden = quotes.map((quote: unknown) => {
     if (!isJsonObject(quote) || typeof quote.type !== 'string') return quote;
     const stages = stagesFor(intake, aggregateType, quote.type);
     return { ...quote, data: withoutSecrets(stages, { ...event, data: quote.data, metadata: {} }).data };
   });
-  return { ...event, metadata: { ...event.metadata, [CORRECTED_TO_MEMBER]: hidden } };
+  return { ...event, metadata: { ...event.metadata, [CORRECTED_TO_FIELD]: hidden } };
 }

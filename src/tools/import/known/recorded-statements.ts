@@ -1,6 +1,6 @@
 import type { AppendItem, CallOptions, NewEvent } from '../../../client/types.js';
 import { RingfoldError } from '../../../core/errors.js';
-import { CORRECTED_TO_MEMBER } from '../../../core/names.js';
+import { CORRECTED_TO_FIELD } from '../../../core/names.js';
 import { followingId } from '../append-ids.js';
 import type { ImportStore } from '../import-store.js';
 import type { ImportedAppend } from '../imported-append.js';
@@ -41,7 +41,7 @@ export class RecordedStatements {
       corrections++;
     }
     const events = await this.#eventsFrom(append, last ?? firstRevision);
-    const corrected = last === undefined ? undefined : events[0]?.metadata[CORRECTED_TO_MEMBER];
+    const corrected = last === undefined ? undefined : events[0]?.metadata[CORRECTED_TO_FIELD];
     return { statements: (corrected as Statement[] | undefined) ?? events, corrections };
   }
 
@@ -64,7 +64,7 @@ export class RecordedStatements {
     const { customerId, aggregate } = append;
     const item: AppendItem = {
       ...{ customerId, aggregate, appendId: correctionId(append, corrections + 1) },
-      events: events.map((event) => ({ ...event, metadata: { [CORRECTED_TO_MEMBER]: correctedTo } })),
+      events: events.map((event) => ({ ...event, metadata: { [CORRECTED_TO_FIELD]: correctedTo } })),
     };
     const [outcome] = await this.#client.appendMany([item], this.#callOptions);
     if (outcome?.ok === false) throw outcome.error;

@@ -1,6 +1,6 @@
 import type { RecordedEvent } from '../../../client/types.js';
 import type { FoldedEvent } from '../../../core/model/aggregate.js';
-import { CORRECTED_TO_MEMBER } from '../../../core/names.js';
+import { CORRECTED_TO_FIELD } from '../../../core/names.js';
 import { isDerivedId } from '../append-ids.js';
 import { LIST_FIELD, type ListName, type ListRow } from './list-row.js';
 
@@ -25,7 +25,7 @@ export class ListHistory {
     const hasKeyed = events.some(isKeyed);
     this.own = events.filter((event) => {
       if (this.isMasked) return row.hasKeyOf(event);
-      if (CORRECTED_TO_MEMBER in event.metadata) return hasKeyed && isAboutRow(event);
+      if (CORRECTED_TO_FIELD in event.metadata) return hasKeyed && isAboutRow(event);
       return isOfList(event, row) || isKeyed(event);
     });
   }
@@ -73,7 +73,7 @@ function isFirstRelease(event: RecordedEvent, row: ListRow): boolean {
 
 /** Corrections by older versions have no metadata of the list, but say what they corrected. */
 function isAboutRow({ metadata }: RecordedEvent): boolean {
-  const [corrected] = [metadata[CORRECTED_TO_MEMBER]].flat();
+  const [corrected] = [metadata[CORRECTED_TO_FIELD]].flat();
   return ['registered', 'note-added'].includes(Object(corrected).type);
 }
 

@@ -1,5 +1,5 @@
 import type { NewEvent, RecordedEvent } from '../../../client/types.js';
-import { CORRECTED_TO_MEMBER } from '../../../core/names.js';
+import { CORRECTED_TO_FIELD } from '../../../core/names.js';
 import { groupBy } from '../../../lib/group-by.js';
 import { followingId } from '../append-ids.js';
 import type { NumberedAppend } from '../imported-append.js';
@@ -72,13 +72,13 @@ export function correctionId(appendId: string, number: number): string {
 
 /** An event that stands for a line of a file, but has other data, keeps the line's data in its metadata. */
 export function quoting(event: NewEvent, { type, data }: Statement): NewEvent {
-  return { ...event, metadata: { ...event.metadata, [CORRECTED_TO_MEMBER]: [{ type, data }] } };
+  return { ...event, metadata: { ...event.metadata, [CORRECTED_TO_FIELD]: [{ type, data }] } };
 }
 
 /** What the file said when the event was imported and at each correction, oldest first. */
 export function statementsOf({ appends }: Versions): Statement[] {
   return appends.map(([event]) => {
-    const quoted = event!.metadata[CORRECTED_TO_MEMBER];
+    const quoted = event!.metadata[CORRECTED_TO_FIELD];
     return Array.isArray(quoted) && quoted.length === 1 ? Object(quoted[0]) : event!;
   });
 }
@@ -86,5 +86,5 @@ export function statementsOf({ appends }: Versions): Statement[] {
 /** A masked account sees no metadata, so it cannot tell what a correction stands for. */
 export function areMasked({ appends }: Versions): boolean {
   const { type, metadata } = appends.at(-1)![0]!;
-  return (appends.length > 1 || type === 'payment-corrected') && metadata[CORRECTED_TO_MEMBER] === undefined;
+  return (appends.length > 1 || type === 'payment-corrected') && metadata[CORRECTED_TO_FIELD] === undefined;
 }

@@ -1,5 +1,5 @@
 import type { NewEvent, RecordedEvent } from '../../../client/types.js';
-import { CORRECTED_TO_MEMBER } from '../../../core/names.js';
+import { CORRECTED_TO_FIELD } from '../../../core/names.js';
 import type { StoredStream } from '../known/stored-streams.js';
 import { EventVersions, statementsOf } from './event-versions.js';
 import { amountOf, type MoneyReport, orderNumber, referencesOf, reportOf } from './money-report.js';
@@ -60,7 +60,7 @@ export class StreamSales {
       const { appendId, type, metadata, occurredAt, isTimeGiven } = first;
       const statements = statementsOf(this.#versions.of(appendId));
       const last = statements.findLast((statement) => amountOf(statement)?.amountMinor);
-      if (CORRECTED_TO_MEMBER in metadata || last === undefined) return [];
+      if (CORRECTED_TO_FIELD in metadata || last === undefined) return [];
       // An import may have ended after it took the money from here, and before the buyer got it.
       if (last !== statements.at(-1) && buyer.hasReport(appendId)) return [];
       return [{ appendId, event: { type, data: last.data, metadata, ...(isTimeGiven && { occurredAt }) } }];
