@@ -27,6 +27,7 @@ export interface CopyEnvironment {
   digest: Digest;
   customerCache: CustomerRecordCache;
   tailSizeBytesMax: number;
+  feedStepEventsMax?: number;
   /** The last restore that this node knows to be finished. */
   finishedRestoreId: () => string | undefined;
   /** A row of the partition is damaged, and the copy has stopped serving. */
@@ -44,6 +45,7 @@ export class PartitionCopy implements RowReader {
   readonly writes: BackgroundWrites;
   readonly logErasure: LogErasure;
   readonly clock: Clock;
+  readonly feedStepEventsMax: number;
   readonly customers: CustomerRows;
   readonly checkpoints: CheckpointRows;
   readonly restoration: Restoration;
@@ -72,6 +74,7 @@ export class PartitionCopy implements RowReader {
     this.writes = environment.writes;
     this.logErasure = environment.logErasure;
     this.clock = clock;
+    this.feedStepEventsMax = environment.feedStepEventsMax ?? Number.POSITIVE_INFINITY;
     this.customers = new CustomerRows(storage, this.keys, digest, customerCache);
     this.checkpoints = new CheckpointRows(storage, this.keys);
     this.restoration = new Restoration({ storage, keys: this.keys, finishedRestoreId });

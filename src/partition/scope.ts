@@ -49,6 +49,7 @@ export class PartitionScope implements RowReader {
   readonly range: KeyRange;
   readonly keys: SlotKeys;
   readonly clock: Clock;
+  readonly feedStepEventsMax: number;
   /** Its reason is a `RingfoldError`. */
   readonly signal: AbortSignal;
   private readonly copy: PartitionCopy;
@@ -60,6 +61,7 @@ export class PartitionScope implements RowReader {
     this.range = copy.keys.range;
     this.keys = copy.keys;
     this.clock = copy.clock;
+    this.feedStepEventsMax = copy.feedStepEventsMax;
     this.signal = job?.signal ?? copy.signal;
     this.copy = copy;
     this.job = job;

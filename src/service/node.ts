@@ -59,6 +59,8 @@ export interface NodeSettings {
   eraseWithinMs: number;
   /** No option sets it. Tests shorten the time between rounds of retention. */
   truncationIntervalMs?: number;
+  /** No option sets it. The simulator limits the events in a step of a feed, because its events never fill one. */
+  feedStepEventsMax?: number;
 }
 
 /** What a node needs besides its engine. */
@@ -148,6 +150,7 @@ export class RingfoldNode {
         foldCache: this.foldCache,
         customerCache: new ByteBoundedCache(settings.customerCacheBytes),
         tailSizeBytesMax: settings.tailBytesPerPartition,
+        feedStepEventsMax: settings.feedStepEventsMax,
         timeSlice: new SharedTimeSlice(clock),
         deriveIntervalMs: settings.deriveIntervalMs,
         viewProblems,

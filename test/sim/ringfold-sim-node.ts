@@ -77,6 +77,11 @@ export class RingfoldSimNode implements SimNode {
       snapshotBytesPerSecond: ports.tuning.snapshotBytesPerSecond,
       logTailBytesPerPartition: ports.tuning.logEntriesMax * 500,
       tailBytesPerPartition: ports.tuning.tailCommitsMax * TAIL_COMMIT_BYTES,
+      messageBounds: {
+        appendBytesMax: ports.tuning.appendBytesMax,
+        inFlightMessagesMax: ports.tuning.inFlightMessagesMax,
+      },
+      feedStepEventsMax: ports.tuning.stepEventsMax,
       // Slots that were given up are cleared while others are being filled.
       eraseWithinMs: 500,
     });

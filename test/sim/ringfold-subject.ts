@@ -1,12 +1,9 @@
 import { customerHash } from '../../src/core/hash.js';
 import { equalKeyRanges, findKeyRange } from '../../src/core/key-range.js';
-import { RaftTiming } from '../../src/engines/raft/replica/raft-timing.js';
-import { FeedStep } from '../../src/partition/feed/feed-step.js';
 import type { StoreImage } from '../support/sorted-store.js';
 import { foundCluster } from './founded-cluster.js';
-import { patchGetter, patchMethod } from './patch-method.js';
 import { RingfoldSimNode } from './ringfold-sim-node.js';
-import type { SimTuning, Subject } from './sim-node.js';
+import type { Subject } from './sim-node.js';
 import { WHOLE_NODE } from './simulation-result.js';
 import { type DigestsByGroup, StateDigests } from './state-digests.js';
 
@@ -58,7 +55,6 @@ export function ringfoldSubject(
       partitionCount: all.partitions,
       partitionOf: (key) => findKeyRange(equalKeyRanges(all.partitions), customerHash('', key)),
     },
-    prepare: boundMessages,
     createNode: (ports) => new RingfoldSimNode(ports, all, digests),
   };
 }
@@ -88,32 +84,4 @@ export function foundedCluster(
   const founded = foundCluster(subject, nodeCount).then((disks) => ({ disks, digests: digests.byGroup }));
   foundedClusters.set(key, founded);
   return founded;
-}
-
-let tuningInForce: SimTuning | undefined;
-
-// Once and for good: what is put back and forth with every run makes V8 compile again and again.
-patchMethod(RaftTiming.prototype, 'raftOptions', (raftOptions) => {
-  return function (...given) {
-    const options = raftOptions.apply(this, given);
-    if (tuningInForce === undefined) return options;
-    const { appendBytesMax, inFlightMessagesMax } = tuningInForce;
-    return { ...options, appendBytesMax, inFlightMessagesMax };
-  };
-});
-
-patchGetter(FeedStep.prototype, 'isFull', (isFull) => {
-  return function (this: FeedStep) {
-    return (
-      isFull.call(this) || this.events.length >= (tuningInForce?.stepEventsMax ?? Number.POSITIVE_INFINITY)
-    );
-  };
-});
-
-/** Bounds of messages that are reached in a short life; a node has no options for them. */
-function boundMessages(tuning: SimTuning): () => void {
-  tuningInForce = tuning;
-  return () => {
-    tuningInForce = undefined;
-  };
 }

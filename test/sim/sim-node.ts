@@ -31,8 +31,6 @@ export interface Subject {
   readonly isAsked?: boolean;
   /** Its nodes wait for room when a disk is full; without this none ever is. */
   readonly waitsForRoom?: boolean;
-  /** Makes its classes what they are to be in a run, until the function that comes back is called. */
-  prepare?(tuning: SimTuning): () => void;
   /** Nodes in all; some may begin without a part in anything. */
   createNode(ports: SimNodePorts): SimNode;
 }

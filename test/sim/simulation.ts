@@ -88,10 +88,7 @@ export async function simulate(seed: number, options: SimulationOptions): Promis
 async function simulateOnce(seed: number, options: SimulationOptions): Promise<SimulationResult> {
   const simulation = new Simulation(seed, options);
   await simulation.begin();
-  const restore = options.subject.prepare?.(simulation.profile.tuning);
-  const failure = await simulation.run();
-  restore?.();
-  return simulation.result(failure);
+  return simulation.result(await simulation.run());
 }
 
 class Simulation {

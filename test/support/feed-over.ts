@@ -16,7 +16,7 @@ export interface FeedRows extends Pick<FeedScope, 'keys' | 'scan' | 'tail' | 'ap
 export function feedOver(rows: FeedRows, filter: FeedFilter, cursor: Cursor): Feed {
   const { partition = 0, keys, scan, tail, encodeCursor = () => NO_BYTES, firstRevisionOf = () => 0 } = rows;
   const scope: FeedScope = {
-    ...{ partition, keys, scan, tail },
+    ...{ partition, keys, scan, tail, feedStepEventsMax: Number.POSITIVE_INFINITY },
     get appliedIndex() {
       return rows.appliedIndex;
     },

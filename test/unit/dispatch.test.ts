@@ -83,7 +83,7 @@ describe('every call of the table', () => {
   });
 
   it('has the field in the multiplexed stream that the .proto gives it', () => {
-    const inProto = Object.keys(DATA_CALLS).filter((name) => name in ringfold.v1.ExchangeCall.prototype);
+    const inProto = Object.keys(DATA_CALLS).filter((name) => name in new ringfold.v1.ExchangeCall());
     expect(Object.keys(EXCHANGED_CALLS)).toEqual(inProto);
     for (const kind of inProto as ExchangeKind[]) {
       const calls = [{ id: 1, kind, request: NO_BYTES, deadlineMs: 0, passOn: false }];

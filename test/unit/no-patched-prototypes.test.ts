@@ -11,21 +11,14 @@ const EXEMPT = 'support/releases.ts';
 
 /** These files still patch a prototype. The list may only shrink. */
 const TO_BE_MENDED: readonly string[] = [
-  'cluster/in-process-backup-moment.test.ts',
-  'cluster/in-process-leaders.test.ts',
-  'cluster/in-process-split-voters.test.ts',
-  'cluster/restored-effects.test.ts',
   'cluster/slow-searches.test.ts',
-  'e2e/grpc-access.test.ts',
   'e2e/grpc-consumers.test.ts',
   'e2e/imported-events.test.ts',
   'e2e/restored-consumers.test.ts',
   'sim/patch-method.ts',
-  'sim/ringfold-subject.ts',
   'support/consumed-node.ts',
   'unit/consumer-timer-order.test.ts',
   'unit/consumers.test.ts',
-  'unit/node-derived.test.ts',
 ];
 
 /** Returns the lines that reach for a prototype, other than to make an object of it. */

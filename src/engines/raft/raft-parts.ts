@@ -7,6 +7,7 @@ import type { PeerTransport } from '../../ports/peer-transport.js';
 import type { Random } from '../../ports/random.js';
 import type { MakeRing } from '../../ports/ring.js';
 import type { Storage } from '../../ports/storage.js';
+import type { MessageBounds } from './replica/raft-timing.js';
 import type { ReplicaObserver } from './replica/replica-observer.js';
 
 /** The settings of the Raft engine. src/config.ts has their meanings, defaults and ranges. */
@@ -27,6 +28,8 @@ export interface RaftSettings {
   snapshotBytesPerSecond: number;
   concurrentMoves: number;
   splitSizeBytes: number;
+  /** No option sets it. The simulator lowers these bounds, so that its short runs reach them. */
+  messageBounds?: MessageBounds;
 }
 
 /** The ports and adapters that the Raft engine runs on. */

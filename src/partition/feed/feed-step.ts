@@ -21,6 +21,7 @@ export interface FeedFilter {
 
 export interface FeedStepSource {
   partition: number;
+  eventsMax: number;
   encodeCursor: (cursor: Cursor) => Uint8Array;
   /** The event as the newest model has it. */
   newest: (event: RecordedEvent) => RecordedEvent;
@@ -58,7 +59,7 @@ export class FeedStep {
   }
 
   get isFull(): boolean {
-    return this.sizeBytes >= STEP_BYTES_MAX;
+    return this.sizeBytes >= STEP_BYTES_MAX || this.added.length >= this.source.eventsMax;
   }
 
   /** Whether the filter lets such events pass. */

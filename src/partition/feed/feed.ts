@@ -23,7 +23,16 @@ import { isRemoval, type TailCommit, type TailRemoval } from './tail.js';
 /** What a feed uses of its scope. */
 export type FeedScope = Pick<
   PartitionScope,
-  'partition' | 'keys' | 'tail' | 'appliedIndex' | 'check' | 'read' | 'scan' | 'page' | 'head'
+  | 'partition'
+  | 'feedStepEventsMax'
+  | 'keys'
+  | 'tail'
+  | 'appliedIndex'
+  | 'check'
+  | 'read'
+  | 'scan'
+  | 'page'
+  | 'head'
 >;
 
 /** Makes the bytes that a subscriber gets of a cursor. */
@@ -90,6 +99,7 @@ export class Feed {
     this.model = model;
     this.source = {
       partition: scope.partition,
+      eventsMax: scope.feedStepEventsMax,
       newest: newestShape(model),
       encodeCursor: inherited ? (position) => encodeCursor(this.withInherited(position)) : encodeCursor,
     };

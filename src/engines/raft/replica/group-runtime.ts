@@ -4,7 +4,7 @@ import type { PeerTransport } from '../../../ports/peer-transport.js';
 import type { OutgoingFrames } from '../commit/outgoing-frames.js';
 import { ReadRounds } from '../commit/read-rounds.js';
 import type { PartitionTable } from './partition-table.js';
-import { RaftTiming } from './raft-timing.js';
+import { type MessageBounds, RaftTiming } from './raft-timing.js';
 import type { Replica } from './replica.js';
 import { ReplicaBelonging } from './replica-belonging.js';
 import { ReplicaMessages, type ReplicaMessagesOptions } from './replica-messages.js';
@@ -21,6 +21,7 @@ export interface GroupRuntimeOptions
   heartbeatMs: number;
   electionTimeoutMs: number;
   snapshotBytesPerSecond: number;
+  messageBounds?: MessageBounds;
   /** Called when the local replica of a group is opened, replaced or removed. */
   onReplica: (group: number, replica: Replica | undefined) => void;
 }
@@ -63,7 +64,7 @@ export class GroupRuntime {
   elections = 0;
 
   constructor(options: GroupRuntimeOptions) {
-    const { clock, cluster, frames, heartbeatMs, electionTimeoutMs, seed } = options;
+    const { clock, cluster, frames, heartbeatMs, electionTimeoutMs, seed, messageBounds } = options;
     const tickMs = Math.max(1, Math.round(heartbeatMs / TICKS_PER_HEARTBEAT));
     // `Replicas` fills this map. Parts that it depends on read it.
     const open = new Map<number, Replica>();
@@ -71,7 +72,7 @@ export class GroupRuntime {
     this.table = cluster.table;
     this.frames = frames;
     this.ticksPerQuestion = Math.ceil(ASK_AGAIN_MS / tickMs);
-    this.timing = new RaftTiming({ tickMs, heartbeatMs, electionTimeoutMs, seed });
+    this.timing = new RaftTiming({ tickMs, heartbeatMs, electionTimeoutMs, seed, messageBounds });
     this.spread = new TopologySpread({ clock, cluster, frames, replicas: open });
     this.rounds = new ReadRounds({
       clock,

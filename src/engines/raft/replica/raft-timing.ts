@@ -2,12 +2,15 @@ import type { Configuration, ReplicaId } from '../../../core/raft/types.js';
 import { Prng } from '../../../lib/prng.js';
 import type { RaftOptions } from '../consensus/options.js';
 
+export type MessageBounds = Pick<RaftOptions<never>, 'appendBytesMax' | 'inFlightMessagesMax'>;
+
 export interface RaftTimingOptions {
   tickMs: number;
   heartbeatMs: number;
   /** The shortest time without a leader before a replica campaigns. The longest is 1.5 times this. */
   electionTimeoutMs: number;
   seed: number;
+  messageBounds?: MessageBounds;
 }
 
 type TimingOfRaft = Omit<RaftOptions<never>, 'replicaId' | 'persisted' | 'payloadSizeBytes'>;
@@ -30,16 +33,18 @@ export class RaftTiming {
   private readonly heartbeatTicks: number;
   private readonly electionTicks: { min: number; max: number };
   private readonly seed: number;
+  private readonly messageBounds: MessageBounds | undefined;
   /** Ticks since the node started. */
   ticks = 0;
 
-  constructor({ tickMs, heartbeatMs, electionTimeoutMs, seed }: RaftTimingOptions) {
+  constructor({ tickMs, heartbeatMs, electionTimeoutMs, seed, messageBounds }: RaftTimingOptions) {
     this.tickMs = tickMs;
     this.electionTimeoutMs = electionTimeoutMs;
     this.heartbeatTicks = Math.max(1, Math.round(heartbeatMs / tickMs));
     const min = Math.max(this.heartbeatTicks * 2, Math.round(electionTimeoutMs / tickMs));
     this.electionTicks = { min, max: Math.round(1.5 * min) + 1 };
     this.seed = seed;
+    this.messageBounds = messageBounds;
   }
 
   /** Whether the leaders on this node send heartbeats in this tick. */
@@ -62,6 +67,7 @@ export class RaftTiming {
       inFlightBytesMax: IN_FLIGHT_BYTES_MAX,
       appendBytesMax: APPEND_BYTES_MAX,
       uncommittedBytesMax: UNCOMMITTED_BYTES_MAX,
+      ...this.messageBounds,
       random: () => {
         const { configuration, leader } = seen();
         const place = staggered(prng.uint32() / 2 ** 32, group, replicaId, configuration, leader);
