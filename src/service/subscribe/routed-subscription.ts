@@ -34,7 +34,7 @@ const REVIEW_INTERVAL_MS = 1000;
 /** Time for all owners to answer, when the subscription cannot begin without them. */
 const BEGIN_MAX_MS = 10_000;
 
-/** Returns the handler of subscriptions over all partitions, and serves this node's share of those at other nodes. */
+/** Returns the handler of the subscribe call. It also registers the handler that serves other nodes' subscriptions. */
 export function routedSubscribe(
   peers: Peers,
   own: Omit<SubscriptionRoutes, 'remote'>,

@@ -78,16 +78,16 @@ async function* steps(
     if (context.signal?.aborted) return;
     // A copy that has left or is damaged gets no more events, which must not pass for an idle partition.
     checkServing(feeds);
-    for (const one of feeds) {
-      while (one.feed.isBehind) {
+    for (const followed of feeds) {
+      while (followed.feed.isBehind) {
         if (context.signal?.aborted) return;
         checkDeadline(end);
-        const step = await stepOf(one, feeds, options);
+        const step = await stepOf(followed, feeds, options);
         if (step.isEmpty) silence.passed();
         if (step.isEmpty && !silence.isDue) continue;
         yield stepWith(step);
         // A partition sends its backlog in one go. After that, partitions alternate step by step.
-        if (hasCaughtUp || isCaughtUp(one)) break;
+        if (hasCaughtUp || isCaughtUp(followed)) break;
       }
     }
     if (!hasCaughtUp && feeds.every(isCaughtUp)) {
@@ -254,32 +254,32 @@ function checkServing(feeds: readonly PartitionFeed[]): void {
 
 /** Reads the next step of one feed. @throws the step's error, blaming also the following feeds that fail alike */
 async function stepOf(
-  one: PartitionFeed,
+  followed: PartitionFeed,
   feeds: readonly PartitionFeed[],
   options: SubscriptionOptions,
 ): Promise<FeedStep> {
   try {
-    return await ownStepOf(one, options);
+    return await ownStepOf(followed, options);
   } catch (thrown) {
     const error = RingfoldError.from(thrown);
-    const next = feeds.slice(feeds.indexOf(one) + 1).filter(({ feed }) => feed.isBehind);
+    const next = feeds.slice(feeds.indexOf(followed) + 1).filter(({ feed }) => feed.isBehind);
     const alike = await failingAlike(error, next, options);
     throw blaming(
       error,
-      [one, ...alike].map(({ partition }) => partition.number),
+      [followed, ...alike].map(({ partition }) => partition.number),
     );
   }
 }
 
-async function ownStepOf(one: PartitionFeed, { scans }: SubscriptionOptions): Promise<FeedStep> {
-  const { feed, partition } = one;
+async function ownStepOf(followed: PartitionFeed, { scans }: SubscriptionOptions): Promise<FeedStep> {
+  const { feed, partition } = followed;
   partition.checkServing();
   try {
     return feed.needsScan ? await scans.run(() => feed.step()) : await feed.step();
   } catch (error) {
     throw partition.reportDamage(error);
   } finally {
-    one.encodedCursor = feed.encodedCursor;
+    followed.encodedCursor = feed.encodedCursor;
   }
 }
 
@@ -295,14 +295,14 @@ async function failingAlike(
 ): Promise<readonly PartitionFeed[]> {
   const endMs = options.clock.monotonicMs() + POLL_OTHERS_MS_MAX;
   const alike: PartitionFeed[] = [];
-  for (const one of feeds) {
+  for (const followed of feeds) {
     if (options.context.signal?.aborted || options.clock.monotonicMs() >= endMs) break;
-    const error = await ownStepOf(one, options).then(
+    const error = await ownStepOf(followed, options).then(
       () => undefined,
       (thrown: unknown) => RingfoldError.from(thrown),
     );
     if (error?.code !== code) break;
-    alike.push(one);
+    alike.push(followed);
   }
   return alike;
 }
