@@ -1,5 +1,6 @@
 import type { Patch, RevertedFix } from '../mutant.js';
 
+/** The job goes on with a scope that the split has not ended. */
 const COPY_BEGUN_AFTER_SPLIT: Patch = {
   file: 'src/partition/split/copy-job.ts',
   find: 'const slot = await slots.allocate();',
