@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import type { ServiceError } from '@grpc/grpc-js';
 import { expect } from 'vitest';
+import { CUSTOMER_STORE_SERVICE } from '../../src/api/customer-store-service.js';
 import { uuidBytes } from '../../src/lib/uuid.js';
 import { type DynamicService, discoverService, listServices, trailerOf } from './reflection-client.js';
 
@@ -17,8 +18,10 @@ export async function dataPlaneByReflection(address: string, { hasIndexes = fals
   );
   const service = await discoverService(address, CUSTOMER_STORE);
   try {
-    expect(service.methods.toSorted()).toEqual(
-      [
+    expect(service.methods).toHaveLength(Object.keys(CUSTOMER_STORE_SERVICE).length);
+    // These are released.
+    expect(service.methods).toEqual(
+      expect.arrayContaining([
         'Append',
         'AppendBatch',
         'BatchGet',
@@ -40,7 +43,7 @@ export async function dataPlaneByReflection(address: string, { hasIndexes = fals
         'TakeEvents',
         'WatchRoutes',
         'Write',
-      ].toSorted(),
+      ]),
     );
     const customerId = `reflection-${randomUUID()}`;
     await appends(service, customerId);

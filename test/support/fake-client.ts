@@ -39,11 +39,14 @@ export interface FakeAppend {
   events: readonly NewEvent[];
 }
 
+/** Lets a fake have the type of a client with only the calls that tests make. */
+const ClientWithoutCalls = class {} as new () => Client;
+
 /**
  * A client whose store is a list: enough of the rules (append ids, expected revisions, removal) for commands to be
  * tested against. Checkpoints are places in that list.
  */
-export class FakeClient implements Client {
+export class FakeClient extends ClientWithoutCalls {
   readonly log: RecordedEvent[] = [];
   readonly callOptions: CallOptions[] = [];
   readonly batchSizes: number[] = [];
@@ -57,7 +60,7 @@ export class FakeClient implements Client {
   /** Of the log, by customer and aggregate. */
   readonly #streams = new Map<string, RecordedEvent[]>();
 
-  async append(
+  override async append(
     customerId: string,
     events: NewEvent | readonly NewEvent[],
     { aggregate, appendId, expected, ...call }: AppendOptions = {},
@@ -66,45 +69,17 @@ export class FakeClient implements Client {
     return this.#append({ customerId, events, aggregate, appendId, expected });
   }
 
-  async write(): Promise<never> {
-    throw new Error('not in this test');
-  }
-
-  get values(): never {
-    throw new Error('not in this test');
-  }
-
-  consume(): never {
-    throw new Error('not in this test');
-  }
-
   /** An import lists them; no other call is in these tests. */
-  get consumers(): never {
+  override get consumers(): never {
     return { list: async () => [] } as never;
   }
 
   /** As with a model that has no indexes. */
-  find(): never {
+  override find(): never {
     throw new RingfoldError('INVALID_ARGUMENT', 'the model has no such index');
   }
 
-  list(): never {
-    throw new Error('not in this test');
-  }
-
-  async update(): Promise<never> {
-    throw new Error('not in this test');
-  }
-
-  for(): never {
-    throw new Error('not in this test');
-  }
-
-  session(): never {
-    throw new Error('not in this test');
-  }
-
-  async appendMany(items: readonly AppendItem[], call: CallOptions = {}): Promise<AppendOutcome[]> {
+  override async appendMany(items: readonly AppendItem[], call: CallOptions = {}): Promise<AppendOutcome[]> {
     this.callOptions.push(call);
     this.batchSizes.push(items.length);
     await this.delay(items);
@@ -143,7 +118,7 @@ export class FakeClient implements Client {
     return resultOf(firstRevision, events.length, false);
   }
 
-  async get<State>(customerId: string, options: GetOptions = {}): Promise<Lookup<State>> {
+  override async get<State>(customerId: string, options: GetOptions = {}): Promise<Lookup<State>> {
     this.callOptions.push(options);
     const removedAt = this.removed.get(customerId);
     if (removedAt !== undefined) return { status: 'removed', revision: removedAt, sessionToken: 's' };
@@ -155,11 +130,11 @@ export class FakeClient implements Client {
     return { status: 'found', state, revision, stateVersion: 1, recordedAt, sessionToken: 's' };
   }
 
-  async getMany<State>(customerIds: readonly string[]): Promise<LookupOutcome<State>[]> {
+  override async getMany<State>(customerIds: readonly string[]): Promise<LookupOutcome<State>[]> {
     return Promise.all(customerIds.map((customerId) => this.get<State>(customerId)));
   }
 
-  read(customerId: string, options: ReadOptions = {}): EventReading {
+  override read(customerId: string, options: ReadOptions = {}): EventReading {
     return Object.assign(this.#events(customerId, options), { lastRevision: undefined });
   }
 
@@ -174,11 +149,7 @@ export class FakeClient implements Client {
     yield* events.filter(isWanted).slice(0, limit);
   }
 
-  async explain(): Promise<never> {
-    throw new Error('not in this test');
-  }
-
-  async *histories({ customerId, ...call }: HistoriesOptions = {}): AsyncGenerator<CustomerHistory> {
+  override async *histories({ customerId, ...call }: HistoriesOptions = {}): AsyncGenerator<CustomerHistory> {
     this.callOptions.push(call);
     const customers = groupBy(this.log, (event) => event.customerId);
     for (const [id, events] of [...customers].toSorted(
@@ -190,20 +161,23 @@ export class FakeClient implements Client {
     }
   }
 
-  async restoreBackup(): Promise<never> {
+  override async restoreBackup(): Promise<never> {
     throw new Error('the fake client restores no backups');
   }
 
-  async featureLevel(): Promise<number> {
+  override async featureLevel(): Promise<number> {
     return FEATURE_LEVEL;
   }
 
-  async clusterId(): Promise<string> {
+  override async clusterId(): Promise<string> {
     return 'fake-cluster';
   }
 
   /** Appends what it does not have, an append a request: what a real node makes of it is for tests of one. */
-  async restore(histories: readonly CustomerHistory[], call: CallOptions = {}): Promise<RestoreOutcome[]> {
+  override async restore(
+    histories: readonly CustomerHistory[],
+    call: CallOptions = {},
+  ): Promise<RestoreOutcome[]> {
     this.callOptions.push(call);
     this.batchSizes.push(histories.length);
     return histories.map(({ customerId, events, removals }) => {
@@ -227,12 +201,12 @@ export class FakeClient implements Client {
     });
   }
 
-  subscribe(options: SubscribeOptions = {}): Subscription {
+  override subscribe(options: SubscribeOptions = {}): Subscription {
     this.callOptions.push(options);
     return new FakeSubscription(this.log, options);
   }
 
-  async remove(customerId: string, { aggregate }: RemoveOptions = {}): Promise<RemoveResult> {
+  override async remove(customerId: string, { aggregate }: RemoveOptions = {}): Promise<RemoveResult> {
     const isGone = (event: RecordedEvent) =>
       event.customerId === customerId && (aggregate === undefined || event.aggregate === aggregate);
     const streams = new Set(this.log.filter(isGone).map((event) => event.aggregate));
@@ -242,11 +216,11 @@ export class FakeClient implements Client {
     return { removedStreams: streams.size, removedValues: 0, sessionToken: 's' };
   }
 
-  async close(): Promise<void> {
+  override async close(): Promise<void> {
     this.closed = true;
   }
 
-  async [Symbol.asyncDispose](): Promise<void> {
+  override async [Symbol.asyncDispose](): Promise<void> {
     await this.close();
   }
 
