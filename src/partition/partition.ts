@@ -112,17 +112,7 @@ export class Partition {
     this.writes = new CustomerWrites(environment, copy, positions);
     this.feeds = new Feeds(copy, model, foundedRange);
     this.histories = new Histories(copy, positions, environment);
-    const host = {
-      environment,
-      keys: this.keys,
-      rows: copy.customers,
-      keepers: copy.checkpoints,
-      guard: { run: <Result>(read: () => Result) => this.scope().read(read) },
-      lookups,
-      log: () => copy.log,
-      partition: this,
-    };
-    this.consumers = new PartitionConsumers(host);
+    this.consumers = new PartitionConsumers(copy, environment.jobs, this.writes, environment);
     this.backupRestore = new PartitionRestore(copy, model);
     let { published } = copy.restoration;
     copy.followState(() => {

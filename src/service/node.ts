@@ -27,7 +27,7 @@ import { AccountGate } from './access/account-gate.js';
 import { NodeAccounts } from './access/node-accounts.js';
 import { LocalMoments } from './backup/local-moments.js';
 import { NodeBackups } from './backup/node-backups.js';
-import { CONSUMER_METHODS, Consumers } from './consumers/consumers.js';
+import { Consumers } from './consumers/consumers.js';
 import { Dispatcher, type Handlers, type Steps } from './dispatch.js';
 import { handlersOf } from './handlers.js';
 import { NodeAdmin } from './node-admin.js';
@@ -183,21 +183,13 @@ export class RingfoldNode {
     local.addJob(new ExpirySweepJob(parts.model, clock, local, queries));
     const clashes = new ClashCount({ indexes: parts.model.indexes, ownership, queries, clock });
     this.consumers = new Consumers({
-      ...{ clock, logger, catalog },
-      ownNodeId: nodeId,
-      nodeIds: () => [nodeId, ...peers.otherNodeIds()],
-      leaderIds: () => local.map.inOrder.map((number) => ownership.ownerOf(number)),
-      isMember: () => catalog.record !== undefined,
-      hasAccounts: () => this.gate.accounts.length > 0,
-      partitions: () => local.owned(),
-      store: () => this.store,
-      ask: (...call) => peers.call(...call),
+      engine,
+      partitions: local,
+      store: { write: (request, context) => this.store.write(request, context) },
+      gate: this.gate,
+      model: parts.model,
+      clock,
     });
-    for (const method of CONSUMER_METHODS)
-      peers.handle(method, (request, principal, peer) =>
-        this.consumers.serve(method, request, { ...peer, principal }),
-      );
-    ownership.follow(() => this.consumers.poll());
 
     // ---- the operator's calls
 

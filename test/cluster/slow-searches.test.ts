@@ -1,9 +1,9 @@
 import { setTimeout as sleep } from 'node:timers/promises';
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import { connect } from '../../src/client/index.js';
-import { KeyQueries } from '../../src/service/queries/key-queries.js';
-import { patchMethod } from '../sim/patch-method.js';
+import type { CustomerQueries } from '../../src/core/customer-queries.js';
 import { LocalCluster } from '../support/local-cluster.js';
+import { onNodeOpened } from '../support/opened-nodes.js';
 import { startRealNode } from '../support/real-node.js';
 import { waitUntil } from '../support/wait-until.js';
 
@@ -13,6 +13,8 @@ const EMAIL = 'ada@example.com';
 const registered = { type: 'registered', data: { email: EMAIL } };
 
 it('a slow search is asked once and answered, although another node is connected', async () => {
+  const nodes: CustomerQueries[] = [];
+  onNodeOpened(({ queries }) => nodes.push(queries));
   const first = await startRealNode({ partitions: 2 });
   onTestFinished(() => first.stop());
   const second = await startRealNode({ join: [first.gossipAddress] });
@@ -21,15 +23,14 @@ it('a slow search is asked once and answered, although another node is connected
   await client.append('ada', registered);
   await waitUntil(async () => (await client.find('email', EMAIL).toArray()).length === 1);
   let searches = 0;
-  onTestFinished(
-    patchMethod(KeyQueries.prototype, 'find', (find) => {
-      return async function (...given) {
-        searches++;
-        await sleep(SEARCH_MS);
-        return await find.apply(this, given);
-      };
-    }),
-  );
+  for (const queries of nodes) {
+    const find = queries.find.bind(queries);
+    vi.spyOn(queries, 'find').mockImplementation(async (...given) => {
+      searches++;
+      await sleep(SEARCH_MS);
+      return await find(...given);
+    });
+  }
   expect(await client.find('email', EMAIL).toArray()).toMatchObject([{ customerId: 'ada' }]);
   expect(searches).toBe(1);
 });

@@ -2,7 +2,8 @@ import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from 'v
 import { type Client, type ConsumeOptions, type Consumer, connect } from '../../src/client/index.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import type { RunningNode } from '../../src/embedded.js';
-import { ConsumerGroup } from '../../src/service/consumers/consumer-group.js';
+import type { Consumers } from '../../src/service/consumers/consumers.js';
+import { onNodeOpened } from '../support/opened-nodes.js';
 import { startRealNode } from '../support/real-node.js';
 
 let node: RunningNode;
@@ -194,22 +195,21 @@ describe('client.consume', () => {
   });
 
   it('finishes events without effects in the call for the next ones, or apart if that fails', async () => {
-    const { take } = ConsumerGroup.prototype;
+    let consumers!: Consumers;
+    onNodeOpened((opened) => {
+      consumers = opened.consumers;
+    });
+    await using own = await startRealNode({ partitions: 4 });
+    await using client = connect({ address: own.address });
+    const take = consumers.takeEvents.bind(consumers);
     let calls = 0;
-    onTestFinished(() => void vi.restoreAllMocks());
-    const finish = vi.spyOn(ConsumerGroup.prototype, 'finish');
-    vi.spyOn(ConsumerGroup.prototype, 'take').mockImplementation(function (
-      this: ConsumerGroup,
-      request,
-      context,
-    ) {
+    const finish = vi.spyOn(consumers, 'finishEvents');
+    vi.spyOn(consumers, 'takeEvents').mockImplementation(async (request, context) => {
       if (request.doneIds.length > 0 && ++calls === 1) throw new RingfoldError('UNAVAILABLE', 'lost');
-      return take.call(this, request, context);
+      return await take(request, context);
     });
     const { note, all } = gatherer(4);
-    closing(
-      client.consume('plain', ({ customerId, revision }) => customerId === 'plain' && note(`${revision}`)),
-    );
+    await using _plain = client.consume('plain', ({ revision }) => note(`${revision}`));
     await client.append('plain', ['a', 'b', 'c', 'd'].map(tagged));
     expect(await all).toEqual(['0', '1', '2', '3']);
     expect(finish).toHaveBeenCalledOnce();

@@ -1,9 +1,8 @@
 import { join } from 'node:path';
-import { expect, it, onTestFinished, vi } from 'vitest';
+import { expect, it, type MockInstance, onTestFinished, vi } from 'vitest';
 import { connect, connectAdmin } from '../../src/client/index.js';
-import { Consumers } from '../../src/service/consumers/consumers.js';
-import { stayAtFeatureLevel } from '../support/consumed-node.js';
 import { connectFormat1Admin } from '../support/format-1-admin.js';
+import { onNodeOpened, stayAtFeatureLevel } from '../support/opened-nodes.js';
 import { runAt, startRealNode } from '../support/real-node.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 
@@ -69,7 +68,7 @@ it('the mark survives export and import, backup and restore, and a split', async
 });
 
 it('before the upgrade a restore says that it drops the marks', async () => {
-  const [original, whole, single] = [await start(), await start(), await start()];
+  const original = await start();
   await original.command(['import', '-'], FILE);
   await original.client.append('cem', TAGGED);
   const directory = join(await temporaryDirectory(), 'backups');
@@ -77,6 +76,7 @@ it('before the upgrade a restore says that it drops the marks', async () => {
     adminAt: () => connectFormat1Admin(original.node.controlAddress),
   });
   stayAtFeatureLevel(6);
+  const [whole, single] = [await start(), await start()];
   expect((await whole.command(['restore', directory])).notes.match(/lose their marks/g)).toHaveLength(1);
   expect((await single.command(['restore', directory, '--customer', 'cem'])).notes).toBe('');
   expect((await single.command(['restore', directory, '--customer', 'ana'])).notes).toContain(
@@ -85,11 +85,14 @@ it('before the upgrade a restore says that it drops the marks', async () => {
 });
 
 it('before the upgrade an import is unmarked and says so, and afterwards it is still a repeat', async () => {
-  const { client, command, marksOf } = await start();
   const upgrade = stayAtFeatureLevel(6);
+  let taking: MockInstance | undefined;
+  onNodeOpened(({ consumers }) => {
+    taking = vi.spyOn(consumers, 'takeEvents');
+  });
+  const { client, command, marksOf } = await start();
   expect((await command(['import', '-'], FILE)).notes).toContain('The events are not marked as imported');
   // An older node would not refuse the consumer.
-  using taking = vi.spyOn(Consumers.prototype, 'takeEvents');
   await expect(client.consume('live', { imported: false }, () => undefined).closed).rejects.toThrow(
     'run `ringfold upgrade`',
   );

@@ -12,12 +12,12 @@ import { manifestText } from '../../src/tools/backup/format/manifest.js';
 import { openBackup } from '../../src/tools/backup/repository/repository.js';
 import { EXIT } from '../../src/tools/terminal/exit-codes.js';
 import { run } from '../support/command-line.js';
-import { stayAtFeatureLevel } from '../support/consumed-node.js';
 import type { FakeClient } from '../support/fake-client.js';
 import { connectFormat1Admin } from '../support/format-1-admin.js';
 import * as jobs from '../support/job-rounds.js';
 import { runBackup } from '../support/node-backups.js';
 import { anyCall, openTestNode } from '../support/open-node.js';
+import { stayAtFeatureLevel } from '../support/opened-nodes.js';
 import { startRealNode } from '../support/real-node.js';
 import { anAppend, anEvent } from '../support/store-requests.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
@@ -250,8 +250,8 @@ describe('a target', () => {
   });
 
   it('that is not upgraded is refused with the remedy', async () => {
-    const { command } = await target();
     stayAtFeatureLevel(6);
+    const { command } = await target();
     expect((await command(['restore', backups.open])).stderr).toContain('run `ringfold upgrade`');
   });
 

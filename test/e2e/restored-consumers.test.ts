@@ -2,10 +2,11 @@ import { dirname, join } from 'node:path';
 import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import type { ConsumeOptions, Effects } from '../../src/client/consume-types.js';
 import type { Client } from '../../src/client/types.js';
+import type { CustomerStore } from '../../src/core/customer-store.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import { defineAggregate, z } from '../../src/core/model/index.js';
-import { CustomerWrites } from '../../src/partition/write/customer-writes.js';
 import { collect } from '../support/collect.js';
+import { onNodeOpened } from '../support/opened-nodes.js';
 import { TestCluster } from '../support/restoring.js';
 import { waitUntil } from '../support/wait-until.js';
 
@@ -146,11 +147,12 @@ describe('a consumer after a restore', () => {
   });
 
   it('sends its unfinished writes without a process, but none to a customer who was removed since', async () => {
+    let store!: CustomerStore;
+    onNodeOpened((node) => {
+      store = node.store;
+    });
     const source = await TestCluster.start({ partitions: 2 });
-    const refusing = vi
-      .spyOn(CustomerWrites.prototype, 'write')
-      .mockRejectedValue(new RingfoldError('UNAVAILABLE', 'not now'));
-    onTestFinished(() => refusing.mockRestore());
+    const refusing = vi.spyOn(store, 'write').mockRejectedValue(new RingfoldError('UNAVAILABLE', 'not now'));
     await source.client.append('ida', tagged('invited'));
     const append = ['friend', 'leaver'].map((customerId) => ({ customerId, events: tagged('gift') }));
     const before = worker(source.client, (tag) => (tag === 'invited' ? { append } : undefined));

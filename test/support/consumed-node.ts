@@ -1,4 +1,4 @@
-import { onTestFinished, vi } from 'vitest';
+import { onTestFinished } from 'vitest';
 import { MemoryStore } from '../../src/adapters/memory/memory-store.js';
 import { systemClock } from '../../src/adapters/system-clock.js';
 import type {
@@ -11,9 +11,10 @@ import type {
 } from '../../src/core/consumers.js';
 import type { AppendRequest } from '../../src/core/customer-store.js';
 import type { RingfoldError } from '../../src/core/errors.js';
-import { KnownCluster } from '../../src/engines/raft/cluster/known-cluster.js';
+import type { JobObserver } from '../../src/partition/jobs.js';
+import type { ScopeOperation } from '../../src/partition/scope.js';
 import type { Consumers } from '../../src/service/consumers/consumers.js';
-import { RingfoldNode } from '../../src/service/node.js';
+import type { RingfoldNode } from '../../src/service/node.js';
 import { anyCall, openTestNode, type TestNodeOptions } from './open-node.js';
 import { anAppend, anOrder } from './store-requests.js';
 import { waitUntil } from './wait-until.js';
@@ -35,33 +36,17 @@ export function nameOf({ subject }: Delivery): string {
   return `${subject.timer.customerId} ${subject.timer.name}`;
 }
 
-/** Until the test ends, or the returned function is called, all nodes act as before `ringfold upgrade`. */
-export function stayAtFeatureLevel(level: number): () => void {
-  const recordOf = Object.getOwnPropertyDescriptor(RingfoldNode.prototype, 'record')!.get!;
-  const used = vi.spyOn(KnownCluster.prototype, 'featureLevel', 'get').mockReturnValue(level);
-  const shown = vi.spyOn(RingfoldNode.prototype, 'record', 'get').mockImplementation(function (
-    this: RingfoldNode,
-  ) {
-    const record = recordOf.call(this);
-    return record && { ...record, featureLevel: level };
-  });
-  const upgrade = () => {
-    used.mockRestore();
-    shown.mockRestore();
-  };
-  onTestFinished(upgrade);
-  return upgrade;
-}
-
 /** A node in memory whose clocks can jump, and one process of the consumer `mail` that a test plays call by call. */
 export class ConsumedNode {
   node!: RingfoldNode;
   wallAheadMs = 0;
   /** For every call that takes events. */
   request: Partial<TakeRequest> = {};
+  /** Called for each operation of the consumer's job. */
+  onOperation: ((operation: ScopeOperation) => Promise<void> | undefined) | undefined;
   private monotonicAheadMs = 0;
   private readonly receivedIds = new Map<string, number>();
-  private readonly store = new MemoryStore();
+  readonly store = new MemoryStore();
 
   static async open(options: TestNodeOptions = {}): Promise<ConsumedNode> {
     const opened = new ConsumedNode();
@@ -103,7 +88,7 @@ export class ConsumedNode {
       ...{ waitMs: 0, receivedId, isLeaving: false, doneIds: [], ...this.request, ...more },
     };
     const answer = this.consumers.takeEvents(request, anyCall);
-    // The node is not started, so nothing else makes it look.
+    // No test should wait for the node's own poll.
     this.consumers.poll();
     const deliveries = await answer;
     if (deliveries.length > 0) this.receivedIds.set(sessionId, deliveries.at(-1)!.id);
@@ -150,6 +135,17 @@ export class ConsumedNode {
       nowMs: () => systemClock.nowMs() + this.wallAheadMs,
       monotonicMs: () => systemClock.monotonicMs() + this.monotonicAheadMs,
     };
-    this.node = await openTestNode({ store: this.store, clock, settings: { partitions: 1 }, ...options });
+    const jobObserver: JobObserver = {
+      observe: (job, _partition, operation) =>
+        job === 'consumer' ? this.onOperation?.(operation) : undefined,
+    };
+    this.node = await openTestNode({
+      store: this.store,
+      clock,
+      settings: { partitions: 1 },
+      parts: { jobObserver },
+      ...options,
+    });
+    await this.node.start({ client: 'localhost:1', control: 'localhost:2' });
   }
 }

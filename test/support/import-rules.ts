@@ -70,7 +70,7 @@ export const COMPOSITION_ROOTS: readonly string[] = [
 const ROW_FORMATS = /^(codec\/|partition\/(backup\/|rows\/(keys|row-kinds)\.ts$))/;
 
 /** Jobs, and the folders that hold their parts. They reach a partition only through its scope. */
-const JOB_FILES = /-job\.ts$|^partition\/(erasure|retention|split)\/(?!apply-)/;
+const JOB_FILES = /-job\.ts$|^partition\/(consumers|erasure|retention|split|views)\/(?!apply-)/;
 
 const NATIVE_PACKAGES = ['classic-level', '@node-rs/crc32'];
 

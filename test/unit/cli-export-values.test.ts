@@ -5,7 +5,7 @@ import { connect } from '../../src/client/index.js';
 import type { Client } from '../../src/client/types.js';
 import { defineAggregate, enrich, filter, z } from '../../src/core/model/index.js';
 import type { RunningNode } from '../../src/embedded.js';
-import { stayAtFeatureLevel } from '../support/consumed-node.js';
+import { stayAtFeatureLevel } from '../support/opened-nodes.js';
 import { runAt, startRealNode } from '../support/real-node.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 

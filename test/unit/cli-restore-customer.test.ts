@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { connect, connectAdmin } from '../../src/client/index.js';
 import { EXIT } from '../../src/tools/terminal/exit-codes.js';
-import { stayAtFeatureLevel } from '../support/consumed-node.js';
+import { stayAtFeatureLevel } from '../support/opened-nodes.js';
 import { runAt, startRealNode } from '../support/real-node.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
 import { waitUntil } from '../support/wait-until.js';

@@ -2,16 +2,8 @@ import { describe, expect, it } from 'vitest';
 import type { TakeRequest } from '../../src/core/consumers.js';
 import { activity, createModel, customer } from '../../src/core/model/index.js';
 import { NO_BYTES, utf8Bytes, utf8Text } from '../../src/lib/bytes.js';
-import { NO_DEMAND } from '../../src/partition/consumers/demand.js';
-import {
-  ConsumedNode,
-  done,
-  failure,
-  HOUR_MS,
-  MAIL,
-  nameOf,
-  stayAtFeatureLevel,
-} from '../support/consumed-node.js';
+import { ConsumedNode, done, failure, HOUR_MS, MAIL, nameOf } from '../support/consumed-node.js';
+import { stayAtFeatureLevel } from '../support/opened-nodes.js';
 import { anEvent } from '../support/store-requests.js';
 
 const MODEL = createModel([customer, activity]);
@@ -125,12 +117,16 @@ describe('a filter that gains a type', () => {
     stayAtFeatureLevel(6);
     const mail = await ConsumedNode.open({ model: MODEL, settings: { partitions: 2 } });
     const recorded = () => mail.node.partitions.map(({ consumers }) => consumers.settings[0]?.eventTypes);
-    const group = { write: async () => {}, demand: () => NO_DEMAND, onReady: () => {} };
     const begun = [ORDERS, TAGS].map(({ consumer }, at) =>
-      mail.node.partitions[at]!.consumers.consume(consumer!, { kind: 'beginning' }, group),
+      mail.node.partitions[at]!.consumers.serve({
+        name: MAIL.name,
+        demand: { filters: [{ ...consumer!, beganAtMs: 0 }], isSettled: false },
+        start: { kind: 'beginning' },
+        ...{ write: async () => {}, notifyReady: () => {}, refuse: () => {} },
+      }),
     );
     await expect.poll(recorded, SOON).toEqual([['order-placed'], ['tagged']]);
-    for (const consumption of begun) consumption.close();
+    await Promise.all(begun.map(({ handle }) => handle.stop()));
     mail.consumers.poll();
     await mail.append('ana');
     await expect(mail.ask({ ...TAGS, waitMs: 2000 })).rejects.toThrow('run `ringfold upgrade`');

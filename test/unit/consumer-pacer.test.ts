@@ -1,5 +1,7 @@
 import { expect, it } from 'vitest';
 import { Pacer } from '../../src/partition/consumers/pacer.js';
+import type { PartitionCopy } from '../../src/partition/copy.js';
+import { PartitionScope } from '../../src/partition/scope.js';
 import { ManualClock } from '../support/manual-clock.js';
 
 it.each([
@@ -8,7 +10,10 @@ it.each([
   { loop: 'waits for a rounding error', isWaking: false, delayMs: 1e-9, expected: 101 },
 ])('a loop that $loop runs $expected rounds in 100 ms', async ({ isWaking, delayMs, expected }) => {
   const clock = new ManualClock();
-  const pacer = new Pacer(clock);
+  const { signal } = new AbortController();
+  const pacer = new Pacer(
+    new PartitionScope({ clock, keys: {}, signal, restoration: {} } as unknown as PartitionCopy),
+  );
   let rounds = 0;
   void (async () => {
     while (++rounds < 10_000) {

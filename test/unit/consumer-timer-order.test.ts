@@ -1,6 +1,5 @@
 import { describe, expect, it, vi } from 'vitest';
 import { NO_BYTES } from '../../src/lib/bytes.js';
-import { CustomerWrites } from '../../src/partition/write/customer-writes.js';
 import { ConsumedNode, done, failure, HOUR_MS, nameOf } from '../support/consumed-node.js';
 import { anOrder } from '../support/store-requests.js';
 
@@ -104,12 +103,10 @@ it('a handler that hangs with a full window behind it holds up no timer of anoth
 it('a timer waits for an append that is stamped but not committed yet', async () => {
   const mail = await withTimers(['ana']);
   await mail.ask();
-  const append = CustomerWrites.prototype.append;
-  const stamping = vi.spyOn(CustomerWrites.prototype, 'append').mockImplementationOnce(function (
-    this: CustomerWrites,
-    ...call
-  ) {
-    const appended = append.apply(this, call);
+  const { writes } = mail.node.partitions[0]!;
+  const append = writes.append.bind(writes);
+  const stamping = vi.spyOn(writes, 'append').mockImplementationOnce((...call) => {
+    const appended = append(...call);
     mail.wallAheadMs = 2 * HOUR_MS;
     return appended;
   });

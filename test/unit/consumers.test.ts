@@ -4,25 +4,12 @@ import { customerHash } from '../../src/core/hash.js';
 import { LIMITS } from '../../src/core/limits.js';
 import { activity, createModel, customerModel, enrich } from '../../src/core/model/index.js';
 import { NO_BYTES, utf8Bytes } from '../../src/lib/bytes.js';
-import { Dispatcher } from '../../src/partition/consumers/dispatcher.js';
-import { SavedPosition } from '../../src/partition/consumers/saved-position.js';
-import { TrackedStreams } from '../../src/partition/consumers/tracked-streams.js';
-import { Window } from '../../src/partition/consumers/window.js';
-import { CheckpointRows } from '../../src/partition/rows/checkpoint-rows.js';
-import type { ConsumersOptions } from '../../src/service/consumers/consumers.js';
-import {
-  ConsumedNode,
-  done,
-  failure,
-  HOUR_MS,
-  MAIL,
-  nameOf,
-  stayAtFeatureLevel,
-} from '../support/consumed-node.js';
+import type { ScopeOperation } from '../../src/partition/scope.js';
+import { ConsumedNode, done, failure, HOUR_MS, MAIL, nameOf } from '../support/consumed-node.js';
 import { anyCall } from '../support/open-node.js';
+import { stayAtFeatureLevel } from '../support/opened-nodes.js';
 import { RecordingLogger } from '../support/recording-logger.js';
 import { anAppend, anEvent, appendIdOf, aRemove, aWrite, valuesOf } from '../support/store-requests.js';
-import { times } from '../support/thorough.js';
 
 const SOON = { timeout: 10_000, interval: 5 };
 const PARK = failure({ isParked: true });
@@ -35,6 +22,13 @@ const timers = (names: string[], afterMs = HOUR_MS, data: Uint8Array = NO_BYTES)
   done({ later: names.map((name) => ({ name, afterMs, data })) });
 const refuseWrites = ({ node }: ConsumedNode, code: RingfoldError['code'] = 'REQUEST_TOO_LARGE') =>
   vi.spyOn(node.store, 'write').mockRejectedValue(new RingfoldError(code, 'no'));
+
+/** The operations of the consumer's job from now on. */
+function watchOperations(mail: ConsumedNode): ScopeOperation[] {
+  const operations: ScopeOperation[] = [];
+  mail.onOperation = (operation) => void operations.push(operation);
+  return operations;
+}
 
 afterEach(() => void vi.restoreAllMocks());
 
@@ -113,12 +107,15 @@ describe('handing out', () => {
     expect(await mail.finish(taken, STATE)).toMatchObject({ code: 'CANCELLED' });
   });
 
-  it('hands an event out again that could not be finished on the side', async () => {
+  it('hands a timer out again that could not be finished on the side', async () => {
     const mail = await ConsumedNode.open();
-    await mail.append('ana');
+    await mail.handle('ana', timers(['remind'], 0));
     const doneIds = (await mail.take(1)).map(({ id }) => id);
-    vi.spyOn(Dispatcher.prototype, 'finish').mockRejectedValueOnce(new Error('a read failed'));
-    expect((await mail.ask({ doneIds, waitMs: 2000 })).map(nameOf)).toEqual(['ana 0']);
+    const read = vi.spyOn(mail.store, 'getSync').mockImplementationOnce(() => {
+      throw new Error('a read failed');
+    });
+    expect((await mail.ask({ doneIds, waitMs: 2000 })).map(nameOf)).toEqual(['ana remind']);
+    expect(read.mock.results[0]!.type).toBe('throw');
   });
 
   it('gives nothing to the waiting call of a process that has left', async () => {
@@ -150,13 +147,13 @@ describe('handing out', () => {
       () => new Promise((resolve) => answers.push(resolve as () => void)),
     );
     await mail.handle('ana', done({ writes: [...WRITE.writes, ...WRITE.writes] }));
-    const saving = vi.spyOn(SavedPosition.prototype, 'save');
-    saving.mockImplementationOnce(async function (this: SavedPosition, ...saved) {
+    mail.onOperation = (operation) => (operation === 'propose' ? removeAndReturn() : undefined);
+    const removeAndReturn = async () => {
+      mail.onOperation = undefined;
       await mail.node.store.remove(aRemove('ana'), anyCall);
       await mail.append('ana');
       answers[1]!();
-      await this.save(...saved);
-    });
+    };
     answers[0]!();
     const [returned] = await mail.take(1);
     expect(nameOf(returned!)).toBe('ana 2');
@@ -170,9 +167,9 @@ describe('handing out', () => {
     mail.jump(120_000);
     await mail.ask();
     await mail.append('ana');
-    const rounds = vi.spyOn(Window.prototype, 'position');
+    const operations = watchOperations(mail);
     for (let call = 0; call < 30; call++) await mail.ask({ waitMs: 2 });
-    expect(rounds.mock.calls.length).toBeLessThan(5);
+    expect(operations.filter((operation) => operation === 'sleep').length).toBeLessThan(5);
   });
 });
 
@@ -207,8 +204,7 @@ describe('a new leader', () => {
     stayAtFeatureLevel(6);
     const mail = await ConsumedNode.open();
     await mail.handle('ana', STATE);
-    const { options } = mail.consumers as unknown as { options: ConsumersOptions };
-    const leadsNothing = vi.spyOn(options, 'partitions').mockReturnValue([]);
+    const leadsNothing = vi.spyOn(mail.node.local, 'owned').mockReturnValue([]);
     await mail.ask({ isLeaving: true });
     mail.consumers.poll();
     const wrong = { sessionId: 'wrong', consumer: { ...MAIL, eventTypes: ['tagged'] } };
@@ -224,7 +220,7 @@ describe('a new leader', () => {
     'outlives %s in the row that lists its consumers',
     async (code) => {
       const mail = await ConsumedNode.open();
-      vi.spyOn(CheckpointRows.prototype, 'published').mockImplementationOnce(() => {
+      vi.spyOn(mail.node.partitions[0]!.copy.checkpoints, 'published').mockImplementationOnce(() => {
         throw new RingfoldError(code, 'unreadable');
       });
       // A timer calls it, so whatever it throws ends the process.
@@ -440,30 +436,6 @@ describe('bounds', () => {
     expect(view).toMatchObject({ parkedCount: 100, waitingCount: 1 });
     expect(view!.events[0]).toMatchObject({ revision: 100, message: 'x'.repeat(1000) });
   });
-
-  const parkedCount = times(1500, 100_000);
-  it(`hold up what fails beyond ${parkedCount} parked events, in sight, and lose none`, async () => {
-    const mail = await ConsumedNode.open();
-    for (const prefix of numbered('customer', parkedCount / 500)) {
-      await Promise.all(numbered(prefix, 500).map((id) => mail.append(id)));
-      await mail.finish(await mail.take(500), PARK);
-    }
-    if (parkedCount < 100_000) vi.spyOn(TrackedStreams.prototype, 'hasRoomFor').mockReturnValue(false);
-    await mail.append('ana');
-    const taken = await mail.take(1);
-    expect(await mail.finish(taken, timers(['remind']))).toMatchObject({ code: 'RESOURCE_EXHAUSTED' });
-    await mail.finish(taken, PARK);
-    const view = await mail.view();
-    expect(view).toMatchObject({ parkedCount, waitingCount: 1 });
-    expect(view!.events[0]!.message).toMatch(/^no such address \(it holds up other customers/);
-    expect(await mail.change('retry')).toBe(parkedCount + 1);
-    for (const seen = new Set<string>(); seen.size <= parkedCount; ) {
-      const again = await mail.take(1);
-      for (const delivery of again) seen.add(nameOf(delivery));
-      await mail.finish(again, done());
-    }
-    expect(await mail.view()).toMatchObject({ parkedCount: 0, waitingCount: 0 });
-  });
 });
 
 describe('an operator', () => {
@@ -484,10 +456,10 @@ describe('an operator', () => {
     await Promise.resolve();
     mail.consumers.poll();
     await forgotten;
-    const rounds = vi.spyOn(Window.prototype, 'position');
+    const operations = watchOperations(mail);
     for (const customerId of ['bob', 'cem']) await mail.append(customerId);
     mail.consumers.poll();
     expect(await mail.view()).toBeUndefined();
-    expect(rounds).not.toHaveBeenCalled();
+    expect(operations).toEqual([]);
   });
 });

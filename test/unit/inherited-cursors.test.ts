@@ -14,7 +14,8 @@ import { equalKeyRanges } from '../../src/core/key-range.js';
 import { PartitionMap } from '../../src/core/partition-map.js';
 import type { Cursor } from '../../src/core/stream/cursor.js';
 import { PASSED_ALL } from '../../src/core/stream/inherited-cursor.js';
-import { firstUnreadRevision } from '../../src/partition/consumers/unread-events.js';
+import { firstUnreadRevision } from '../../src/partition/consumers/stream-reads.js';
+import type { PartitionScope } from '../../src/partition/scope.js';
 import { FeedIds } from '../../src/server/http/feed-ids.js';
 import { inheritedCursors } from '../../src/service/subscribe/inherited-checkpoint.js';
 import {
@@ -24,6 +25,7 @@ import {
   dividedCursors,
 } from '../../src/service/subscribe/subscription-start.js';
 import { FakeRestoredCluster, KEYS, REMOVABLE } from '../support/fake-restored-cluster.js';
+import { drain } from '../support/rows.js';
 import { times } from '../support/thorough.js';
 
 class Subscriber {
@@ -67,7 +69,11 @@ class Subscriber {
 
 /** A consumer asks this before it fires a timer. */
 async function expectUnreadKnown(subscriber: Subscriber, cluster: FakeRestoredCluster): Promise<void> {
-  const rows = { storage: await cluster.storage(), keys: KEYS };
+  const storage = await cluster.storage();
+  const rows: Pick<PartitionScope, 'keys' | 'page'> = {
+    keys: KEYS,
+    page: (range, options) => drain(storage.scan(range, options)),
+  };
   for (const [name, { first, end }] of cluster.streams) {
     const [customerId, aggregateType] = name.split(' ') as [string, string];
     const cursor = subscriber.cursorIn(cluster, cluster.map.numberOf(customerHash('', customerId)));

@@ -11,8 +11,8 @@ import {
 } from '../../src/core/model/index.js';
 import type { Model } from '../../src/core/model/model.js';
 import { NO_BYTES, utf8Bytes } from '../../src/lib/bytes.js';
-import { stayAtFeatureLevel } from '../support/consumed-node.js';
 import { anyCall, openTestNode } from '../support/open-node.js';
+import { stayAtFeatureLevel } from '../support/opened-nodes.js';
 import { anAppend, anEvent, anOrder, appendIdOf, aWrite } from '../support/store-requests.js';
 
 const fields = { cents: z.int(), till: z.string().trim().default('main'), card: z.string().optional() };

@@ -9,11 +9,11 @@ import { LIMITS } from '../../src/core/limits.js';
 import { NO_BYTES, utf8Bytes, utf8Text } from '../../src/lib/bytes.js';
 import { customerAddress } from '../../src/partition/rows/keys.js';
 import type { RingfoldNode } from '../../src/service/node.js';
-import { stayAtFeatureLevel } from '../support/consumed-node.js';
 import { aHistory } from '../support/histories.js';
 import { HurtStore, keysOf } from '../support/hurt-store.js';
 import * as jobs from '../support/job-rounds.js';
 import { anyCall, openTestNode, type TestNodeOptions } from '../support/open-node.js';
+import { stayAtFeatureLevel } from '../support/opened-nodes.js';
 import { anAppend, anOrder, appendIdOf, aRemove, aWrite, valuesOf } from '../support/store-requests.js';
 import { waitUntil } from '../support/wait-until.js';
 

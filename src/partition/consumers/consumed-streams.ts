@@ -1,55 +1,43 @@
 import { decodeConsumedStream, encodeConsumedStream } from '../../codec/consumed-stream.js';
 import { decodeTotal } from '../../codec/derived-rows.js';
-import { encodeKey } from '../../core/model/ordered-key.js';
+import { customerHash } from '../../core/hash.js';
+import { decodeKey, encodeKey } from '../../core/model/ordered-key.js';
+import type { CheckpointRecord } from '../../core/stream/checkpoints.js';
 import { type ConsumedStream, UNKNOWN_STREAM } from '../../core/stream/consumed-stream.js';
 import type { TotalChange } from '../../core/stream/log-entry.js';
 import { asBuffer } from '../../lib/bytes.js';
-import type { SlotKeys } from '../rows/keys.js';
+import { parseDerivedKey } from '../rows/keys.js';
+import type { PartitionScope, Row } from '../scope.js';
+import type { SavedPosition } from './saved-position.js';
+import { isGone, removedAtIndex, type StreamName } from './stream-reads.js';
 
-/** A stream of which a consumer knows something. */
-export interface StreamName {
-  readonly customerId: string;
-  readonly aggregateType: string;
-}
-
-/** What is to be written of a stream. */
-export interface StreamChange extends StreamName {
-  /** Undefined: nothing needs to be known any more. */
+/** A change of a stream's row that is not durable yet. */
+interface StreamChange extends StreamName {
+  /** Undefined: the row is deleted. */
   stream: ConsumedStream | undefined;
-  /** Of the event that has led to it. */
+  /** The revision of the event that caused the change. */
   revision: number;
-  /** What was applied when it was found out. */
+  /** The applied index when the change was computed. */
   derivedAtIndex: number;
   readonly onWritten: ((fate: ChangeFate) => void)[];
 }
 
-/** Removed: the stream is, so that nothing is kept of it. Unknown: another node leads by now. */
+/** `removed`: the stream was removed, so nothing is stored. `unknown`: the run has ended. */
 export type ChangeFate = 'written' | 'removed' | 'unknown';
-
-export interface ConsumedStreamsOptions {
-  keys: SlotKeys;
-  /** What is durable. */
-  row: (key: Uint8Array) => Uint8Array | undefined;
-  /** Number of the keeper that has the rows of an aggregate; undefined: it has just begun. */
-  checkpointOf: (aggregateType: string) => number | undefined;
-  appliedIndex: () => number;
-  /** The first revision of a stream; undefined: there is none. */
-  firstRevisionOf: (customerId: string, aggregateType: string) => number | undefined;
-  /** Of the stream's latest removal; 0: there was none. */
-  removedAtIndex: (stream: StreamName) => number;
-}
 
 const CHANGE_OVERHEAD_BYTES = 64;
 
-/** What a consumer knows of the streams of a partition: what was changed last, durable or not. */
+/** A consumer's row for each stream of a partition, including changes that are not durable yet. */
 export class ConsumedStreams {
-  private readonly options: ConsumedStreamsOptions;
+  private readonly scope: PartitionScope;
+  private readonly saved: SavedPosition;
   private changed = new Map<string, StreamChange>();
   private isClosed = false;
   private underWay = new Map<string, StreamChange & { value: Uint8Array | undefined }>();
 
-  constructor(options: ConsumedStreamsOptions) {
-    this.options = options;
+  constructor(scope: PartitionScope, saved: SavedPosition) {
+    this.scope = scope;
+    this.saved = saved;
   }
 
   get hasChanges(): boolean {
@@ -67,14 +55,14 @@ export class ConsumedStreams {
     if (change !== undefined) {
       const { stream, derivedAtIndex } = change;
       // The log drops a change that is older than a removal, but would take a newer one that is built on it.
-      const isGone = stream === undefined || this.options.removedAtIndex(change) > derivedAtIndex;
-      return isGone ? UNKNOWN_STREAM : stream;
+      const isDeleted = stream === undefined || removedAtIndex(this.scope, change) > derivedAtIndex;
+      return isDeleted ? UNKNOWN_STREAM : stream;
     }
     const row = this.rowOf({ customerId, aggregateType });
     return row === undefined ? UNKNOWN_STREAM : decodeConsumedStream(row);
   }
 
-  /** Resolves when that is decided. */
+  /** Resolves when the change is durable, or will never be. */
   set(
     name: StreamName,
     stream: ConsumedStream | undefined,
@@ -89,10 +77,10 @@ export class ConsumedStreams {
     });
   }
 
-  /** What is to be written next. To be followed by `written`. */
+  /** Takes the changes for the next entry. Call `written` when it is applied. */
   take(sizeBytesMax: number): { totals: ReadonlyMap<string, TotalChange[]>; derivedAtIndex: number } {
     const totals = new Map<string, TotalChange[]>();
-    let derivedAtIndex = this.options.appliedIndex();
+    let derivedAtIndex = this.scope.appliedIndex;
     let sizeBytes = 0;
     for (const [id, change] of this.changed) {
       if (sizeBytes >= sizeBytesMax) break;
@@ -110,42 +98,56 @@ export class ConsumedStreams {
     return { totals, derivedAtIndex };
   }
 
-  /** What was taken is durable, but for streams that seemed to be removed. */
+  /** The entry is applied. The log has dropped the changes of streams that were removed after `derivedAtIndex`. */
   written(): void {
     const { underWay } = this;
     this.underWay = new Map();
     for (const [id, change] of underWay) {
       const { value, revision, onWritten, customerId, aggregateType } = change;
       const isWritten = value === undefined || this.rowOf(change)?.equals(value) === true;
-      const first = this.options.firstRevisionOf(customerId, aggregateType);
-      if (!isWritten && first !== undefined && revision >= first) {
-        // Another change of the same entry was older than the removal that this stream has come back from.
+      if (!isWritten && !isGone(this.scope, change, revision)) {
+        // The stream has returned since its removal. The change was dropped because the entry held an older one.
         const newer = this.changed.get(id);
         if (newer !== undefined) newer.onWritten.unshift(...onWritten);
         else {
           const { stream } = change;
-          const derivedAtIndex = this.options.appliedIndex();
+          const derivedAtIndex = this.scope.appliedIndex;
           this.changed.set(id, { customerId, aggregateType, stream, revision, derivedAtIndex, onWritten });
         }
-      } else for (const tell of onWritten) tell(isWritten ? 'written' : 'removed');
+      } else for (const notify of onWritten) notify(isWritten ? 'written' : 'removed');
     }
   }
 
   close(): void {
     this.isClosed = true;
     for (const { onWritten } of [...this.changed.values(), ...this.underWay.values()])
-      for (const tell of onWritten) tell('unknown');
+      for (const notify of onWritten) notify('unknown');
   }
 
-  /** What is durable. */
   private rowOf({ customerId, aggregateType }: StreamName): Buffer | undefined {
-    const { keys, row, checkpointOf } = this.options;
-    const checkpoint = checkpointOf(aggregateType);
-    const bytes =
-      checkpoint === undefined
-        ? undefined
-        : row(keys.ofCheckpoint('total', checkpoint, encodeKey(customerId)));
+    const { scope, saved } = this;
+    // An aggregate that the filter has just added has no checkpoint yet.
+    const record = saved.records.find((one) => one.aggregateType === aggregateType);
+    const bytes = record && scope.get(scope.keys.ofCheckpoint('total', record.number, encodeKey(customerId)));
     return bytes && asBuffer(decodeTotal(bytes).value);
+  }
+}
+
+/** The stored rows of a consumer. After a split they may include customers that have moved to another partition. */
+export async function* storedStreams(
+  scope: PartitionScope,
+  records: readonly CheckpointRecord[],
+): AsyncGenerator<{ name: StreamName; row: Row; hasMoved: boolean }> {
+  const { keys } = scope;
+  for (const { number, aggregateType } of records) {
+    const rows = scope.rows({
+      start: keys.ofCheckpoint('total', number),
+      end: keys.ofCheckpoint('total', number + 1),
+    });
+    for (let row = await rows.next(); row !== undefined; row = await rows.next()) {
+      const customerId = String(decodeKey(parseDerivedKey(row.key).rest).key);
+      yield { name: { customerId, aggregateType }, row, hasMoved: !keys.has(customerHash('', customerId)) };
+    }
   }
 }
 

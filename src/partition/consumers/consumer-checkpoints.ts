@@ -2,6 +2,8 @@ import { areAlike, type ConsumerFilter, filterText } from '../../core/consumer-f
 import type { ConsumerSettings } from '../../core/consumers.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
+import { checkEventsKnown } from '../../core/model/chosen-events.js';
+import type { Model } from '../../core/model/model.js';
 import type { CheckpointRecord, Checkpoints } from '../../core/stream/checkpoints.js';
 
 const CHECKPOINT_KIND = 'consumer';
@@ -10,7 +12,7 @@ export function checkpointIdOf(consumer: string, aggregateType: string): string 
   return `${CHECKPOINT_KIND}/${consumer}/${aggregateType}`;
 }
 
-/** The consumer that the keeper is of; undefined: it is none's. */
+/** The name of the checkpoint's consumer. Undefined for the checkpoint of a view. */
 export function consumerOf({ id }: Pick<CheckpointRecord, 'id'>): string | undefined {
   const [kind, name] = id.split('/');
   return kind === CHECKPOINT_KIND ? name : undefined;
@@ -23,13 +25,13 @@ export function recordsOf({ keepers }: Checkpoints, consumer: string): Checkpoin
 
 /** Where a consumer has begun in a partition. */
 export interface Beginning {
-  /** What was recorded before is none of its business. */
+  /** Events recorded before this time are not delivered. */
   readonly recordedFromMs: number;
-  /** If it began `now`: entries after this one are new, also by a clock that is behind. */
+  /** Set if it began `now`. Later entries are new, even if a clock that is behind has stamped them. */
   readonly beganAtIndex?: number;
 }
 
-/** What a keeper's record says of its consumer. */
+/** The consumer's settings, as its checkpoints store them. */
 export function fingerprintOf(
   { aggregateTypes, eventTypes, skipsImported }: ConsumerFilter,
   { recordedFromMs, beganAtIndex }: Beginning,
@@ -71,4 +73,12 @@ export function checkAlike(settings: ConsumerSettings, recorded: ConsumerFilter)
     'change a filter yet: run `ringfold upgrade` once all its nodes have the new software';
   const details = { consumer: name, neededFeatureLevel: FEATURE_LEVELS.consumerFilters };
   throw new RingfoldError('INVALID_ARGUMENT', message, { details });
+}
+
+/** @throws UNKNOWN_AGGREGATE, UNKNOWN_EVENT unless the model has all that the filter names */
+export function checkFilter(model: Model, { aggregateTypes, eventTypes }: ConsumerFilter): void {
+  checkEventsKnown(
+    aggregateTypes.map((type) => model.aggregate(type)),
+    eventTypes,
+  );
 }

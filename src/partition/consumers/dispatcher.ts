@@ -3,13 +3,13 @@ import type { Delivery, DeliveryDone, DeliveryFailed } from '../../core/consumer
 import type { RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { ConsumedStream } from '../../core/stream/consumed-stream.js';
-import type { StreamName } from './consumed-streams.js';
-import type { ConsumptionOptions } from './consumption-options.js';
-import { type DueWorkOptions, findDue, timerBefore } from './due-work.js';
+import type { ConsumerContext } from './consumer-context.js';
+import { DueWork, type DueWorkParts, timerBefore } from './due-work.js';
 import { chainOf, effectsOf } from './effects.js';
 import type { FailedEvents } from './failed-events.js';
 import { type Lane, Lanes, type WorkItemKind } from './lanes.js';
 import {
+  contentOf,
   dropped,
   failed,
   isPlain,
@@ -17,27 +17,18 @@ import {
   keyOf,
   originOf,
   storedMessage,
-  subjectOf,
   succeeded,
   type WorkItem,
 } from './stream-progress.js';
+import { isGone, type StreamName } from './stream-reads.js';
 import { TRACKED_STREAMS_MAX } from './tracked-streams.js';
 import type { Place } from './window.js';
 
-export interface DispatcherOptions extends ConsumptionOptions, DueWorkOptions {
-  troubles: FailedEvents;
-  /** The consumer's filter in this partition: it covers those of all processes. */
-  filter: () => ConsumerFilter;
-  /** The position may pass the event. */
-  pass: (place: Place) => void;
-  /** Something may be due, or there may be room for it. */
-  wake: () => void;
-  /** @throws why the partition is not served any more */
-  checkServing: () => void;
-  fail: (thrown: unknown) => void;
+interface DispatcherParts extends DueWorkParts {
+  failures: FailedEvents;
 }
 
-/** A piece that somebody works on. */
+/** A work item that a process has taken. */
 export interface Task {
   readonly delivery: Omit<Delivery, 'id'>;
   readonly name: StreamName;
@@ -48,50 +39,56 @@ export interface Task {
 
 const NO_ROOM = `${TRACKED_STREAMS_MAX} streams of the partition have timers or failed events, the most there may be`;
 
-/** Hands out events and timers, each customer's one after the other and each stream's by time, and keeps what they lead to. */
+/** Hands out events and timers, one at a time per customer and in time order per stream, and stores the results. */
 export class Dispatcher {
-  private readonly options: DispatcherOptions;
+  private readonly context: ConsumerContext;
+  private readonly parts: DispatcherParts;
+  private readonly dueWork: DueWork;
   private readonly lanes = new Lanes();
 
-  constructor(options: DispatcherOptions) {
-    this.options = options;
+  constructor(context: ConsumerContext, parts: DispatcherParts) {
+    this.context = context;
+    this.parts = parts;
+    this.dueWork = new DueWork(context.scope.clock, parts);
   }
 
   /** When `addDue` has something to do. */
   get dueAtMs(): number {
-    return this.lanes.hasRoomForDue ? this.options.ledger.tracked.dueAtMs : Number.POSITIVE_INFINITY;
+    return this.lanes.hasRoomForDue ? this.parts.ledger.tracked.dueAtMs : Number.POSITIVE_INFINITY;
   }
 
   addEvent(event: RecordedEvent, place: Place): void {
     this.lanes.add(event.customerId, { kind: 'event', event, place, attempts: 0 });
+    this.context.consumer.notifyReady();
   }
 
   addDue(): void {
-    const { ledger, clock, onReady } = this.options;
-    for (const nowMs = clock.nowMs(); this.dueAtMs <= nowMs; ) {
+    const { ledger } = this.parts;
+    const { scope, consumer } = this.context;
+    for (const nowMs = scope.clock.nowMs(); this.dueAtMs <= nowMs; ) {
       const { customerId, aggregateType } = ledger.tracked.takeDue(nowMs)!;
       this.lanes.add(customerId, { kind: 'due', aggregateType });
-      onReady();
+      consumer.notifyReady();
     }
   }
 
-  /** Other processes run now, so pieces that were reserved for some are offered to all. */
+  /** The processes have changed, so reserved items are offered to all again. */
   reconsider(): void {
     this.lanes.unreserve();
-    this.options.onReady();
+    this.context.consumer.notifyReady();
   }
 
-  /** The next task for a process with this filter, of a customer that nobody is busy with. */
+  /** The next task for a process with this filter, for a customer that has no task in progress. */
   next(mayBeSuspect: boolean, filter: ConsumerFilter): Task | undefined {
     for (;;) {
-      const lane = this.lanes.take(mayBeSuspect, (sort) => this.isAskedFor(sort, filter));
+      const lane = this.lanes.take(mayBeSuspect, (kind) => this.isAskedFor(kind, filter));
       if (lane === undefined) return undefined;
       const task = this.begin(lane, filter);
       if (task !== undefined) return task;
     }
   }
 
-  /** Whoever had it is gone. @param isLost without a word: it may be the event that ends whoever gets it */
+  /** The task's process is gone. @param isLost it fell silent, so the event may be one that crashes its process */
   giveBack({ lane, item }: Task, isLost: boolean): void {
     if (isLost) {
       item.attempts++;
@@ -100,10 +97,11 @@ export class Dispatcher {
     this.release(lane);
   }
 
-  /** Resolves when what the event leads to is decided for good. @throws what is wrong with it, UNAVAILABLE */
+  /** Resolves when the outcome is durable. @throws why the outcome is refused, or why the run has ended */
   async finish(task: Task, outcome: DeliveryDone | DeliveryFailed): Promise<void> {
-    const { ledger, clock, checkServing } = this.options;
-    checkServing();
+    const { ledger } = this.parts;
+    const { scope, pacer } = this.context;
+    pacer.check();
     const { name, item } = task;
     if (item.kind === 'event' && isPlain(outcome)) return this.complete(task);
     const before = ledger.get(name);
@@ -111,90 +109,82 @@ export class Dispatcher {
     // An operator has skipped it during the attempt.
     if (isSettled(item, before)) return this.complete(task);
     if (!ledger.tracked.hasRoomFor(name)) return this.holdUp(task, before, outcome);
-    await this.keep(task, failed(before, item, outcome, clock.nowMs()));
+    await this.keep(task, failed(before, item, outcome, scope.clock.nowMs()));
   }
 
-  /** Undefined: there is nothing for anybody to do now. */
+  /** Returns undefined if the lane has no task for this process now. */
   private begin(lane: Lane, filter: ConsumerFilter): Task | undefined {
-    const { ledger, outbox, settings, digest, appliedIndex, fail, clock, isWanted, onReady } = this.options;
+    const { ledger, outbox, reader } = this.parts;
+    const { scope, consumer, environment, pacer } = this.context;
     const { customerId } = lane;
     for (let item = lane.items[0]; item !== undefined; item = lane.items[0]) {
       const name = { customerId, aggregateType: ('event' in item ? item.event : item).aggregateType };
       const stream = ledger.get(name);
       if (stream.writes.length > 0 || item.kind === 'due') {
         const prepared = stream.writes.length > 0 ? outbox.flush(name) : this.replaceDue(lane, name);
-        prepared.then(() => this.release(lane), fail);
+        prepared.then(() => this.release(lane), pacer.fail);
         return undefined;
       }
-      if (isSettled(item, stream) || this.isRemoved(item)) {
+      if (isSettled(item, stream) || (item.kind !== 'timer' && isGone(scope, name, item.event.revision))) {
         this.advance(lane, name, item);
         continue;
       }
-      if (item.kind !== 'timer' && !isWanted(item.event)) {
-        if (item.kind === 'again') void ledger.change(name, dropped(stream, item, clock.nowMs()));
+      if (item.kind !== 'timer' && !reader.isWanted(item.event)) {
+        if (item.kind === 'again') void ledger.change(name, dropped(stream, item, scope.clock.nowMs()));
         this.advance(lane, name, item);
         continue;
       }
-      const timer = lane.losses === 0 ? timerBefore(item, stream, clock.nowMs()) : undefined;
+      const timer = lane.losses === 0 ? timerBefore(item, stream, scope.clock.nowMs()) : undefined;
       if (timer !== undefined) {
         this.lanes.putFirst(lane, timer);
         continue;
       }
-      const sort = item.kind === 'timer' ? name : item.event;
-      if (!this.isAskedFor(sort, filter)) {
-        this.lanes.reserve(lane, sort);
-        onReady();
+      const kind = item.kind === 'timer' ? name : item.event;
+      if (!this.isAskedFor(kind, filter)) {
+        this.lanes.reserve(lane, kind);
+        consumer.notifyReady();
         return undefined;
       }
       const delivery = {
-        key: keyOf(settings.name, item, digest),
+        key: keyOf(consumer.name, item, environment.digest),
         attempt: item.attempts + 1,
         losses: lane.losses,
         state: stream.state,
-        subject: subjectOf(customerId, item),
+        subject: contentOf(customerId, item),
       };
-      return { delivery, name, lane, item, beganAtIndex: appliedIndex() };
+      return { delivery, name, lane, item, beganAtIndex: scope.appliedIndex };
     }
     this.lanes.release(lane);
     return undefined;
   }
 
   /** Any process gets the timers of an aggregate that the consumer has dropped. */
-  private isAskedFor(sort: WorkItemKind, filter: ConsumerFilter): boolean {
-    const { aggregateType, type, isImported } = sort;
+  private isAskedFor(kind: WorkItemKind, filter: ConsumerFilter): boolean {
+    const { aggregateType, type, isImported } = kind;
     if (type !== undefined) return accepts(filter, { aggregateType, type, isImported });
     return (
       filter.aggregateTypes.includes(aggregateType) ||
-      !this.options.filter().aggregateTypes.includes(aggregateType)
+      !this.parts.reader.filter.aggregateTypes.includes(aggregateType)
     );
   }
 
-  /** Since the event was read. */
-  private isRemoved(item: WorkItem): boolean {
-    if (item.kind === 'timer') return false;
-    const { customerId, aggregateType, revision } = item.event;
-    return revision < (this.options.firstRevisionOf(customerId, aggregateType) ?? Number.POSITIVE_INFINITY);
-  }
-
   private async replaceDue(lane: Lane, name: StreamName): Promise<void> {
-    const hasQueuedEvent = () =>
-      lane.items.some((item) => item.kind === 'event' && item.event.aggregateType === name.aggregateType);
-    const found = await findDue(name, hasQueuedEvent, this.options);
+    const found = await this.dueWork.find(name, lane);
     this.lanes.advance(lane, found);
     if (found.length === 0) this.afterDue(name);
   }
 
   /** A stream that was due has left the queue of times, and may have more to wait for. */
   private afterDue(name: StreamName): void {
-    const { ledger, wake } = this.options;
-    ledger.tracked.note(name, ledger.get(name));
+    const { ledger } = this.parts;
+    ledger.tracked.update(name, ledger.get(name));
     ledger.forgetLater(name);
-    wake();
+    this.context.pacer.wake();
   }
 
   private advance(lane: Lane, name: StreamName, item: WorkItem): void {
     this.lanes.advance(lane);
-    if (item.kind === 'event') this.options.pass(item.place);
+    if (item.kind === 'event') this.parts.saved.markFinished(item.place);
     else this.afterDue(name);
   }
 
@@ -205,25 +195,25 @@ export class Dispatcher {
 
   private release(lane: Lane): void {
     this.lanes.release(lane);
-    this.options.onReady();
+    this.context.consumer.notifyReady();
   }
 
-  /** Resolves when it is durable. */
   private async keep(task: Task, stream: ConsumedStream): Promise<void> {
-    const { ledger, outbox, checkServing, fail } = this.options;
+    const { ledger, outbox } = this.parts;
+    const { pacer } = this.context;
     const { name, item, beganAtIndex: derivedAtIndex } = task;
     const fate = await ledger.change(name, stream, {
       revision: originOf(item, stream).revision,
       derivedAtIndex,
     });
-    checkServing();
+    pacer.check();
     if (fate === 'removed') ledger.tracked.forget(name);
     const goOn = () => {
       if (item.kind === 'event') ledger.forgetLater(name, item.place);
       this.complete(task);
     };
-    // The customer's next event waits for the writes. So does the position: the window bounds those under way.
-    outbox.flush(name).then(goOn).catch(fail);
+    // The customer's next event waits for the writes. So does the position: the window bounds the writes in progress.
+    outbox.flush(name).then(goOn).catch(pacer.fail);
   }
 
   private afterSuccess(
@@ -231,27 +221,30 @@ export class Dispatcher {
     { name, item, delivery }: Task,
     outcome: DeliveryDone,
   ): ConsumedStream {
-    const { settings, digest, check, clock, ledger } = this.options;
+    const { ledger } = this.parts;
+    const { scope, consumer, environment } = this.context;
+    const { digest } = environment;
     const chain = item.kind === 'timer' ? item.timer.chain : chainOf(item.event);
-    const context = { consumer: settings.name, key: delivery.key, chain, digest, nowMs: clock.nowMs() };
+    const context = { consumer: consumer.name, key: delivery.key, chain, digest, nowMs: scope.clock.nowMs() };
     const { writes: unchecked, timers } = effectsOf(outcome, context);
-    const writes = unchecked.map(check);
+    const writes = unchecked.map((write) => this.context.writes.deferred(write));
     if (timers.length > 0 && !ledger.tracked.hasRoomFor(name))
       throw new RingfoldError('RESOURCE_EXHAUSTED', `the timer is not set: ${NO_ROOM}`);
     return succeeded(before, item, { state: outcome.state, cancelled: outcome.cancelled, writes, timers });
   }
 
-  /** The event stays where it is, and the position with it. */
+  /** For a failure that cannot be stored: the event stays in its lane, and holds up the position. */
   private holdUp(task: Task, stream: ConsumedStream, outcome: DeliveryFailed): void {
-    const { troubles, fail } = this.options;
+    const { failures } = this.parts;
+    const { pacer } = this.context;
     const { name, lane, item } = task;
     const { revision, timer, attempts } = originOf(item, stream);
     item.attempts++;
     lane.losses = 0;
     const message = `${storedMessage(outcome.message)} (it holds up other customers: ${NO_ROOM})`;
-    troubles
+    failures
       .hold({ ...name, revision, timer: timer?.name ?? '', attempts, message }, outcome.retryAfterMs)
       .then((action) => (action === 'skip' ? this.complete(task) : this.release(lane)))
-      .catch(fail);
+      .catch(pacer.fail);
   }
 }

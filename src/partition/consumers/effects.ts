@@ -9,20 +9,20 @@ import { writeSizeBytes } from '../write/prepare-append.js';
 
 export interface EffectsContext {
   readonly consumer: string;
-  /** Of the delivery. */
+  /** The delivery's key. */
   readonly key: string;
-  /** The consumers that have led to the event that it is about. */
+  /** The consumers whose writes caused the delivered event. */
   readonly chain: readonly string[];
   readonly digest: (bytes: Uint8Array) => Uint8Array;
   readonly nowMs: number;
 }
 
-/** In the metadata of events that a consumer appends. */
-const CHAIN_MEMBER = 'consumerChain';
+/** A metadata field of the events that a consumer appends. */
+const CHAIN_FIELD = 'consumerChain';
 
-/** The consumers that have led to the event, one after the other. */
+/** The consumers whose writes caused the event, in order. */
 export function chainOf({ metadata }: Pick<RecordedEvent, 'metadata'>): readonly string[] {
-  const chain = metadata.length === 0 ? undefined : Object(JSON.parse(utf8Text(metadata)))[CHAIN_MEMBER];
+  const chain = metadata.length === 0 ? undefined : Object(JSON.parse(utf8Text(metadata)))[CHAIN_FIELD];
   if (!Array.isArray(chain)) return [];
   // Anybody can write metadata, and each timer keeps a copy of the chain.
   return chain
@@ -31,7 +31,7 @@ export function chainOf({ metadata }: Pick<RecordedEvent, 'metadata'>): readonly
 }
 
 /**
- * What a delivery leads to, named by it: whoever comes to it again names it alike, and the store does it once.
+ * The writes and timers of a handler's result. Their ids derive from the delivery's key, so a repeat takes effect once.
  * @throws INVALID_ARGUMENT, REQUEST_TOO_LARGE
  */
 export function effectsOf(
@@ -54,9 +54,9 @@ export function effectsOf(
   }
   const withChain = (event: ProposedEvent): ProposedEvent => {
     const known: unknown = event.metadata.length === 0 ? {} : JSON.parse(utf8Text(event.metadata));
-    // Whatever is no object is refused by the store.
+    // The store refuses metadata that is not an object.
     if (typeof known !== 'object' || known === null || Array.isArray(known)) return event;
-    const metadata = { ...known, [CHAIN_MEMBER]: [...chain, consumer] };
+    const metadata = { ...known, [CHAIN_FIELD]: [...chain, consumer] };
     return { ...event, metadata: utf8Bytes(JSON.stringify(metadata)) };
   };
   return {
@@ -83,7 +83,7 @@ function isConditional({ streams, values }: WriteRequest): boolean {
   );
 }
 
-/** Of version 8: it must not pass for one that begins with its time, by which others are known to be new. */
+/** A version 8 UUID. It must not pass for version 7, whose time the store uses to recognize new append ids. */
 function asUuid(bytes: Uint8Array): Uint8Array {
   const id = Uint8Array.from(bytes);
   id[6] = (id[6]! & 0x0f) | 0x80;

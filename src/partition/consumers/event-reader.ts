@@ -1,27 +1,26 @@
-import { accepts, areAlike, type ConsumerFilter, covers } from '../../core/consumer-filter.js';
+import {
+  accepts,
+  areAlike,
+  type ConsumerFilter,
+  covers,
+  type FilteredEvent,
+} from '../../core/consumer-filter.js';
 import type { RecordedEvent } from '../../core/customer-store.js';
 import { type Cursor, reachedIndex } from '../../core/stream/cursor.js';
-import type { Feed } from '../feed/feed.js';
-import type { StreamName } from './consumed-streams.js';
-import type { ConsumptionOptions } from './consumption-options.js';
-import { type Demand, filterFor, NO_DEMAND } from './demand.js';
-import { firstUnreadRevision } from './unread-events.js';
-
-type EventReaderOptions = Pick<
-  ConsumptionOptions,
-  'feed' | 'storage' | 'keys' | 'headOf' | 'indexBefore' | 'countAfter'
->;
+import { CursorFeed } from '../feed/cursor-feed.js';
+import { newestShape } from '../read/newest-shape.js';
+import type { ConsumerContext } from './consumer-context.js';
+import { type Demand, filterFor, isDemanded, NO_DEMAND } from './demand.js';
+import { findEvent, firstUnreadRevision, headOfStream, type StreamName } from './stream-reads.js';
 
 /** Reads a partition's events for a consumer, with a filter that follows the demand of its processes. */
 export class EventReader {
   filter: ConsumerFilter;
   /** Every event before it was delivered to `read`'s caller, or was not wanted. */
   cursor: Cursor;
-  private readonly options: EventReaderOptions;
-  private feed: Feed;
+  private readonly context: ConsumerContext;
+  private feed: CursorFeed;
   private demand = NO_DEMAND;
-  /** After each event of the feed's latest step. */
-  private cursors: Cursor[] = [];
   /** Reading anew from before this index would repeat an event. */
   private deliveredIndex: number;
   /** How far it had read when a process last ran. */
@@ -29,8 +28,8 @@ export class EventReader {
   /** Reading anew from before the restored rows would repeat events without them. */
   private readonly inherited: Cursor['inherited'];
 
-  constructor(options: EventReaderOptions, filter: ConsumerFilter, cursor: Cursor) {
-    this.options = options;
+  constructor(context: ConsumerContext, filter: ConsumerFilter, cursor: Cursor) {
+    this.context = context;
     this.filter = filter;
     this.cursor = cursor;
     this.deliveredIndex = reachedIndex(cursor);
@@ -43,9 +42,9 @@ export class EventReader {
     return this.feed.isBehind;
   }
 
-  /** @throws UNAVAILABLE when the partition was split */
-  checkRange(): void {
-    this.feed.checkRange();
+  /** Whether a process asks for such events, or may yet return for them. */
+  isWanted(event: FilteredEvent): boolean {
+    return isDemanded(this.demand, this.filter, event);
   }
 
   /** May move the cursor back, but never before an event that was delivered. */
@@ -59,7 +58,9 @@ export class EventReader {
     // An added type counts from the start of the process that asks for it, or from the stop of the last one before.
     const beginnings = demand.filters
       .filter((one) => !covers(before, one))
-      .map(({ beganAtMs }) => Math.min(this.options.indexBefore(beganAtMs) ?? 0, this.attendedIndex));
+      .map(({ beganAtMs }) =>
+        Math.min(this.context.scope.tail.indexBefore(beganAtMs) ?? 0, this.attendedIndex),
+      );
     const fromIndex = Math.max(Math.min(...beginnings), this.deliveredIndex);
     const isRewound = this.cursor.scan === undefined && fromIndex < this.cursor.fromIndex;
     const inherited = fromIndex === 0 ? this.inherited : undefined;
@@ -68,13 +69,11 @@ export class EventReader {
 
   /** Reads one step. @param deliver returns false to leave the event, and all after it, unread */
   async read(deliver: (event: RecordedEvent, after: Cursor) => boolean): Promise<void> {
-    const { feed, cursors } = this;
-    cursors.length = 0;
-    const { events } = await feed.step();
+    const { feed } = this;
+    const events = await feed.step();
     // The filter has changed meanwhile.
     if (feed !== this.feed) return feed.close();
-    for (const [at, { event }] of events.entries()) {
-      const after = cursors[at]!;
+    for (const { event, after } of events) {
       if (accepts(this.filter, event)) {
         if (!deliver(event, after)) return this.restartAt(this.cursor);
         this.deliveredIndex = reachedIndex(after);
@@ -86,14 +85,26 @@ export class EventReader {
 
   /** The first revision of a stream, from `fromRevision` on, that is unread at the time of the call. Undefined: none is. */
   async firstUnread(name: StreamName, fromRevision: number): Promise<number | undefined> {
-    const { cursor, options } = this;
-    if (cursor.scan === undefined && options.countAfter(cursor.fromIndex) === 0) return undefined;
-    const head = options.headOf(name);
+    const { cursor } = this;
+    const { scope } = this.context;
+    if (cursor.scan === undefined && scope.tail.countAfter(cursor.fromIndex) === 0) return undefined;
+    const head = headOfStream(scope, name);
     if (head === undefined) return undefined;
     const { lastRevision } = head;
     const firstRevision = Math.max(fromRevision, head.firstRevision);
-    const revision = await firstUnreadRevision(options, { ...name, firstRevision, lastRevision }, cursor);
+    const revision = await firstUnreadRevision(scope, { ...name, firstRevision, lastRevision }, cursor);
     return revision > lastRevision ? undefined : revision;
+  }
+
+  /** Reads the next event of one stream, from a revision on, apart from the feed. */
+  async nextEvent(
+    name: StreamName,
+    fromRevision: number,
+    which: 'any' | 'wanted',
+  ): Promise<RecordedEvent | undefined> {
+    const { scope, environment } = this.context;
+    const event = await findEvent(scope, name, fromRevision, (one) => which === 'any' || this.isWanted(one));
+    return event && newestShape(environment.model)(event);
   }
 
   close(): void {
@@ -101,18 +112,14 @@ export class EventReader {
   }
 
   private restartAt(cursor: Cursor): void {
-    // A new feed would not notice a split that has already happened.
-    this.feed.checkRange();
     this.feed.close();
     this.cursor = cursor;
     this.feed = this.openFeed();
   }
 
-  private openFeed(): Feed {
+  private openFeed(): CursorFeed {
     const { aggregateTypes, eventTypes } = this.filter;
     const filter = { aggregateTypes: new Set(aggregateTypes), eventTypes: new Set(eventTypes) };
-    const cursors: Cursor[] = [];
-    this.cursors = cursors;
-    return this.options.feed(filter, this.cursor, (after) => cursors.push(after));
+    return new CursorFeed(this.context.scope, this.context.environment.model, filter, this.cursor);
   }
 }

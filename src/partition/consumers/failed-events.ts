@@ -1,9 +1,10 @@
 import { type TroubledEvent, UNTIL_RETRIED_MS } from '../../core/consumers.js';
 import type { ConsumedStream } from '../../core/stream/consumed-stream.js';
-import type { Clock } from '../../ports/clock.js';
-import type { StreamName } from './consumed-streams.js';
+import { WakeUp } from '../../lib/wake-up.js';
+import type { PartitionScope } from '../scope.js';
 import type { Ledger } from './ledger.js';
 import { retried, skipped } from './stream-progress.js';
+import type { StreamName } from './stream-reads.js';
 import type { FailureCounts } from './tracked-streams.js';
 
 /** Rows that an operator's command has in memory at a time. */
@@ -12,15 +13,15 @@ const RESOLVED_AT_ONCE = 500;
 type Action = 'retry' | 'skip';
 export type HeldFailure = Omit<TroubledEvent, 'isParked' | 'retryAtMs'>;
 
-/** The events of a partition that a consumer has failed for, as operators see and resolve them. */
+/** A consumer's failed events in a partition, as operators see and resolve them. */
 export class FailedEvents {
   private readonly ledger: Ledger;
-  private readonly clock: Clock;
+  private readonly scope: PartitionScope;
   private readonly held = new Map<TroubledEvent, (action: Action) => void>();
 
-  constructor(ledger: Ledger, clock: Clock) {
+  constructor(scope: PartitionScope, ledger: Ledger) {
     this.ledger = ledger;
-    this.clock = clock;
+    this.scope = scope;
   }
 
   get counts(): FailureCounts {
@@ -28,29 +29,34 @@ export class FailedEvents {
     return { waitingCount: waitingCount + this.held.size, parkedCount };
   }
 
-  /** Those that hold up the position come first. */
+  /** Events that hold up the position come first. */
   *events(): Iterable<TroubledEvent> {
     yield* this.held.keys();
-    for (const name of this.ledger.tracked.troubled()) yield* this.eventsOf(name, this.ledger.get(name));
+    for (const name of this.ledger.tracked.failing()) yield* this.eventsOf(name, this.ledger.get(name));
   }
 
   /** Shows a failure that cannot be stored, until the delay is over or an operator says what to do. */
-  hold(failure: HeldFailure, delayMs: number): Promise<Action> {
-    const event = { ...failure, isParked: false, retryAtMs: this.shownTime(this.clock.nowMs() + delayMs) };
-    return new Promise((resolve) => {
-      const end = (action: Action) => {
-        cancel?.();
-        this.held.delete(event);
-        resolve(action);
-      };
-      const cancel = event.retryAtMs === 0 ? undefined : this.clock.schedule(delayMs, () => end('retry'));
-      this.held.set(event, end);
+  async hold(failure: HeldFailure, delayMs: number): Promise<Action> {
+    const event = {
+      ...failure,
+      isParked: false,
+      retryAtMs: this.shownTime(this.scope.clock.nowMs() + delayMs),
+    };
+    const decided = new WakeUp();
+    let action: Action = 'retry';
+    this.held.set(event, (chosen) => {
+      action = chosen;
+      this.held.delete(event);
+      decided.ring();
     });
+    await this.scope.sleep(event.retryAtMs === 0 ? Number.POSITIVE_INFINITY : delayMs, decided);
+    this.held.delete(event);
+    return action;
   }
 
   /** Goes on showing a failure during the next attempt, which may be long. Undefined: an operator has skipped it meanwhile. */
   async holdDuring<Result>(failure: HeldFailure, attempt: Promise<Result>): Promise<Result | undefined> {
-    const event = { ...failure, isParked: false, retryAtMs: this.clock.nowMs() };
+    const event = { ...failure, isParked: false, retryAtMs: this.scope.clock.nowMs() };
     let isSkipped = false;
     this.held.set(event, (action) => {
       if (action !== 'skip') return;
@@ -61,10 +67,10 @@ export class FailedEvents {
     return isSkipped ? undefined : result;
   }
 
-  /** Of one customer, or of all. Resolves with how many events it concerned. */
+  /** Retries or skips the failed events of one customer, or of all. Resolves with their number. */
   async resolve(action: Action, customerId: string | undefined): Promise<number> {
     const isMeant = (name: StreamName) => customerId === undefined || name.customerId === customerId;
-    const names = [...this.ledger.tracked.troubled()].filter(isMeant);
+    const names = [...this.ledger.tracked.failing()].filter(isMeant);
     const held = [...this.held].filter(([event]) => isMeant(event));
     for (const [, end] of held) end(action);
     let count = held.length;
@@ -75,17 +81,13 @@ export class FailedEvents {
     return count;
   }
 
-  close(): void {
-    for (const end of this.held.values()) end('retry');
-  }
-
   private async resolveStream(action: Action, name: StreamName): Promise<number> {
     const before = this.ledger.get(name);
     const count = this.eventsOf(name, before).length;
     if (count === 0) return 0;
     const isDecided = this.ledger.change(
       name,
-      action === 'retry' ? retried(before, this.clock.nowMs()) : skipped(before),
+      action === 'retry' ? retried(before, this.scope.clock.nowMs()) : skipped(before),
     );
     this.ledger.forgetLater(name);
     return (await isDecided) === 'written' ? count : 0;
@@ -93,7 +95,7 @@ export class FailedEvents {
 
   /** 0 stands for no further attempt, so an attempt that is due at once is shown with the present time. */
   private shownTime(retryAtMs: number): number {
-    const nowMs = this.clock.nowMs();
+    const nowMs = this.scope.clock.nowMs();
     return retryAtMs - nowMs > UNTIL_RETRIED_MS / 2 ? 0 : retryAtMs || nowMs;
   }
 
@@ -117,8 +119,8 @@ export class FailedEvents {
         message,
         retryAtMs: 0,
       });
-    // The removal of a customer deletes its row without a word to the consumer.
-    if (events.length === 0) this.ledger.tracked.note(name, stream);
+    // The removal of a customer deletes its row without notifying the consumer.
+    if (events.length === 0) this.ledger.tracked.update(name, stream);
     return events;
   }
 }

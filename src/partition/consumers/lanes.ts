@@ -5,42 +5,42 @@ import type { WorkItem } from './stream-progress.js';
 /** @limit consumer Due timers and retries held in memory, per partition. The rest wait in the store. */
 const DUE_ITEMS_MAX = 1000;
 
-/** Something of the stream has waited for this moment. */
+/** Stands for the timers or retries of a stream that are due. */
 export interface DueStream {
   readonly kind: 'due';
   readonly aggregateType: string;
 }
 
-/** What there is to do for a customer, in its order. */
+/** A customer's work items, in order. */
 export interface Lane {
   readonly customerId: string;
   readonly items: (WorkItem | DueStream)[];
-  /** Processes in a row that were lost while they had the first piece. */
+  /** Processes in a row that were lost while they had the first item. */
   losses: number;
 }
 
-/** What decides which processes may get a piece. A timer has no event type. */
+/** What decides which processes may get an item. A timer has no event type. */
 export interface WorkItemKind {
   readonly aggregateType: string;
   readonly type?: string;
   readonly isImported?: boolean;
 }
 
-/** One more lost process makes the delivery fail. A process gets one such delivery at a time, so that the right one does. */
+/** One more lost process makes the delivery fail. A process gets one such delivery at a time, so that the right one fails. */
 export function isSuspect(losses: number): boolean {
   return losses === LIMITS.consumerLossesMax - 1;
 }
 
-/** The customers that have work. A lane either waits in a queue, or belongs to whoever took it until `release`. */
+/** The customers that have work. A lane either waits in a queue, or belongs to its taker until `release`. */
 export class Lanes {
   private readonly lanes = new Map<string, Lane>();
   private readonly ready = new Queue<Lane>();
-  /** Of lost processes. They hold up the position, so they go before any backlog. */
+  /** Lanes of lost processes. They hold up the position, so they go before any backlog. */
   private readonly orphans = new Queue<Lane>();
   private readonly suspects = new Queue<Lane>();
-  /** Lanes whose first piece only some processes ask for, by its sort. */
-  private readonly reserved = new Map<string, { sort: WorkItemKind; lanes: Queue<Lane> }>();
-  /** Pieces that are not from the feed, so that the window does not bound them. */
+  /** Lanes whose first item only some processes ask for, by its kind. */
+  private readonly reserved = new Map<string, { kind: WorkItemKind; lanes: Queue<Lane> }>();
+  /** Items that are not from the feed, so that the window does not bound them. */
   private dueCount = 0;
 
   get hasRoomForDue(): boolean {
@@ -59,21 +59,21 @@ export class Lanes {
     this.ready.push(lane);
   }
 
-  /** @param isAskedFor by the process that is to get the lane's first piece */
-  take(mayBeSuspect: boolean, isAskedFor: (sort: WorkItemKind) => boolean): Lane | undefined {
+  /** @param isAskedFor whether the process that gets the lane wants such an item */
+  take(mayBeSuspect: boolean, isAskedFor: (kind: WorkItemKind) => boolean): Lane | undefined {
     const lost = (mayBeSuspect ? this.suspects.shift() : undefined) ?? this.orphans.shift();
     if (lost !== undefined) return lost;
-    for (const { sort, lanes } of this.reserved.values())
-      if (lanes.size > 0 && isAskedFor(sort) && (mayBeSuspect || !isSuspect(lanes.first!.losses)))
+    for (const { kind, lanes } of this.reserved.values())
+      if (lanes.size > 0 && isAskedFor(kind) && (mayBeSuspect || !isSuspect(lanes.first!.losses)))
         return lanes.shift();
     return this.ready.shift();
   }
 
-  /** Releases a lane for the processes that ask for its first piece. */
+  /** Releases a lane for the processes that ask for its first item. */
   reserve(lane: Lane, { aggregateType, type, isImported }: WorkItemKind): void {
     const key = JSON.stringify([aggregateType, type, isImported]);
     const queue = this.reserved.get(key) ?? {
-      sort: { aggregateType, type, isImported },
+      kind: { aggregateType, type, isImported },
       lanes: new Queue<Lane>(),
     };
     this.reserved.set(key, queue);
@@ -91,7 +91,7 @@ export class Lanes {
     this.dueCount++;
   }
 
-  /** Drops the first piece. @param found what was due, to be done in its place */
+  /** Drops the first item. @param found the due items that take its place */
   advance(lane: Lane, found: readonly WorkItem[] = []): void {
     if (lane.items.shift()!.kind !== 'event') this.dueCount--;
     if (found.length > 0) lane.items.unshift(...found);

@@ -1,39 +1,42 @@
 import { type ConsumedStream, isForgettable } from '../../core/stream/consumed-stream.js';
 import type { Cursor } from '../../core/stream/cursor.js';
 import { Queue } from '../../lib/queue.js';
-import type { ChangeFate, ConsumedStreams, StreamName } from './consumed-streams.js';
-import { TrackedStreams } from './tracked-streams.js';
+import type { PartitionScope } from '../scope.js';
+import type { ChangeFate, ConsumedStreams } from './consumed-streams.js';
+import type { Pacer } from './pacer.js';
+import type { StreamName } from './stream-reads.js';
+import { TRACKED_STREAMS_MAX, TrackedStreams } from './tracked-streams.js';
 import type { Place } from './window.js';
 
 /** Rows beyond this number stay until their stream changes again or another replica leads. */
 const SPENT_ROWS_MAX = 100_000;
 
-/** A row that only says which events are dealt with. */
+/** A row that only says which events are finished. */
 interface SpentRow {
   readonly name: StreamName;
   readonly nextRevision: number;
 }
 
-/** Changes what a consumer keeps of streams, notes what falls due, and deletes rows that the position makes needless. */
+/** Changes a consumer's rows, tracks what falls due, and deletes rows that the position has made needless. */
 export class Ledger {
-  readonly tracked = new TrackedStreams();
+  readonly tracked = new TrackedStreams(TRACKED_STREAMS_MAX);
   private readonly streams: ConsumedStreams;
-  private readonly appliedIndex: () => number;
-  private readonly onChange: () => void;
+  private readonly scope: PartitionScope;
+  private readonly pacer: Pacer;
   private readonly spentAtPlace = new Queue<SpentRow & { place: Place }>(SPENT_ROWS_MAX);
   private readonly spentAtIndex = new Queue<SpentRow & { index: number }>(SPENT_ROWS_MAX);
 
-  constructor(streams: ConsumedStreams, appliedIndex: () => number, onChange: () => void) {
+  constructor(scope: PartitionScope, streams: ConsumedStreams, pacer: Pacer) {
     this.streams = streams;
-    this.appliedIndex = appliedIndex;
-    this.onChange = onChange;
+    this.scope = scope;
+    this.pacer = pacer;
   }
 
   get(name: StreamName): ConsumedStream {
     return this.streams.get(name);
   }
 
-  /** Takes effect for `get` at once, and resolves when it is decided. @param cause the event that has led to it */
+  /** Takes effect for `get` at once, and resolves when it is decided. @param cause the event that caused the change */
   change(
     name: StreamName,
     stream: ConsumedStream | undefined,
@@ -41,21 +44,21 @@ export class Ledger {
   ): Promise<ChangeFate> {
     const isDecided = this.streams.set(name, stream, cause);
     if (stream === undefined) this.tracked.forget(name);
-    else this.tracked.note(name, stream);
-    this.onChange();
+    else this.tracked.update(name, stream);
+    this.pacer.wake();
     return isDecided;
   }
 
   /**
    * If the stream's row holds nothing else, it is deleted once the position has passed the events that it covers.
-   * @param place of the last of them. Events that were read from their stream have none, and may be ahead of the feed.
+   * @param place the place of the last such event. Events that were read from their stream have none, and may be ahead of the feed.
    */
   forgetLater(name: StreamName, place?: Place): void {
     const stream = this.get(name);
     if (!isForgettable(stream)) return;
     const { nextRevision } = stream;
     if (place !== undefined) this.spentAtPlace.push({ name, nextRevision, place });
-    else this.spentAtIndex.push({ name, nextRevision, index: this.appliedIndex() });
+    else this.spentAtIndex.push({ name, nextRevision, index: this.scope.appliedIndex });
   }
 
   forgetPassed({ fromIndex }: Cursor): void {
@@ -73,6 +76,9 @@ export class Ledger {
 
   private causeOf(stream: ConsumedStream | undefined): { revision: number; derivedAtIndex: number } {
     const next = stream?.nextRevision ?? 0;
-    return { revision: stream?.waiting === undefined ? next - 1 : next, derivedAtIndex: this.appliedIndex() };
+    return {
+      revision: stream?.waiting === undefined ? next - 1 : next,
+      derivedAtIndex: this.scope.appliedIndex,
+    };
   }
 }

@@ -1,20 +1,14 @@
-import type { KeyRange } from '../../core/key-range.js';
-import type { Clock } from '../../ports/clock.js';
+import { WakeUp } from '../../lib/wake-up.js';
+import type { PartitionScope } from '../scope.js';
 
 /** While it lasts, the partition's consumers start no write, and keep every finished one in its row. */
 export interface OutboxHold {
-  /** False once it has expired or was released, and when the partition was split or replaced. */
+  /** False once it has expired or was released, or its scope has ended. */
   readonly isUnbroken: boolean;
   /** Resolves when the consumers have saved what they had handled when the hold began. */
   readonly positionsSaved: Promise<unknown>;
   /** Idempotent. */
   release(): void;
-}
-
-export interface OutboxHoldsOptions {
-  clock: Pick<Clock, 'schedule'>;
-  range: () => KeyRange;
-  isRetired: () => boolean;
 }
 
 /**
@@ -23,13 +17,8 @@ export interface OutboxHoldsOptions {
  * is fixed. A hold lives in this replica's memory: the caller checks that no other replica has led meanwhile.
  */
 export class OutboxHolds {
-  private readonly options: OutboxHoldsOptions;
   private readonly ends = new Set<Promise<void>>();
   private readonly savers = new Set<() => Promise<void>>();
-
-  constructor(options: OutboxHoldsOptions) {
-    this.options = options;
-  }
 
   /** Resolves when one of the holds has ended; undefined if there is none. */
   get released(): Promise<void> | undefined {
@@ -42,23 +31,19 @@ export class OutboxHolds {
     return () => this.savers.delete(savePosition);
   }
 
-  hold(durationMs: number): OutboxHold {
-    const { ends, options } = this;
-    const range = options.range();
-    let notify = () => {};
-    const end = new Promise<void>((resolve) => {
-      notify = resolve;
-    });
+  hold(scope: PartitionScope, durationMs: number): OutboxHold {
+    const { ends } = this;
+    const released = new WakeUp();
+    const forget = () => void ends.delete(end);
+    const end: Promise<void> = scope.sleep(durationMs, released).then(forget, forget);
     const release = () => {
-      cancel();
-      ends.delete(end);
-      notify();
+      forget();
+      released.ring();
     };
-    const cancel = options.clock.schedule(durationMs, release);
     ends.add(end);
     return {
       get isUnbroken() {
-        return ends.has(end) && options.range() === range && !options.isRetired();
+        return ends.has(end) && !scope.signal.aborted;
       },
       positionsSaved: Promise.all([...this.savers].map((save) => save())),
       release,

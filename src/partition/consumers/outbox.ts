@@ -1,35 +1,33 @@
 import type { WriteRequest } from '../../core/customer-store.js';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
 import { asBuffer } from '../../lib/bytes.js';
-import { idOf, type StreamName } from './consumed-streams.js';
-import type { ConsumptionOptions } from './consumption-options.js';
+import { idOf } from './consumed-streams.js';
+import type { ConsumerContext } from './consumer-context.js';
 import type { FailedEvents, HeldFailure } from './failed-events.js';
 import type { Ledger } from './ledger.js';
 import { originOfWrites, withoutFirstWrite, withParkedWrite } from './stream-progress.js';
+import type { StreamName } from './stream-reads.js';
 
 const RETRY_MS_MIN = 50;
 const RETRY_MS_MAX = 5_000;
 
-/** What no further attempt would change; everything else is the trouble of a node. */
+/** Errors that another attempt would get as well. All others are a node's fault. */
 const REFUSALS: ReadonlySet<ErrorCode> = new Set([
   ...(['INVALID_ARGUMENT', 'REQUEST_TOO_LARGE', 'UNKNOWN_AGGREGATE', 'UNKNOWN_EVENT'] as const),
   ...(['INVALID_EVENT', 'REVISION_CONFLICT', 'STAGE_FAILED'] as const),
 ]);
 
-export interface OutboxOptions extends Pick<ConsumptionOptions, 'write' | 'clock' | 'holds'> {
-  ledger: Ledger;
-  troubles: FailedEvents;
-  /** @throws why the partition is not served any more */
-  checkServing: () => void;
-}
-
-/** Carries out the writes that events have led to, each stream's in their order. */
+/** Carries out the writes that handlers have returned, in order for each stream. */
 export class Outbox {
-  private readonly options: OutboxOptions;
+  private readonly context: ConsumerContext;
+  private readonly ledger: Ledger;
+  private readonly failures: FailedEvents;
   private readonly underWay = new Map<string, Promise<void>>();
 
-  constructor(options: OutboxOptions) {
-    this.options = options;
+  constructor(context: ConsumerContext, ledger: Ledger, failures: FailedEvents) {
+    this.context = context;
+    this.ledger = ledger;
+    this.failures = failures;
   }
 
   /** Resolves when each write of the stream is done or parked. They must be durable. */
@@ -42,26 +40,27 @@ export class Outbox {
 
   private async sendAll(name: StreamName): Promise<void> {
     for (;;) {
-      const [first] = this.options.ledger.get(name).writes;
+      const [first] = this.ledger.get(name).writes;
       if (first === undefined) return;
       await this.send(name, first);
     }
   }
 
   private async send(name: StreamName, write: WriteRequest): Promise<void> {
-    const { ledger, troubles, clock, holds, checkServing } = this.options;
+    const { ledger, failures } = this;
+    const { scope, holds, pacer } = this.context;
     let isSkipped = false;
     let failure: HeldFailure | undefined;
     for (let attempts = 1; ; attempts++) {
-      // A write that began now could be in a backup without the event that has led to it.
+      // A write that began now could be in a backup without the event that caused it.
       while (holds.released !== undefined) await holds.released;
-      checkServing();
+      pacer.check();
       const error: RingfoldError | undefined = isSkipped
         ? undefined
         : await this.attemptAfter(failure, write);
       // Nothing may be awaited between this and the change of the row.
       while (holds.released !== undefined) await holds.released;
-      checkServing();
+      pacer.check();
       const stream = ledger.get(name);
       const [first] = stream.writes;
       // The customer was removed meanwhile.
@@ -75,11 +74,11 @@ export class Outbox {
       // A stage may throw for one event every time, and then only an operator can end the waiting.
       if (error.retryable && error.code !== 'STAGE_UNAVAILABLE') {
         failure = undefined;
-        await new Promise<void>((resolve) => clock.schedule(delayMs, resolve));
+        await scope.sleep(delayMs);
       } else {
         const { revision, timer } = originOfWrites(stream);
         failure = { ...name, revision, timer: timer?.name ?? '', attempts, message };
-        isSkipped = (await troubles.hold(failure, delayMs)) === 'skip';
+        isSkipped = (await failures.hold(failure, delayMs)) === 'skip';
       }
     }
   }
@@ -89,16 +88,16 @@ export class Outbox {
     write: WriteRequest,
   ): Promise<RingfoldError | undefined> {
     const attempt = this.attempt(write);
-    return failure === undefined ? attempt : this.options.troubles.holdDuring(failure, attempt);
+    return failure === undefined ? attempt : this.failures.holdDuring(failure, attempt);
   }
 
   private async attempt(write: WriteRequest): Promise<RingfoldError | undefined> {
     try {
-      await this.options.write(write);
+      await this.context.consumer.write(write);
       return undefined;
     } catch (thrown) {
       const error = RingfoldError.from(thrown);
-      // It was done by an attempt that decided something else.
+      // An earlier attempt at the same event has written a different result under this id.
       return error.code === 'APPEND_ID_REUSED' ? undefined : error;
     }
   }

@@ -1,23 +1,29 @@
 import { WakeUp } from '../../lib/wake-up.js';
-import type { Clock } from '../../ports/clock.js';
+import type { PartitionScope } from '../scope.js';
 
 const BURST_ROUNDS_MAX = 50;
 const BURST_MS = 10;
 
 /**
- * Decides when a loop runs its next round. However often it is woken, and by whom, a burst of rounds takes at least
- * `BURST_MS` of the clock. So a loop that wakes itself by mistake cannot spin and starve the node's other work.
+ * Connects a job's loop with the work that runs beside it. That work asks for a round, or hands over its error, which
+ * the loop then throws. A burst of rounds takes at least `BURST_MS`, so a loop that wakes itself by mistake cannot
+ * starve the node's other work.
  */
 export class Pacer {
-  private readonly clock: Clock;
+  private readonly scope: Pick<PartitionScope, 'clock' | 'signal' | 'sleep'>;
   private readonly wakeUp = new WakeUp();
+  private failure: { thrown: unknown } | undefined;
   private isWoken = false;
   private rounds = 0;
   private burstBeganAtMs: number;
 
-  constructor(clock: Clock) {
-    this.clock = clock;
-    this.burstBeganAtMs = clock.monotonicMs();
+  constructor(scope: Pacer['scope']) {
+    this.scope = scope;
+    this.burstBeganAtMs = scope.clock.monotonicMs();
+  }
+
+  get isEnded(): boolean {
+    return this.failure !== undefined || this.scope.signal.aborted;
   }
 
   /** Asks for another round, also while one is running. */
@@ -26,22 +32,30 @@ export class Pacer {
     this.wakeUp.ring();
   };
 
-  /** Resolves after `wake`, or when the delay is over. */
+  /** Ends the loop with this error, unless an earlier one has. */
+  readonly fail = (thrown: unknown): void => {
+    this.failure ??= { thrown };
+    this.wake();
+  };
+
+  /** @throws why the loop has ended */
+  check(): void {
+    if (this.failure !== undefined) throw this.failure.thrown;
+    this.scope.signal.throwIfAborted();
+  }
+
+  /** Resolves after `wake`, or when the delay is over. @throws as `check` */
   async nextRound(delayMs: number): Promise<void> {
-    const { clock } = this;
-    if (!this.isWoken) {
-      // A timer for a fraction of a millisecond may run before the clock has moved.
-      const cancel = clock.schedule(Math.max(1, Math.ceil(delayMs)), this.wake);
-      await this.wakeUp.rung();
-      cancel();
-    }
+    const { scope } = this;
+    // A timer for a fraction of a millisecond may run before the clock has moved.
+    if (!this.isWoken) await scope.sleep(Math.max(1, Math.ceil(delayMs)), this.wakeUp);
     if (++this.rounds === BURST_ROUNDS_MAX) {
-      const leftMs = Math.ceil(this.burstBeganAtMs + BURST_MS - clock.monotonicMs());
-      await new Promise<void>((resolve) => clock.schedule(Math.max(0, leftMs), resolve));
+      await scope.sleep(Math.max(0, Math.ceil(this.burstBeganAtMs + BURST_MS - scope.clock.monotonicMs())));
       this.rounds = 0;
-      this.burstBeganAtMs = clock.monotonicMs();
+      this.burstBeganAtMs = scope.clock.monotonicMs();
     }
     this.isWoken = false;
     this.wakeUp.reset();
+    this.check();
   }
 }

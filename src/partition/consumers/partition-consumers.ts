@@ -1,126 +1,85 @@
-import { encodeCursor } from '../../codec/checkpoint.js';
-import type { ConsumerFilter } from '../../core/consumer-filter.js';
-import type { ConsumerInventory, ConsumerSettings, ConsumerStart } from '../../core/consumers.js';
-import { FEATURE_LEVELS } from '../../core/feature-levels.js';
-import { customerHash } from '../../core/hash.js';
-import { checkEventsKnown } from '../../core/model/chosen-events.js';
-import { headOf } from '../../core/stream/records.js';
-import { assert } from '../../lib/assert.js';
-import { customerAddress } from '../rows/keys.js';
-import { keeping, type ViewHost } from '../views/view-host.js';
-import type { StreamName } from './consumed-streams.js';
+import { decodeConsumedStream } from '../../codec/consumed-stream.js';
+import { decodeTotal } from '../../codec/derived-rows.js';
+import type { ConsumerInventory, ConsumerSettings } from '../../core/consumers.js';
+import type { PartitionCopy } from '../copy.js';
+import type { JobHandle, JobRunner } from '../jobs.js';
+import { PartitionScope } from '../scope.js';
+import { saveCheckpoints } from '../write/save-checkpoints.js';
+import { storedStreams } from './consumed-streams.js';
 import { consumersOf, recordsOf } from './consumer-checkpoints.js';
-import { Consumption } from './consumption.js';
-import type { ConsumptionGroup, ConsumptionOptions } from './consumption-options.js';
-import { inventoryOf } from './inventory.js';
+import type { ConsumedPartition, Consumer, ConsumerEnvironment } from './consumer-context.js';
+import { ConsumerJob } from './consumer-job.js';
 import { type OutboxHold, OutboxHolds } from './outbox-holds.js';
+
+export interface ServedConsumer {
+  readonly job: ConsumerJob;
+  readonly handle: JobHandle;
+}
 
 /** The consumers of one partition. */
 export class PartitionConsumers {
-  private readonly host: ViewHost;
-  private readonly outboxHolds: OutboxHolds;
+  private readonly copy: PartitionCopy;
+  private readonly jobs: JobRunner;
+  private readonly shared: ConsumedPartition;
 
-  constructor(host: ViewHost) {
-    this.host = host;
-    const { partition, environment } = host;
-    this.outboxHolds = new OutboxHolds({
-      clock: environment.clock,
-      range: () => partition.range,
-      isRetired: () => partition.isRetired,
-    });
+  constructor(
+    copy: PartitionCopy,
+    jobs: JobRunner,
+    writes: ConsumedPartition['writes'],
+    environment: ConsumerEnvironment,
+  ) {
+    this.copy = copy;
+    this.jobs = jobs;
+    this.shared = { environment, writes, holds: new OutboxHolds() };
   }
 
-  /** A consumer's way through the partition, for as long as this replica leads. */
-  consume(settings: ConsumerSettings, start: ConsumerStart, group: ConsumptionGroup): Consumption {
-    const { model, digest } = this.host.environment;
-    const streamHead = ({ customerId, aggregateType }: StreamName) =>
-      headOf(
-        this.host.rows.published(customerAddress('', customerId, customerHash('', customerId))),
-        aggregateType,
-      );
-    const firstRevisionOf = (customerId: string, aggregateType: string) =>
-      streamHead({ customerId, aggregateType })?.firstRevision;
-    const options: ConsumptionOptions = {
-      ...{ settings, digest, ...keeping(this.host), ...group, firstRevisionOf, headOf: streamHead },
-      holds: this.outboxHolds,
-      canChangeFilter: () => this.host.environment.featureLevel() >= FEATURE_LEVELS.consumerFilters,
-      removedAtIndex: ({ customerId, aggregateType }) => {
-        const address = customerAddress('', customerId, customerHash('', customerId));
-        const customer = this.host.rows.published(address);
-        if (customer !== undefined && !customer.hasTombstone) return 0;
-        const removed = this.host.rows.tombstone(address)?.streams;
-        return removed?.find((stream) => stream.aggregateType === aggregateType)?.index ?? 0;
-      },
-      follow: (listener) => this.host.partition.follow(listener),
-      countAfter: (index) => this.host.partition.machine.tail.countAfter(index),
-      indexBefore: (recordedFromMs) => this.host.partition.machine.tail.indexBefore(recordedFromMs),
-      nextEvent: async ({ customerId, aggregateType }, revision, isWanted) => {
-        const fromRevision = Math.max(revision, firstRevisionOf(customerId, aggregateType) ?? 0);
-        const request = { customerId, aggregateType, direction: 'forwards', fromRevision } as const;
-        // Most often the first event is the one, and a whole batch need not be read.
-        for (const limit of [1, Number.POSITIVE_INFINITY]) {
-          const read = { ...request, limit, consistency: 'eventual', sessionToken: '' } as const;
-          for await (const { events } of this.host.partition.read(read, customerHash('', customerId))) {
-            const event = events.find((one) => isWanted?.(one) ?? true);
-            if (event !== undefined || events.length === 0) return event;
-          }
-        }
-        return undefined;
-      },
-      check: (write) => this.host.partition.writes.deferred(write),
-    };
-    if (this.settings.some(({ name }) => name === settings.name))
-      for (const aggregateType of settings.aggregateTypes) model.aggregate(aggregateType);
-    else this.checkFilter(settings);
-    return new Consumption(options, start);
-  }
-
-  /** For a backup: pauses the writes of all consumers, including consumers that begin meanwhile. */
-  holdOutboxes(durationMs: number): OutboxHold {
-    return this.outboxHolds.hold(durationMs);
-  }
-
-  /** @throws UNKNOWN_AGGREGATE, UNKNOWN_EVENT unless the model has all that a consumer's filter names */
-  checkFilter({ aggregateTypes, eventTypes }: ConsumerFilter): void {
-    checkEventsKnown(
-      aggregateTypes.map((type) => this.host.environment.model.aggregate(type)),
-      eventTypes,
-    );
-  }
-
-  async inventory(name: string): Promise<ConsumerInventory> {
-    const source = keeping(this.host);
-    return await this.host.guard.run(() => inventoryOf(source, recordsOf(source.keepers(), name)));
-  }
-
-  /** Those that have begun here; none while their row cannot be read. */
+  /** The consumers that have begun here. Empty while the copy cannot be read. */
   get settings(): readonly ConsumerSettings[] {
-    if (this.host.partition.quarantine !== undefined || this.host.partition.isRetired) return [];
     try {
-      return consumersOf(keeping(this.host).keepers());
+      return consumersOf(new PartitionScope(this.copy).checkpoints());
     } catch {
-      // Timers ask for this. The guard has noted any damage, and a failed read is repeated with the next call.
+      // Timers call this. The scope has reported any damage, and the next call repeats a failed read.
       return [];
     }
   }
 
-  /** All that it keeps goes, and its position. */
-  async forget(name: string): Promise<void> {
-    const keepers = recordsOf(keeping(this.host).keepers(), name);
-    if (keepers.length === 0) return;
-    const outcome = await keeping(this.host).propose({
-      ...{
-        kind: 'set',
-        space: '',
-        customerId: '',
-        actor: '',
-        stampedAtMs: this.host.environment.clock.nowMs(),
-      },
-      ...{ keepers: [], derivedAtIndex: 0, dropped: keepers.map(({ id }) => id) },
-      cursor: encodeCursor({ fromIndex: 0, sentEvents: 0 }),
-    });
-    if (outcome.kind === 'refused') throw outcome.error;
-    assert(outcome.kind === 'set', 'a set entry becomes a change of keepers');
-    await this.host.partition.whenApplied(outcome.index);
+  serve(consumer: Consumer): ServedConsumer {
+    const job = new ConsumerJob(this.shared, consumer);
+    return { job, handle: this.jobs.add(this.copy, job) };
   }
+
+  /** For a backup: pauses the writes of all consumers, including consumers that begin meanwhile. */
+  holdOutboxes(durationMs: number): OutboxHold {
+    return this.shared.holds.hold(new PartitionScope(this.copy), durationMs);
+  }
+
+  async inventory(name: string): Promise<ConsumerInventory> {
+    const scope = new PartitionScope(this.copy);
+    return await scope.read(() => inventoryOf(scope, name));
+  }
+
+  /** Drops the consumer's position and rows. Stop its job first. */
+  async forget(name: string): Promise<void> {
+    const scope = new PartitionScope(this.copy);
+    const storedIds = () => recordsOf(scope.checkpoints(), name).map(({ id }) => id);
+    // The job's last entry may still be in the log, and add a checkpoint. It is applied before the first entry here.
+    do {
+      const changes = { keepers: [], derivedAtIndex: 0, dropped: storedIds() };
+      await saveCheckpoints(scope, { fromIndex: 0, sentEvents: 0 }, changes);
+    } while (storedIds().length > 0);
+  }
+}
+
+async function inventoryOf(scope: PartitionScope, name: string): Promise<ConsumerInventory> {
+  const inventory = { states: 0, timers: 0, writes: 0, failures: 0 };
+  for await (const { row, hasMoved } of storedStreams(scope, recordsOf(scope.checkpoints(), name))) {
+    if (hasMoved) continue;
+    const { state, timers, writes, waiting, parked } = decodeConsumedStream(decodeTotal(row.value).value);
+    const failedTimers = timers.filter(({ attempts }) => attempts > 0).length;
+    inventory.states += state.length > 0 ? 1 : 0;
+    inventory.timers += timers.length - failedTimers;
+    inventory.writes += writes.length;
+    inventory.failures += failedTimers + parked.length + (waiting === undefined ? 0 : 1);
+  }
+  return inventory;
 }

@@ -1,11 +1,12 @@
-import { decodeCursor, encodeCursor } from '../../codec/checkpoint.js';
+import { decodeCursor } from '../../codec/checkpoint.js';
 import { areAlike, type ConsumerFilter } from '../../core/consumer-filter.js';
-import type { ConsumerStart, ProcessStart } from '../../core/consumers.js';
+import type { ConsumerSettings, ConsumerStart, ProcessStart } from '../../core/consumers.js';
 import { RingfoldError } from '../../core/errors.js';
+import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { CheckpointRecord } from '../../core/stream/checkpoints.js';
 import type { Cursor } from '../../core/stream/cursor.js';
 import type { TotalChange } from '../../core/stream/log-entry.js';
-import { assert } from '../../lib/assert.js';
+import { saveCheckpoints } from '../write/save-checkpoints.js';
 import {
   type Beginning,
   checkAlike,
@@ -14,11 +15,12 @@ import {
   recordsOf,
   settingsOf,
 } from './consumer-checkpoints.js';
-import type { ConsumptionOptions } from './consumption-options.js';
+import type { ConsumerContext } from './consumer-context.js';
+import type { Place } from './window.js';
 
-/** Positions are written down so often; after a crash the events since then come once more. */
+/** The position is saved at this interval. After a crash, the events since then are delivered again. */
 const SAVE_INTERVAL_MS = 100;
-/** When no event was for the consumer. */
+/** The interval while no event passes the consumer's filter. */
 const IDLE_SAVE_INTERVAL_MS = 60_000;
 /**
  * @limit consumer Lag of a leader's clock behind the start of a consumer that began `now`. Events with an earlier time
@@ -28,36 +30,48 @@ const CLOCK_BEHIND_MS_MAX = 24 * 3_600_000;
 /** A process gives up a call after this time. A larger difference between its clock and ours is no time in transit. */
 const TRANSIT_MS_MAX = 5_000;
 
-/** A consumer's records in the partition's log: where it began, and how far it has come. */
+/** A consumer's checkpoints in a partition: where it began, and how far it has come. */
 export class SavedPosition {
-  /** One for each aggregate; none before `load`. */
+  /** One for each aggregate. Empty before `load`. */
   records: readonly CheckpointRecord[] = [];
-  /** As the records have it. */
+  /** The saved filter. */
   filter: ConsumerFilter;
-  private readonly options: ConsumptionOptions;
+  private readonly context: ConsumerContext;
   private beginning: Beginning = { recordedFromMs: 0 };
   private savedIndex = 0;
   private savedAtMs = 0;
+  /** Every event that was recorded before this time is applied. */
+  private recordedUntilMs = 0;
   private hasFinished = false;
   private isSaving = false;
+  /** Shared by all who wait for the next entry. */
+  private requested: { saved: Promise<void>; resolve: () => void } | undefined;
 
-  constructor(options: ConsumptionOptions) {
-    this.options = options;
-    this.filter = options.settings;
+  constructor(context: ConsumerContext, settings: ConsumerSettings) {
+    this.context = context;
+    this.filter = settings;
   }
 
-  /** Where it goes on. @throws INVALID_ARGUMENT when the filter has to change and cannot */
-  async load(start: ConsumerStart): Promise<Cursor> {
-    const { settings, keepers, readIndexNow, appliedIndex, canChangeFilter } = this.options;
-    const isKnown = () => recordsOf(keepers(), settings.name).length > 0;
+  /** Returns the saved position. Saves the first one of a new consumer. @throws as `checkFilter` */
+  async load(): Promise<Cursor> {
+    const { scope, consumer } = this.context;
+    const asked = this.filter;
+    const isKnown = () => recordsOf(scope.checkpoints(), consumer.name).length > 0;
     const wasKnown = isKnown();
-    await readIndexNow();
-    if (!wasKnown && !isKnown()) await this.save(this.begin(start), settings, new Map(), appliedIndex());
+    await scope.readIndex();
+    if (!wasKnown && !isKnown())
+      await this.save(this.begin(consumer.start), asked, new Map(), scope.appliedIndex);
     const cursor = this.readRecords();
-    const begun = settingsOf(this.records[0]!);
-    if (!canChangeFilter()) checkAlike(settings, begun);
-    this.beginning = begun;
+    this.checkFilter(asked);
+    this.beginning = settingsOf(this.records[0]!);
     return cursor;
+  }
+
+  /** @throws INVALID_ARGUMENT if the filter differs from the saved one, and the cluster cannot save a change yet */
+  checkFilter(filter: ConsumerFilter): void {
+    const { environment, consumer } = this.context;
+    if (environment.featureLevel() < FEATURE_LEVELS.consumerFilters)
+      checkAlike({ ...filter, name: consumer.name }, this.filter);
   }
 
   /** Whether an event is older than the consumer. @param cursor after the event */
@@ -66,19 +80,47 @@ export class SavedPosition {
     return recordedAtMs < recordedFromMs - (cursor.fromIndex < beganAtIndex ? 0 : CLOCK_BEHIND_MS_MAX);
   }
 
-  /** An event is dealt with, so the position is worth saving soon. */
-  markFinished(): void {
+  /** Lets the position pass the event, and has it saved soon. */
+  markFinished(place: Place): void {
+    place.isDone = true;
     this.hasFinished = true;
+    this.context.pacer.wake();
   }
 
-  /** Some event is dealt with, and the log does not say so yet. */
+  /** Resolves when an entry that is proposed after the call is applied. */
+  requestSave(): Promise<void> {
+    if (this.requested === undefined) {
+      let resolve = () => {};
+      const saved = this.context.scope.wait(
+        new Promise<void>((done) => {
+          resolve = done;
+        }),
+      );
+      this.requested = { saved, resolve };
+      this.context.pacer.wake();
+    }
+    return this.requested.saved;
+  }
+
+  /**
+   * Waits until every event that was recorded before `timeMs` can be read. An event gets its time when it is proposed, and
+   * may take long to commit. An entry that is proposed later is applied later, so saving the position is a barrier.
+   * @returns the time up to which that holds. It is below `timeMs` only if the clock was set back.
+   */
+  async whenRecordedUntil(timeMs: number): Promise<number> {
+    if (this.recordedUntilMs < timeMs) await this.requestSave();
+    return this.recordedUntilMs;
+  }
+
+  /** Some event is finished, and the log does not say so yet. */
   get isOutdated(): boolean {
     return this.hasFinished || this.isSaving;
   }
 
   /** Time until the position is to be saved; infinite while it stands still. */
   dueInMs({ fromIndex, scan }: Cursor): number {
-    const waitedMs = this.options.clock.monotonicMs() - this.savedAtMs;
+    if (this.requested !== undefined) return 0;
+    const waitedMs = this.context.scope.clock.monotonicMs() - this.savedAtMs;
     if (this.hasFinished) return SAVE_INTERVAL_MS - waitedMs;
     const hasMoved = scan !== undefined || fromIndex > this.savedIndex;
     return hasMoved ? IDLE_SAVE_INTERVAL_MS - waitedMs : Number.POSITIVE_INFINITY;
@@ -91,7 +133,10 @@ export class SavedPosition {
     totals: ReadonlyMap<string, TotalChange[]>,
     derivedAtIndex: number,
   ): Promise<void> {
-    const { settings, clock, propose, whenApplied } = this.options;
+    const { scope, consumer } = this.context;
+    const { requested } = this;
+    const proposedAtMs = scope.clock.nowMs();
+    this.requested = undefined;
     this.hasFinished = false;
     this.isSaving = true;
     const fingerprint = fingerprintOf(filter, this.beginning);
@@ -100,50 +145,48 @@ export class SavedPosition {
       ...this.records.map((one) => one.aggregateType),
       ...filter.aggregateTypes,
     ]);
-    const outcome = await propose({
-      ...{ kind: 'set', space: '', customerId: '', actor: '', stampedAtMs: clock.nowMs() },
-      ...{ derivedAtIndex, dropped: [], cursor: encodeCursor(cursor) },
+    const isApplied = await saveCheckpoints(scope, cursor, {
+      derivedAtIndex,
+      dropped: [],
       ...(!areAlike(filter, this.filter) && { isRedefining: true }),
       keepers: [...aggregateTypes].map((aggregateType) => {
-        const id = checkpointIdOf(settings.name, aggregateType);
+        const id = checkpointIdOf(consumer.name, aggregateType);
         const counter = this.records.find((record) => record.id === id)?.counter ?? 0;
         const changes = { customers: [], totals: totals.get(aggregateType) ?? [] };
         return { id, counter, aggregateType, isByCustomer: true, fingerprint, ...changes };
       }),
     });
-    if (outcome.kind === 'refused') throw outcome.error;
-    assert(outcome.kind === 'set', 'a set entry becomes a change of keepers');
-    if (!outcome.isApplied)
-      throw new RingfoldError('UNAVAILABLE', 'another node has gone further with the consumer');
-    await whenApplied(outcome.index);
+    if (!isApplied) throw new RingfoldError('UNAVAILABLE', 'another node has gone further with the consumer');
     this.isSaving = false;
     this.readRecords();
+    this.recordedUntilMs = proposedAtMs;
+    requested?.resolve();
   }
 
   private begin(start: ConsumerStart): Cursor {
-    const { clock, indexBefore, appliedIndex } = this.options;
+    const { clock, tail, appliedIndex } = this.context.scope;
     if (start.kind !== 'now') {
       this.beginning = { recordedFromMs: start.kind === 'time' ? start.recordedFromMs : 0 };
-      return { fromIndex: indexBefore(this.beginning.recordedFromMs) ?? 0, sentEvents: 0 };
+      return { fromIndex: tail.indexBefore(this.beginning.recordedFromMs) ?? 0, sentEvents: 0 };
     }
     const recordedFromMs = startTimeMs(start, clock.nowMs());
-    const fromIndex = indexBefore(recordedFromMs);
-    const beganAtIndex = fromIndex ?? appliedIndex();
+    const fromIndex = tail.indexBefore(recordedFromMs);
+    const beganAtIndex = fromIndex ?? appliedIndex;
     this.beginning = { recordedFromMs, beganAtIndex };
     if (fromIndex !== undefined) return { fromIndex, sentEvents: 0 };
-    // The past gets a scan of its own, so that an event's cursor tells whether it was there before the consumer.
+    // The past gets a scan of its own, so that an event's cursor shows whether it was there before the consumer.
     return { fromIndex: 0, sentEvents: 0, scan: { toIndex: beganAtIndex } };
   }
 
   private readRecords(): Cursor {
-    const { settings, keepers, clock } = this.options;
-    this.records = recordsOf(keepers(), settings.name);
+    const { scope, consumer } = this.context;
+    this.records = recordsOf(scope.checkpoints(), consumer.name);
     const [record] = this.records;
     if (record === undefined) throw new RingfoldError('UNAVAILABLE', 'the consumer was forgotten meanwhile');
     const cursor = decodeCursor(record.cursor);
     this.filter = settingsOf(record);
     this.savedIndex = cursor.fromIndex;
-    this.savedAtMs = clock.monotonicMs();
+    this.savedAtMs = scope.clock.monotonicMs();
     return cursor;
   }
 }

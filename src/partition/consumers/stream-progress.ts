@@ -24,7 +24,7 @@ const PARKED_PER_STREAM_MAX = 100;
 const TIMERS_PER_STREAM_MAX = 256;
 /** @limit consumer Size of the timers and parked writes per stream. The event fails with `REQUEST_TOO_LARGE`. */
 const KEPT_PER_STREAM_BYTES_MAX = 512 * 1024;
-/** For its ids and names. */
+/** The estimated size of a write's ids and names. */
 const PARKED_WRITE_OVERHEAD_BYTES = 512;
 
 /** The stream's next event has not failed, but is read from the stream instead of the feed. */
@@ -42,7 +42,7 @@ export type WorkItem =
       attempts: number;
     };
 
-/** The same at every attempt, and of nothing else: callers choose append ids, and may use one for many streams. */
+/** The same at every attempt, and unique. The append id alone is not, since callers may use one for many streams. */
 export function keyOf(consumer: string, item: WorkItem, digest: (bytes: Uint8Array) => Uint8Array): string {
   if (item.kind === 'timer') return item.timer.key;
   const { appendId, revision, aggregateType, customerId } = item.event;
@@ -50,7 +50,7 @@ export function keyOf(consumer: string, item: WorkItem, digest: (bytes: Uint8Arr
   return `${consumer}/${hexText(digest(utf8Bytes(event)))}`;
 }
 
-export function subjectOf(customerId: string, item: WorkItem): DeliveryContent {
+export function contentOf(customerId: string, item: WorkItem): DeliveryContent {
   if (item.kind !== 'timer') return { kind: 'event', event: item.event };
   const { name, data, dueAtMs } = item.timer;
   return { kind: 'timer', timer: { customerId, aggregateType: item.aggregateType, name, data, dueAtMs } };
@@ -71,14 +71,14 @@ export function storedMessage(message: string): string {
   return message.slice(0, LIMITS.consumerMessageLengthMax);
 }
 
-/** Nothing is to be kept of it. */
+/** A success without effects, which leaves no row. */
 export function isPlain(outcome: DeliveryDone | DeliveryFailed): boolean {
   if (outcome.kind === 'failed') return false;
   const { state, writes, later, cancelled } = outcome;
   return state === undefined && writes.length + later.length + cancelled.length === 0;
 }
 
-/** It was dealt with meanwhile, or before a crash; or it waits for an event before it, and is read from the stream later. */
+/** Whether the item is finished already, or waits for an earlier event and will be read from the stream later. */
 export function isSettled(
   item: WorkItem,
   { nextRevision, waiting, timers, parked }: ConsumedStream,
@@ -91,7 +91,7 @@ export function isSettled(
   return revision < nextRevision;
 }
 
-/** The stream once the event is dealt with. */
+/** The stream once the event is finished. */
 function passed(before: ConsumedStream, item: WorkItem): ConsumedStream {
   if (item.kind === 'timer') return before;
   const { revision } = item.event;
@@ -169,7 +169,7 @@ export function withParkedWrite(before: ConsumedStream, message: string): Consum
     : undefined;
 }
 
-/** As an operator wants it: at once. */
+/** The stream once an operator has asked to retry all its failures now. */
 export function retried(before: ConsumedStream, nowMs: number): ConsumedStream {
   const { waiting, timers, parked } = before;
   const parkedTimers = parked.filter(isFailedTimer).map(({ timer }) => ({ ...timer!, dueAtMs: nowMs }));

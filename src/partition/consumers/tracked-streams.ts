@@ -1,6 +1,7 @@
 import type { ConsumedStream } from '../../core/stream/consumed-stream.js';
 import { DueQueue } from '../../lib/due-queue.js';
-import { idOf, type StreamName } from './consumed-streams.js';
+import { idOf } from './consumed-streams.js';
+import type { StreamName } from './stream-reads.js';
 
 /**
  * @limit consumer Streams per partition with failed events or pending timers. An event that fails or sets a timer in a
@@ -13,13 +14,18 @@ export interface FailureCounts {
   parkedCount: number;
 }
 
-/** Streams that something comes of later, or that a consumer has trouble with. */
+/** The streams with pending timers or failed events. */
 export class TrackedStreams {
   private readonly streams = new Map<string, StreamName & FailureCounts>();
   private readonly due = new DueQueue<string>();
   private readonly counts: FailureCounts = { waitingCount: 0, parkedCount: 0 };
+  private readonly streamsMax: number;
 
-  /** When something is to be done for the first of them. */
+  constructor(streamsMax: number) {
+    this.streamsMax = streamsMax;
+  }
+
+  /** When the first timer or retry is due. */
   get dueAtMs(): number {
     return this.due.dueAtMs;
   }
@@ -28,16 +34,16 @@ export class TrackedStreams {
     return this.counts;
   }
 
-  /** With events that have failed. */
-  *troubled(): Iterable<StreamName> {
+  /** The streams with failed events. */
+  *failing(): Iterable<StreamName> {
     for (const one of this.streams.values()) if (one.waitingCount + one.parkedCount > 0) yield one;
   }
 
   hasRoomFor(name: StreamName): boolean {
-    return this.streams.size < TRACKED_STREAMS_MAX || this.streams.has(idOf(name));
+    return this.streams.size < this.streamsMax || this.streams.has(idOf(name));
   }
 
-  note(name: StreamName, { waiting, timers, parked }: ConsumedStream): void {
+  update(name: StreamName, { waiting, timers, parked }: ConsumedStream): void {
     this.forget(name);
     if (waiting === undefined && timers.length + parked.length === 0) return;
     let dueAtMs = parked.some(({ isDue }) => isDue) ? 0 : (waiting?.retryAtMs ?? Number.POSITIVE_INFINITY);
@@ -65,7 +71,7 @@ export class TrackedStreams {
     this.counts.parkedCount -= known.parkedCount;
   }
 
-  /** The next one that something is to be done for now; each is told once, until it is noted again. */
+  /** The next stream that is due. It is not returned again until it is updated. */
   takeDue(nowMs: number): StreamName | undefined {
     const id = this.due.takeDue(nowMs);
     return id === undefined ? undefined : this.streams.get(id);

@@ -7,9 +7,9 @@ const WINDOW_EVENTS_MAX = 2000;
 /** @limit consumer Size of the unfinished events read ahead, per partition. The node pauses reading. */
 const WINDOW_BYTES_MAX = 16 * 1024 * 1024;
 
-/** An event that was read, and what its place in the partition's events is. */
+/** An event that was read, with its place in the feed. */
 export interface Place {
-  /** After the event. */
+  /** The cursor after the event. */
   readonly cursor: Cursor;
   readonly event: RecordedEvent;
   readonly sizeBytes: number;
@@ -19,7 +19,7 @@ export interface Place {
 }
 
 /**
- * Events that a consumer has read and not dealt with, in the order in which it has read them. They are dealt with in any
+ * The events that a consumer has read and the position has not passed, in feed order. They are finished in any
  * order, but the position passes one only after all before it.
  */
 export class Window {
@@ -40,7 +40,6 @@ export class Window {
     return this.places.size >= WINDOW_EVENTS_MAX || this.sizeBytes >= WINDOW_BYTES_MAX;
   }
 
-  /** Of the oldest event; undefined: there is none. */
   get oldestRecordedAtMs(): number | undefined {
     return this.places.first?.event.recordedAtMs;
   }
@@ -64,7 +63,7 @@ export class Window {
     return place;
   }
 
-  /** Everything before it is dealt with. @param end of what was read */
+  /** The cursor before which all events are finished. @param end the cursor after all that was read */
   position(end: Cursor): Cursor {
     for (let first = this.places.first; first?.isDone === true; first = this.places.first) {
       this.places.shift();

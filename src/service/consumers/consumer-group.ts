@@ -10,37 +10,41 @@ import type {
   TakeRequest,
 } from '../../core/consumers.js';
 import { NO_EFFECTS } from '../../core/consumers.js';
-import type { CallContext, WriteRequest } from '../../core/customer-store.js';
+import type { CallContext, CustomerStore, WriteRequest } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
-import { messageForLog } from '../../core/model/failure-for-log.js';
+import type { Consumer } from '../../partition/consumers/consumer-context.js';
 import type { Consumption } from '../../partition/consumers/consumption.js';
+import type { Demand } from '../../partition/consumers/demand.js';
 import type { Task } from '../../partition/consumers/dispatcher.js';
 import { isSuspect } from '../../partition/consumers/lanes.js';
+import type { ServedConsumer } from '../../partition/consumers/partition-consumers.js';
 import { startTimeMs } from '../../partition/consumers/saved-position.js';
 import type { Partition } from '../../partition/partition.js';
 import { messageSizeBytes } from '../../partition/read/message-size.js';
 import type { Clock } from '../../ports/clock.js';
-import type { Logger } from '../../ports/logger.js';
+import type { AccountGate } from '../access/account-gate.js';
 import { ProcessFilters } from './process-filters.js';
 
 export interface ConsumerGroupOptions {
   clock: Clock;
-  logger: Logger;
-  write: (write: WriteRequest) => Promise<void>;
+  gate: Pick<AccountGate, 'accounts'>;
+  /** The store of the whole cluster, for the writes that handlers return. */
+  store: Pick<CustomerStore, 'write'>;
 }
 
 /** @limit consumer Silence of a consumer's process. Its events go to other processes. */
 const SILENCE_MS_MAX = 4_000;
-/** After a call that was cut off: the process may have ended. */
-const SILENCE_AFTER_CUT_MS_MAX = 1_000;
+/** The limit after a call was aborted, since the process may have ended. */
+const SILENCE_AFTER_ABORT_MS_MAX = 1_000;
 const WAIT_MS_MAX = 2_000;
 const GATHER_MS = 2;
-/** Deliveries in one answer have about so much. */
+/** The approximate size of the deliveries in one answer. */
 const ANSWER_BYTES_MAX = 1024 * 1024;
-/** Callers are told why a partition is not served, for so long. */
-const FAILURE_LOG_INTERVAL_MS = 2_000;
-const WARNING_INTERVAL_MS = 60_000;
+/** Calls fail with a partition's refusal for this long. */
+const REFUSAL_MS = 2_000;
+/** The deadline of one attempt at a handler's write. */
+const WRITE_DEADLINE_MS = 10_000;
 /** @limit consumer Processes per consumer. Further processes wait until others have exited. */
 const SESSIONS_MAX = 1000;
 const ENDED_SESSIONS_MAX = 1000;
@@ -58,27 +62,28 @@ interface Session {
   /** The last delivery that was suspected of ending processes. */
   suspectId: number | undefined;
   capacity: number;
-  /** When it is taken for dead unless it says something. */
+  /** When the process counts as lost, unless it calls again. */
   endsAtMs: number;
-  /** Ends the waiting of its call: there may be something, or a later call has come. */
+  /** Wakes its waiting call, because there may be a task or a later call has come. */
   wake: (() => void) | undefined;
 }
 
 /** The processes of one consumer that take events of the partitions that this node leads. */
-export class ConsumerGroup {
-  /** As the group was first asked for. Its processes may have other filters since. */
+export class ConsumerGroup implements Consumer {
+  /** The settings that the group was created with. Its processes may have other filters by now. */
   readonly settings: ConsumerSettings;
   readonly filters: ProcessFilters;
   private readonly options: ConsumerGroupOptions;
   private readonly sessions = new Map<string, Session>();
   /** Their last ids, oldest first. A late call may bring one back, and its old results must not fit new deliveries. */
   private readonly endedSessions = new Map<string, number>();
-  private readonly consumptions = new Map<Partition, Consumption>();
-  private start: ConsumerStart = { kind: 'now', beganAgoMs: 0 };
-  private startLoggedAtMs = 0;
-  private failure: { error: RingfoldError; atMs: number } | undefined;
-  private warnedAtMs = Number.NEGATIVE_INFINITY;
-  /** Counts through the partitions, so that each gets its share of the processes. */
+  private readonly served = new Map<Partition, ServedConsumer>();
+  /** The start that the first of the running processes asked for. */
+  private askedStart: ConsumerStart = { kind: 'now', beganAgoMs: 0 };
+  private askedAtMs = 0;
+  private refusal: { error: RingfoldError; atMs: number } | undefined;
+  private adaptedTo: Demand | undefined;
+  /** Rotates through the partitions, so that each gets its share of the processes. */
   private turn = 0;
   private isWakingUp = false;
   private isGathering = false;
@@ -86,13 +91,25 @@ export class ConsumerGroup {
   constructor(settings: ConsumerSettings, options: ConsumerGroupOptions) {
     this.settings = settings;
     this.options = options;
-    this.filters = new ProcessFilters(options.clock, () => {
-      for (const consumption of this.consumptions.values()) consumption.adapt();
-    });
+    this.filters = new ProcessFilters(options.clock);
+  }
+
+  get name(): string {
+    return this.settings.name;
+  }
+
+  get demand(): Demand {
+    return this.filters.demand;
+  }
+
+  get start(): ConsumerStart {
+    const { askedStart: start, askedAtMs } = this;
+    if (start.kind !== 'now') return start;
+    return { ...start, beganAgoMs: start.beganAgoMs + this.options.clock.monotonicMs() - askedAtMs };
   }
 
   get isIdle(): boolean {
-    return this.sessions.size + this.consumptions.size === 0;
+    return this.sessions.size + this.served.size === 0;
   }
 
   get sessionCount(): number {
@@ -103,18 +120,22 @@ export class ConsumerGroup {
   serve(partitions: ReadonlySet<Partition>): void {
     this.endSilent();
     this.filters.poll();
-    for (const [partition, consumption] of this.consumptions)
-      if (!partitions.has(partition)) consumption.close();
+    this.adapt();
+    for (const [partition, { job, handle }] of this.served) {
+      if (partitions.has(partition) && (job.consumption !== undefined || this.hasWorkIn(partition))) continue;
+      this.served.delete(partition);
+      void handle.stop();
+    }
     for (const partition of partitions)
-      if (!this.consumptions.has(partition) && (this.sessions.size > 0 || this.recordedIn(partition)))
-        this.open(partition);
+      if (!this.served.has(partition) && this.hasWorkIn(partition))
+        this.served.set(partition, partition.consumers.serve(this));
   }
 
   async take(request: TakeRequest, context: CallContext): Promise<readonly Delivery[]> {
     const { clock } = this.options;
     if (this.sessions.size === 0) {
-      this.start = request.start;
-      this.startLoggedAtMs = clock.monotonicMs();
+      this.askedStart = request.start;
+      this.askedAtMs = clock.monotonicMs();
     }
     const session = this.sessionOf(request);
     endCall(session);
@@ -126,9 +147,9 @@ export class ConsumerGroup {
     const missed = [...session.held].filter(([id]) => id > request.receivedId);
     if (missed.length > 0) return missed.map(([id, { task }]) => ({ id, ...task.delivery }));
     for (;;) {
-      this.throwFailure();
+      this.throwRefusal();
       if (context.signal?.aborted) {
-        session.endsAtMs = clock.monotonicMs() + SILENCE_AFTER_CUT_MS_MAX;
+        session.endsAtMs = clock.monotonicMs() + SILENCE_AFTER_ABORT_MS_MAX;
         return [];
       }
       const deliveries = this.handOut(session);
@@ -140,12 +161,12 @@ export class ConsumerGroup {
       }
       const leftMs = untilMs - clock.monotonicMs();
       if (leftMs <= 0) return [];
-      const isLatest = await this.news(session, leftMs, context.signal);
+      const isLatest = await this.waitForWork(session, leftMs, context.signal);
       if (!isLatest || this.sessions.get(request.sessionId) !== session) return [];
     }
   }
 
-  /** One each, in order. */
+  /** Resolves with one error or undefined per delivery, in order. */
   async finish({
     sessionId,
     deliveries,
@@ -156,24 +177,24 @@ export class ConsumerGroup {
   }
 
   get progress(): ConsumerProgress {
-    const all = [...this.consumptions.values()];
+    const all = this.consumptions;
     const sum = (counts: readonly number[]) => counts.reduce((total, count) => total + count, 0);
-    const troubles = all.map((one) => one.troubles.counts);
+    const failures = all.map((one) => one.failures.counts);
     return {
       name: this.settings.name,
       processes: this.sessions.size,
       appendsBehind: sum(all.map(({ appendsBehind }) => appendsBehind)),
       behindMs: Math.max(0, ...all.map(({ behindMs }) => behindMs)),
-      waitingCount: sum(troubles.map(({ waitingCount }) => waitingCount)),
-      parkedCount: sum(troubles.map(({ parkedCount }) => parkedCount)),
+      waitingCount: sum(failures.map(({ waitingCount }) => waitingCount)),
+      parkedCount: sum(failures.map(({ parkedCount }) => parkedCount)),
     };
   }
 
   view(limit: number): ConsumerView {
-    const all = [...this.consumptions.values()];
+    const all = this.consumptions;
     const events: ConsumerView['events'][number][] = [];
     for (const consumption of all)
-      for (const event of consumption.troubles.events()) {
+      for (const event of consumption.failures.events()) {
         if (events.length >= limit) break;
         events.push(event);
       }
@@ -182,20 +203,20 @@ export class ConsumerGroup {
     return { ...progress, ...filter, sessions, events };
   }
 
-  /** How many events it concerned. */
+  /** Resolves with the number of events that were retried or skipped. */
   async resolve(action: 'retry' | 'skip', customerId: string | undefined): Promise<number> {
     const counts = await Promise.all(
-      [...this.consumptions.values()].map((one) => one.troubles.resolve(action, customerId)),
+      this.consumptions.map((one) => one.failures.resolve(action, customerId)),
     );
     return counts.reduce((sum, count) => sum + count, 0);
   }
 
-  /** Resolves when none of its entries is under way any more. Never rejects. */
+  /** Resolves when its jobs have stopped. Never rejects. */
   async close(): Promise<void> {
-    const consumptions = [...this.consumptions.values()];
-    for (const consumption of consumptions) consumption.close();
+    const stopped = [...this.served.values()].map(({ handle }) => handle.stop());
+    this.served.clear();
     for (const sessionId of this.sessions.keys()) this.leave(sessionId);
-    await Promise.all(consumptions.map(({ stopped }) => stopped));
+    await Promise.all(stopped);
   }
 
   leave(sessionId: string): void {
@@ -203,62 +224,49 @@ export class ConsumerGroup {
     if (session !== undefined) this.end(sessionId, session, false);
   }
 
-  private recordedIn(partition: Partition): ConsumerSettings | undefined {
-    return partition.consumers.settings.find(({ name }) => name === this.settings.name);
+  async write(write: WriteRequest): Promise<void> {
+    const { clock, gate, store } = this.options;
+    const principal = gate.accounts.length > 0 ? `consumer:${this.name}` : '';
+    await store.write(write, { principal, deadlineMs: clock.monotonicMs() + WRITE_DEADLINE_MS });
   }
 
-  private open(partition: Partition): void {
-    const { clock, write } = this.options;
-    const { start } = this;
-    const agoMs = clock.monotonicMs() - this.startLoggedAtMs;
-    const from = start.kind === 'now' ? { ...start, beganAgoMs: start.beganAgoMs + agoMs } : start;
-    const { filters } = this.filters.demand;
-    const { name } = this.settings;
-    const settings = filters.length > 0 ? { name, ...joinFilters(filters) } : this.recordedIn(partition)!;
-    try {
-      const consumption = partition.consumers.consume(settings, from, {
-        write,
-        demand: () => this.filters.demand,
-        onReady: () => this.wakeSoon(),
-      });
-      this.consumptions.set(partition, consumption);
-      void consumption.ended.then((reason) => {
-        if (this.consumptions.get(partition) === consumption) this.consumptions.delete(partition);
-        if (reason.code === 'INVALID_ARGUMENT') this.refuse(reason);
-        else this.warn(partition.reportDamage(reason));
-      });
-    } catch (thrown) {
-      const error = RingfoldError.from(thrown);
-      // If the consumer has begun, other nodes know its aggregates, and this one's model is out of date.
-      const isUnknown = error.code === 'UNKNOWN_AGGREGATE' || error.code === 'UNKNOWN_EVENT';
-      if (isUnknown && !this.recordedIn(partition)) this.refuse(error);
-      else this.warn(error);
-    }
+  notifyReady(): void {
+    if (this.isWakingUp) return;
+    this.isWakingUp = true;
+    this.options.clock.defer(() => {
+      this.isWakingUp = false;
+      for (const session of this.sessions.values())
+        if (session.held.size * 2 <= session.capacity) session.wake?.();
+        else this.wakeLater();
+    });
   }
 
-  /** For the trouble of a node: processes go on, since another one may lead soon. */
-  private warn(error: RingfoldError): void {
-    const { code, retryable } = error;
-    const { clock, logger } = this.options;
-    if (retryable || clock.monotonicMs() - this.warnedAtMs < WARNING_INTERVAL_MS) return;
-    this.warnedAtMs = clock.monotonicMs();
-    logger.warn(
-      { consumer: this.settings.name, code },
-      `a partition's events are not handed out: ${messageForLog(error)}`,
-    );
-  }
-
-  /** Tells processes what is wrong with the consumer. */
-  private refuse(error: RingfoldError): void {
-    this.failure = { error, atMs: this.options.clock.monotonicMs() };
+  refuse(error: RingfoldError): void {
+    this.refusal = { error, atMs: this.options.clock.monotonicMs() };
     for (const session of this.sessions.values()) session.wake?.();
   }
 
-  private throwFailure(): void {
-    if (this.failure === undefined) return;
-    const { error, atMs } = this.failure;
-    if (this.options.clock.monotonicMs() - atMs < FAILURE_LOG_INTERVAL_MS) throw error;
-    this.failure = undefined;
+  private get consumptions(): Consumption[] {
+    return [...this.served.values()].flatMap(({ job }) => job.consumption ?? []);
+  }
+
+  /** Timers and writes go on without a process, wherever the consumer has begun. */
+  private hasWorkIn(partition: Partition): boolean {
+    return this.sessions.size > 0 || partition.consumers.settings.some(({ name }) => name === this.name);
+  }
+
+  /** Passes a changed demand on to the partitions. */
+  private adapt(): void {
+    if (this.adaptedTo === this.demand) return;
+    this.adaptedTo = this.demand;
+    for (const consumption of this.consumptions) consumption.adapt();
+  }
+
+  private throwRefusal(): void {
+    if (this.refusal === undefined) return;
+    const { error, atMs } = this.refusal;
+    if (this.options.clock.monotonicMs() - atMs < REFUSAL_MS) throw error;
+    this.refusal = undefined;
   }
 
   private sessionOf({ sessionId: id, receivedId, consumer, start }: TakeRequest): Session {
@@ -282,6 +290,7 @@ export class ConsumerGroup {
     this.sessions.set(id, session);
     this.endedSessions.delete(id);
     this.filters.add({ ...consumer, beganAtMs: startTimeMs(start, this.options.clock.nowMs()) });
+    this.adapt();
     return session;
   }
 
@@ -289,7 +298,7 @@ export class ConsumerGroup {
     const deliveries: Delivery[] = [];
     let sizeBytes = 0;
     const { held } = session;
-    const all = [...this.consumptions.values()];
+    const all = this.consumptions;
     const drained = new Set<Consumption>();
     while (drained.size < all.length && held.size < session.capacity && sizeBytes < ANSWER_BYTES_MAX) {
       this.turn = (this.turn + 1) % all.length;
@@ -309,8 +318,12 @@ export class ConsumerGroup {
     return deliveries;
   }
 
-  /** False: a later call of the session waits instead. */
-  private async news(session: Session, withinMs: number, signal: AbortSignal | undefined): Promise<boolean> {
+  /** Returns false if a later call of the session waits instead. */
+  private async waitForWork(
+    session: Session,
+    withinMs: number,
+    signal: AbortSignal | undefined,
+  ): Promise<boolean> {
     let wake = () => {};
     await new Promise<void>((resolve) => {
       const cancel = this.options.clock.schedule(withinMs, resolve);
@@ -327,18 +340,7 @@ export class ConsumerGroup {
     return true;
   }
 
-  private wakeSoon(): void {
-    if (this.isWakingUp) return;
-    this.isWakingUp = true;
-    this.options.clock.defer(() => {
-      this.isWakingUp = false;
-      for (const session of this.sessions.values())
-        if (session.held.size * 2 <= session.capacity) session.wake?.();
-        else this.wakeLater();
-    });
-  }
-
-  /** Who is busy gets many events together: a call for each would cost more than most handlers do. */
+  /** A busy process gets many events together, because a call for each would cost more than most handlers do. */
   private wakeLater(): void {
     if (this.isGathering) return;
     this.isGathering = true;
@@ -357,16 +359,14 @@ export class ConsumerGroup {
     if (session === undefined || held === undefined) return takenBack();
     session.held.delete(id);
     try {
-      await held.consumption.dispatcher.finish(held.task, outcome);
+      await held.consumption.finish(held.task, outcome);
       return undefined;
     } catch (thrown) {
       const error = RingfoldError.from(thrown);
-      // A failed read is the node's trouble, and must not count as a failed attempt.
-      if (error.code === 'STORAGE_FAILED' || error.code === 'STORAGE_DAMAGED') held.consumption.close(error);
       if (held.consumption.isEnded) return takenBack(error);
-      // It was refused: the process still has the event, and may say something else of it.
+      // The outcome was refused. The process still has the event, and may report another outcome.
       if (this.sessions.get(sessionId) === session) session.held.set(id, held);
-      else held.consumption.dispatcher.giveBack(held.task, true);
+      else held.consumption.giveBack(held.task, true);
       return error;
     }
   }
@@ -383,29 +383,30 @@ export class ConsumerGroup {
     endedSessions.set(id, session.lastId);
     if (endedSessions.size > ENDED_SESSIONS_MAX) endedSessions.delete(endedSessions.keys().next().value!);
     endCall(session);
-    for (const { task, consumption } of session.held.values()) consumption.dispatcher.giveBack(task, isLost);
+    for (const { task, consumption } of session.held.values()) consumption.giveBack(task, isLost);
     session.held.clear();
     this.filters.remove(session.filter);
+    this.adapt();
   }
 }
 
-/** For an event without effects. Its process does not hear of a failure, so the event is then handed out again. */
+/** Finishes an event without effects. Its process gets no answer, so after a failure the event is handed out again. */
 function finishUnanswered(session: Session, id: number): void {
   const held = session.held.get(id);
   if (held === undefined) return;
   session.held.delete(id);
-  const { dispatcher } = held.consumption;
-  dispatcher.finish(held.task, NO_EFFECTS).catch(() => dispatcher.giveBack(held.task, false));
+  const { consumption, task } = held;
+  consumption.finish(task, NO_EFFECTS).catch(() => consumption.giveBack(task, false));
 }
 
-/** The call that is waiting answers with nothing. */
+/** Makes the session's waiting call return no deliveries. */
 function endCall(session: Session): void {
   const { wake } = session;
   session.wake = undefined;
   wake?.();
 }
 
-function takenBack(cause?: RingfoldError): RingfoldError {
+export function takenBack(cause?: RingfoldError): RingfoldError {
   const message =
     'the event was given to another process meanwhile, or will be: what this one says of it does not count';
   return new RingfoldError('CANCELLED', message, { cause });

@@ -12,47 +12,30 @@ import type {
   ListConsumersRequest,
   TakeRequest,
 } from '../../core/consumers.js';
-import type { CallContext, CustomerStore } from '../../core/customer-store.js';
+import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
-import { checkAlike } from '../../partition/consumers/consumer-checkpoints.js';
+import type { Model } from '../../core/model/model.js';
+import { checkAlike, checkFilter } from '../../partition/consumers/consumer-checkpoints.js';
 import { checkFeatureLevel } from '../../partition/history/restore-history.js';
-import type { Partition } from '../../partition/partition.js';
-import type { Clock } from '../../ports/clock.js';
-import type { Catalog } from '../../ports/engine.js';
-import type { Logger } from '../../ports/logger.js';
-import { ConsumerGroup } from './consumer-group.js';
+import type { LocalPartitions } from '../../partition/local-partitions.js';
+import type { Engine } from '../../ports/engine.js';
+import { ConsumerGroup, type ConsumerGroupOptions, takenBack } from './consumer-group.js';
 
-export interface ConsumersOptions {
-  ownNodeId: string;
-  /** All members, this node among them. */
-  nodeIds: () => readonly string[];
-  /** The last known leader of each partition; undefined where none is known. */
-  leaderIds: () => readonly (string | undefined)[];
-  clock: Clock;
-  logger: Logger;
-  catalog: Pick<Catalog, 'featureLevel' | 'confirmRefusal'>;
-  /** The node knows its cluster: before that, not what that has agreed to use. */
-  isMember: () => boolean;
-  hasAccounts: () => boolean;
-  /** Those that this node leads. */
-  partitions: () => Iterable<Partition>;
-  /** Of the whole cluster. */
-  store: () => CustomerStore;
-  /** Another node. */
-  ask: (nodeId: string, method: string, request: Uint8Array, context: CallContext) => Promise<Uint8Array>;
+export interface ConsumersOptions extends ConsumerGroupOptions {
+  engine: Pick<Engine, 'nodeId' | 'catalog' | 'ownership' | 'peers'>;
+  partitions: Pick<LocalPartitions, 'owned'>;
+  model: Model;
 }
 
 const { takeEvents, finishEvents, listConsumers, changeConsumer } = CUSTOMER_STORE_SERVICE;
 const METHODS = { takeEvents, finishEvents, listConsumers, changeConsumer };
 type MethodName = keyof typeof METHODS;
 
-/** For what an event leads to elsewhere: it is tried again. */
-const WRITE_DEADLINE_MS = 10_000;
-
-/** The consumers of the partitions that this node leads; what is for another node is passed on to that. */
+/** The consumers of the partitions that this node leads. A call that names another node is forwarded. */
 export class Consumers implements EventConsumers {
   private readonly options: ConsumersOptions;
+  private readonly engine: ConsumersOptions['engine'];
   private readonly groups = new Map<string, ConsumerGroup>();
   /** Their records are being dropped, and must not be served meanwhile. */
   private readonly forgetting = new Map<string, Promise<void>>();
@@ -60,6 +43,12 @@ export class Consumers implements EventConsumers {
 
   constructor(options: ConsumersOptions) {
     this.options = options;
+    this.engine = options.engine;
+    for (const name of Object.keys(METHODS))
+      this.engine.peers.handle(name, (request, principal, peer) =>
+        this.serve(name, request, { ...peer, principal }),
+      );
+    this.engine.ownership.follow(() => this.poll());
   }
 
   /** Sorted by name. It reads no rows, so status and metrics can ask at any time. */
@@ -68,18 +57,18 @@ export class Consumers implements EventConsumers {
   }
 
   async takeEvents(request: TakeRequest, context: CallContext): Promise<readonly Delivery[]> {
-    if (this.isElsewhere(request)) return await this.pass(request.nodeId, 'takeEvents', request, context);
-    if (!this.options.isMember())
+    if (this.isElsewhere(request)) return await this.forward(request.nodeId, 'takeEvents', request, context);
+    if (this.engine.catalog.record === undefined)
       throw new RingfoldError('UNAVAILABLE', 'the node does not belong to a cluster yet; it is joining');
     try {
       return await this.takeHere(request, context);
     } catch (error) {
-      throw await this.options.catalog.confirmRefusal(error);
+      throw await this.engine.catalog.confirmRefusal(error);
     }
   }
 
   private async takeHere(request: TakeRequest, context: CallContext): Promise<readonly Delivery[]> {
-    checkFeatureLevel(this.options.catalog.featureLevel, FEATURE_LEVELS.consumers, 'keep consumers');
+    checkFeatureLevel(this.engine.catalog.featureLevel, FEATURE_LEVELS.consumers, 'keep consumers');
     const known = this.groups.get(request.consumer.name);
     if (request.isLeaving) {
       known?.leave(request.sessionId);
@@ -88,8 +77,8 @@ export class Consumers implements EventConsumers {
     const isNew = known?.filters.has(request.consumer) !== true;
     const group = isNew ? this.admit(request.consumer) : known;
     const taken = group.take(request, context);
-    // What it leads is served from the first call on.
-    if (isNew) group.serve(new Set(this.options.partitions()));
+    // The first call need not wait for the next poll.
+    if (isNew) group.serve(new Set(this.options.partitions.owned()));
     return await taken;
   }
 
@@ -97,21 +86,20 @@ export class Consumers implements EventConsumers {
     request: FinishRequest,
     context: CallContext,
   ): Promise<readonly (RingfoldError | undefined)[]> {
-    if (this.isElsewhere(request)) return await this.pass(request.nodeId, 'finishEvents', request, context);
+    if (this.isElsewhere(request))
+      return await this.forward(request.nodeId, 'finishEvents', request, context);
     const group = this.groups.get(request.consumer);
-    return await (
-      group ?? new ConsumerGroup(nobody(request.consumer), this.groupOptions(request.consumer))
-    ).finish(request);
+    return group === undefined ? request.deliveries.map(() => takenBack()) : await group.finish(request);
   }
 
   async listConsumers(request: ListConsumersRequest, context: CallContext): Promise<readonly ConsumerView[]> {
     const { nodeId } = request;
     if (nodeId === undefined) {
-      // People decide by an inventory whether to forget a consumer.
+      // An inventory must be complete, because operators decide by it whether to forget a consumer.
       const views = await this.askAll('listConsumers', request, context, request.withInventory === true);
       return mergeViews(views.flat(), request.limit);
     }
-    if (this.isElsewhere({ nodeId })) return await this.pass(nodeId, 'listConsumers', request, context);
+    if (this.isElsewhere({ nodeId })) return await this.forward(nodeId, 'listConsumers', request, context);
     const groups = [...this.groups.values()].filter(
       ({ settings }) => request.consumer === undefined || settings.name === request.consumer,
     );
@@ -122,7 +110,7 @@ export class Consumers implements EventConsumers {
   async changeConsumer(request: ChangeConsumerRequest, context: CallContext): Promise<number> {
     const { nodeId, consumer, action, customerId } = request;
     if (nodeId === undefined) {
-      // Nothing may be forgotten by halves, so a missing leader stops the call before it changes anything.
+      // A consumer must not be forgotten in part, so a missing leader stops the call before it changes anything.
       const isForget = action === 'forget';
       const views = await this.askAll('listConsumers', { nodeId, consumer, limit: 1 }, context, isForget);
       const known = mergeViews(views.flat(), 1);
@@ -134,7 +122,7 @@ export class Consumers implements EventConsumers {
       const counts = await this.askAll('changeConsumer', request, context, isForget);
       return counts.reduce((sum, count) => sum + count, 0);
     }
-    if (this.isElsewhere({ nodeId })) return await this.pass(nodeId, 'changeConsumer', request, context);
+    if (this.isElsewhere({ nodeId })) return await this.forward(nodeId, 'changeConsumer', request, context);
     if (action !== 'forget') return (await this.groups.get(consumer)?.resolve(action, customerId)) ?? 0;
     checkUnused(consumer, this.groups.get(consumer)?.sessionCount ?? 0);
     const forgotten =
@@ -144,23 +132,23 @@ export class Consumers implements EventConsumers {
     return 0;
   }
 
-  /** Another node's call, for this one. */
+  /** Runs a call that another node has forwarded. */
   async serve(name: string, bytes: Uint8Array, context: CallContext): Promise<Uint8Array> {
     const method = METHODS[name as MethodName];
     const request = method.requestDeserialize(bytes);
     if (request instanceof RingfoldError) throw request;
     const answer = await (this[name as MethodName] as (request: unknown, context: CallContext) => unknown)(
-      // It was passed on once: that is enough.
-      { ...request, nodeId: this.options.ownNodeId },
+      // A call is forwarded only once.
+      { ...request, nodeId: this.engine.nodeId },
       context,
     );
     return method.responseSerialize(answer as never);
   }
 
-  /** Often, and when other nodes lead: what this one leads is served, and nothing else. */
+  /** Starts and stops the consumers' jobs, and ends silent processes. Call it often. */
   poll(): void {
     if (this.isClosed) return;
-    const partitions = new Set(this.options.partitions());
+    const partitions = new Set(this.options.partitions.owned());
     const recorded = this.recorded();
     for (const [name, settings] of recorded) if (!this.forgetting.has(name)) this.groupOf(settings);
     for (const [name, group] of this.groups) {
@@ -177,14 +165,15 @@ export class Consumers implements EventConsumers {
 
   private async withInventory(view: ConsumerView): Promise<ConsumerView> {
     let inventory: ConsumerInventory = { states: 0, timers: 0, writes: 0, failures: 0 };
-    for (const partition of [...this.options.partitions()])
+    for (const partition of this.options.partitions.owned())
       inventory = sumOf(inventory, await partition.consumers.inventory(view.name));
     return { ...view, inventory };
   }
 
   private async forget(name: string): Promise<void> {
     const group = this.groups.get(name);
-    const partitions = [...this.options.partitions()];
+    if (group === undefined && !this.recorded().has(name)) return;
+    const partitions = this.options.partitions.owned();
     this.groups.delete(name);
     await group?.close();
     await Promise.all(partitions.map((partition) => partition.consumers.forget(name)));
@@ -192,7 +181,7 @@ export class Consumers implements EventConsumers {
 
   /** The settings that consumers were begun with, as far as the partitions that this node leads know them. */
   private recorded(): Map<string, ConsumerSettings> {
-    const all = [...this.options.partitions()].flatMap(({ consumers }) => consumers.settings);
+    const all = this.options.partitions.owned().flatMap(({ consumers }) => consumers.settings);
     return new Map(all.map((settings) => [settings.name, settings]));
   }
 
@@ -205,22 +194,22 @@ export class Consumers implements EventConsumers {
     const recorded = this.recorded().get(name);
     if (settings.skipsImported)
       checkFeatureLevel(
-        this.options.catalog.featureLevel,
+        this.engine.catalog.featureLevel,
         FEATURE_LEVELS.importedEvents,
         'leave out imported events',
       );
     // A recorded filter was checked before: if this node's model lacks a part of it, the model is at fault.
-    const [partition] = this.options.partitions();
-    if (recorded === undefined || !covers(recorded, settings)) partition?.consumers.checkFilter(settings);
+    const isUnchecked = recorded === undefined || !covers(recorded, settings);
+    if (isUnchecked && this.options.partitions.owned().length > 0) checkFilter(this.options.model, settings);
     if (!this.canChangeFilters) this.checkUnchanged(settings, recorded);
     return this.groupOf(settings);
   }
 
   private get canChangeFilters(): boolean {
-    return this.options.catalog.featureLevel >= FEATURE_LEVELS.consumerFilters;
+    return this.engine.catalog.featureLevel >= FEATURE_LEVELS.consumerFilters;
   }
 
-  /** Only what is recorded says which process is wrong: the first one to call a node need not be right. */
+  /** Only the recorded filter says which process is wrong: the first one to call a node need not be right. */
   private checkUnchanged(settings: ConsumerSettings, recorded: ConsumerSettings | undefined): void {
     const known = this.groups.get(settings.name);
     if (recorded !== undefined) checkAlike(settings, recorded);
@@ -236,24 +225,13 @@ export class Consumers implements EventConsumers {
     const known = this.groups.get(settings.name);
     if (known !== undefined && (this.canChangeFilters || areAlike(known.settings, settings))) return known;
     void known?.close();
-    const group = new ConsumerGroup(settings, this.groupOptions(settings.name));
+    const group = new ConsumerGroup(settings, this.options);
     this.groups.set(settings.name, group);
     return group;
   }
 
-  private groupOptions(name: string) {
-    const { clock, logger, store, hasAccounts } = this.options;
-    return {
-      ...{ clock, logger },
-      write: async (write: Parameters<CustomerStore['write']>[0]) => {
-        const deadlineMs = clock.monotonicMs() + WRITE_DEADLINE_MS;
-        await store().write(write, { principal: hasAccounts() ? `consumer:${name}` : '', deadlineMs });
-      },
-    };
-  }
-
   private isElsewhere({ nodeId }: { nodeId: string }): boolean {
-    return nodeId !== '' && nodeId !== this.options.ownNodeId;
+    return nodeId !== '' && nodeId !== this.engine.nodeId;
   }
 
   /**
@@ -267,9 +245,12 @@ export class Consumers implements EventConsumers {
     needsAllPartitions: boolean,
   ): Promise<Awaited<ReturnType<Consumers[Name]>>[]> {
     const ask = this[name] as (request: unknown, context: CallContext) => ReturnType<Consumers[Name]>;
-    const nodeIds = this.options.nodeIds();
+    const { nodeId, peers, ownership } = this.engine;
+    const nodeIds = [nodeId, ...peers.otherNodeIds()];
     // Read before the calls: a successor may answer before it takes over.
-    const leaderIds = new Set(needsAllPartitions ? this.options.leaderIds() : []);
+    const leaderIds = new Set(
+      needsAllPartitions ? ownership.map.inOrder.map((number) => ownership.ownerOf(number)) : [],
+    );
     const asked = nodeIds.map((nodeId) => ask.call(this, { ...request, nodeId }, context));
     const answers = await Promise.allSettled(asked);
     return answers.flatMap((answer, at) => {
@@ -280,29 +261,27 @@ export class Consumers implements EventConsumers {
     });
   }
 
-  private async pass<Name extends MethodName>(
+  private async forward<Name extends MethodName>(
     nodeId: string,
     name: Name,
     request: Parameters<Consumers[Name]>[0],
     context: CallContext,
   ): Promise<Awaited<ReturnType<Consumers[Name]>>> {
     const method = METHODS[name];
-    const answer = await this.options.ask(nodeId, name, method.requestSerialize(request as never), context);
+    const answer = await this.engine.peers.call(
+      nodeId,
+      name,
+      method.requestSerialize(request as never),
+      context,
+    );
     return method.responseDeserialize(answer) as Awaited<ReturnType<Consumers[Name]>>;
   }
 }
-
-export const CONSUMER_METHODS = Object.keys(METHODS);
 
 function checkUnused(consumer: string, processes: number): void {
   if (processes === 0) return;
   const message = `the consumer '${consumer}' is in use by ${processes} ${processes === 1 ? 'process: stop it' : 'processes: stop them'} first. One that was killed counts for 5 more seconds`;
   throw new RingfoldError('INVALID_ARGUMENT', message, { details: { consumer } });
-}
-
-/** Whoever finishes something of a consumer that this node does not know is told so for each delivery. */
-function nobody(name: string): ConsumerSettings {
-  return { name, aggregateTypes: [], eventTypes: [] };
 }
 
 function sumOf(one: ConsumerInventory, other: ConsumerInventory): ConsumerInventory {

@@ -13,13 +13,11 @@ export class ProcessFilters {
   /** Replaced with every change. */
   demand: Demand = NO_DEMAND;
   private readonly clock: Clock;
-  private readonly onChange: () => void;
   private readonly byText = new Map<string, { filter: ProcessFilter; processes: number }>();
   private changedAtMs = 0;
 
-  constructor(clock: Clock, onChange: () => void) {
+  constructor(clock: Clock) {
     this.clock = clock;
-    this.onChange = onChange;
   }
 
   has(filter: ConsumerFilter): boolean {
@@ -45,12 +43,10 @@ export class ProcessFilters {
     const { filters, isSettled } = this.demand;
     if (isSettled || filters.length === 0 || this.clock.monotonicMs() - this.changedAtMs < SETTLE_MS) return;
     this.demand = { filters, isSettled: true };
-    this.onChange();
   }
 
   private unsettle(): void {
     this.changedAtMs = this.clock.monotonicMs();
     this.demand = { filters: [...this.byText.values()].map(({ filter }) => filter), isSettled: false };
-    this.onChange();
   }
 }

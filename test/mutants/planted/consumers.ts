@@ -31,7 +31,7 @@ export const CONSUMER_BUGS: readonly PlantedBug[] = [
     name: 'the writes of a handler get a new append id at every attempt',
     patches: [
       replace(
-        'src/service/consumers/consumers.ts',
+        'src/service/consumers/consumer-group.ts',
         '.write(write,',
         `.write({ ...write, appendId: ${NEW_APPEND_ID} },`,
       ),

@@ -47,8 +47,8 @@ export const REVERTED_STORY_FIXES: readonly RevertedFix[] = [
     scenario: 'test/scenarios/failed-read-of-consumer.test.ts',
     patches: [
       {
-        file: 'src/service/consumers/consumer-group.ts',
-        find: "if (error.code === 'STORAGE_FAILED' || error.code === 'STORAGE_DAMAGED') held.consumption.close(error);",
+        file: 'src/partition/consumers/consumption.ts',
+        find: "if (code === 'STORAGE_FAILED' || code === 'STORAGE_DAMAGED') this.context.pacer.fail(thrown);",
         replace: '',
       },
     ],

@@ -1,0 +1,46 @@
+import type { ConsumerStart } from '../../core/consumers.js';
+import type { WriteRequest } from '../../core/customer-store.js';
+import type { RingfoldError } from '../../core/errors.js';
+import type { Model } from '../../core/model/model.js';
+import type { Digest } from '../../ports/digest.js';
+import type { PartitionScope } from '../scope.js';
+import type { CustomerWrites } from '../write/customer-writes.js';
+import type { Demand } from './demand.js';
+import type { OutboxHolds } from './outbox-holds.js';
+import type { Pacer } from './pacer.js';
+
+/** One consumer as a node knows it, across all partitions that the node leads. */
+export interface Consumer {
+  readonly name: string;
+  /** What its running processes ask for. */
+  readonly demand: Demand;
+  /** Where it begins in a partition that does not know it yet. */
+  readonly start: ConsumerStart;
+  /** Carries out a write that a handler has returned, for a customer of any partition. */
+  write(write: WriteRequest): Promise<void>;
+  /** A partition may have a task for a waiting process. */
+  notifyReady(): void;
+  /** The consumer's options are wrong, and its processes must get this error. */
+  refuse(error: RingfoldError): void;
+}
+
+/** What the consumers of all partitions on a node share. */
+export interface ConsumerEnvironment {
+  model: Model;
+  digest: Digest;
+  featureLevel: () => number;
+}
+
+/** What the consumers of one partition share. */
+export interface ConsumedPartition {
+  environment: ConsumerEnvironment;
+  holds: OutboxHolds;
+  writes: Pick<CustomerWrites, 'deferred'>;
+}
+
+/** One run of a consumer's job. */
+export interface ConsumerContext extends ConsumedPartition {
+  scope: PartitionScope;
+  consumer: Consumer;
+  pacer: Pacer;
+}

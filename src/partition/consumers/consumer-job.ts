@@ -1,0 +1,63 @@
+import { joinFilters } from '../../core/consumer-filter.js';
+import type { ConsumerSettings } from '../../core/consumers.js';
+import { RingfoldError } from '../../core/errors.js';
+import type { Job } from '../jobs.js';
+import type { PartitionScope } from '../scope.js';
+import { checkFilter, consumersOf } from './consumer-checkpoints.js';
+import type { ConsumedPartition, Consumer } from './consumer-context.js';
+import { Consumption } from './consumption.js';
+import { Pacer } from './pacer.js';
+
+/** Serves one consumer in one partition. */
+export class ConsumerJob implements Job {
+  readonly name = 'consumer';
+  readonly on = 'leader';
+  readonly retryMs = 200;
+  readonly logFields: { consumer: string };
+  private readonly partition: ConsumedPartition;
+  private readonly consumer: Consumer;
+  private latest: Consumption | undefined;
+
+  constructor(partition: ConsumedPartition, consumer: Consumer) {
+    this.partition = partition;
+    this.consumer = consumer;
+    this.logFields = { consumer: consumer.name };
+  }
+
+  /** Undefined while the job does not run. */
+  get consumption(): Consumption | undefined {
+    return this.latest?.isEnded ? undefined : this.latest;
+  }
+
+  async run(scope: PartitionScope): Promise<void> {
+    const { partition, consumer } = this;
+    const recorded = consumersOf(scope.checkpoints()).find(({ name }) => name === consumer.name);
+    try {
+      const context = { ...partition, scope, consumer, pacer: new Pacer(scope) };
+      this.latest = new Consumption(context, this.settings(recorded));
+      await this.latest.run();
+    } catch (thrown) {
+      const error = RingfoldError.from(thrown);
+      // If the consumer has begun, other nodes know its aggregates, and it is this node's model that is out of date.
+      const isUnknown = error.code === 'UNKNOWN_AGGREGATE' || error.code === 'UNKNOWN_EVENT';
+      if (error.code !== 'INVALID_ARGUMENT' && !(isUnknown && recorded === undefined)) throw error;
+      // The processes are at fault, not the node. The job starts again, since the next process may be right.
+      consumer.refuse(error);
+      throw new RingfoldError('UNAVAILABLE', error.message, { cause: error });
+    } finally {
+      this.latest = undefined;
+    }
+  }
+
+  /** @throws UNKNOWN_AGGREGATE, UNKNOWN_EVENT */
+  private settings(recorded: ConsumerSettings | undefined): ConsumerSettings {
+    const { model } = this.partition.environment;
+    const { name, demand } = this.consumer;
+    const settings = demand.filters.length > 0 ? { name, ...joinFilters(demand.filters) } : recorded;
+    if (settings === undefined)
+      throw new RingfoldError('UNAVAILABLE', 'it has no process, and has not begun');
+    if (recorded === undefined) checkFilter(model, settings);
+    else for (const aggregateType of settings.aggregateTypes) model.aggregate(aggregateType);
+    return settings;
+  }
+}
