@@ -31,9 +31,9 @@ const CHANGE_OVERHEAD_BYTES = 64;
 export class ConsumedStreams {
   private readonly scope: PartitionScope;
   private readonly saved: SavedPosition;
-  private changed = new Map<string, StreamChange>();
+  private readonly changed = new Map<string, StreamChange>();
   private isClosed = false;
-  private underWay = new Map<string, StreamChange & { value: Uint8Array | undefined }>();
+  private readonly underWay = new Map<string, StreamChange & { value: Uint8Array | undefined }>();
 
   constructor(scope: PartitionScope, saved: SavedPosition) {
     this.scope = scope;
@@ -100,9 +100,7 @@ export class ConsumedStreams {
 
   /** The entry is applied. The log has dropped the changes of streams that were removed after `derivedAtIndex`. */
   written(): void {
-    const { underWay } = this;
-    this.underWay = new Map();
-    for (const [id, change] of underWay) {
+    for (const [id, change] of this.underWay) {
       const { value, revision, onWritten, customerId, aggregateType } = change;
       const isWritten = value === undefined || this.rowOf(change)?.equals(value) === true;
       if (!isWritten && !isGone(this.scope, change, revision)) {
@@ -115,6 +113,8 @@ export class ConsumedStreams {
           this.changed.set(id, { customerId, aggregateType, stream, revision, derivedAtIndex, onWritten });
         }
       } else for (const notify of onWritten) notify(isWritten ? 'written' : 'removed');
+      // Only now: if a read above fails, `close` must still find the change and answer its waiters.
+      this.underWay.delete(id);
     }
   }
 
