@@ -17,9 +17,9 @@ export interface PartitionLog<Entry, Outcome> {
   propose(entry: Entry, options: ProposeOptions): Promise<Outcome>;
   /** The last index whose rows are durable and visible. */
   readonly appliedIndex: number;
-  /** Of what is applied. */
+  /** The history marks of the applied entries. */
   readonly marks: HistoryMarks;
-  /** What the state machine said of itself when the rows were written that it begins with. */
+  /** The state machine's `appendIdsUntilMs`, as it was stored with the rows that the log begins from. */
   readonly appendIdsUntilMs?: number | undefined;
   /**
    * For a linearizable read: undefined when what is applied here is fresh enough now, else a promise that resolves
@@ -44,7 +44,7 @@ export interface ProposeOptions {
   /** On the monotonic clock. */
   deadlineMs: number;
   signal?: AbortSignal;
-  /** As `signal.aborted`, for who only looks. */
+  /** As `signal.aborted`, for callers that have no signal. */
   isCancelled?: boolean;
 }
 

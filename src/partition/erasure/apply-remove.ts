@@ -17,9 +17,8 @@ export interface RemoveDecision {
 }
 
 /**
- * Decides a removal: from its batch on the streams are gone for every reader, by the customer row and the
- * tombstone. Their events are cleared afterwards (eraser.ts) by what the erasure rows ask for, since a
- * stream may have more events than fit a batch.
+ * Decides a removal. From its batch on, the customer row and the tombstone hide the streams from every reader. The
+ * erasure job clears their events later, since a stream may have more events than fit a batch.
  */
 export function applyRemove(
   entry: RemoveEntry,
@@ -47,14 +46,14 @@ export function applyRemove(
     if (error !== undefined) return { outcome: { kind: 'refused', error }, removed: [] };
   }
   const tombstone = rows.latestTombstone(address);
-  // States that were restored, and no event since.
+  // These streams have a restored state, and no event since.
   const lone = (tombstone?.cuts ?? []).filter(
     (cut) => isConcerned(cut) && headOf(customer, cut.aggregateType) === undefined,
   );
   const removedStreams = removed.length + lone.length;
   const outcome: Outcome = { kind: 'removed', removedStreams, removedValues: values.length, index };
   const isThere = removedStreams + values.length > 0;
-  // Of a customer that never was, nothing is to be remembered.
+  // Nothing is recorded for a customer that never existed.
   if (!isThere && (!entry.isOfCustomer || tombstone === undefined)) return { outcome, removed };
   const digest = rows.digestOf(address);
   const version = rows.versions.at(index);

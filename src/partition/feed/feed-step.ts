@@ -33,7 +33,7 @@ const STEP_BYTES_MAX = 256 * 1024;
 /** About what a removal takes in a message. */
 const REMOVAL_BYTES = 100;
 
-/** What one step of a feed brings, as much as a message should have. Removals come before events. */
+/** What one step of a feed brings: about one message. Removals come before events. */
 export class FeedStep {
   private readonly source: FeedStepSource;
   private readonly filter: FeedFilter;

@@ -40,24 +40,24 @@ export type EncodeCursor = (cursor: Cursor) => Uint8Array;
 
 /** Commits taken from the tail, or rows from the store, in one step. */
 const STEP_COMMITS_MAX = 256;
-/** Rows that a step passes as long as it finds nothing in them. */
+/** Rows that a step passes while it finds no wanted event. */
 const STEP_PASSED_MAX = 16_384;
-/** Of these, read at a time. */
+/** How many of those rows are read at a time. */
 const PASSED_PAGE_ROWS = 1024;
 
 /**
- * The events of one partition from a cursor on: what is further back than the tail is scanned from
- * the store in key order, up to an index fixed when the scan begins; then what was committed meanwhile, and so on
- * until the tail covers the rest, which follows in commit order. Nothing is missed or repeated across that seam:
- * the scan leaves out what the cursor already covers and what came after its fixed end.
+ * The events of one partition from a cursor on. What is older than the tail is scanned from the store in key order, up
+ * to an index that is fixed when the scan begins. Further scans follow until the tail covers the rest, which comes in
+ * commit order. Nothing is missed or repeated at that seam: a scan leaves out what the cursor covers and what came
+ * after its fixed end.
  *
- * Of a removal a follower is told in its place. A scan tells first of all removals up to its fixed end, then sends what
- * is left: so a customer's removal comes after the events that it has removed, and before those appended since.
+ * The tail reports a removal in its place. A scan first reports all removals up to its fixed end, and then sends the
+ * events that are left. So a customer's removal comes after the events that it has removed, and before later ones.
  *
  * Restored rows share one index and are never in the tail. The scan leaves out what the inherited cursors had passed.
  *
- * No iterator is held between steps, so a slow subscriber does not keep old data from being cleared. The tail is
- * held from the beginning of a scan until the feed has caught up, so that the scan usually ends where the tail begins.
+ * No iterator is held between steps, so a slow subscriber does not delay erasure. The tail is held from the beginning
+ * of a scan until the feed has caught up, so that the scan usually ends where the tail begins.
  */
 export class Feed {
   private readonly scope: FeedScope;
@@ -73,7 +73,7 @@ export class Feed {
   /** The last event that the scan has passed and whose customer the subscriber may know. */
   private lastShown: ScanCursor['last'];
   private releaseTail: (() => void) | undefined;
-  /** Of events; none: all are wanted. */
+  /** The names of the wanted event types. Empty when all are wanted. */
   private readonly wantedNames: readonly Buffer[];
   /** The last index that was applied when the feed began. */
   private readonly beganAtIndex: number;
@@ -141,10 +141,13 @@ export class Feed {
     return this.position.scan !== undefined || this.position.fromIndex < this.scope.appliedIndex;
   }
 
-  /** What comes next, bounded; nothing when there is nothing, or when the filter wants nothing of what was passed. */
+  /**
+   * Returns the next events, up to a bound. The step is empty if there are none, or the filter wants none that it
+   * passed.
+   */
   async step(): Promise<FeedStep> {
     const step = await this.scope.read(() => (this.needsScan ? this.stepScan() : this.stepTail()));
-    // What the tail has is passed on before it is let go, and held no longer: a subscriber may follow it for years.
+    // The tail is held only until the feed has caught up, because a subscriber may follow it for years.
     if (!this.isBehind) this.close();
     return step;
   }
@@ -276,7 +279,7 @@ export class Feed {
     for (const [at, row] of rows.entries()) {
       if (indexOfCommit(row.value) <= fromIndex || !this.mayHoldWanted(row.value)) {
         this.lastKey = row.key;
-        // Only the last one is where a scan may begin again.
+        // Only the last row of a page is needed as the place where a scan resumes.
         if (at < rows.length - 1) continue;
         const { customerId, aggregateType, firstRevision } = parseStreamKey(row.key)!;
         const last = { customerId, aggregateType, revision: firstRevision };
@@ -286,7 +289,7 @@ export class Feed {
         continue;
       }
       const isWhole = this.passRow(row, toIndex, step);
-      // A row that was not passed whole is looked for again by its last event.
+      // A row that was passed only in part is found again by its last event.
       this.lastKey = isWhole ? row.key : undefined;
       if (!isWhole || step.isFull) return false;
     }
@@ -330,7 +333,7 @@ export class Feed {
   private endScan({ toIndex }: ScanCursor): void {
     this.lastKey = undefined;
     this.position = after(toIndex);
-    // It has moved on all the same.
+    // The tail has moved on although it was held.
     if (this.needsScan) this.close();
   }
 
@@ -405,7 +408,7 @@ function amidRemovals(index: number, lastRemoval: Uint8Array): Cursor {
   return { fromIndex: index - 1, sentEvents: 0, scan: { toIndex: index, lastRemoval } };
 }
 
-/** A scan that has begun without telling of removals begins again for somebody who now asks for them. */
+/** A scan that began without removals starts again if the subscriber now asks for them. */
 function startingAt(cursor: Cursor, withRemovals: boolean): Cursor {
   const { fromIndex, sentEvents, scan } = cursor;
   if (scan === undefined) return cursor;

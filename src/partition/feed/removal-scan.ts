@@ -11,7 +11,7 @@ import type { ByteRange, Row } from '../scope.js';
 const CUSTOMER_BYTES = 20;
 /** No aggregate type has this byte, and it comes after all of them. */
 const AFTER_ALL_TYPES = Uint8Array.of(0xff);
-/** Too short for a key: all have been passed. */
+/** It is too short for a key, and means that all removals were passed. */
 export const PAST_ALL_REMOVALS = Uint8Array.of(0);
 
 export function hasPassedAll({ lastRemoval }: ScanCursor): boolean {
@@ -20,7 +20,7 @@ export function hasPassedAll({ lastRemoval }: ScanCursor): boolean {
 
 export interface ScannedRemoval {
   removal: StreamRemoval;
-  /** Of the entry that removed the stream. */
+  /** The index of the entry that removed the stream. */
   index: number;
   originIndex: number | undefined;
   key: Uint8Array;
@@ -32,7 +32,7 @@ export function removalKey({ customerHash, customerDigest, aggregateType }: Stre
   return Buffer.concat([hash, customerDigest, Buffer.from(aggregateType)]);
 }
 
-/** Tombstones with what comes after `last`; perhaps with something before it as well. */
+/** The tombstones that hold the removals after `last`. The first may hold earlier ones too. */
 export function tombstonesAfter(keys: SlotKeys, last: Uint8Array | undefined): ByteRange {
   const { start, end } = keys.all('tombstone');
   if (last === undefined) return { start, end };
@@ -43,7 +43,7 @@ export function tombstonesAfter(keys: SlotKeys, last: Uint8Array | undefined): B
   return { start: Buffer.compare(next, start) < 0 ? start : next, end };
 }
 
-/** What a tombstone tells of, in order, without what was passed. Nobody knows the customer's id any more. */
+/** The removals in a tombstone that come after `last`, in order. The customer's id is no longer known. */
 export function removalsOf(row: Row, last: Uint8Array | undefined): ScannedRemoval[] {
   const { hash: customerHash, customerDigest } = parseDigestKey(row.key);
   return decodeTombstone(row.value)
@@ -55,7 +55,7 @@ export function removalsOf(row: Row, last: Uint8Array | undefined): ScannedRemov
     .sort((a, b) => Buffer.compare(a.key, b.key));
 }
 
-/** After all that the tombstone tells of. */
+/** A key after all removals in the tombstone. */
 export function keyAfter(row: Row): Uint8Array {
   const { hash: customerHash, customerDigest } = parseDigestKey(row.key);
   const customer = { customerId: '', lastRevision: 0, lastRecordedAtMs: 0, customerHash, customerDigest };

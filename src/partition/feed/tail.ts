@@ -27,14 +27,14 @@ export function isRemoval(entry: TailEntry): entry is TailRemoval {
   return 'removals' in entry;
 }
 
-/** A held tail may grow to so many times its size. */
+/** A held tail may grow to this many times its size. */
 const HELD_SIZE_FACTOR = 16;
 /** About what an entry occupies besides the row. */
 const ENTRY_OVERHEAD_BYTES = 200;
 
 /**
- * The newest commits and removals of a partition, kept in memory for those who follow live. It covers every index after
- * `startIndex`; whoever stands further back reads the store.
+ * The newest commits and removals of a partition, kept in memory for live feeds. It covers every index after
+ * `startIndex`. A feed that is further back reads the store.
  */
 export class Tail {
   private readonly sizeBytesMax: number;
@@ -60,8 +60,8 @@ export class Tail {
   }
 
   /**
-   * Keeps more for a while: whoever reads the store meanwhile would otherwise find that the tail has moved on, under
-   * steady writes again and again. Returns how to let go.
+   * Keeps more entries for a while. Otherwise, under steady writes, a feed that scans the store would find each time
+   * that the tail has moved on. Returns the function that releases the hold.
    */
   hold(): () => void {
     this.holders++;
@@ -75,8 +75,8 @@ export class Tail {
   }
 
   /**
-   * Where indexes, projections and consumers go on. What they have not passed is kept as if it were held: one who falls
-   * behind the tail has to read all events of the partition to find the few that it lacks.
+   * Keeps what views and consumers have not passed, as if it were held. One that falls behind the tail has to read all
+   * events of the partition to find the few that it lacks.
    */
   keepAfter(indexes: readonly number[]): void {
     this.checkpointIndexes = indexes;
@@ -84,8 +84,8 @@ export class Tail {
   }
 
   /**
-   * Entries with an index above `index`, oldest first. Only for `index` ≥ startIndex. There are at most `countMax`, but
-   * those of one index are never parted.
+   * Entries with an index above `index`, oldest first. `index` must be at least `startIndex`. There are at most
+   * `countMax`, except that the entries of one index stay together.
    */
   after(index: number, countMax: number): TailEntry[] {
     const from = this.positionAfter(index);
@@ -94,8 +94,8 @@ export class Tail {
   }
 
   /**
-   * Forgets the events of removed streams, and earlier removals: this one says as much. Their indexes stay covered:
-   * nothing is left of them to be sent.
+   * Forgets the events of the removed streams, and their earlier removals, which this one includes. Their indexes stay
+   * covered, with nothing left to send.
    */
   remove(removal: TailRemoval): void {
     const keys = new Set(removal.removals.map(keyOf));
@@ -110,7 +110,7 @@ export class Tail {
     this.append(removal);
   }
 
-  /** Of removed customers only the digests are kept. Ids may be e-mail addresses. */
+  /** Keeps only the digests of removed customers, since ids may be e-mail addresses. */
   forgetRemovedCustomers(): void {
     this.replace(
       this.entries.slice().map((entry): TailEntry => {
@@ -120,12 +120,12 @@ export class Tail {
     );
   }
 
-  /** How many entries there are above `index`; undefined: it is further back. */
+  /** The number of entries above `index`. Undefined if the tail does not reach back that far. */
   countAfter(index: number): number | undefined {
     return index < this.startIndex ? undefined : this.entries.size - this.positionAfter(index);
   }
 
-  /** After the commits that were recorded before this time; undefined: the store has to be asked. */
+  /** The index after the commits that were recorded before this time. Undefined if only the store knows it. */
   indexBefore(recordedFromMs: number): number | undefined {
     let index: number | undefined;
     for (let place = this.entries.size - 1; place >= 0; place--) {
@@ -189,7 +189,7 @@ function recordedAtOf({ row }: TailCommit): number {
 
 /** Aggregate types hold no zero byte, so the parts cannot run into each other. */
 function keyOf(stream: TailCommit | StreamRemoval): string {
-  // Of a removed customer the id may be forgotten.
+  // The id of a removed customer may have been forgotten.
   const isForgotten = stream.customerId === '' && 'customerDigest' in stream;
   const customer = isForgotten ? hexText(stream.customerDigest) : stream.customerId;
   return `${stream.aggregateType}\0${customer}`;

@@ -20,7 +20,7 @@ import {
 } from '../write/apply-append.js';
 import type { RestoredAs } from '../write/outcome.js';
 
-/** What was refused before is on its way again by then. */
+/** After this time the earlier commit that was refused has been sent again. */
 const RETRY_TOO_EARLY_MS = 20;
 
 /** What a restored commit became, before its row is written. */
@@ -32,8 +32,8 @@ interface CommitDecision {
 }
 
 /**
- * Decides what becomes of a history from elsewhere, or from before. What is there already stays; a commit keeps its
- * revisions where nothing else has them, and comes after what has. All reading comes before the first `put`.
+ * Decides an entry of an imported history. What is stored already stays. A commit keeps its revisions if they are free,
+ * and otherwise follows the events that have them. All reading comes before the first `put`.
  */
 export function applyRestore(
   entry: RestoreEntry,
@@ -65,7 +65,7 @@ export function applyRestore(
     withRemovals(known, removedBefore(commit, customer, known)) ??
     (needsTombstone ? { streams: [] } : undefined);
 
-  // First, because it may read a row.
+  // This comes first, because it may read a row.
   if (completed.length > 0)
     rows.versions.raise(batch, index, Math.max(...completed.map(({ record }) => record.valueVersion ?? 0)));
   if (tombstone !== undefined && tombstone !== before) rows.putTombstone(batch, address, tombstone);
@@ -104,7 +104,7 @@ function completedRecord(
   return stored.requestDigest.length === 0 && !hasNoEvents ? { ...stored, ...known, index } : undefined;
 }
 
-/** Whatever became of the one before it on its way, a later commit does not take its place. */
+/** A commit must not take the place of an earlier one that got lost on its way. */
 function lacksEarlier({ commit }: RestoreEntry, address: CustomerAddress, rows: CustomerRows): boolean {
   if (commit === undefined || commit.afterAppendId.length === 0) return false;
   return rows.latestAppend(rows.appendKey(address, commit.afterAppendId)) === undefined;
@@ -119,8 +119,8 @@ function tooEarly(): RingfoldError {
 }
 
 /**
- * A removal that names nobody may have been applied when its customer lived here already. Then only what came before their
- * first event was removed.
+ * A removal without a customer id may have been applied while its customer existed here. Then it has removed only what
+ * came before that customer's first event.
  */
 function withoutLiving(
   tombstone: Tombstone | undefined,
@@ -136,7 +136,7 @@ function withoutLiving(
   return { ...tombstone, streams };
 }
 
-/** Where a stream begins later than it would here, what came before was removed elsewhere. */
+/** If a stream begins at a later revision than it would here, the earlier events were removed elsewhere. */
 function removedBefore(
   commit: NewCommit | undefined,
   customer: CustomerRecord | undefined,
@@ -151,7 +151,7 @@ function removedBefore(
   return [{ aggregateType, lastRevision, lastRecordedAtMs: last?.lastRecordedAtMs ?? 0, index }];
 }
 
-/** Those that say more than is known, of streams that do not live here. */
+/** Returns the removals that go beyond the known ones, for streams that do not exist here. */
 function newRemovals(
   { removals }: RestoreEntry,
   customer: CustomerRecord | undefined,
@@ -212,7 +212,10 @@ function decideCommit(
   };
 }
 
-/** A time that is that of recording is stored as none. The entry has lost it on its way to the other replicas. */
+/**
+ * An event time that equals the time of recording is not stored. The entry loses it on its way to the other replicas
+ * too.
+ */
 function asStored({ commit }: RestoredCommit): (event: StoredEvent) => StoredEvent {
   return (event) => ({
     ...event,
@@ -232,7 +235,7 @@ function putCommit(
     firstRevision,
     lastRevision: firstRevision + commit.events.length - 1,
     index: commit.index,
-    // What the caller had sent is not known: a late repeat is compared with the commit.
+    // The original request is not known, so a late retry is compared with the commit.
     requestDigest: new Uint8Array(0),
   });
 }

@@ -40,9 +40,9 @@ export interface HistorySource {
 /** About the size of a message. */
 const CHUNK_BYTES_MAX = 256 * 1024;
 const REMOVED_APPEND_BYTES = 50;
-/** What names a value and its customer. */
+/** About what a value takes in a message besides its bytes. */
 const VALUE_BYTES = 200;
-/** Append ids that one piece remembers; a customer may have had any number. */
+/** Append ids in one chunk. A customer may have had any number. */
 const REMOVED_APPENDS_MAX = 4096;
 
 export interface ExportOptions {
@@ -58,8 +58,8 @@ export interface ExportOptions {
 }
 
 /**
- * What is stored of all customers, or of one, in the order of their hashes: the same for any number of partitions. No
- * iterator is held while the consumer thinks.
+ * Exports all customers, or one, in the order of their hashes, which is the same for any number of partitions. No
+ * iterator is held between chunks.
  */
 export async function* exportHistories(
   source: HistorySource,
@@ -145,8 +145,8 @@ function eventsOf(
 }
 
 /**
- * The value as it is by now: what it was when the export began may be gone. Undefined: it was deleted, or is of nobody who is
- * asked for.
+ * The value as it is now, since its earlier version may be gone. Undefined if it was deleted, or its customer is not
+ * wanted.
  */
 function livingValue(
   { rows }: HistorySource,
@@ -163,7 +163,7 @@ function livingValue(
   return { value, version, expiresAtMs, name, customerId };
 }
 
-/** What a tombstone says, and the append ids that it outlives, in pieces. */
+/** The removals in a tombstone, and the append ids of the removed events, in chunks. */
 export async function* removedHistories(source: HistorySource, row: Row): AsyncGenerator<CustomerHistory> {
   const removals = removalsOf(row);
   const { hash, customerDigest: digest } = parseDigestKey(row.key);
@@ -190,7 +190,7 @@ export function removalsOf(row: Row): StreamRemoval[] {
       ...stream,
     }),
   );
-  // Not in the order of their removal: a copy may have learnt of them in another one.
+  // They are sorted by name, because copies may have learnt of the removals in different orders.
   return removals.sort((a, b) => (a.aggregateType < b.aggregateType ? -1 : 1));
 }
 
@@ -201,7 +201,7 @@ export interface LivingCustomer {
 }
 
 /**
- * The append ids of a tombstone's customer whose events are gone, in pieces.
+ * The append ids of a tombstone's customer whose events are gone, in chunks.
  * @param lastIndex appends after it are left out
  */
 export async function* removedAppendsOf(
@@ -226,7 +226,7 @@ export async function* removedAppendsOf(
   if (removedAppends.length > 0) yield removedAppends;
 }
 
-/** Of a customer that was not removed altogether, or has come back. */
+/** Finds the customer with this digest, if it was removed only in part or has come back. */
 export async function livingCustomer(
   { rows, digest: digestOf }: HistorySource,
   hash: number,
@@ -241,7 +241,7 @@ export async function livingCustomer(
   return undefined;
 }
 
-/** Whether the append is one of a stream that is there: append ids do not tell their aggregate. */
+/** Whether the append belongs to a stream that exists. Each is tried, since an append id's row names no aggregate. */
 function isAlive(
   { rows }: HistorySource,
   { address, streams }: LivingCustomer,

@@ -55,9 +55,8 @@ const ROWS_PER_PAGE = 256;
 const SNAPSHOT_PAUSE_MS_MAX = 60_000;
 
 /**
- * All that is stored of a range's customers, as of one moment. What is new since an earlier snapshot is told so that both
- * together say the same as a whole one: events and removals since then, and every value, but those that have not changed
- * without their bytes.
+ * All that is stored of a range's customers, as of one moment. With `since` it has what completes the earlier snapshot:
+ * the events and removals since then, and every value. Unchanged values come without their bytes.
  */
 export async function* snapshotHistories(
   scope: PartitionScope,
@@ -199,8 +198,8 @@ async function* chunksOf(
         }
       }
     }
-    // Append ids are read as they are by now. One whose events were removed since the moment is among them as well, and must
-    // not come before these.
+    // Append ids are read as they are now. That includes ids whose events were removed since the moment, and those must
+    // come after the events.
     for (const { history, row, alive } of removed) {
       for await (const removedAppends of removedAppendsOf(source, row, alive, moment.index)) {
         chunks.add({ ...history, removals: [], removedAppends, removedValueVersion: undefined });
@@ -211,7 +210,7 @@ async function* chunksOf(
   if (!chunks.isEmpty) yield chunks.take();
 }
 
-/** As they are by now: of removals nothing is ever taken back. */
+/** The removals as they are now, which is safe because none is ever taken back. */
 async function* removalChunks(
   source: HistorySource,
   { tombstones }: MomentRows,
@@ -292,7 +291,7 @@ async function earlierStatesOf(rows: MomentRows, { record, path }: PlacedRecord)
     for (const row of page) {
       const { aggregateType } = parseStreamKey(row.key)!;
       const { revision, recordedAtMs, stateVersion, state } = decodeFoldedState(row.value);
-      // That of a removed stream stays on disk for a while.
+      // The state of a removed stream stays on disk for a while.
       if (headOf(record, aggregateType)?.firstRevision !== revision + 1) continue;
       states.push({ aggregateType, revision, recordedAtMs, stateVersion, state });
     }
@@ -314,7 +313,7 @@ function eventsOf({ record }: PlacedRecord, row: Row): readonly RecordedEvent[] 
   return commit.events.map((_, at) => recordedEvent({ commit, ...key }, at));
 }
 
-/** Encodes pieces, and counts what is in them. */
+/** Encodes chunks, and counts what is in them. */
 class CountedChunks {
   private readonly chunks: ChunkBuilder;
   private firstHash: number;
@@ -351,7 +350,7 @@ class CountedChunks {
     // The row of a removed value stays on disk for a while.
     if (!record.values.some((head) => head.name === name && head.version === stored.version)) return;
     const { version, expiresAtMs } = stored;
-    // A reader looks for the bytes in an earlier snapshot only if the version is not above its index.
+    // A reader searches an earlier snapshot for the bytes only if the version is not above that snapshot's index.
     const isKnown = Math.max(writtenAtIndex(stored), version) <= sinceIndex;
     this.chunks.addValue({
       name,
@@ -401,7 +400,7 @@ class ScanCursor {
     return row;
   }
 
-  /** Those that come next, as long as their customers have this hash. */
+  /** Takes the next rows, for as long as their customers have this hash. */
   async ofHash(hash: number): Promise<readonly Row[]> {
     const rows: Row[] = [];
     for (
@@ -415,7 +414,7 @@ class ScanCursor {
     return rows;
   }
 
-  /** Those of a customer, in pages; passes over rows of customers before, who are gone. */
+  /** Takes a customer's rows, in pages. It skips the rows of earlier customers, which were removed. */
   async *ofCustomer(path: Uint8Array): AsyncGenerator<readonly Row[]> {
     while ((await this.peek()) !== undefined) {
       const orderAt = (at: number) =>

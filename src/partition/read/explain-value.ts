@@ -25,7 +25,7 @@ export interface ExplainedStore {
   read(request: ReadRequest, hash: number): AsyncIterable<ReadBatch>;
 }
 
-/** Then others get their turn: lookups and appends wait no longer than for this. */
+/** The longest time for which an explanation blocks lookups and appends. */
 const TURN_MS = 1;
 /**
  * Each call holds a whole history in memory.
@@ -86,7 +86,7 @@ async function lastRevision(store: ExplainedStore, request: ExplainRequest, hash
     : new RingfoldError('REVISION_NOT_REACHED', `${stream} has no events`);
 }
 
-/** What the first of the events follows; undefined: nothing, or what was removed. */
+/** The state before the first event. Undefined if the stream begins there, or what came before was removed. */
 async function stateBefore(
   store: ExplainedStore,
   { customerId, aggregateType }: ExplainRequest,
@@ -112,7 +112,7 @@ async function history(
     direction: 'forwards',
     limit: Number.POSITIVE_INFINITY,
     asStored: true,
-    // The lookup before has waited for all that is to be read.
+    // The preceding lookup has waited for everything that is read here.
     consistency: 'eventual',
     sessionToken: '',
   };
@@ -142,7 +142,7 @@ function foldedEvent(event: RecordedEvent): FoldedEvent {
   const { type, version, metadata, customerId, revision, occurredAtMs, isTimeGiven, recordedAtMs } = event;
   return {
     ...{ type, version, customerId, revision, occurredAtMs, isTimeGiven, recordedAtMs },
-    // Folded many times: a fold that changed it would change the history.
+    // The data is folded many times, so a fold that changed it would change the history.
     data: deepFreeze(JSON.parse(utf8Text(event.data))),
     metadata: metadata.length === 0 ? NO_METADATA : deepFreeze(JSON.parse(utf8Text(metadata))),
   };
@@ -158,7 +158,7 @@ async function inTimeSlices<Result>(steps: Steps<Result>, turns: TimeSlice): Pro
   }
 }
 
-/** Long work on the node's one thread, a turn of the event loop after the other. */
+/** Spreads long work over turns of the event loop. */
 class TimeSlice {
   private readonly clock: Clock;
   private readonly context: CallContext;
@@ -192,7 +192,7 @@ function newestShape(event: RecordedEvent, aggregate: Aggregate): RecordedEvent 
   return { ...event, version, data: utf8Bytes(JSON.stringify(data)) };
 }
 
-/** Upcasters may have made much of little. */
+/** Upcasters may have made the events much larger. */
 function checkSize(events: readonly RecordedEvent[]): void {
   const sizeBytes = events.reduce((sum, event) => sum + messageSizeBytes(event), 0);
   if (sizeBytes <= LIMITS.explainedBytesMax) return;

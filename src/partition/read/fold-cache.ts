@@ -1,13 +1,15 @@
 import type { FoldedState } from '../../core/stream/records.js';
 import { ByteBoundedCache } from '../rows/byte-bounded-cache.js';
 
-/** A state as lookups answer it, encoded once. A class, since an object put together by a spread takes twice the memory. */
+/**
+ * A state as lookups return it, encoded once. It is a class, since an object made by a spread takes twice the memory.
+ */
 export class CachedState implements FoldedState {
   readonly revision: number;
   readonly stateVersion: number;
   readonly recordedAtMs: number;
   readonly state: Uint8Array;
-  /** No event came after it. When false it is still what a fold can go on from. */
+  /** No event came after it. An outdated state is still useful as the start of a fold. */
   current: boolean;
 
   constructor({ revision, stateVersion, recordedAtMs, state }: FoldedState, current: boolean) {
@@ -22,7 +24,7 @@ export class CachedState implements FoldedState {
 /** Measured: what an entry takes in the heap, besides the bytes of its state. */
 const ENTRY_OVERHEAD_BYTES = 450;
 
-/** Folded states of all of a node's partitions, bounded by bytes; what was used last stays. */
+/** The most recently used folded states of all partitions on a node, bounded by bytes. */
 export class FoldCache {
   readonly states: ByteBoundedCache<CachedState>;
   hits = 0;
@@ -33,8 +35,8 @@ export class FoldCache {
   }
 
   /**
-   * The states of one slot. Slots are never used again, so a reader of a copy that was replaced, however late, leaves
-   * nothing that the next copy would take for its own.
+   * The states of one slot. Slots are never reused, so a late reader of a replaced copy caches nothing that the next
+   * copy would use.
    */
   of(slot: number): SlotFoldCache {
     return new SlotFoldCache(this, slot);

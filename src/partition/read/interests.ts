@@ -1,12 +1,12 @@
-/** Somebody who keeps a state and is told once when that is over. */
+/** A watcher of a state. It is notified once. */
 export interface Interest {
   readonly customerId: string;
   readonly aggregateType: string;
-  /** The state has changed, or this copy of the partition is not to be relied on any more. */
+  /** The state has changed, or this copy of the partition can no longer be relied on. */
   over(): void;
 }
 
-/** Who keeps which states of a partition. How many that are is bounded by whoever adds them. */
+/** The watchers of a partition's states. The caller that adds them bounds their number. */
 export class Interests {
   private readonly byState = new Map<string, Set<Interest>>();
 
@@ -23,7 +23,7 @@ export class Interests {
     if (interests?.delete(interest) && interests.size === 0) this.byState.delete(key);
   }
 
-  /** Comes after readers can see the change: whoever asks again gets the new state. */
+  /** Call it after readers can see the change, so that a watcher that asks again gets the new state. */
   changed(customerId: string, aggregateType: string): void {
     if (this.byState.size === 0) return;
     const key = keyOf(customerId, aggregateType);
@@ -33,7 +33,7 @@ export class Interests {
     for (const interest of interests) interest.over();
   }
 
-  /** Those of customers that the partition has no more. */
+  /** Ends the interests in customers that the partition no longer has. */
   endUnless(isHere: (customerId: string) => boolean): void {
     for (const [key, interests] of [...this.byState]) {
       const [first] = interests;

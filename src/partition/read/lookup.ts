@@ -18,10 +18,12 @@ export type Found =
 
 /** Commits folded before other work gets its turn: about a millisecond. */
 const COMMITS_PER_TURN = 128;
-/** A lookup starts over when a removal overtakes it; more often than so it gives up. */
+/** A lookup starts over when a removal overtakes it, up to this many attempts. */
 const ATTEMPTS_MAX = 3;
 
-/** The way of a lookup that the cache cannot answer: folded-state row, then later commits, fold, cache, answer. */
+/**
+ * Finds a state that the cache does not have: reads the stored state, folds the later commits, and caches the result.
+ */
 export class Lookups {
   readonly cache: SlotFoldCache;
   private readonly copy: PartitionCopy;
@@ -39,8 +41,8 @@ export class Lookups {
   }
 
   /**
-   * The current state, for one who goes through all customers once. It stays out of the cache, where it would displace the
-   * states that callers ask for, unless the stream is long enough to be met again.
+   * The current state, for a pass over all customers. It stays out of the cache, where it would displace the states
+   * that callers ask for, unless the stream is long enough to be met again.
    */
   findInPassing(address: CustomerAddress, aggregate: Aggregate): Found | Promise<Found> {
     const head = this.head(address, aggregate);
@@ -148,7 +150,7 @@ export class Lookups {
     return new StreamFold(this.copy, address, aggregate, start, target);
   }
 
-  /** What the first event follows, where those before it were cut off. */
+  /** The state before the first event of a truncated stream. */
   private stateBefore(
     address: CustomerAddress,
     aggregate: Aggregate,
@@ -177,7 +179,7 @@ export class Lookups {
     headNow: StreamHead | undefined,
   ): Found {
     if (fold.isEmpty) {
-      // As of a time before the first event that is left.
+      // The requested time is before the first event that is left.
       return head.firstRevision === 0
         ? { status: 'not_found' }
         : { status: 'removed', revision: head.firstRevision - 1 };

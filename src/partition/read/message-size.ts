@@ -2,7 +2,7 @@ import type { RecordedEvent } from '../../core/customer-store.js';
 
 /** Numbers, times, append id and the lengths of the fields. */
 const FIXED_BYTES = 80;
-/** Of UTF-8 for a UTF-16 unit. */
+/** The most UTF-8 bytes that one UTF-16 unit takes. */
 const BYTES_PER_UNIT_MAX = 3;
 
 /** About what an event takes in a message: with small events the names are more than the data. */

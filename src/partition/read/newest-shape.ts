@@ -4,8 +4,8 @@ import type { Model } from '../../core/model/model.js';
 import { utf8Bytes, utf8Text } from '../../lib/bytes.js';
 
 /**
- * Gives readers events in the newest shape that the model knows. What it does not know stays as it is stored: whoever
- * reads may know more.
+ * Gives readers events in the newest shape that the model knows. An unknown event stays as it is stored, since the
+ * reader may know it.
  */
 export function newestShape(model: Model): (event: RecordedEvent) => RecordedEvent {
   const known = new Map<string, Aggregate>(model.aggregates.map((aggregate) => [aggregate.type, aggregate]));

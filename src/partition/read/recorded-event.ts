@@ -2,7 +2,7 @@ import { isActor } from '../../core/access/actor.js';
 import type { RecordedEvent } from '../../core/customer-store.js';
 import type { Commit } from '../../core/stream/records.js';
 
-/** A commit that knows whose it is. */
+/** A commit with the stream and revision that its key gives. */
 export interface PlacedCommit {
   customerId: string;
   aggregateType: string;
@@ -10,11 +10,11 @@ export interface PlacedCommit {
   commit: Commit;
 }
 
-/** One event of a commit, with what it takes to stand alone. */
+/** One event of a commit, complete with its stream, revision and times. */
 export function recordedEvent(placed: PlacedCommit, at: number): RecordedEvent {
   const { customerId, aggregateType, firstRevision, commit } = placed;
   const { recordedAtMs, appendId } = commit;
-  // Field by field: spreads of objects are among the most that a read of many events costs.
+  // Fields are copied one by one, because spreads are a main cost of reading many events.
   const { type, version, data, metadata, occurredAtMs, isTimeGiven } = commit.events[at]!;
   const revision = firstRevision + at;
   const event: RecordedEvent = {

@@ -24,7 +24,7 @@ export type FoldProgress = 'done' | 'more' | 'missing';
 
 /**
  * Folds the commits of one stream, some at a time. Commits are read by their keys: revisions have no gaps, so each
- * commit tells where the next one is, and one that is missing is noticed.
+ * commit gives the key of the next, and a missing one is noticed.
  */
 export class StreamFold {
   private readonly storage: Storage;
@@ -32,7 +32,7 @@ export class StreamFold {
   private readonly address: CustomerAddress;
   private readonly aggregate: Aggregate;
   private readonly target: FoldTarget;
-  /** Of the next commit. One buffer for all, since a read is over before the key moves on; none before the first. */
+  /** The key of the next commit. One buffer serves all, since each read ends before the key changes. */
   private key: Buffer | undefined;
   /** Undefined while it is still in `from`: most stored states are answered as they are, without parsing. */
   private state: unknown;
@@ -82,7 +82,8 @@ export class StreamFold {
   /** The state so far, encoded. */
   result(): FoldedState {
     if (this.foldedEvents === 0 && this.from !== undefined) return this.from;
-    // Bytes of its own: the state may stay for long, and a part of Node's buffer pool would keep all of that.
+    // The state gets its own buffer. It may be cached for long, and a slice of Node's buffer pool would keep the whole
+    // pool.
     const state = ENCODER.encode(this.encoded());
     if (state.length > LIMITS.stateBytesMax) {
       throw new RingfoldError(

@@ -15,11 +15,11 @@ const ROWS_PER_READ = 16;
 const BATCH_BYTES_MAX = 256 * 1024;
 
 /**
- * The events of one stream in batches, as of the call: what is appended later is not sent. No iterator is held
- * while the consumer thinks.
+ * The events of one stream in batches, as of the call: what is appended later is not sent. No iterator is held between
+ * batches.
  *
- * @throws INVALID_ARGUMENT for a revision that was not retained, CUSTOMER_REMOVED when a removal or cut comes while it is
- *   read, STORAGE_DAMAGED when a commit is missing
+ * @throws INVALID_ARGUMENT for a revision that was not retained, CUSTOMER_REMOVED when the stream is removed or
+ * truncated meanwhile, STORAGE_DAMAGED when a commit is missing
  */
 export async function* readStream(
   source: RowReader,
@@ -44,14 +44,14 @@ export async function* readStream(
   }
 }
 
-/** What was removed is passed over. What was not retained is missed by whoever asks for it. */
+/** A read skips removed revisions, but is refused if it asks for truncated ones. */
 function checkRetained(
   source: RowReader,
   address: CustomerAddress,
   head: StreamHead,
   { direction, fromRevision, toRevision }: ReadRequest,
 ): void {
-  // Whoever has read backwards as far as there is something may ask for what comes next.
+  // A caller who has read backwards to the first event may ask for the next page.
   const isAtEnd = direction === 'backwards' && fromRevision === head.firstRevision - 1;
   const asked = Math.min(
     isAtEnd ? head.firstRevision : (fromRevision ?? head.firstRevision),

@@ -11,9 +11,9 @@ import type { CustomerAddress, SlotKeys } from '../rows/keys.js';
 import type { AppendDecision } from '../write/apply-append.js';
 
 /**
- * Decides a cut. For all but the state it is a removal of the oldest events: the tombstone knows of them, so that their
- * append ids are answered as before, and the erasure row has them cleared from disk. All reading comes before the first
- * `put`.
+ * Decides a truncation. Apart from the state that it keeps, it is a removal of the oldest events: the tombstone records
+ * them, so that their append ids are answered as before, and an erasure row has them cleared from disk. All reading
+ * comes before the first `put`.
  */
 export function applyTruncation(
   entry: TruncationEntry,
@@ -32,7 +32,7 @@ export function applyTruncation(
       : head !== undefined && isInside(entry, head) && isCounted(entry, keepers.latest());
   if (!isWanted) return { outcome: { kind: 'cut', isApplied: false, index }, commits: [] };
 
-  // Revisions of what was removed here are not used again: a restored stream begins after them.
+  // Removed revisions are not used again, so a restored stream begins after them.
   const lastRevision = Math.max(
     entry.firstRevision - 1,
     goneOf(tombstone, aggregateType)?.lastRevision ?? -1,

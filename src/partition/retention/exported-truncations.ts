@@ -9,8 +9,8 @@ import type { RowReader } from '../rows/row-reader.js';
 import { inNewestVersion, stateBefore } from './truncated-states.js';
 
 /**
- * The pieces of an export, in which the first event of a cut stream has the state that those before it led to.
- * @throws CUSTOMER_REMOVED when a stream is cut of which a part was exported: the state would be that of too many events
+ * Adds to the first event of each truncated stream in an export the state before that event.
+ * @throws CUSTOMER_REMOVED when a partly exported stream is truncated, because the state would include exported events
  */
 export async function* withStatesBefore(
   source: RowReader,
@@ -59,16 +59,17 @@ function truncatedMeanwhile({ customerId, aggregateType, revision }: RecordedEve
   );
 }
 
-/** Of an event that follows a cut. */
+/** Adds the state to the first event after a truncation. */
 export function withState(event: RecordedEvent, cut: FoldedState): RecordedEvent {
   const { state, stateVersion, recordedAtMs } = cut;
   return { ...event, stateBefore: { state, stateVersion, recordedAtMs } };
 }
 
 /**
- * The history with the states that its events follow as the model has them now: the events that led to them are gone, so a
- * node could not start with earlier ones. Newer ones stay, since other nodes may have that model already.
- * @throws INVALID_ARGUMENT for a state that is no JSON, MODEL_OUTDATED for one that the model cannot convert, FOLD_FAILED
+ * Converts the states of truncated streams to the model's version. Their events are gone, so a node could not start
+ * with older states. Newer ones stay, since other nodes may have that model already.
+ * @throws INVALID_ARGUMENT for a state that is not JSON, MODEL_OUTDATED for one that the model cannot convert,
+ * FOLD_FAILED
  */
 export function withNewestStates(history: CustomerHistory, model: Model): CustomerHistory {
   if (history.events.every(({ stateBefore }) => stateBefore === undefined)) return history;
@@ -84,8 +85,8 @@ export function withNewestStates(history: CustomerHistory, model: Model): Custom
 }
 
 /**
- * Restores the states that the events of a history follow, before these are restored.
- * @throws what proposing fails with
+ * Restores the states of a history's truncated streams. Call it before the events are restored.
+ * @throws as `PartitionLog.propose`
  */
 export async function restoreStatesBefore(
   { events, customerId }: CustomerHistory,

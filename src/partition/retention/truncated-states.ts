@@ -11,8 +11,8 @@ import { RowCursor } from '../rows/row-cursor.js';
 import type { RowReader } from '../rows/row-reader.js';
 
 /**
- * The state that a stream's first event follows, as it was stored; undefined when no events before it were cut off. It may be
- * that of a later cut, which readers are about to see.
+ * The stored state before a stream's first event, or undefined if the stream was not truncated. It may belong to a
+ * later truncation that readers are about to see.
  */
 export function stateBefore(
   source: RowReader,
@@ -22,7 +22,7 @@ export function stateBefore(
   if (firstRevision === 0) return undefined;
   const row = source.get(source.keys.cut(address, aggregateType));
   const cut = row && decodeFoldedState(row);
-  // That of a removed stream stays on disk for a while.
+  // The state of a removed stream stays on disk for a while.
   return cut !== undefined && cut.revision >= firstRevision - 1 ? cut : undefined;
 }
 
@@ -34,7 +34,7 @@ export function inNewestVersion<State extends StateBefore>(cut: State, aggregate
   return { ...cut, stateVersion, state: utf8Bytes(JSON.stringify(state)) };
 }
 
-/** Events that are asked for and were not retained. */
+/** The error for a request for events that were not retained. */
 export function notRetained(
   customerId: string,
   aggregateType: string,
@@ -50,8 +50,8 @@ export function notRetained(
 }
 
 /**
- * States that the model cannot bring up to its own version: what led to them is gone, so they cannot be folded again. Costs
- * next to nothing, unless there is something to refuse.
+ * Refuses a model that cannot upgrade the states of truncated streams. Their events are gone, so they cannot be folded
+ * again. It is cheap unless there is something to refuse.
  * @throws INVALID_MODEL
  */
 export async function refuseOutdatedTruncations(source: RowReader, model: Model): Promise<void> {
@@ -60,14 +60,14 @@ export async function refuseOutdatedTruncations(source: RowReader, model: Model)
     const { aggregateType, stateVersion } = parseTruncationVersionKey(row.key);
     const aggregate = model.aggregates.find(({ type }) => type === aggregateType);
     if (aggregate === undefined || aggregate.upgradeState !== undefined) continue;
-    // A newer one is another node's, whose model this one is still to get.
+    // A newer state comes from another node, whose model this node is still to get.
     if (stateVersion >= aggregate.stateVersion) continue;
     if (await hasTruncation(source, aggregateType, stateVersion))
       throw cannotUpgrade(aggregate, stateVersion);
   }
 }
 
-/** The last one may have been removed, or cut again, since its version was noted. */
+/** The last state of this version may have been removed or replaced since the version was recorded. */
 async function hasTruncation(
   source: RowReader,
   aggregateType: string,

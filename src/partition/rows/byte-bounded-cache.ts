@@ -1,9 +1,9 @@
 import { LRUCache } from 'lru-cache';
 
-/** For null, which the cache below does not take. Nothing is wrapped: there are millions of values. */
+/** Stands for null, which the underlying cache does not take. Values are not wrapped, because there are millions. */
 const NULL = {};
 
-/** Keeps what was used last, as much as fits into `sizeBytesMax` by the sizes it is told. */
+/** Keeps the most recently used values, up to `sizeBytesMax` by the sizes that `set` is given. */
 export class ByteBoundedCache<Value extends object | null> {
   private readonly entries: LRUCache<string, object>;
 

@@ -4,7 +4,7 @@ import { latin1Text } from '../../lib/bytes.js';
 import type { RowBatch, Storage } from '../../ports/storage.js';
 import type { SlotKeys } from './keys.js';
 
-/** What was put and is not durable yet, by key; null: deleted. */
+/** Rows that were put and are not durable yet, by key. Null stands for a deletion. */
 class StagedRows {
   readonly rows = new Map<string, Uint8Array | null>();
   keepers: Checkpoints | undefined;
@@ -16,8 +16,8 @@ class StagedRows {
 }
 
 /**
- * The rows of indexes and projections that later entries are decided from. As with customers' rows there are two generations
- * that are not durable: those in the batch under way, and those for the next one.
+ * The rows of views and consumers that later entries are decided from. As with customer rows, two generations are not
+ * durable yet: the rows in the batch under way, and the rows for the next one.
  */
 export class CheckpointRows {
   private readonly storage: Storage;
@@ -25,7 +25,7 @@ export class CheckpointRows {
   private staged = new StagedRows();
   private sealed = new StagedRows();
   private durable: Checkpoints | undefined;
-  /** There may be rows of keepers that nobody needs any more. */
+  /** There may be rows of dropped views or consumers. */
   hasDropped = true;
 
   constructor(storage: Storage, keys: SlotKeys) {
@@ -47,7 +47,7 @@ export class CheckpointRows {
     return this.staged.keepers ?? this.sealed.keepers ?? this.published();
   }
 
-  /** As `latest`, of any row. */
+  /** As `latest`, for any row. */
   latestRow(key: Buffer): Uint8Array | undefined {
     const text = key.toString('latin1');
     for (const { rows } of [this.staged, this.sealed]) {
@@ -76,7 +76,7 @@ export class CheckpointRows {
     this.staged = empty;
   }
 
-  /** The sealed rows are durable. Returns the keepers if they have changed. */
+  /** The sealed rows are durable. Returns the checkpoints if they have changed. */
   publish(): Checkpoints | undefined {
     const { keepers: next } = this.sealed;
     if (next !== undefined) {
@@ -88,7 +88,7 @@ export class CheckpointRows {
     return next;
   }
 
-  /** Nothing that was put since the last `publish` is certain to be there. */
+  /** Forgets what was put since the last `publish`, because it may not have been stored. */
   discard(): void {
     this.staged.clear();
     this.sealed.clear();

@@ -21,11 +21,12 @@ import type { ByteBoundedCache } from './byte-bounded-cache.js';
 import { type CustomerAddress, customerDigest, type SlotKeys } from './keys.js';
 import { ROW_KINDS } from './row-kinds.js';
 
-/** What is known of a customer. */
 interface KnownCustomer {
   /** Null: there is no row. */
   readonly record: CustomerRecord | null;
-  /** Once somebody has made it, which takes longer than its row. As latin1 text: a buffer takes 200 bytes more. */
+  /**
+   * Kept once computed, because that takes longer than reading the row. Latin1 text is 200 bytes smaller than a buffer.
+   */
   readonly digest: string | undefined;
 }
 
@@ -106,7 +107,7 @@ export class CustomerRows {
     this.versions = new ValueVersions(storage, keys);
   }
 
-  /** The rows on disk are those of now. @param appendIdsUntilMs as it was written with them */
+  /** Starts from the rows on disk. @param appendIdsUntilMs as it was stored with them */
   startFrom(appendIdsUntilMs: number | undefined): void {
     this.appendIds = new AppendIdTimes(appendIdsUntilMs);
   }
@@ -156,14 +157,14 @@ export class CustomerRows {
     return this.staged.restoredRow(key) ?? this.sealed.restoredRow(key) ?? this.storage.getSync(key);
   }
 
-  /** Of the row that remembers an append id: made once, to look and to write. */
+  /** Returns the key of the row that remembers an append id. Make it once, for both the lookup and the write. */
   appendKey(address: CustomerAddress, appendId: Uint8Array): Buffer {
     return this.keys.appendId(address.hash, this.digestOf(address), appendId);
   }
 
   /**
-   * Of a commit to another stream than the first one of an append: each commit has an id of its own, by which a copy that is
-   * restored, or put together anew, knows it. In the form of RFC 9562, version 8.
+   * Returns the id of an append's commit to a stream other than its first. Each commit needs its own id, by which a
+   * restored or recovered copy recognises it. The id has the form of RFC 9562, version 8.
    */
   furtherAppendId(appendId: Uint8Array, aggregateType: string): Uint8Array {
     const id = Buffer.from(this.digest(Buffer.concat([appendId, Buffer.from(aggregateType)])));
@@ -188,7 +189,7 @@ export class CustomerRows {
     this.staged.customers.set(address.customerId, { record, digest: digestText(address) });
   }
 
-  /** As `putCustomer`; of a customer that has nothing left the tombstone stays, so that late retries bring nothing back. */
+  /** As `putCustomer`. A customer with nothing left keeps a tombstone, so that late retries bring nothing back. */
   putRecord(batch: RowBatch, address: CustomerAddress, record: CustomerRecord): void {
     const isEmpty = record.streams.length + record.values.length === 0;
     if (isEmpty && !record.hasTombstone) this.putTombstone(batch, address, { streams: [] });
@@ -254,7 +255,8 @@ export class CustomerRows {
 
   /** The sealed rows are durable: readers see them from now on. */
   publish(): void {
-    // The cache may say of a restored customer that there is none. It is nearly empty during a restore.
+    // The cache may hold "no such customer" for a restored one. Clearing it is cheap: it is nearly empty during a
+    // restore.
     if (this.sealed.hasRestored) this.cache.clear();
     for (const [customerId, known] of this.sealed.customers) {
       this.cache.set(this.cacheKeyOf(customerId), known, recordSizeBytes({ customerId }, known.record));
@@ -262,19 +264,19 @@ export class CustomerRows {
     this.sealed.clear();
   }
 
-  /** No row that was put since the last `publish` may have become durable: forget them. */
+  /** Forgets the rows that were put since the last `publish`, because they may not have been stored. */
   discard(): void {
     this.staged.clear();
     this.sealed.clear();
     this.versions.forget();
   }
 
-  /** Slots are never used again: what a late reader of a replaced copy leaves is nobody's. */
+  /** Slots are never reused, so what a late reader of a replaced copy caches is never read. */
   private cacheKeyOf(customerId: string): string {
     return `${this.keys.slot}\0${customerId}`;
   }
 
-  /** A removal that was restored knows no more of its customer than this. */
+  /** A restored removal knows its customer only by the digest. */
   private digestKey(address: CustomerAddress): string {
     return latin1Text(this.digestOf(address));
   }

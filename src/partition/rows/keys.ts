@@ -29,11 +29,11 @@
  * | endedValues | | values were deleted that may still be in files |
  * | cut | hash · space · customer · aggregate type | the state that the first event of a stream follows |
  * | cutVersion | aggregate type · state version | (nothing) |
- * | keepers | | indexes and projections, and how far they have come |
- * | posting | keeper · key | a customer who is found by the key |
- * | posting | keeper · key · hash · customer | another one |
- * | customerKeys | keeper · hash · customer | the keys that it is found by |
- * | total | keeper · key | what a projection says |
+ * | keepers | | the checkpoints of views and consumers |
+ * | posting | view or consumer · key | a customer who is found by the key |
+ * | posting | view or consumer · key · hash · customer | another one |
+ * | customerKeys | view or consumer · hash · customer | the keys that it is found by |
+ * | total | view or consumer · key | what a projection says |
  *
  * Space and customer have two bytes of length before them, aggregate type and name one; numbers are big-endian. So
  * keys of one customer lie together, and those of a range of hashes too.
@@ -63,14 +63,14 @@ const CUSTOMER_START = PREFIX_BYTES + HASH_BYTES;
 
 const ALL_HASHES: KeyRange = { start: 0, end: HASH_SPACE_SIZE };
 
-/** A customer as keys need it. Made once a request. */
+/** A customer in the form that keys need. It is made once per request. */
 export interface CustomerAddress {
   space: string;
   customerId: string;
   hash: number;
   /** `hash · space · customer`, with lengths: what follows the prefix in keys by customer. */
   path: Buffer;
-  /** Of space and customer; kept once someone has made it. */
+  /** The digest of space and customer, kept once it is computed. */
   digest?: Uint8Array;
 }
 
@@ -86,15 +86,15 @@ export function customerAddress(space: string, customerId: string, hash: number)
   return { space, customerId, hash, path };
 }
 
-/** How rows that outlive a removal know a customer: ids may be e-mail addresses. Part of the format. */
+/** Names a customer in rows that outlive a removal, since ids may be e-mail addresses. It is part of the format. */
 export function customerDigest(digest: Digest, space: string, customerId: string): Uint8Array {
   return digest(Buffer.from(`${space}\0${customerId}`));
 }
 
-/** The keys of one slot, that is of one partition's copy. */
+/** The keys of one slot, which holds one copy of a partition. */
 export class SlotKeys {
   readonly slot: number;
-  /** The partition's hashes. Rows of others may still be there from before it was split; `all` leaves them out. */
+  /** The partition's hashes. After a split the slot may still have rows of other hashes; `all` leaves them out. */
   range: KeyRange = ALL_HASHES;
 
   constructor(slot: number) {
@@ -161,7 +161,7 @@ export class SlotKeys {
     return bytes.readUInt32BE(2) === this.slot ? bytes : this.moved(key);
   }
 
-  /** Of an index or projection, whose number comes before what `rest` is made of. */
+  /** The key of a row of a view or consumer: its number, then the parts of `rest`. */
   ofCheckpoint(kind: DerivedRowKind, checkpoint: number, ...rest: readonly Uint8Array[]): Buffer {
     const key = this.key(
       kind,
@@ -197,7 +197,7 @@ export class SlotKeys {
     return key;
   }
 
-  /** Turns the key of a commit into that of another one of the same stream: cheaper than a new one. */
+  /** Changes a commit's key to that of another commit of the stream. This is cheaper than making a new key. */
   moveCommit(key: Buffer, firstRevision: number): void {
     writeRevision(key, firstRevision, key.length - REVISION_BYTES);
   }
@@ -210,12 +210,12 @@ export class SlotKeys {
     return this.streamKey('value', address, name, 0);
   }
 
-  /** Of the state that stands for the events of a stream that were not retained. */
+  /** The key of the state that replaces the truncated events of a stream. */
   cut(address: CustomerAddress, aggregateType: string): Buffer {
     return this.streamKey('cut', address, aggregateType, 0);
   }
 
-  /** There may be such states of this version. */
+  /** The key of the row that records that there may be such states of this version. */
   cutVersion(aggregateType: string, stateVersion: number): Buffer {
     const typeEnd = PREFIX_BYTES + Buffer.byteLength(aggregateType);
     const key = this.key('cutVersion', typeEnd - PREFIX_BYTES + VERSION_BYTES);
@@ -236,7 +236,7 @@ export class SlotKeys {
     return key;
   }
 
-  /** Of the values that end at this time or later. */
+  /** The expiry rows of values that expire at this time or later. */
   expiriesFrom(atMs: number): ByteRange {
     const start = this.key('expiry', TIME_BYTES);
     writeRevision(start, atMs, PREFIX_BYTES);
@@ -273,7 +273,7 @@ export class SlotKeys {
     return this.ofHashes(kind, this.range);
   }
 
-  /** Those with such a hash where the kind's keys begin with one, else all of them. */
+  /** The rows of a kind in a range of hashes, or all its rows if its keys do not begin with a hash. */
   ofHashes(kind: RowKind, { start, end }: KeyRange): ByteRange {
     const isHashed = cellOf(kind, 'key') === 'hash';
     const at = (hash: number) => {
@@ -309,18 +309,18 @@ export class SlotKeys {
     return { start: Buffer.concat([key, Buffer.of(0)]), end: this.all('commit').end };
   }
 
-  /** What a key says whatever the slot. */
+  /** The part of a key that is the same in every slot. */
   afterSlot(key: Uint8Array): Uint8Array {
     return key.subarray(PREFIX_BYTES);
   }
 
-  /** What is left of a range after a key that `afterSlot` was told of; empty: all. */
+  /** The part of a range after the key whose `afterSlot` is `rest`. An empty `rest` gives the whole range. */
   after(kind: RowKind, rest: Uint8Array, range: ByteRange): ByteRange {
     if (rest.length === 0) return range;
     return { start: Buffer.concat([this.withRest(kind, rest), Buffer.of(0)]), end: range.end };
   }
 
-  /** The key that `afterSlot` says this of. */
+  /** The inverse of `afterSlot`. */
   withRest(kind: RowKind, rest: Uint8Array): Buffer {
     const key = this.key(kind, rest.length);
     key.set(rest, PREFIX_BYTES);
@@ -403,13 +403,13 @@ export function kindAndSlotOf(key: Uint8Array): { kind: number; slot: number } {
   return { kind: view[1] ?? 0, slot: view.length >= PREFIX_BYTES ? view.readUInt32BE(2) : 0 };
 }
 
-/** What the key of a commit, folded-state or cut row says; of a value row, whose name stands for the aggregate type. */
+/** The parts of the key of a commit, folded state, truncation or value. A value's name is in `aggregateType`. */
 export interface StreamKeyParts {
   hash: number;
   space: string;
   customerId: string;
   aggregateType: string;
-  /** Of a commit; 0 for other kinds. */
+  /** 0 for rows other than commits. */
   firstRevision: number;
 }
 
@@ -437,7 +437,7 @@ export function parseStreamKey(bytes: Uint8Array): StreamKeyParts | undefined {
   }
 }
 
-/** What the key of a cut version row says. */
+/** Parses the key of a `cutVersion` row. */
 export function parseTruncationVersionKey(bytes: Uint8Array): {
   aggregateType: string;
   stateVersion: number;
@@ -450,7 +450,7 @@ export function parseTruncationVersionKey(bytes: Uint8Array): {
   };
 }
 
-/** What the key of an expiry row says. */
+/** The parts of the key of an expiry row. */
 export interface ExpiryKeyParts {
   hash: number;
   space: string;
@@ -486,7 +486,7 @@ export function parseCustomerKey(bytes: Uint8Array): { space: string; customerId
   };
 }
 
-/** The keeper in the key of a row of one, and what comes after it. */
+/** Parses the key of a row of a view or consumer into its number and the rest. */
 export function parseDerivedKey(bytes: Uint8Array): { checkpoint: number; rest: Uint8Array } {
   const key = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   return {
@@ -523,7 +523,7 @@ export function isDigestKey(key: Uint8Array): boolean {
   return key.length >= CUSTOMER_START + DIGEST_BYTES;
 }
 
-/** What the key of an append id, tombstone or erasure row says after the hash. */
+/** Parses the key of an append id, tombstone or erasure row. */
 export function parseDigestKey(bytes: Uint8Array): { hash: number; customerDigest: Buffer; rest: Buffer } {
   const key = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
   return {

@@ -27,20 +27,20 @@ export class RowCursor implements AsyncIterable<Row> {
 
   /** The next row if it passes the test; otherwise it stays the next one. */
   async nextIf(test: (row: Row) => boolean): Promise<Row | undefined> {
-    if (this.at === this.page.length && !this.isAtEnd) await this.turn();
+    if (this.at === this.page.length && !this.isAtEnd) await this.readPage();
     const row = this.page[this.at];
     if (row === undefined || !test(row)) return undefined;
     this.at++;
     return row;
   }
 
-  /** What `next` will answer. */
+  /** Returns the next row without passing it. */
   async peek(): Promise<Row | undefined> {
-    if (this.at === this.page.length && !this.isAtEnd) await this.turn();
+    if (this.at === this.page.length && !this.isAtEnd) await this.readPage();
     return this.page[this.at];
   }
 
-  private async turn(): Promise<void> {
+  private async readPage(): Promise<void> {
     const scan = this.storage.scan(this.range, { limit: ROWS_PER_PAGE });
     try {
       this.page = await scan.next(ROWS_PER_PAGE);

@@ -82,7 +82,9 @@ type Owner =
   /** The indexes, projections and consumers of a partition. */
   | 'keeper';
 
-/** What follows the slot in a key: a customer's hash, a time and then a hash, a keeper's number, or none of these. */
+/**
+ * What follows the slot in a key: a customer's hash, a time and then a hash, a view's or consumer's number, or other.
+ */
 type KeyStart = 'hash' | 'time' | 'keeper' | 'other';
 
 /** What the removal of a customer does. Whatever it deletes or overwrites is then compacted out of the files. */
@@ -95,7 +97,7 @@ type OnRemoval =
   | 'values'
   /** The removal overwrites or deletes the row. */
   | 'updated'
-  /** Each keeper deletes what it has under the customer's name. */
+  /** Each view and consumer deletes what it has under the customer's name. */
   | 'keeper'
   /** The log is dropped up to the removal. */
   | 'log';
@@ -104,14 +106,14 @@ type OnRemoval =
 type OnSplit =
   /** No row: it writes its own. */
   | 'stays'
-  /** Every row. Keepers then forget the customers that their partition does not have. */
+  /** Every row. Views and consumers then forget the customers that their partition does not have. */
   | 'copied'
   /** The rows of its customers. Totals that several customers share stay in the old partition. */
   | 'divided';
 
 /** What `ringfold recover` does. It always deletes and reports a damaged row. */
 type OnRecover =
-  /** The rows say how the store is laid out or replicated. Each has a rule of its own in `node/recovery`. */
+  /** The rows say how the store is laid out or replicated. Each has a rule of its own in `engines/raft/recovery`. */
   | 'layout'
   /** A customer's rows of these kinds are checked against each other, and mended. */
   | 'judged'
@@ -125,7 +127,7 @@ type OnRecover =
 type InBackup =
   /** The live rows, as they are. */
   | 'held'
-  /** The keepers' section has the rows that the events in the backup cannot give again. */
+  /** The section of views and consumers has the rows that the events in the backup cannot give again. */
   | 'keepers'
   /** The manifest has what a restore needs of the row. */
   | 'manifest'

@@ -7,7 +7,7 @@ import { NO_BYTES } from '../../lib/bytes.js';
 import type { CustomerAddress } from '../rows/keys.js';
 import type { RowReader } from '../rows/row-reader.js';
 
-/** Whether the customer may have so many values, or has no more than before. */
+/** Whether the customer stays within the limit on values, or at least has no more than before. */
 export function hasValueRoom(customer: CustomerRecord | undefined, changes: readonly ValueChange[]): boolean {
   const names = new Set(customer?.values.map(({ name }) => name));
   for (const { name, value } of changes) {
@@ -25,8 +25,8 @@ export function tooManyValues(customerId: string): RingfoldError {
 }
 
 /**
- * The customer's values as they were at one moment, by name. Undefined: a batch is on the disk that is not published yet,
- * and what it has written is in place of what was there; look again when it is.
+ * The customer's values as they were at one moment, by name. Undefined if a batch has overwritten one and is not
+ * published yet. Call it again after that.
  *
  * @throws STORAGE_DAMAGED when a row is missing, REQUEST_TOO_LARGE when they do not fit an answer
  */

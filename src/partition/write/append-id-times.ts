@@ -1,18 +1,18 @@
-/** Ids that a filter takes. At a thousand appends a second it knows those of the last two to four seconds. */
+/** Ids per filter. At a thousand appends a second, the filters cover the last two to four seconds. */
 const FILTERED_IDS_MAX = 2048;
-/** Each id sets two. So of a hundred new ids at most one is taken for a known one, and looked up in vain. */
+/** Each id sets two bits. At most one new id in a hundred is mistaken for a known one, and looked up in vain. */
 const FILTER_BITS = 2 ** 16;
 
-/** In an id: time (48 bits), version, chance, variant, chance. RFC 9562, section 5.7. */
+/** An id consists of time (48 bits), version, random bits, variant and random bits. RFC 9562, section 5.7. */
 const TIME_BYTES = 6;
 const VERSION_AT = 6;
 const VARIANT_AT = 8;
 const CHANCES_AT = [12, 14] as const;
 
-/** Before any append id. */
+/** A time before that of any append id. */
 const NO_TIME_MS = 1;
 
-/** Ids that came one after the other. */
+/** A Bloom filter of consecutive ids. */
 interface Filter {
   bits: Uint32Array;
   count: number;
@@ -20,32 +20,32 @@ interface Filter {
 }
 
 /**
- * Tells which append ids are certainly new, without a look at the disk. An id of version 7 begins with its time: it is new when
- * it is later than all that were put, but for the last ones, and not among these. Callers whose clocks are wrong cost look-ups,
- * and nothing else (docs/internals/decisions/0021).
+ * Recognises append ids that are certainly new, without reading the disk. An id of version 7 begins with its time. It
+ * is new if it is not among the recent ids and is later than all older ones. A caller with a wrong clock only costs
+ * lookups (docs/internals/decisions/0021).
  */
 export class AppendIdTimes {
   /** No id of version 7 that was put is later; undefined when that is not known. */
   private knownUntilMs: number | undefined;
-  /** No such id is later, but for those in the filters. */
+  /** No such id is later, except for the ids in the filters. */
   private forgottenUntilMs: number;
   private newer: Filter | undefined;
   private older: Filter | undefined;
   private readonly idsMax: number;
 
-  /** @param untilMs as `untilMs` was when the rows were written; 0: there are none */
+  /** @param untilMs the value of `untilMs` when the rows were written; 0 if there are none */
   constructor(untilMs: number | undefined, idsMax = FILTERED_IDS_MAX) {
     this.knownUntilMs = untilMs === undefined ? undefined : Math.max(untilMs, NO_TIME_MS);
     this.forgottenUntilMs = this.knownUntilMs ?? Number.POSITIVE_INFINITY;
     this.idsMax = idsMax;
   }
 
-  /** To be written with the rows of the ids. */
+  /** The time to store with the rows of the ids. */
   get untilMs(): number | undefined {
     return this.knownUntilMs;
   }
 
-  /** @param start of the id in `key` */
+  /** @param start the offset of the id in `key` */
   isNew(key: Buffer, start: number): boolean {
     if (!hasTime(key, start) || key.readUIntBE(start, TIME_BYTES) <= this.forgottenUntilMs) return false;
     return !has(this.newer, key, start) && !has(this.older, key, start);

@@ -17,12 +17,12 @@ import type { CustomerRows } from '../rows/customer-rows.js';
 import type { CustomerAddress } from '../rows/keys.js';
 import type { AppendedStream, Outcome } from './outcome.js';
 
-/** What was refused before is on its way again by then. */
+/** After this time the earlier append that was refused has been sent again. */
 const RETRY_NOT_ALL_THERE_MS = 20;
 
 const NO_VALUES: CustomerRecord['values'] = [];
 
-/** What is to be cleared from disk: a removed stream. */
+/** A removed stream that is to be cleared from disk. */
 export type Erasure = Pick<RemovedStream, 'aggregateType' | 'lastRevision'>;
 
 /** Values have no stream. */
@@ -38,11 +38,11 @@ export interface NewCommit {
 export interface AppendDecision {
   outcome: Outcome;
   commits: readonly NewCommit[];
-  /** Told elsewhere, and new here. */
+  /** Removals that happened elsewhere and are new here. */
   removals?: readonly RemovedStream[];
-  /** What was removed since it was first written is in the log again, and must not stay there. */
+  /** A retry has brought removed data into the log again, where it must not stay. */
   erasures?: readonly Erasure[];
-  /** When the first of the values that were put ends. */
+  /** The earliest expiry of the values that were put. */
   expiresAtMs?: number | undefined;
 }
 
@@ -60,10 +60,10 @@ export function applyAppend(
   const customer = rows.latest(address);
   const readTombstone = () =>
     customer === undefined || customer.hasTombstone ? rows.latestTombstone(address) : undefined;
-  // Of streams that live it says nothing that matters to new events.
+  // The tombstone does not matter for new events of a stream that exists.
   const livesOn = ({ aggregateType }: StreamAppend) => headOf(customer, aggregateType) !== undefined;
   const tombstone = customer !== undefined && entry.streams.every(livesOn) ? undefined : readTombstone();
-  // Append ids outlive removals, so only a customer that never was cannot have any.
+  // Append ids outlive removals, so only a customer that never existed cannot have any.
   const isKnown = customer !== undefined || tombstone !== undefined;
   const isRemembered = entry.appendId.length > 0;
   const appendKeys = isRemembered ? appendKeysOf(entry, address, rows) : [];
@@ -97,7 +97,7 @@ export function applyAppend(
   for (let at = 0; at < appendKeys.length; at++) {
     const { firstRevision = 0, lastRevision = 0, beganStream = false } = streams[at] ?? {};
     const record: AppendRecord = { firstRevision, lastRevision, index, requestDigest };
-    // As the first release writes it, as long as some member may be of that.
+    // The first release does not write this field, so it waits until no member runs that release.
     if (entry.isStamped && beganStream) record.beganStream = true;
     if (streams.length === 0) record.hasNoEvents = true;
     if (version !== index) record.valueVersion = version;
@@ -114,7 +114,7 @@ function firstExpiryMs({ values }: AppendEntry): number | undefined {
   return firstMs;
 }
 
-/** One for each stream, and one for values alone. */
+/** Returns one key for each stream, or one for an entry that has only values. */
 function appendKeysOf(entry: AppendEntry, address: CustomerAddress, rows: CustomerRows): Buffer[] {
   const first = rows.appendKey(address, entry.appendId);
   if (entry.streams.length < 2) return [first];
@@ -125,7 +125,7 @@ function appendKeysOf(entry: AppendEntry, address: CustomerAddress, rows: Custom
   return [first, ...others];
 }
 
-/** The stream that an earlier append was to, if that was removed since. */
+/** Returns the stream of an earlier append, if it was removed since. */
 export function removedStream(
   aggregateType: string,
   { lastRevision }: AppendRecord,
@@ -134,7 +134,7 @@ export function removedStream(
 ): RemovedStream | undefined {
   const removed = goneOf(tombstone, aggregateType);
   if (removed === undefined || lastRevision > removed.lastRevision) return undefined;
-  // A tombstone that was restored may be of another history than the events that are here.
+  // A restored tombstone may belong to another history than the events that are here.
   const head = headOf(customer, aggregateType);
   return head === undefined || head.firstRevision > removed.lastRevision ? removed : undefined;
 }

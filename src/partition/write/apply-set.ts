@@ -25,15 +25,15 @@ interface SetRows {
   keys: SlotKeys;
 }
 
-/** A removed stream of which the log has something once more. */
+/** A removed stream that has data in the log again. */
 export interface LateStream {
   readonly address: CustomerAddress;
   readonly removed: RemovedStream;
 }
 
 /**
- * Takes over what the leader derived, unless somebody else has changed one of the keepers since. All reading comes
- * before the first `put`.
+ * Applies what the leader has derived, unless one of its checkpoints has changed since. All reading comes before the
+ * first `put`.
  */
 export function applySet(
   entry: SetEntry,
@@ -50,7 +50,10 @@ export function applySet(
   return { outcome: { kind: 'set', isApplied: true, index }, gone };
 }
 
-/** As `applySet`, for a restore. The partition is closed, so nobody else changes its keepers, and counters are not checked. */
+/**
+ * As `applySet`, for a restore. The partition is closed, so nothing else changes its checkpoints, and counters are not
+ * checked.
+ */
 export function applyRestoredSet(entry: SetEntry, index: number, rows: SetRows, batch: RowBatch): void {
   putSet(entry, index, new GoneCustomers(entry, rows.customers, rows.keys), rows, batch);
 }
@@ -61,7 +64,7 @@ function putSet(entry: SetEntry, index: number, gone: GoneCustomers, rows: SetRo
   for (const change of entry.keepers) {
     const checkpoint = next.keepers.find(({ id }) => id === change.id)!;
     const isGone = (customerId: string) => gone.has(customerId, checkpoint.aggregateType);
-    // Who has left with a split is forgotten, whether the customer's own rows are still there or not.
+    // A customer who has left with a split is forgotten, even if its own rows are still there.
     const hasLeft = (customerId: string) => !rows.keys.has(customerHash('', customerId));
     for (const customer of change.customers) {
       const { customerId } = customer;
@@ -70,7 +73,7 @@ function putSet(entry: SetEntry, index: number, gone: GoneCustomers, rows: SetRo
     }
     for (const { key, value, expiresAtMs } of change.totals) {
       const rowKey = rows.keys.ofCheckpoint('total', checkpoint.number, key);
-      // The keys of others outlive their customers.
+      // Totals by other keys outlive the customers that contributed to them.
       const customerId = checkpoint.isByCustomer ? String(decodeKey(key).key) : undefined;
       if (value === undefined || (customerId !== undefined && hasLeft(customerId))) changes.put(rowKey, null);
       else if (customerId === undefined || !isGone(customerId))
@@ -81,7 +84,7 @@ function putSet(entry: SetEntry, index: number, gone: GoneCustomers, rows: SetRo
   changes.writeTo(batch);
 }
 
-/** Everything that is kept under a customer's name. Reads now, and puts when the removal is decided. */
+/** Reads all that views and consumers keep under a customer's name. The returned function deletes it. */
 export function keptOf(
   address: CustomerAddress,
   rows: { keepers: CheckpointRows; keys: SlotKeys },
@@ -122,8 +125,8 @@ function recordOf(change: CheckpointChange): Omit<CheckpointRecord, 'number' | '
 }
 
 /**
- * The entry itself holds no events. Passing it leaves a partition at rest with cursors that nothing comes after: a start need
- * not read its events again.
+ * The entry itself holds no events. Moving the cursor past it leaves an idle partition with cursors at its very end, so
+ * that a restart need not read its events again.
  */
 function passingItself(bytes: Uint8Array, index: number): Uint8Array {
   const cursor = decodeCursor(bytes);
@@ -131,7 +134,7 @@ function passingItself(bytes: Uint8Array, index: number): Uint8Array {
   return isNext ? encodeCursor({ fromIndex: index, sentEvents: 0 }) : bytes;
 }
 
-/** Who was removed since the entry was derived. */
+/** The customers that were removed since the entry was derived. */
 class GoneCustomers {
   readonly late: LateStream[] = [];
   /** The entry names customers who have left with a split. */
@@ -173,7 +176,7 @@ class GoneCustomers {
   }
 }
 
-/** Rows to be put, of which later ones are made from earlier ones. */
+/** The rows to put. Later changes see the earlier ones. */
 class CheckpointChanges {
   private readonly rows: CheckpointRows;
   private readonly keys: SlotKeys;
@@ -238,7 +241,7 @@ class CheckpointChanges {
   }
 }
 
-/** What names a customer in the keys of a keeper's rows: its hash first, so that a range of customers lies together. */
+/** Names a customer in the key of a view's row. The hash comes first, so that a range of customers lies together. */
 export function customerPart(customerId: string): Uint8Array {
   const part = Buffer.allocUnsafe(4 + Buffer.byteLength(customerId));
   part.writeUInt32BE(customerHash('', customerId));

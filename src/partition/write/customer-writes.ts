@@ -43,7 +43,7 @@ interface WriteEnvironment {
   featureLevel: () => number;
 }
 
-/** The way of a write through a partition: the request becomes an entry of the log, and its outcome the answer. */
+/** Turns write requests into log entries, and their outcomes into answers. */
 export class CustomerWrites {
   private readonly environment: WriteEnvironment;
   private readonly copy: PartitionCopy;
@@ -107,7 +107,10 @@ export class CustomerWrites {
     return { removedStreams, removedValues, sessionToken };
   }
 
-  /** Of a write that is stored now and done later: returns what to store. @throws STAGE_FAILED, and as `prepareWrite` */
+  /**
+   * Checks a write that is stored now and done later, and returns what to store.
+   * @throws STAGE_FAILED, and as `prepareWrite`
+   */
   deferred(request: WriteRequest): WriteRequest {
     const { model, featureLevel } = this.environment;
     const options = this.prepareOptions({ principal: '' });

@@ -9,10 +9,11 @@ import {
 import type { Arrival, IncomingWrite } from './incoming-write.js';
 
 /**
- * A consumer's write waits in the log before it passes the stages, so it has to wait there without its secrets. That is
- * right only if the stages make the same of it as of the original.
+ * A consumer's write waits in the log before it passes the stages, so its secrets must be hidden first. That is only
+ * correct if the stages give the same result for it as for the original.
  *
- * @returns the events that are known to be stored, to be checked against the model: `enrich` may still complete the others
+ * @returns the events that will certainly be stored, to be checked against the model. `enrich` may still complete the
+ * others.
  * @throws STAGE_FAILED
  */
 export function foreseenWrite(incoming: IncomingWrite): WriteRequest {

@@ -19,7 +19,7 @@ import { checkBounds, checkTime, parseJson } from './prepare-append.js';
 export interface Arrival {
   readonly stages: readonly Stage[];
   readonly event: IncomingEvent;
-  /** Of `event`; undefined: the newest. */
+  /** The version of `event`. Undefined stands for the newest. */
   readonly version: number | undefined;
   /** Its data and metadata as the request has them. */
   readonly sent: Pick<IncomingEvent, 'data' | 'metadata'>;
@@ -41,7 +41,7 @@ function isStaged(
   return stagesFor(intake, aggregateType, type).length > 0 || asBuffer(metadata).includes(CORRECTED_TO_FIELD);
 }
 
-/** A request whose events are parsed for their stages, and put together again from what these make of them. */
+/** A request whose events are parsed for their stages, and encoded again afterwards. */
 export class IncomingWrite {
   readonly request: WriteRequest;
   readonly arrivals: readonly Arrival[];
@@ -81,7 +81,7 @@ export class IncomingWrite {
   }
 }
 
-/** What no stage has changed keeps its bytes, and so its digest. */
+/** An event that no stage has changed keeps its bytes, and so its digest. */
 function encoded(proposed: ProposedEvent, { sent, version }: Arrival, result: IncomingEvent): ProposedEvent {
   const bytesOf = (part: 'data' | 'metadata') =>
     result[part] === sent[part] ? proposed[part] : utf8Bytes(JSON.stringify(result[part]));
@@ -128,7 +128,7 @@ function parsed(bytes: Uint8Array, what: string): unknown {
 function newest(aggregate: Aggregate, { type, version }: ProposedEvent, data: unknown, what: string) {
   const current = aggregate.eventVersions.get(type);
   if (version === undefined || current === undefined) return { version, data };
-  // The model refuses a newer version before it looks at the data.
+  // The model refuses a newer version before it reads the data.
   if (version > current) aggregate.check(type, version, undefined);
   const shape = aggregate.newest(type, version, data);
   if (shape.version === current) return shape;

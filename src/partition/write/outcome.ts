@@ -1,8 +1,8 @@
 import type { RingfoldError } from '../../core/errors.js';
 
 /**
- * none: there was none. written: in its place. moved: after others that are in its place. repeated: it was there. removed:
- * its stream was removed here.
+ * What became of a restored commit. `none`: the entry had none. `written`: it has its own revisions. `moved`: it
+ * follows other events that have them. `repeated`: it was stored already. `removed`: its stream was removed here.
  */
 export type RestoredAs = 'none' | 'written' | 'moved' | 'repeated' | 'removed';
 
@@ -16,8 +16,8 @@ export interface AppendedStream {
 /** What an entry became when it was applied. The same on every replica. */
 export type Outcome =
   /**
-   * `index`: of the entry that wrote it. `valueVersion` means nothing unless it had values. `isUnchecked`: it counts as a
-   * repeat by its append id alone, because the digest of the first request is not known.
+   * `index` is that of the entry that wrote it. `valueVersion` means nothing unless it had values. With `isUnchecked`
+   * it counts as a repeat by its append id alone, because the digest of the first request is not known.
    */
   | {
       kind: 'appended';
@@ -27,11 +27,14 @@ export type Outcome =
       repeated: boolean;
       isUnchecked?: boolean;
     }
-  /** `firstRevision`: of the commit, where it is now. */
+  /** `firstRevision` is where the commit is now. */
   | { kind: 'restored'; commit: RestoredAs; firstRevision: number; removals: number; index: number }
-  /** Of indexes and projections; not applied when somebody else has changed one of them since. */
+  /** A change of views or consumers. It is not applied if one of their checkpoints has changed since. */
   | { kind: 'set'; isApplied: boolean; index: number }
-  /** Not applied when the stream has changed since in what matters, or somebody still has to count its events. */
+  /**
+   * A truncation. It is not applied if the stream's start has changed since, or a view or consumer still needs the
+   * events.
+   */
   | { kind: 'cut'; isApplied: boolean; index: number }
   | { kind: 'removed'; removedStreams: number; removedValues: number; index: number }
   /** Not applied when it was done before, or a replica is not ready. */

@@ -27,7 +27,7 @@ import type { Digest } from '../../ports/digest.js';
 
 /** What a Date can hold: 100 million days either side of 1970. */
 const TIME_MS_MAX = 8_640_000_000_000_000;
-/** In errors, which travel in trailers of a few kilobytes. */
+/** Paths in errors are shortened, because errors travel in trailers of a few kilobytes. */
 const PATH_LENGTH_MAX = 200;
 
 export interface PrepareOptions {
@@ -60,7 +60,10 @@ export function prepareWrite(request: WriteRequest, options: PrepareOptions): Ap
   return entryOf(request, requestDigest(request, options.digest), options);
 }
 
-/** As `prepareWrite`, of what stages have left of a request. That may be nothing: the entry then only records its append id. */
+/**
+ * As `prepareWrite`, for what the stages have left of a request. If that is nothing, the entry only records its append
+ * id.
+ */
 export function prepareStaged(
   passed: WriteRequest,
   digest: Uint8Array,
@@ -97,7 +100,7 @@ function valueWrite({ name, value, expectedVersion, ttlMs }: ValueChange, nowMs:
 
 const EXPECTED_KINDS: readonly string[] = ['any', 'no_stream', 'stream_exists', 'exact'];
 
-/** What an embedded caller without types may get wrong is told here too, since an entry must always apply. */
+/** Also checks the types, which an embedded caller may get wrong, since every entry must be applicable. */
 export function checkBounds({ appendId, streams, values }: WriteRequest): void {
   if (appendId.length !== 0 && appendId.length !== APPEND_ID_BYTES) {
     const message = `an append id has ${APPEND_ID_BYTES} bytes (a UUID), this one has ${appendId.length}`;
@@ -164,7 +167,7 @@ function checkOnce(names: readonly string[], what: string): void {
   throw new RingfoldError('INVALID_ARGUMENT', message);
 }
 
-/** Of events and values. @throws INVALID_ARGUMENT as `eventsSizeBytes` */
+/** The size of the events and values. @throws INVALID_ARGUMENT as `eventsSizeBytes` */
 export function writeSizeBytes({ streams, values }: Pick<WriteRequest, 'streams' | 'values'>): number {
   let sizeBytes = 0;
   for (const { events } of streams) sizeBytes += eventsSizeBytes(events);
@@ -172,7 +175,7 @@ export function writeSizeBytes({ streams, values }: Pick<WriteRequest, 'streams'
   return sizeBytes;
 }
 
-/** Of data and metadata. @throws INVALID_ARGUMENT for what is no bytes, which an embedded caller without types may pass */
+/** The size of data and metadata. @throws INVALID_ARGUMENT if they are not bytes, as an embedded caller may pass */
 export function eventsSizeBytes(events: readonly ProposedEvent[]): number {
   let sizeBytes = 0;
   for (const { type, data, metadata } of events) {
@@ -212,10 +215,10 @@ function checkedEvent(event: ProposedEvent, at: number, aggregate: Aggregate): E
   };
 }
 
-/** What was checked when it was appended, as far as it has to hold whatever the model says. @throws INVALID_EVENT, INVALID_ARGUMENT */
+/** Repeats the checks of an append that hold for every model. @throws INVALID_EVENT, INVALID_ARGUMENT */
 export function checkStoredEvent(event: RecordedEvent): void {
   checkTime(event, event.revision);
-  // Older versions took numbers with too many digits and the like: what they stored stays as it is.
+  // Older versions accepted inexact JSON, such as numbers with too many digits. What they stored stays as it is.
   parseJson(event.data, `data of event ${event.revision} (${event.type})`, JSON.parse);
   checkMetadata(event, event.revision, JSON.parse);
 }
@@ -274,7 +277,7 @@ export function parseJson(
   parse: (text: string) => unknown = parseWholeJson,
 ): unknown {
   const text = utf8Text(bytes);
-  // Bytes that are no UTF-8 would be stored as something else than what was sent.
+  // Invalid UTF-8 would be stored differently from how it was sent.
   if (text.includes('�') && !isUtf8(bytes)) throw new RingfoldError('INVALID_EVENT', `${what} is not UTF-8`);
   try {
     return parse(text);
@@ -292,7 +295,7 @@ export function parseJson(
   }
 }
 
-/** Of what the caller sent, not of what the model made of it: a retry must match after the model has changed. */
+/** Digests what the caller sent, not what the model made of it: a retry must match after the model has changed. */
 export function requestDigest({ streams, values }: WriteRequest, digest: Digest): Uint8Array {
   const parts: Uint8Array[] = [];
   for (const { aggregateType, events } of streams) {

@@ -1,4 +1,4 @@
-/** What a write is answered that has passed stages, the first time and at each retry. See ADR 23. */
+/** The answer to a write that has passed stages, the first time and at each retry. See ADR 23. */
 import type { WriteRequest, WriteResult } from '../../core/customer-store.js';
 import { type AppendRecord, valueVersionOf } from '../../core/stream/records.js';
 import { utf8Bytes } from '../../lib/bytes.js';
@@ -13,7 +13,7 @@ import { requestDigest } from './prepare-append.js';
 /** One for each stream of a request; undefined where all its events were dropped. */
 type KeptStreams = readonly (AppendedStream | undefined)[];
 
-/** An entry has only the streams that kept events. Its digest tells which ones these were, since no row does. */
+/** An entry has only the streams that kept events. Its digest records which ones these were, since no row does. */
 export function stagedDigest(hidden: WriteRequest, areKept: readonly boolean[], digest: Digest): Uint8Array {
   const ofRequest = requestDigest(hidden, digest);
   if (areKept.every(Boolean)) return ofRequest;
@@ -22,7 +22,7 @@ export function stagedDigest(hidden: WriteRequest, areKept: readonly boolean[], 
 
 /**
  * Finds the first answer to an append id from its rows, without `filter` and `enrich`.
- * @returns undefined if the id is new, or the rows do not tell: then the log decides
+ * @returns undefined if the id is new or the rows are not enough. Then the log decides.
  * @throws APPEND_ID_REUSED
  */
 export function firstAnswer(
@@ -46,7 +46,8 @@ export function firstAnswer(
   const candidates = [...streams.map((_, at) => further.with(at, first)), further];
   const found = candidates.find((records) => isStored(stagedDigest(hidden, records.map(Boolean), digest)));
   if (found !== undefined) return answer(found);
-  // Restored rows have no digest, and those from before the model had its stages have that of the request as it was sent.
+  // Restored rows have no digest. Rows from before the model had its stages have the digest of the request as it was
+  // sent.
   const isSame =
     first.requestDigest.length === 0 || [request, hidden].some((one) => isStored(requestDigest(one, digest)));
   if (!isSame) throw reused(first);

@@ -1,7 +1,8 @@
 /**
- * Tells a retry from a reused append id when the id's row has no digest: the events came from an export or an older backup,
- * or a recovery rebuilt the row. The stored events stand in for the first request. They have passed a model that may have
- * changed since, so only a difference that no model explains counts. The log is not involved: it has ignored the request already.
+ * Distinguishes a retry from a reused append id when the id's row has no digest: the events came from an export or an
+ * older backup, or a recovery rebuilt the row. The stored events stand in for the first request. They have passed a
+ * model that may have changed since, so only a difference that no model explains counts. The log is not involved: it
+ * has ignored the request already.
  */
 
 import { isDeepStrictEqual } from 'node:util';
