@@ -278,7 +278,7 @@ export class RingfoldNode {
     return this.engine.catalog.record;
   }
 
-  /** The node is alone, and its cluster does not use all that this software can do. */
+  /** Whether the node is alone, and its cluster's feature level is below this software's. */
   get isUpgradeWaiting(): boolean {
     const members = this.record?.members.filter(({ status }) => status !== 'removed');
     return members?.length === 1 && this.engine.catalog.featureLevel < FEATURE_LEVEL;
@@ -291,10 +291,7 @@ export class RingfoldNode {
     );
   }
 
-  /**
-   * Whether the node can do its work, and why not. Load balancers ask this before they send callers, and orchestrators
-   * before they stop the next node: so a node that cannot count towards a majority yet is not ready.
-   */
+  /** Load balancers check this before they send callers, and orchestrators before they stop the next node. */
   get readiness(): { isReady: boolean; reasons: string[] } {
     const reasons = this.quarantined.map(({ partition, reason }) => `partition ${partition}: ${reason}`);
     if (this.isHandingOver) reasons.push('the node is stopping');
@@ -351,7 +348,7 @@ export class RingfoldNode {
     await this.engine.close();
   }
 
-  /** A restore closes and opens all partitions at about the same time, so consumers are looked after once for many. */
+  /** A restore closes and opens all partitions at about the same time, so consumers are polled once for all of them. */
   private handleRestoration(): void {
     if (this.isRestorationPending) return;
     this.isRestorationPending = true;
