@@ -3,13 +3,13 @@ import type { ByteRange, KeyValueStore, RowScan, ScanOptions, WriteBatch } from 
 import type { RecoverableStorage } from '../ports/recoverable-storage.js';
 import type { CountedBatch, RowBatch, StorageState } from '../ports/storage.js';
 import { BatchSequence } from './checked-storage/batch-sequence.js';
-import { CheckedBatch } from './checked-storage/checked-batch.js';
 import { CheckedRowScan, StrictRowScan } from './checked-storage/checked-scan.js';
 import { countMissingBatches } from './checked-storage/missing-batches.js';
 import { OpenScans } from './checked-storage/open-scans.js';
 import { type FoundSequence, readSequence } from './checked-storage/read-sequence.js';
 import { deleteSequenceRows } from './checked-storage/restart-sequence.js';
-import { intactValue } from './checked-storage/row-checksum.js';
+import { intactValue, sealValue } from './checked-storage/row-checksum.js';
+import { isSequenceKey } from './checked-storage/sequence-rows.js';
 import {
   closedError,
   damagedRowError,
@@ -20,8 +20,8 @@ import {
 
 export interface CheckedStorageOptions {
   /**
-   * Upper bound of the batch bytes that the store may lose in silence, since they are only in its write-ahead
-   * files (`LevelDbStore.unmergedSizeBytesMax`). The numbers of batches are kept for twice as many bytes.
+   * The most batch bytes that the store can lose silently, because they are only in its write-ahead files
+   * (`LevelDbStore.unmergedSizeBytesMax`). Batch numbers are kept for twice as many bytes.
    */
   unmergedSizeBytesMax: number;
 }
@@ -29,8 +29,8 @@ export interface CheckedStorageOptions {
 export interface OpenedStorage {
   storage: CheckedStorage;
   /**
-   * Why the store as a whole is not to be trusted, for the operator: acknowledged batches are missing. Then
-   * serve nothing from it. Undefined when no batch is missing.
+   * Set if acknowledged batches are missing, with an explanation for the operator. Nothing may then be served from the
+   * store.
    */
   suspicion: string | undefined;
 }
@@ -54,8 +54,8 @@ export class CheckedStorage implements RecoverableStorage {
   }
 
   /**
-   * Opens the store and looks for missing batches. Rejects with DATA_DIRECTORY_IN_USE, STORAGE_FULL,
-   * STORAGE_DAMAGED or STORAGE_FAILED when it cannot be opened or read; it is closed then.
+   * Opens the store and checks for missing batches. If that fails, the store is closed.
+   * @throws DATA_DIRECTORY_IN_USE, STORAGE_FULL, STORAGE_DAMAGED, STORAGE_FAILED
    */
   static async open(store: KeyValueStore, options: CheckedStorageOptions): Promise<OpenedStorage> {
     try {
@@ -94,7 +94,7 @@ export class CheckedStorage implements RecoverableStorage {
     return this.#scans.ended;
   }
 
-  /** As `scan`, but damaged rows are told and passed. Meets the rows of the batch sequence as well. */
+  /** Like `scan`, but it marks damaged rows and continues. It also returns the rows of the batch sequence. */
   scanAll(range: ByteRange, options?: ScanOptions): CheckedRowScan {
     return new CheckedRowScan(this.#reading(() => this.#store.scan(range, options)));
   }
@@ -118,8 +118,8 @@ export class CheckedStorage implements RecoverableStorage {
   }
 
   /**
-   * Makes a suspect store writable again: its batches are numbered anew, so that the missing ones are
-   * forgotten. Only after everything that may rest on the missing batches was given up.
+   * Makes a suspect store writable again by renumbering its batches, which forgets the missing ones. Call it only after
+   * giving up everything that may depend on them.
    */
   async restartSequence(): Promise<void> {
     const batch = this.#reading(() => this.#store.batch());
@@ -129,7 +129,7 @@ export class CheckedStorage implements RecoverableStorage {
     this.#suspect = false;
   }
 
-  /** Also stops the store when it fails: a compaction writes, too. */
+  /** A compaction writes, so its failure stops the store too. */
   async compact(range: ByteRange): Promise<void> {
     this.#refuseUnlessOpen();
     try {
@@ -171,7 +171,7 @@ export class CheckedStorage implements RecoverableStorage {
     if (this.#stoppedBy !== undefined) throw this.#stoppedBy;
   }
 
-  /** The first failure decides what is told from then on. */
+  /** The first failure determines the error of all later calls. */
   #stop(thrown: unknown): unknown {
     const error = writeError(thrown);
     if (!this.#closed) this.#stoppedBy ??= error;
@@ -179,7 +179,7 @@ export class CheckedStorage implements RecoverableStorage {
   }
 
   #getStored(key: Uint8Array): Uint8Array | undefined {
-    // No closure here: the hottest read of all.
+    // This is the hottest read, so it creates no closure.
     try {
       return this.#store.getSync(key);
     } catch (thrown) {
@@ -193,5 +193,32 @@ export class CheckedStorage implements RecoverableStorage {
     } catch (thrown) {
       throw readError(thrown);
     }
+  }
+}
+
+/** A batch whose rows have checksums. Only `commit` writes it, so that every batch gets its number. */
+class CheckedBatch implements CountedBatch {
+  /** The batch that the store receives. */
+  readonly sealed: WriteBatch;
+  rowCount = 0;
+
+  constructor(sealed: WriteBatch) {
+    this.sealed = sealed;
+  }
+
+  get sizeBytes(): number {
+    return this.sealed.sizeBytes;
+  }
+
+  put(key: Uint8Array, value: Uint8Array): void {
+    assert(!isSequenceKey(key), 'rows of the batch sequence are written by the storage itself');
+    this.sealed.put(key, sealValue(key, value));
+    this.rowCount++;
+  }
+
+  delete(key: Uint8Array): void {
+    assert(!isSequenceKey(key), 'rows of the batch sequence are deleted by the storage itself');
+    this.sealed.delete(key);
+    this.rowCount++;
   }
 }

@@ -22,7 +22,7 @@ export interface Security {
 const KEY_BYTES = 32;
 
 /**
- * Reads keys and certificates, and refuses to be reached by other machines without any.
+ * Reads keys and certificates. Without any, it refuses addresses that other machines can reach.
  * @param open the addresses that other nodes reach
  * @throws INVALID_CONFIGURATION
  */
@@ -58,7 +58,7 @@ function isLocal(address: string): boolean {
 
 function readKey(text: string, at: number): Uint8Array {
   const key = Buffer.from(text, 'base64');
-  // Node.js passes over what is no base64.
+  // Node.js skips characters that are not base64.
   if (key.length === KEY_BYTES && key.toString('base64').replace(/=+$/, '') === text.replace(/=+$/, ''))
     return key;
   throw invalid(

@@ -1,13 +1,13 @@
 import HashRing from 'hashring';
 import type { MakeRing } from '../ports/ring.js';
 
-/** Of hashring, which puts four points on its ring for each: 800 a node, so that arcs are of nearly equal length. */
+/** hashring puts four points on the ring for each vnode. With 800 points for each node, the arcs are nearly equal. */
 const VNODES = 200;
 
 /** Rings of npm `hashring` (ketama: MD5). Where a node's points fall depends on its id alone. */
 export const makeHashringRing: MakeRing = (nodeIds) => {
-  // In order, so that should two points ever fall together the same one wins. Vnodes are said for each node: from one
-  // number for all hashring computes shares, and in floating point a third of 200, three times, is less than 200.
+  // Sorted, so that the same node wins if two points collide. Each node gets its own count of vnodes: from a shared
+  // count hashring computes shares, and in floating point three thirds of 200 are less than 200.
   const servers = Object.fromEntries([...nodeIds].sort().map((nodeId) => [nodeId, { vnodes: VNODES }]));
   const ring = new HashRing(servers);
   return {

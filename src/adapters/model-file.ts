@@ -13,8 +13,8 @@ import type { Model } from '../core/model/model.js';
 import { isStage, type Stage } from '../core/model/stage.js';
 
 /**
- * What a model file gets when it imports these, wherever it lies and whatever is installed there: the modules of
- * this very process. With copies of its own, its errors would not be instances of our classes.
+ * A model file that imports these gets this process's own modules, wherever it lies. With its own copies, its errors
+ * would not be instances of our classes.
  */
 const OWN_MODULES = {
   'ringfold/model': modelSurface,
@@ -34,7 +34,7 @@ interface Found {
   readonly place: string;
 }
 
-/** The built-in model with what these files define, and with others. @throws INVALID_MODEL */
+/** Returns the built-in model, extended by these files and by further definitions. @throws INVALID_MODEL */
 export async function loadModel(
   paths: readonly string[],
   others: readonly Definition[] = [],
@@ -130,8 +130,8 @@ async function evaluate(path: string): Promise<unknown> {
 }
 
 /**
- * By `require` where that is possible: `import` lets Node.js load packages without our modules first, and should that
- * fail twice, Node.js 20 ends the process.
+ * Uses `require` where possible. `import` first lets Node.js load packages without our modules, and if that fails
+ * twice, Node.js 20 ends the process.
  */
 async function evaluated(jiti: Jiti, path: string): Promise<unknown> {
   try {
@@ -158,7 +158,7 @@ function reasonOf(thrown: unknown, path: string): string {
 type Exports = readonly (readonly [name: string, value: unknown])[];
 
 function exportsOf(exported: unknown): Exports {
-  // Of a CommonJS file this is all that it exports: a definition, or an object with names.
+  // For a CommonJS file this is the whole export: a definition, or an object of named exports.
   const byDefault: unknown = Object(exported).default;
   const namedWithin = Array.isArray(byDefault) ? [] : Object.entries(Object(byDefault));
   return [
@@ -186,7 +186,7 @@ function intakeAmong(named: Exports, path: string): Stage[] {
   );
 }
 
-/** Each once, though `export const cart = …; export default cart` names one twice. */
+/** Returns each definition once, although `export const cart = …; export default cart` exports one twice. */
 function definitionsAmong(named: Exports, path: string): Found[] {
   const nameOf = new Map(named.flatMap(([name, value]) => [value].flat().map((one) => [one, name] as const)));
   return [...nameOf].flatMap(([value, name]) => {

@@ -40,7 +40,7 @@ export function pinoLogger(options: PinoLoggerOptions = {}): Logger {
 function standardError(format: LogFormat): DestinationStream {
   // Written at once: a line that explains why a process ended must not wait in a buffer.
   const lines = destination({ fd: STANDARD_ERROR, sync: true, maxLength: UNWRITTEN_BYTES_MAX });
-  // A node serves on when its log cannot be written.
+  // A node keeps serving when its log cannot be written.
   lines.on('error', () => undefined);
   const isTerminal = isatty(STANDARD_ERROR);
   if (format === 'json' || (format === 'auto' && !isTerminal)) return lines;

@@ -8,7 +8,7 @@ import type { Counter, Gauge, Histogram, MetricDefinition } from '../ports/metri
  */
 export const SERIES_PER_METRIC_MAX = 10_000;
 
-/** A metric with all its series: one for each combination of label values that there is. */
+/** A metric with one series for each combination of label values. */
 export class MetricFamily {
   readonly definition: MetricDefinition;
   private readonly kept = new Map<string, NumberSeries | HistogramSeries>();
@@ -41,7 +41,7 @@ export class MetricFamily {
     return this.keep(key, new HistogramSeries(name, labels, buckets));
   }
 
-  /** For the scrape that is being made. */
+  /** Reports a value for the current scrape. */
   report(labels: LabelMap, value: number): void {
     const { name } = this.definition;
     const key = this.keyOf(labels);

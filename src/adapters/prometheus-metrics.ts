@@ -13,21 +13,24 @@ import type {
 import { MetricFamily } from './prometheus-family.js';
 
 export interface PrometheusMetricsOptions {
-  /** All there are. Each is shown from the first scrape on, with whatever series it has. */
+  /** All metrics. Each appears from the first scrape on, with whatever series it has. */
   definitions: readonly MetricDefinition[];
-  /** Also CPU, memory, garbage collection and event loop of the process: for one that is a node and nothing else. */
+  /** Adds the process's CPU, memory, garbage collection and event loop. For a process that is only a node. */
   ofProcess: boolean;
 }
 
-/** Node.js measures delays of the event loop with a timer of this period, which is the least that is shown, and wakes it up. */
+/**
+ * The period of the timer with which Node.js measures event loop delays. It is the smallest delay shown, and wakes the
+ * process.
+ */
 const EVENT_LOOP_RESOLUTION_MS = 100;
 
 /**
- * Metrics in Prometheus' text format. prom-client writes the text and knows the process; the node's own numbers are
- * kept in plain fields (prometheus-series.ts), since its counters look their labels up on each use.
+ * Metrics in Prometheus' text format. prom-client writes the text and measures the process. The node's own numbers are
+ * plain fields (prometheus-family.ts), because prom-client's counters look up their labels on each use.
  */
 export class PrometheusMetrics implements Metrics {
-  /** Of `text()`. */
+  /** The content type of `text()`. */
   readonly contentType = Registry.PROMETHEUS_CONTENT_TYPE;
   private readonly registry = new Registry();
   private readonly families = new Map<string, MetricFamily>();
@@ -74,7 +77,7 @@ export class PrometheusMetrics implements Metrics {
     this.collectors.push(collector);
   }
 
-  /** What a scrape answers: everything as of now. @throws what a collector throws */
+  /** Returns the current text for a scrape. @throws what a collector throws */
   async text(): Promise<string> {
     for (const family of this.families.values()) family.forgetReported();
     const report: Report = (definition, value, ...[labels]) =>

@@ -5,7 +5,7 @@ import { wrapWords } from '../lib/wrap-words.js';
 type LogRecord = { level: keyof typeof COLOURS; time: string; msg: string; error?: unknown };
 
 const COLOURS = { debug: 'dim', info: 'green', warn: 'yellow', error: 'red' } as const;
-/** Of time and level; further lines begin where the message does. */
+/** The width of time and level, so that further lines begin under the message. */
 const INDENT = ' '.repeat('18:02:29 error '.length);
 
 /**

@@ -2,23 +2,19 @@ import type { WriteBatch } from '../../ports/key-value-store.js';
 import { CHECKSUM_SIZE_BYTES, sealValue } from './row-checksum.js';
 import { type SequenceRow, sequenceKey, sequenceValue } from './sequence-rows.js';
 
-/**
- * Rows of old batches deleted with one batch, so that none gets long. More than one, so that a backlog
- * shrinks.
- */
+/** The most old rows that one batch deletes. It keeps batches short, and is above one so that a backlog shrinks. */
 export const PRUNED_PER_BATCH_MAX = 64;
 
 const SEQUENCE_ROW_SIZE_BYTES = 14 + 16 + CHECKSUM_SIZE_BYTES;
 
 /**
- * Gives every batch a row with its number, so that a hole left by LevelDB, which drops damaged records of its
- * write-ahead files in silence, shows at the next open. A row may go once its batch has certainly
- * left those files, that is, when `marginSizeBytes` were written after it: from then on the batch is in
- * tables, where damage does not pass for absence.
+ * Gives every batch a numbered row. LevelDB silently drops damaged records of its write-ahead files, and the gap then
+ * shows at the next open. A row is deleted once `marginSizeBytes` were written after it. By then its batch is in
+ * tables, where damage cannot look like absence.
  */
 export class BatchSequence {
   readonly #marginSizeBytes: number;
-  /** `writtenSizeBytes` as of each kept row: of `#oldest`, then each one after it. */
+  /** `writtenSizeBytes` at each kept row, starting with `#oldest`. */
   readonly #writtenAsOf: number[];
   #oldest: number;
   #next: number;
@@ -27,8 +23,7 @@ export class BatchSequence {
   #prunedEntries = 0;
 
   /**
-   * `kept` are the rows in the store, in order and without a hole. Where there are none, numbers begin with
-   * `firstSequence`.
+   * `kept` are the rows in the store, in order and without a gap. If there are none, numbers begin at `firstSequence`.
    */
   constructor(marginSizeBytes: number, kept: readonly SequenceRow[], firstSequence = 1) {
     this.#marginSizeBytes = marginSizeBytes;
@@ -38,12 +33,12 @@ export class BatchSequence {
     this.#writtenSizeBytes = this.#writtenAsOf.at(-1) ?? 0;
   }
 
-  /** Rows that are in the store. */
+  /** The number of sequence rows in the store. */
   get keptRows(): number {
     return this.#next - this.#oldest;
   }
 
-  /** Adds this batch's row, and the deletion of rows that may go. Only for a batch that is written next. */
+  /** Adds this batch's row and deletes outdated rows. The batch must be the next one written. */
   stamp(batch: WriteBatch): void {
     this.#pruneInto(batch);
     this.#writtenSizeBytes += batch.sizeBytes + SEQUENCE_ROW_SIZE_BYTES;
@@ -72,7 +67,7 @@ export class BatchSequence {
     return writtenAsOf !== undefined && this.#writtenSizeBytes - writtenAsOf > this.#marginSizeBytes;
   }
 
-  /** Now and then, since taking entries off the front of an array copies the rest. */
+  /** Runs only now and then, because removing the front of an array copies the rest. */
   #dropPrunedEntries(): void {
     if (this.#prunedEntries < 1024 || this.#prunedEntries < this.#writtenAsOf.length / 2) return;
     this.#writtenAsOf.splice(0, this.#prunedEntries);

@@ -7,7 +7,7 @@ export interface CheckedRow extends Row {
   damaged: boolean;
 }
 
-/** A scan that tells damaged rows and goes on past them: for tools that save what can be saved. */
+/** A scan that marks damaged rows and continues, for recovery. */
 export class CheckedRowScan {
   readonly #scan: RowScan;
 
@@ -37,10 +37,7 @@ export class CheckedRowScan {
   }
 }
 
-/**
- * A scan that stops at the first damaged row, and stays failed: what follows is not to be taken for the
- * whole.
- */
+/** A scan that fails at the first damaged row and stays failed, so that nobody takes a part for the whole. */
 export class StrictRowScan implements RowScan {
   readonly #scan: CheckedRowScan;
   #failure: unknown;

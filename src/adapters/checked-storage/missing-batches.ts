@@ -5,8 +5,8 @@ import { parseSequenceRow, SEQUENCE_RANGE } from './sequence-rows.js';
 const ROWS_PER_PAGE = 10_000;
 
 /**
- * How many batches are missing between the oldest one that should still have its row and the newest one that
- * has. Batches missing after the newest leave no trace.
+ * Counts the missing batches between the oldest that should still have a row and the newest that has one. Batches
+ * missing after the newest leave no trace.
  */
 export async function countMissingBatches(store: KeyValueStore): Promise<number> {
   const found: number[] = [];
@@ -26,7 +26,7 @@ export async function countMissingBatches(store: KeyValueStore): Promise<number>
   } finally {
     await scan.close();
   }
-  // Older rows may have come back with a deletion that was lost; they are of no interest.
+  // Older rows may have returned because their deletion was lost. They do not matter.
   const expected = newest.sequence - newest.oldestSequence + 1;
   return Math.max(0, expected - found.filter((sequence) => sequence >= newest.oldestSequence).length);
 }

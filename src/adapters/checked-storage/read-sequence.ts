@@ -4,7 +4,7 @@ import { CheckedRowScan } from './checked-scan.js';
 import { parseSequenceRow, SEQUENCE_RANGE, type SequenceRow } from './sequence-rows.js';
 
 export interface FoundSequence {
-  /** The rows up to the first thing that is wrong, in order and without a hole. */
+  /** The rows before the first fault, in order and without a gap. */
   rows: SequenceRow[];
   /** What is wrong, for the operator; undefined when all is well. */
   suspicion: string | undefined;
@@ -43,7 +43,7 @@ function addRow(found: FoundSequence, row: SequenceRow): void {
   if (found.suspicion === undefined) found.rows.push(row);
 }
 
-/** The newest row tells where the rows must begin, so that a hole at the very beginning shows as well. */
+/** The newest row says where the rows must begin, so a gap at the very start shows too. */
 async function suspicionAtTheStart(store: KeyValueStore, found: FoundSequence): Promise<string | undefined> {
   const first = found.rows[0];
   const newest = found.rows.at(-1);

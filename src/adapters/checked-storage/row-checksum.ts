@@ -4,7 +4,7 @@ import { asBuffer } from '../../lib/bytes.js';
 /** A row's value ends in the CRC32 of key and value (big-endian), since LevelDB checks nothing on reading. */
 export const CHECKSUM_SIZE_BYTES = 4;
 
-/** zlib takes an empty array that has no memory for none at all, and begins anew. */
+/** zlib treats an empty array without memory as a null pointer, and resets the checksum. */
 function checksumOf(key: Uint8Array, value: Uint8Array): number {
   const ofKey = crc32(key);
   return value.length === 0 ? ofKey : crc32(value, ofKey);
@@ -18,14 +18,14 @@ export function sealValue(key: Uint8Array, value: Uint8Array): Buffer {
   return stored;
 }
 
-/** What `sealValue` was given; what is stored, less its last bytes, when it is damaged. */
+/** Strips the checksum from a stored value without checking it. */
 export function storedValue(stored: Uint8Array): Uint8Array {
   return stored.subarray(0, Math.max(0, stored.length - CHECKSUM_SIZE_BYTES));
 }
 
 /**
- * What `sealValue` was given; undefined when the bytes under `key` are not what it made. The key is covered, so a
- * misplaced value is told, too.
+ * Returns the value that was sealed, or undefined if the checksum is wrong. The checksum covers the key, so it also
+ * detects a misplaced value.
  */
 export function intactValue(key: Uint8Array, stored: Uint8Array): Uint8Array | undefined {
   if (stored.length < CHECKSUM_SIZE_BYTES) return undefined;

@@ -16,9 +16,9 @@ export const SEQUENCE_RANGE: ByteRange = {
 /** What a batch's row says, as of that batch. */
 export interface SequenceRow {
   sequence: number;
-  /** Keys and values of all batches up to and with this one. */
+  /** The size of the keys and values of all batches, including this one. */
   writtenSizeBytes: number;
-  /** The oldest sequence whose row still exists: rows from there to this one have no hole. */
+  /** The oldest sequence number that still has a row. There is no gap between it and this one. */
   oldestSequence: number;
 }
 
@@ -41,7 +41,7 @@ export function sequenceValue(row: SequenceRow): Buffer {
   return value;
 }
 
-/** The row behind an intact key and value; undefined when they have not the shape of one. */
+/** Parses an intact row. Undefined if it has the wrong shape. */
 export function parseSequenceRow(key: Uint8Array, value: Uint8Array): SequenceRow | undefined {
   if (key.length !== SEQUENCE_KEY_SIZE_BYTES || value.length !== SEQUENCE_VALUE_SIZE_BYTES) return undefined;
   const valueBuffer = asBuffer(value);
@@ -52,7 +52,7 @@ export function parseSequenceRow(key: Uint8Array, value: Uint8Array): SequenceRo
   };
 }
 
-// Numbers take 8 bytes, big-endian. Not by way of bigint: at open there may be hundreds of thousands of rows.
+// Writes 8 bytes, big-endian. It avoids bigint, because an open may read hundreds of thousands of rows.
 function writeNumber(target: Buffer, value: number, offset: number): void {
   target.writeUInt32BE(Math.floor(value / 2 ** 32), offset);
   target.writeUInt32BE(value % 2 ** 32, offset + 4);

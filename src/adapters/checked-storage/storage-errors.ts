@@ -5,17 +5,14 @@ import { StoreError } from '../../ports/key-value-store.js';
 /** A full disk seldom empties at once; clients need not ask more often. */
 export const FULL_RETRY_AFTER_MS = 1000;
 
-/** As `readError`, but a shortage of open files passes and is no trouble of the disk. */
+/** Like `readError`, but a shortage of file descriptors is temporary and no fault of the disk. */
 export function openError(thrown: unknown): unknown {
   return thrown instanceof StoreError && thrown.reason === 'outOfFiles'
     ? writeError(thrown)
     : readError(thrown);
 }
 
-/**
- * What the user meets when reading or opening failed. Errors that are no StoreError are handed back as they
- * are.
- */
+/** Translates the failure of a read or an open. Anything but a StoreError is returned unchanged. */
 export function readError(thrown: unknown): unknown {
   if (!(thrown instanceof StoreError)) return thrown;
   switch (thrown.reason) {
@@ -41,7 +38,7 @@ export function readError(thrown: unknown): unknown {
   }
 }
 
-/** What the user meets when the store was stopped by a failed write, then and at every commit after it. */
+/** Translates the failed write that stopped the store. Every later commit fails with the same error. */
 export function writeError(thrown: unknown): unknown {
   if (!(thrown instanceof StoreError)) return thrown;
   switch (thrown.reason) {
@@ -55,7 +52,7 @@ export function writeError(thrown: unknown): unknown {
         { cause: thrown, retryAfterMs: FULL_RETRY_AFTER_MS },
       );
     case 'outOfFiles':
-      // Passes, and says nothing of the disk: as a full one.
+      // Like a full disk, this is temporary and casts no doubt on the data.
       return new RingfoldError(
         'STORAGE_FULL',
         'the node may open no more files, so nothing more is written; reads go on. Raise its limit (`ulimit -n`, or ' +

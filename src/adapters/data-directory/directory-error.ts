@@ -12,9 +12,9 @@ const PATH_PROBLEMS: Readonly<Record<string, string>> = {
 
 const FROM_THE_SYSTEM: readonly ErrorCode[] = ['STORAGE_FULL', 'STORAGE_FAILED', 'INTERNAL'];
 
-/** What the system refused while a data directory was opened, in words that say what to do. Other errors stay as they are. */
+/** Turns a system error at the opening of a data directory into advice. Other errors are returned unchanged. */
 export function directoryError(root: string, thrown: unknown): unknown {
-  // Said already what is wrong: another process, another format, damage.
+  // These errors already name their cause: another process, another format, or damage.
   if (thrown instanceof RingfoldError && !FROM_THE_SYSTEM.includes(thrown.code)) return thrown;
   const options = { details: { directory: root }, cause: thrown };
   const failure = systemFailureOf(thrown);

@@ -4,11 +4,11 @@ import { StoreError } from '../../ports/key-value-store.js';
 import { LevelDbStore } from '../leveldb/leveldb-store.js';
 
 /**
- * Keeps other processes out of a data directory. Node has no file locks, but LevelDB has one that the system drops
- * when the process ends, however it ends: so an empty LevelDB is opened beside the store. (The store's own lock comes
- * too late: its files are checked before it is opened.)
+ * Keeps other processes out of a data directory. Node.js has no file locks, but LevelDB has one that the system
+ * releases however the process ends. So an empty LevelDB is opened beside the store. The store's own lock comes too
+ * late, because its files are checked before it is opened.
  *
- * @returns how to let go
+ * @returns a function that releases the lock
  * @throws DATA_DIRECTORY_IN_USE
  */
 export async function lockDirectory(lock: string, root: string): Promise<() => Promise<void>> {
@@ -18,7 +18,7 @@ export async function lockDirectory(lock: string, root: string): Promise<() => P
     if (!(error instanceof StoreError)) throw error;
     if (error.reason === 'locked') throw inUse(root, error);
     if (error.reason !== 'damaged') throw error;
-    // Nothing is in it. Whoever meets the damage has the lock: LevelDB takes it before it reads.
+    // This database holds no data. LevelDB takes the lock before it reads, so only the lock's holder sees damage.
     await rm(lock, { recursive: true, force: true });
     return await acquire(lock);
   }

@@ -6,13 +6,13 @@ import { isSystemEntry, syncDirectory } from '../../lib/directories.js';
 import { printable } from '../../lib/printable.js';
 import type { DataDirectoryLayout } from './layout.js';
 
-/** A first start that the power ended leaves this, and nothing else. */
+/** A power loss during the first start can leave this file and nothing else. */
 const LEFT_BY_A_CRASH = 'ringfold.json.new';
-/** Of a new directory. `raiseFormat` raises it to the feature level of the node's cluster. */
+/** The format of a new directory. `raiseFormat` raises it to the cluster's feature level. */
 const DIRECTORY_FORMAT = 1;
 
 /**
- * Makes sure that the directory is one of ours and of a format this version knows; makes an empty one ours.
+ * Checks that the directory is a data directory of a known format, and initialises an empty one.
  * @throws DATA_DIRECTORY_UNSUPPORTED
  */
 export async function ensureIdentity(layout: DataDirectoryLayout): Promise<void> {
@@ -29,7 +29,7 @@ export async function ensureIdentity(layout: DataDirectoryLayout): Promise<void>
   await writeDurably(layout.identityFile, `${JSON.stringify({ format: DIRECTORY_FORMAT })}\n`);
 }
 
-/** As `ensureIdentity`, for a directory that must be there already. */
+/** Like `ensureIdentity`, for a directory that must already exist. */
 export async function requireIdentity(layout: DataDirectoryLayout): Promise<void> {
   const text = await readOrUndefined(layout.identityFile);
   if (text === undefined) {
@@ -69,7 +69,7 @@ export async function readOrUndefined(file: string): Promise<string | undefined>
   }
 }
 
-/** The file has the text, or is as it was: never half of it, even when the power goes. */
+/** Replaces a file atomically and durably. */
 export async function writeDurably(file: string, text: string): Promise<void> {
   const temporary = `${file}.new`;
   const handle = await open(temporary, 'w');
@@ -83,14 +83,14 @@ export async function writeDurably(file: string, text: string): Promise<void> {
   await syncDirectory(dirname(file));
 }
 
-/** Makes a directory and its parents, unless it is there, and makes sure that it can be written to. */
+/** Creates a directory and its parents if needed, and checks that it is writable. */
 async function makeDirectory(root: string): Promise<void> {
   await makeWithParents(resolve(root));
-  // A slash behind it refuses what is no directory.
+  // The trailing slash makes the check fail for anything but a directory.
   await access(`${root}/`, constants.R_OK | constants.W_OK | constants.X_OK);
 }
 
-/** Level by level: where a parent exists that takes no entries (/proc), Node's recursive mkdir never ends. */
+/** Works level by level, because Node's recursive mkdir never ends under a parent such as /proc. */
 async function makeWithParents(path: string): Promise<void> {
   try {
     await mkdir(path);
@@ -104,8 +104,8 @@ async function makeWithParents(path: string): Promise<void> {
 }
 
 /**
- * Has software that knows only earlier formats refuse the directory, by the check that every version makes at its
- * start. Without it, older software would start and stop at the first row that it does not know.
+ * Makes older software refuse the directory, through the format check that every version makes at its start. Otherwise
+ * it would start, and stop at the first row that it does not know.
  */
 export async function raiseFormat({ identityFile }: DataDirectoryLayout, format: number): Promise<void> {
   const text = await readOrUndefined(identityFile);

@@ -7,13 +7,13 @@ export interface DataDirectoryLayout {
   identityFile: string;
   /** LevelDB's files: everything that matters. */
   store: string;
-  /** An empty LevelDB whose lock is held before anything else is looked at. */
+  /** An empty LevelDB whose lock is taken before anything else is read. */
   lock: string;
-  /** A working copy of the store, while a recovery looks it over. Worth nothing when that was broken off. */
+  /** The working copy of a recovery. It is worthless if the recovery was interrupted. */
   recovering: string;
-  /** The working copy once it is complete and accepted: it takes the store's place, whatever happens meanwhile. */
+  /** The working copy once it is complete and accepted. It replaces the store, even after a crash. */
   recovered: string;
-  /** Written when the disk failed: what was on it cannot be trusted. */
+  /** Written after a disk failure, so that the store is no longer trusted. */
   suspectFile: string;
 }
 

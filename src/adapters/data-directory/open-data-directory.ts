@@ -19,17 +19,17 @@ export interface OpenDataDirectory {
   reopen: () => Promise<Storage>;
   /** Whether a reopen, which rewrites the newest data, would find room. */
   hasRoom: () => Promise<boolean>;
-  /** On the disk of the store. Absent where it is in memory. */
+  /** The free space on the store's disk. Absent for a store in memory. */
   freeBytes?: () => number;
-  /** Writes down that the disk failed, so that the next start does not trust it. */
+  /** Records a disk failure, so that the next start does not trust the store. */
   markSuspect: (reason: string) => Promise<void>;
   /** Keeps out software that does not know this feature level. Absent where nothing outlives the process. */
   keepOlderSoftwareOut?: (featureLevel: number) => Promise<void>;
-  /** Lets other processes in. After the storage was closed. */
+  /** Releases the directory's lock. Call it after closing the storage. */
   release: () => Promise<void>;
 }
 
-/** Beyond what a reopen rewrites: room for the files that LevelDB makes before anything is appended. */
+/** Room for the files that LevelDB creates before the first append, on top of what a reopen rewrites. */
 const ROOM_RESERVE_BYTES = 4 * 1024 * 1024;
 
 /** Whether a node has been there before. */
@@ -38,11 +38,11 @@ export function isDataDirectory(root: string): boolean {
 }
 
 /**
- * Opens a data directory, a new one where there is none, after checking all of it: LevelDB itself would serve what
- * is left of a damaged store without a word.
+ * Opens or creates a data directory. It checks all files first, because LevelDB would silently serve the remains of a
+ * damaged store.
  *
  * @throws DATA_DIRECTORY_IN_USE, DATA_DIRECTORY_UNSUPPORTED, INVALID_CONFIGURATION, STORAGE_FULL, STORAGE_FAILED, and
- *   STORAGE_DAMAGED when nothing of the store can be trusted
+ * STORAGE_DAMAGED when nothing in the store can be trusted
  */
 export async function openDataDirectory(root: string, storeCacheBytes: number): Promise<OpenDataDirectory> {
   try {
@@ -60,8 +60,8 @@ async function open(root: string, storeCacheBytes: number): Promise<OpenDataDire
     await finishTakeOver(layout, Date.now());
     await refuseSuspect(layout);
     const [damage] = await verifyFiles(layout.store);
-    // Whichever rows are hurt: LevelDB merges tables by itself once it is open, and a damaged block makes it abort
-    // the process, or spread the damage to tables of other partitions under checksums that are right.
+    // Any damage prevents the open. An open LevelDB merges tables by itself, and a damaged block makes it abort the
+    // process, or spread the damage to other partitions' tables under valid checksums.
     if (damage !== undefined)
       throw untrusted(root, `${damage.file} at byte ${damage.offset}: ${damage.what}`);
     const openStore = () => openCheckedStore(layout, storeCacheBytes);
@@ -105,7 +105,7 @@ function untrusted(root: string, reason: string): RingfoldError {
   return new RingfoldError('STORAGE_DAMAGED', message, { details: { directory: root } });
 }
 
-/** None when the disk is gone: then there is no room either. */
+/** Returns 0 if the disk is gone. */
 function freeBytesOf(directory: string): number {
   try {
     const { bavail, bsize } = statfsSync(directory);
@@ -121,7 +121,7 @@ async function hasRoomToReopen(store: string): Promise<boolean> {
     const { bavail, bsize } = await statfs(store);
     return bavail * bsize >= 2 * (await writeAheadBytes(store)) + ROOM_RESERVE_BYTES;
   } catch (thrown) {
-    // Even looking takes a file descriptor.
+    // The check itself needs a file descriptor.
     if (systemFailureOf(thrown)?.kind === 'outOfFiles') return false;
     throw thrown;
   }

@@ -2,10 +2,9 @@ import { type FileHandle, open, rm } from 'node:fs/promises';
 
 const PENDING_LENGTH_MAX = 256 * 1024;
 
-/** Lines that are saved from a damaged store. The file appears with the first ones. */
+/** Collects lines that are saved from a damaged store. The file is created with the first line. */
 export class SalvageFile {
   readonly path: string;
-  /** Lines taken so far. */
   lineCount = 0;
   private file: FileHandle | undefined;
   private pending = '';
@@ -27,16 +26,16 @@ export class SalvageFile {
     await this.file?.close();
   }
 
-  /** Takes everything back. */
+  /** Deletes the file. */
   async discard(): Promise<void> {
     await this.file?.close();
-    // Where another file had the name already, that one is not ours to remove.
+    // If the name was already taken, that file is not ours to remove.
     if (this.file !== undefined) await rm(this.path, { force: true });
   }
 
   private async writePending(): Promise<void> {
     if (this.pending === '') return;
-    // Never over another one; and it holds what customers did, so it is nobody else's to read.
+    // It never replaces a file. It holds customers' data, so only its owner may read it.
     this.file ??= await open(this.path, 'wx', 0o600);
     await this.file.writeFile(this.pending);
     this.pending = '';

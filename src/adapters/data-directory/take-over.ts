@@ -4,10 +4,10 @@ import { syncDirectory } from '../../lib/directories.js';
 import type { DataDirectoryLayout } from './layout.js';
 
 /**
- * Lets the recovered copy take the store's place. The first rename decides: what a crash leaves undone after it, the
- * next `finishTakeOver` does.
+ * Replaces the store with the recovered copy. The first rename is the commit point: after a crash, the next
+ * `finishTakeOver` does the rest.
  *
- * @returns where the damaged store is
+ * @returns the path of the damaged store
  */
 export async function takeOver(layout: DataDirectoryLayout, nowMs: number): Promise<string> {
   await syncDirectory(layout.recovering);
@@ -17,10 +17,10 @@ export async function takeOver(layout: DataDirectoryLayout, nowMs: number): Prom
 }
 
 /**
- * Goes on with a take-over that a crash broke off, if there is one. For everyone who has locked the data directory,
- * before anything is looked at. Each step can be repeated; the last one ends it.
+ * Completes a take-over that a crash interrupted, if there is one. Call it after locking the data directory, before
+ * reading anything. Each step can be repeated.
  *
- * @returns where the damaged store is, as far as this call has moved it
+ * @returns the path of the damaged store, if this call has moved it
  */
 export async function finishTakeOver(layout: DataDirectoryLayout, nowMs: number): Promise<string> {
   const damagedStore = join(layout.root, `store-damaged-${timestampText(nowMs)}`);

@@ -13,14 +13,14 @@ import type { PeerMessage } from './message.js';
 import { PacketQueue } from './packet-queue.js';
 
 export interface AcceptedLinkEvents {
-  /** The other side has shown who it is. */
+  /** The other side has authenticated itself. */
   onEstablished(link: AcceptedLink, other: Established): void;
   onOver(link: AcceptedLink): void;
 }
 
 type Stream = ServerDuplexStream<Buffer, Buffer>;
 
-/** A link that another node opened: takes its frames, answers its calls. Nothing is taken before the handshake. */
+/** A link that another node opened. It receives frames and answers calls, but only after the handshake. */
 export class AcceptedLink {
   /** `host:port` of the other side's socket. */
   readonly remote: string;
@@ -62,12 +62,12 @@ export class AcceptedLink {
     return this.other?.nodeId;
   }
 
-  /** It is the one that the node's frames come by. */
+  /** Whether the other node's frames arrive on this link. */
   get isCarryingFrames(): boolean {
     return this.takesFrames;
   }
 
-  /** A newer link of the same node carries its frames now; what still comes over this one is late. */
+  /** A newer link from the same node carries its frames now, so frames on this one are stale. */
   ignoreFrames(): void {
     this.takesFrames = false;
   }
@@ -121,7 +121,7 @@ export class AcceptedLink {
     reader.read(bytes, this.take);
   }
 
-  /** This node may have joined another cluster than the other side since. */
+  /** This node may have joined a different cluster since the handshake. */
   private checkCluster(): void {
     const own = this.environment.identity.clusterId();
     if (this.other === undefined || mayTalk(own, this.other.clusterId)) return;
@@ -152,7 +152,7 @@ export class AcceptedLink {
     }
   }
 
-  /** Says why, as the last message, and ends the stream. */
+  /** Sends the reason as the last message, and ends the stream. */
   private endWith({ reason, message }: LinkFailure): void {
     if (this.isOver) return;
     const { min, max } = PROTOCOL;

@@ -3,7 +3,7 @@ import { parseHostPort } from '../../lib/host-port.js';
 import type { LinkEnvironment } from './environment.js';
 import { LinkSlot } from './link-slot.js';
 
-/** Links to addresses whose node is not known, such as those that a new node was told to join. */
+/** Links to addresses whose node id is unknown, such as the seeds of a joining node. */
 export class AddressLinks {
   private readonly environment: LinkEnvironment;
   /** The least recently used first. */

@@ -2,17 +2,17 @@ import type { Socket } from 'node:net';
 import type { Cancel, Clock } from '../../ports/clock.js';
 
 /**
- * The connections of others, by `host:port` of their socket. Who has no link that showed who it is within a time is
- * cut off, and so is the one that waits longest when too many do.
+ * Incoming connections, by the `host:port` of their socket. A connection is closed if no link on it authenticates in
+ * time. If too many are waiting, the oldest is closed.
  */
 export class Connections {
   private readonly clock: Clock;
   private readonly strangersMax: number;
   private readonly patienceMs: number;
   private readonly sockets = new Map<string, Socket>();
-  /** In the order of their coming, with what ends their time. */
+  /** Unauthenticated connections in order of arrival, with their timers. */
   private readonly strangers = new Map<string, Cancel>();
-  /** Links that showed who they are. */
+  /** Authenticated links on each connection. */
   private readonly linkCounts = new Map<string, number>();
 
   constructor(clock: Clock, strangersMax: number, patienceMs: number) {
@@ -21,7 +21,7 @@ export class Connections {
     this.patienceMs = patienceMs;
   }
 
-  /** @returns false when it had gone already */
+  /** @returns false if the socket is already closed */
   add(socket: Socket): boolean {
     const { remoteAddress, remotePort } = socket;
     if (remoteAddress === undefined || remotePort === undefined) {
@@ -31,7 +31,7 @@ export class Connections {
     const remote = `${remoteAddress}:${remotePort}`;
     this.sockets.set(remote, socket);
     socket.on('close', () => this.remove(remote, socket));
-    // What breaks a connection is told where its links are; without a listener it would end the process.
+    // The links report a broken connection. Without a listener here, the error would end the process.
     socket.on('error', () => {});
     this.watch(remote);
     return true;

@@ -3,7 +3,7 @@ import { PEER_LINK_PATH } from '../../codec/peer-link.js';
 import { asBuffer } from '../../lib/bytes.js';
 import { WIRE_MESSAGE_BYTES_MAX } from './peer-bounds.js';
 
-/** A node that vanished without a word is noticed after both: then its link is made anew. */
+/** A node that vanishes is noticed after the keepalive time plus its timeout, and its link is then reopened. */
 const KEEPALIVE_TIME_MS = 5_000;
 const KEEPALIVE_TIMEOUT_MS = 3_000;
 /** A link is one stream, and each has a connection of its own. */

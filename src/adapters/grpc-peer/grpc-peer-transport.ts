@@ -25,18 +25,20 @@ export interface GrpcPeerTransportOptions {
   listen: string;
   self: {
     nodeId: string;
-    /** As it is now; empty while the node belongs to no cluster. */
+    /** The current cluster id; empty while the node belongs to no cluster. */
     clusterId: () => string;
   };
-  /** The cluster's keys, 32 bytes each: the first is used, all are accepted. None: whoever connects is believed. */
+  /**
+   * The cluster's keys, 32 bytes each. The first is used, and all are accepted. Without keys, every caller is trusted.
+   */
   keys: readonly Uint8Array[];
-  /** Encrypts, and authenticates by certificates on both sides; may take the place of keys or come on top. */
+  /** Encrypts, and authenticates both sides by certificates. It can replace the keys or add to them. */
   tls?: PeerTls;
   clock: Clock;
   logger: Logger;
   random: Random;
   bounds?: Partial<PeerBounds>;
-  /** A node was met that shares no version of the protocol with this one. */
+  /** Called when another node shares no protocol version with this one. */
   onProtocolMismatch?: (mismatch: ProtocolMismatch) => void;
 }
 

@@ -3,12 +3,12 @@ import type { PeerMessage } from './message.js';
 
 const KINDS: readonly number[] = Object.values(PART);
 
-/** What the other side sent is against the rules; the link cannot go on. */
+/** The other side has broken the protocol, so the link must end. */
 export class LinkViolation extends Error {
   override readonly name = 'LinkViolation';
 }
 
-/** Puts parts together to messages again: one unfinished message of each lane at a time. */
+/** Reassembles messages from their parts. Each lane has at most one unfinished message. */
 export class Inbox {
   private readonly messageBytesMax: number;
   private readonly frames = new Assembly();

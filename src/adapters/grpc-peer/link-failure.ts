@@ -2,7 +2,7 @@ import { NotALinkMessage } from '../../codec/peer-link.js';
 import { HandshakeRefusal } from './handshake/refusal.js';
 import { LinkViolation } from './inbox.js';
 
-/** Why a link ends that one of its sides cannot go on with. */
+/** Why one side has to end a link. */
 export interface LinkFailure {
   /** For programs: as RefusalReason. */
   readonly reason: string;
@@ -10,7 +10,7 @@ export interface LinkFailure {
   readonly refusal: HandshakeRefusal | undefined;
 }
 
-/** Of what reading from the other side threw. @throws what is not the other side's fault */
+/** Classifies an error from reading the other side's data. @throws the error if it is not the other side's fault */
 export function linkFailureOf(thrown: unknown): LinkFailure {
   if (thrown instanceof HandshakeRefusal) {
     return { reason: thrown.reason, message: thrown.message, refusal: thrown };

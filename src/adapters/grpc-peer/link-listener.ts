@@ -18,7 +18,7 @@ export class LinkListener {
   private readonly server: Server;
   private readonly connections: Connections;
   private readonly links = new Set<AcceptedLink>();
-  /** Those that have shown who they are, oldest first. */
+  /** The authenticated links of each node, oldest first. */
   private readonly linksByNode = new Map<string, AcceptedLink[]>();
   private socket: ListeningSocket | undefined;
   private isClosing = false;
@@ -47,7 +47,7 @@ export class LinkListener {
     this.isClosing = true;
     for (const link of [...this.links]) link.close('it is stopping');
     const closed = this.socket?.close();
-    // The last words of the links go out first.
+    // The links' last messages are sent first.
     await new Promise<void>((resolve) => this.environment.clock.defer(resolve));
     this.connections.destroyAll();
     this.server.forceShutdown();
@@ -86,7 +86,10 @@ export class LinkListener {
   }
 }
 
-/** A bound port whose connections are handed on; gRPC's own would not say who connects before it speaks. */
+/**
+ * A bound port whose connections are passed to gRPC. gRPC's own listener would not report a connection before it
+ * speaks.
+ */
 interface ListeningSocket {
   /** `host:port` with the real port. */
   readonly address: string;

@@ -4,7 +4,7 @@ import { Inbox, LinkViolation } from './inbox.js';
 import type { PeerMessage } from './message.js';
 import type { Seals } from './seal.js';
 
-/** Opens what comes over an established link: seal, packet, parts, whole messages. */
+/** Decodes the data of an established link: it checks the seal, and turns packets into whole messages. */
 export class LinkReader {
   private readonly seals: Seals | undefined;
   private readonly inbox: Inbox;
@@ -19,7 +19,7 @@ export class LinkReader {
    * @throws LinkViolation, HandshakeRefusal, NotALinkMessage
    */
   read(bytes: Uint8Array, take: (message: PeerMessage) => void): void {
-    // First the seal: what was not sent by the other side is not looked at.
+    // The seal is checked first, so that forged data is never parsed.
     if (this.seals !== undefined && !this.seals.check(bytes)) throw notSealed(bytes);
     const message = decodeLinkMessage(bytes);
     if (message.kind === 'refusal') throw receivedRefusal(message.refusal);
@@ -32,8 +32,8 @@ export class LinkReader {
 }
 
 /**
- * The other side may still refuse this side's proof, and has no seals then. Whoever can forge that can cut the
- * connection as well.
+ * The other side may still refuse this side's proof, and then has no seals. Anyone who can forge such a refusal could
+ * also break the connection.
  */
 function notSealed(bytes: Uint8Array): Error {
   const message = decodeLinkMessage(bytes);

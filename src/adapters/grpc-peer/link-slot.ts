@@ -5,7 +5,7 @@ import type { LinkEnvironment } from './environment.js';
 import { describeTarget, type LinkOutcome, type LinkTarget, OutgoingLink } from './outgoing-link.js';
 import type { PeerBounds } from './peer-bounds.js';
 
-/** The place of one link to one target: made when needed, and made anew after a break, with a pause between. */
+/** Holds the link to one target. It opens the link on demand, and reopens it after a break and a pause. */
 export class LinkSlot {
   readonly target: LinkTarget;
   private readonly environment: LinkEnvironment;
@@ -45,7 +45,7 @@ export class LinkSlot {
     this.link?.close(reason);
   }
 
-  /** After a break nobody is kept waiting for the next attempt. @throws UNAVAILABLE */
+  /** After a break, calls fail at once instead of waiting for the next attempt. @throws UNAVAILABLE */
   private connectingLink(): OutgoingLink {
     const link = this.usedLink();
     if (!link.isWaiting) return link;
@@ -86,7 +86,7 @@ export class LinkSlot {
   }
 }
 
-/** With each failure in a row up to twice as long, anywhere up to that: nodes must not knock all at once. */
+/** Exponential backoff with full jitter, so that nodes do not all reconnect at once. */
 export function reconnectDelayMs(
   failures: number,
   { reconnectMsMin, reconnectMsMax }: Pick<PeerBounds, 'reconnectMsMin' | 'reconnectMsMax'>,

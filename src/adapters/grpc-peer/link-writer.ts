@@ -3,15 +3,15 @@ import type { Clock } from '../../ports/clock.js';
 import type { PacketQueue } from './packet-queue.js';
 import type { Seals } from './seal.js';
 
-/** Two: one on its way through the sockets while the next is made. What comes meanwhile shares a later one. */
+/** One packet passes through the socket while the next is built. Anything that arrives meanwhile shares a later one. */
 const PACKETS_IN_FLIGHT_MAX = 2;
 
 /** @param onTaken called when the transport has room for more */
 export type WriteMessage = (message: Buffer, onTaken: () => void) => void;
 
 /**
- * Sends what waits in a queue, no faster than the transport takes it. What is put there in one turn of the event loop
- * goes together.
+ * Sends a queue's messages as fast as the transport takes them. Messages queued in one turn of the event loop travel
+ * together.
  */
 export class LinkWriter {
   private readonly queue: PacketQueue;
@@ -28,7 +28,7 @@ export class LinkWriter {
     this.write = write;
   }
 
-  /** The handshake is over; before, everything waits. */
+  /** Starts sending. Until the handshake is over, everything waits. */
   open(seals: Seals | undefined): void {
     this.seals = seals;
     this.isOpen = true;
@@ -49,7 +49,7 @@ export class LinkWriter {
     this.isOpen = false;
   }
 
-  /** As `wake`, without waiting for more. */
+  /** Like `wake`, but it does not wait for more messages. */
   flush(): void {
     while (this.isOpen && this.inFlight < PACKETS_IN_FLIGHT_MAX && !this.queue.isEmpty) {
       this.inFlight++;

@@ -1,17 +1,17 @@
 import type { PartKind } from '../../codec/peer-link.js';
 
-/** What goes over a link, whole: a frame, or something of a call. */
+/** A whole message on a link: a frame, or a part of a call. */
 export interface PeerMessage {
   readonly kind: PartKind;
-  /** Of the call, chosen by the side that opened the link; 0 for frames. */
+  /** The call's id, chosen by the side that opened the link; 0 for frames. */
   readonly id: number;
   readonly body: Uint8Array;
-  /** Of requests: milliseconds left, 0 for no end. Of credit: bytes taken. */
+  /** In a request, the milliseconds left, or 0 for no deadline. In a credit, the bytes consumed. */
   readonly amount: number;
 }
 
 /**
- * Takes a message to the other side, in order.
- * @param onTaken called when it no longer waits here
+ * Sends a message to the other side, in order.
+ * @param onTaken called when the message has left the queue
  */
 export type PostMessage = (message: PeerMessage, onTaken?: () => void) => void;

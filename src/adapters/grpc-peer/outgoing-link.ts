@@ -17,20 +17,20 @@ import { PacketQueue } from './packet-queue.js';
 export interface LinkTarget {
   /** `host:port`. */
   readonly address: string;
-  /** Empty: whoever is there. */
+  /** Empty to accept any node. */
   readonly nodeId: string;
   readonly carriesFrames: boolean;
 }
 
 export interface LinkOutcome {
   readonly wasEstablished: boolean;
-  /** This side no longer wanted it, so nothing was wrong. */
+  /** This side closed the link on purpose. */
   readonly wasClosed: boolean;
 }
 
 /**
- * A link that this node opens: one channel, one connection, one gRPC stream, which is never mended. What is sent
- * before it is established waits; when it breaks, frames are lost and calls fail.
+ * A link that this node opens: one channel, one connection and one gRPC stream, which is never repaired. Messages wait
+ * until it is established. When it breaks, frames are lost and calls fail.
  */
 export class OutgoingLink {
   readonly target: LinkTarget;
@@ -83,7 +83,7 @@ export class OutgoingLink {
     return this.stream === undefined;
   }
 
-  /** This node has joined or founded a cluster since: what it said of itself no longer holds. */
+  /** This node has joined or founded a cluster since the handshake, so its introduction no longer holds. */
   get isOutdated(): boolean {
     const said = this.established?.ownClusterId;
     return said !== undefined && said !== this.environment.identity.clusterId();
@@ -101,12 +101,12 @@ export class OutgoingLink {
     return isQueued;
   }
 
-  /** This side no longer wants it: whatever is under way fails with UNAVAILABLE. Idempotent. */
+  /** Closes the link on purpose. Calls under way fail with UNAVAILABLE. Idempotent. */
   close(reason: string): void {
     this.finish(reason, 'closed');
   }
 
-  /** Looks now and then: it is closed once or twice `linkIdleMs` after the last call. */
+  /** Polls, so the link closes between one and two `linkIdleMs` after the last call. */
   closeWhenIdle(reason: string): void {
     const { clock, bounds } = this.environment;
     const madeBefore = this.calls.madeCount;
@@ -152,7 +152,7 @@ export class OutgoingLink {
     this.established = step.established;
     const { nodeId, seals } = step.established;
     this.reader = new LinkReader(seals?.received, this.environment.bounds.messageBytesMax);
-    this.environment.warnings.forget(this.subject);
+    this.environment.warnings.forget(this.topic);
     this.environment.logger.debug({ nodeId, address: this.target.address }, `linked to node ${nodeId}`);
     this.writer.open(seals?.sent);
   }
@@ -177,17 +177,17 @@ export class OutgoingLink {
     this.client?.close();
     const text = `no connection to ${describeTarget(this.target)}: ${connectionFailure(message)}`;
     const { nodeId, address } = this.target;
-    // Whoever calls an address asks whether a node is there at all.
+    // A call to a bare address asks whether any node is there.
     const isAnswer = reason === 'closed' || (nodeId === '' && reason === 'broken');
     if (isAnswer) this.environment.logger.debug({ nodeId, address, reason }, text);
-    else this.environment.warnings.warn(this.subject, { nodeId, address, reason }, text);
+    else this.environment.warnings.warn(this.topic, { nodeId, address, reason }, text);
     const error = new RingfoldError('UNAVAILABLE', text, { details: { reason } });
     this.onOver({ wasEstablished: this.established !== undefined, wasClosed: reason === 'closed' }, this);
     this.calls.failAll(error);
   }
 
   /** Links by node id and by address alone fail together. */
-  private get subject(): string {
+  private get topic(): string {
     return `to ${this.target.address}`;
   }
 }

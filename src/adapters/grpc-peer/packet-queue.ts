@@ -4,8 +4,8 @@ import type { PeerMessage } from './message.js';
 import { PACKET_BODY_BYTES_MAX, PART_OVERHEAD_BYTES, type PeerBounds } from './peer-bounds.js';
 
 /**
- * What waits to be sent on one link. Frames and the rest wait apart: a large answer does not hold frames up for
- * longer than a packet, nor do many frames an answer.
+ * The unsent messages of one link. Frames and calls have separate lanes, so neither delays the other by more than a
+ * packet.
  */
 export class PacketQueue {
   private readonly bounds: PeerBounds;
@@ -21,7 +21,7 @@ export class PacketQueue {
     return this.frames.count === 0 && this.calls.count === 0;
   }
 
-  /** Frames of which at least a part was not taken yet. */
+  /** The number of frames that are not completely sent. */
   get framesWaiting(): number {
     return this.frames.count;
   }
@@ -36,12 +36,12 @@ export class PacketQueue {
     return true;
   }
 
-  /** As many calls wait as are under way, and as much. */
+  /** Whether the waiting calls have reached their limit in number or size. */
   get isFullOfCalls(): boolean {
     return this.calls.sizeBytes >= this.bounds.callBytesMax;
   }
 
-  /** Not refused here: whoever makes or takes a call looks at `isFullOfCalls` before. */
+  /** It never refuses: callers check `isFullOfCalls` first. */
   pushCall(message: PeerMessage, onTaken?: () => void): void {
     this.calls.push(message, onTaken);
   }
@@ -62,10 +62,10 @@ interface Waiting {
   readonly onTaken: (() => void) | undefined;
 }
 
-/** Messages that wait to be sent in their order, cut into parts as there is room. */
+/** Unsent messages in order. They are divided into parts to fill the packets. */
 class Lane {
   private readonly waiting = new Queue<Waiting>();
-  /** Of the first message. */
+  /** The bytes of the first message that are already sent. */
   private sentBytes = 0;
   private queuedBytes = 0;
 

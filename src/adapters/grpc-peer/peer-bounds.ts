@@ -13,7 +13,7 @@ export interface PeerBounds {
   streamBytesMax: number;
   /** From connecting until both know each other. */
   handshakeMs: number;
-  /** Connections of others that have not proven yet who they are. */
+  /** Incoming connections that have not authenticated yet. */
   strangersMax: number;
   /** Links that one node has open here. */
   linksPerPeerMax: number;
@@ -45,8 +45,8 @@ export const PEER_BOUNDS: PeerBounds = {
 };
 
 /**
- * Bodies in one message of the wire: small, so that a heartbeat never waits long behind a snapshot, and about what
- * a stream's window holds (64 KiB).
+ * The body bytes in one packet. It is small, so that a heartbeat never waits long behind a snapshot, and about the size
+ * of a stream's window (64 KiB).
  */
 export const PACKET_BODY_BYTES_MAX = 64 * 1024;
 /** What a part adds to its body at most: keys, lengths, kind, id and amount. */

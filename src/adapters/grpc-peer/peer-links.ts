@@ -17,7 +17,7 @@ export class PeerLinks {
     this.environment = environment;
   }
 
-  /** Links to nodes that are no longer named, or elsewhere now, end. This node itself is left out. */
+  /** Closes the links to nodes that are gone or have a new address. It ignores this node. */
   set(addresses: ReadonlyMap<string, string>): void {
     for (const [nodeId, { address }] of this.peers) {
       const now = addresses.get(nodeId);

@@ -4,7 +4,7 @@ import type { Logger } from '../../ports/logger.js';
 const SILENCE_MS = 30_000;
 const TOPICS_MAX = 256;
 
-/** Says the same at most once in a while: whoever knocks in a loop must not fill the log. */
+/** Limits the rate of each warning, so that a caller who retries in a loop cannot fill the log. */
 export class RepeatedWarnings {
   private readonly logger: Logger;
   private readonly clock: Clock;
@@ -15,20 +15,20 @@ export class RepeatedWarnings {
     this.clock = clock;
   }
 
-  warn(subject: string, fields: object, message: string): void {
+  warn(topic: string, fields: object, message: string): void {
     const nowMs = this.clock.monotonicMs();
-    const saidAtMs = this.saidAtMs.get(subject);
+    const saidAtMs = this.saidAtMs.get(topic);
     if (saidAtMs !== undefined && nowMs - saidAtMs < SILENCE_MS) {
       this.logger.debug(fields, message);
       return;
     }
     if (this.saidAtMs.size >= TOPICS_MAX) this.saidAtMs.clear();
-    this.saidAtMs.set(subject, nowMs);
+    this.saidAtMs.set(topic, nowMs);
     this.logger.warn(fields, message);
   }
 
-  /** What was wrong is well again; the next time is news. */
-  forget(subject: string): void {
-    this.saidAtMs.delete(subject);
+  /** The problem is over, so its next occurrence is logged at once. */
+  forget(topic: string): void {
+    this.saidAtMs.delete(topic);
   }
 }

@@ -5,7 +5,10 @@ import { asBuffer } from '../../lib/bytes.js';
 import { boundConnecting } from '../../lib/connecting.js';
 import { certificatesIn } from '../../lib/pem.js';
 
-/** PEM. The authorities are the cluster's own: whoever has a certificate of theirs is taken for a node. */
+/**
+ * PEM. The authorities must be the cluster's own, because any holder of one of their certificates is accepted as a
+ * node.
+ */
 export interface PeerTls {
   readonly certificate: Uint8Array;
   readonly privateKey: Uint8Array;
@@ -31,7 +34,7 @@ export function linkCredentials(tls: PeerTls | undefined): LinkCredentials {
   const cert = asBuffer(tls.certificate);
   const key = asBuffer(tls.privateKey);
   const authorities = asBuffer(tls.certificateAuthorities);
-  // grpc-js would say so at the first connection only.
+  // grpc-js would report a mismatch only at the first connection.
   checked('the certificate and its private key', () => createSecureContext({ cert, key }));
   checked('the certificate authorities', () => certificatesIn(authorities));
   return {

@@ -20,9 +20,9 @@ export const KEY_SIZE_BYTES_MAX = 2048;
 export const DURABLE = { sync: true };
 
 /**
- * A batch on an abstract-level chained batch: measured with classic-level, those take rows 3 to 4 times as
- * fast as arrays of operations do. The chained one is created with the first row, so that a batch that stays
- * empty is free; one that got rows and is never written is held by the database until it closes.
+ * A batch on a chained batch of abstract-level, which classic-level fills 3 to 4 times as fast as an array of
+ * operations. The chained batch is created with the first row, so an empty batch is free. One that has rows and is
+ * never written stays in memory until the database closes.
  */
 export class LevelBatch implements WriteBatch {
   readonly #database: ByteLevel;
@@ -58,7 +58,7 @@ export class LevelBatch implements WriteBatch {
     assert(!this.#written, 'a batch is written once');
     this.#written = true;
     try {
-      // Also when it is empty: the write of a batch fails on a closed store.
+      // An empty batch is written too, so that it fails on a closed store.
       const chained = this.#chained ?? this.#database.batch();
       await this.#gate.run(() => chained.write(DURABLE));
     } catch (thrown) {

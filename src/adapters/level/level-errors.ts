@@ -2,7 +2,7 @@ import { AssertionError } from '../../lib/assert.js';
 import { systemFailureOf } from '../../lib/system-failure.js';
 import { StoreError, type StoreErrorReason } from '../../ports/key-value-store.js';
 
-/** The codes of abstract-level and classic-level; a missing one is told by the text of LevelDB's status. */
+/** The codes of abstract-level and classic-level. Errors without one are recognised by the text of LevelDB's status. */
 const REASON_BY_CODE: Readonly<Record<string, StoreErrorReason>> = {
   LEVEL_LOCKED: 'locked',
   LEVEL_CORRUPTION: 'damaged',

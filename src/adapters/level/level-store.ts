@@ -1,13 +1,15 @@
+import type { AbstractIterator } from 'abstract-level';
+import { assert } from '../../lib/assert.js';
 import type {
   ByteRange,
   KeyValueStore,
+  Row,
   RowScan,
   ScanOptions,
   StoreError,
   WriteBatch,
 } from '../../ports/key-value-store.js';
 import { type ByteLevel, LevelBatch } from './level-batch.js';
-import { LevelScan } from './level-scan.js';
 import { StoreLifecycle } from './store-lifecycle.js';
 import { WriteGate } from './write-gate.js';
 
@@ -17,7 +19,7 @@ export interface LevelBackend<Database extends ByteLevel> {
   acquire(): Promise<Database>;
   /** Closes what `acquire` gave. */
   release(database: Database): Promise<void>;
-  /** What it writes itself goes through the gate. */
+  /** Its own writes must go through the gate. */
   compact(database: Database, range: ByteRange, gate: WriteGate): Promise<void>;
   /** Absent where nothing is on a disk. */
   sizeBytes?(database: Database, range: ByteRange): Promise<number>;
@@ -85,5 +87,50 @@ export class LevelStore<Database extends ByteLevel> implements KeyValueStore {
     } catch (thrown) {
       throw this.#backend.toStoreError(thrown);
     }
+  }
+}
+
+/**
+ * How many bytes a backend may gather for one `next`, however many rows were asked for. A page then costs one
+ * hop to the thread pool and yet neither much memory nor a long turn of the event loop.
+ */
+const PAGE_SIZE_BYTES_MAX = 256 * 1024;
+
+/** One scan over an abstract-level iterator, which holds a snapshot from its creation. */
+class LevelScan implements RowScan {
+  readonly #iterator: AbstractIterator<ByteLevel, Uint8Array, Uint8Array>;
+  readonly #toStoreError: (thrown: unknown) => StoreError;
+
+  constructor(
+    database: ByteLevel,
+    range: ByteRange,
+    options: ScanOptions,
+    toStoreError: (thrown: unknown) => StoreError,
+  ) {
+    assert((options.limit ?? 0) >= 0, 'the limit of a scan is not negative');
+    this.#toStoreError = toStoreError;
+    const iteratorOptions = {
+      gte: range.start,
+      lt: range.end,
+      reverse: options.reverse ?? false,
+      limit: options.limit ?? -1,
+      // Known to classic-level only; other backends hold their rows in memory anyway.
+      highWaterMarkBytes: PAGE_SIZE_BYTES_MAX,
+    };
+    this.#iterator = database.iterator(iteratorOptions);
+  }
+
+  async next(rowsMax: number): Promise<Row[]> {
+    assert(Number.isInteger(rowsMax) && rowsMax >= 1, `a page has at least one row, not ${rowsMax}`);
+    try {
+      const entries = await this.#iterator.nextv(rowsMax);
+      return entries.map(([key, value]) => ({ key, value }));
+    } catch (thrown) {
+      throw this.#toStoreError(thrown);
+    }
+  }
+
+  async close(): Promise<void> {
+    await this.#iterator.close();
   }
 }

@@ -1,8 +1,8 @@
 import { StoreError } from '../../ports/key-value-store.js';
 
 /**
- * Opening and closing, one after the other and each at most once, whoever calls and how often. Shared by the
- * stores, so that they all treat a second `open`, a `close` during `open` and a call on a closed store alike.
+ * Runs opens and closes one at a time, however often they are called. All stores share it, so they agree on a second
+ * `open`, a `close` during `open` and a call on a closed store.
  */
 export class StoreLifecycle<Resource> {
   readonly #acquire: () => Promise<Resource>;
@@ -15,7 +15,7 @@ export class StoreLifecycle<Resource> {
     this.#release = release;
   }
 
-  /** What is open. Throws StoreError `closed` unless it is fully open. */
+  /** The open resource. Throws StoreError `closed` unless it is fully open. */
   get resource(): Resource {
     if (this.#resource === undefined) throw new StoreError('closed', 'the store is not open');
     return this.#resource;
@@ -27,14 +27,12 @@ export class StoreLifecycle<Resource> {
     });
   }
 
-  /**
-   * From the call on the resource is refused to everybody; what is under way is the release's to wait for.
-   */
+  /** The resource is refused from this call on. The release must wait for operations under way. */
   close(): Promise<void> {
     const refused = this.#resource;
     this.#resource = undefined;
     return this.#afterTransition(async () => {
-      // Where an open was under way at the call, its result is to be released.
+      // If an open was under way, its result is released.
       const resource = refused ?? this.#resource;
       this.#resource = undefined;
       if (resource !== undefined) await this.#release(resource);
@@ -43,7 +41,7 @@ export class StoreLifecycle<Resource> {
 
   #afterTransition(step: () => Promise<void>): Promise<void> {
     const done = this.#transition.then(step);
-    // Who called gets the failure; the next transition only waits for its end.
+    // The caller gets the failure. The next transition only waits for the end.
     this.#transition = done.catch(() => undefined);
     return done;
   }

@@ -1,7 +1,6 @@
 /**
- * Lets writes through one after the other, and none after a failed one: they fail as it did. LevelDB would
- * take them, append them to a broken record, and drop them at the next open. One for each open of
- * a store.
+ * Runs writes one at a time. After a failed write, all later ones fail with the same error: LevelDB would append them
+ * to a broken record and drop them at the next open. Each open of a store has its own gate.
  */
 export class WriteGate {
   #last: Promise<void> = Promise.resolve();
@@ -9,7 +8,7 @@ export class WriteGate {
   run(write: () => Promise<void>): Promise<void> {
     const done = this.#last.then(write);
     this.#last = done;
-    // Whoever called hears of the failure; without this the gate's own copy of it would count as unhandled.
+    // The caller gets the failure. Without this, the gate's copy would be an unhandled rejection.
     done.catch(() => undefined);
     return done;
   }

@@ -9,7 +9,7 @@ export interface AdmissionOptions {
   logger: Logger;
   drops: DropLog;
   ownHost: string;
-  /** Of this node now; empty while it belongs to no cluster. */
+  /** This node's current cluster id; empty while it belongs to no cluster. */
   clusterId: () => string;
   known: (host: string) => HostState | undefined;
   knownCount: () => number;
@@ -17,7 +17,7 @@ export interface AdmissionOptions {
   onLost: (host: string) => void;
 }
 
-/** Which messages are taken in, of those that are sealed and shaped well. */
+/** Decides which authentic, well-formed messages are accepted. */
 export class Admission {
   private readonly options: AdmissionOptions;
   private readonly costly = new RequestRate(GOSSIP_BOUNDS.costlyRequestsPerSecondMax);
@@ -47,7 +47,7 @@ export class Admission {
 
   private admitsHost(state: HostState): boolean {
     const { ownHost, known, knownCount, drops } = this.options;
-    // About itself a node must hear everything, to object to it.
+    // A node must hear everything about itself, so that it can refute it.
     if (state.host === ownHost) return true;
     if (this.isForeign(state.meta)) {
       this.refuseForeign(state);
@@ -63,7 +63,7 @@ export class Admission {
   private refuseForeign({ host, meta, incarnation }: HostState): void {
     const { drops, known, onLost } = this.options;
     const before = known(host);
-    // Old news of the address's former user are no reason.
+    // A stale update about the address's previous node does not count.
     if (before !== undefined && incarnation > before.incarnation) onLost(host);
     drops.dropped.otherCluster++;
     this.warnOnce(host, meta);
@@ -79,7 +79,7 @@ export class Admission {
   }
 }
 
-/** Lets so many through in each second, on the monotonic clock. */
+/** Allows a number of requests in each second of the monotonic clock. */
 class RequestRate {
   private readonly perSecondMax: number;
   private windowStartMs = Number.NEGATIVE_INFINITY;

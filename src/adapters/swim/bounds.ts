@@ -2,16 +2,16 @@
 export const GOSSIP_BOUNDS = {
   /** A datagram on the wire, seal included: fits into one Ethernet frame with room for tunnels. */
   datagramBytesMax: 1400,
-  /** What a node says of itself, encoded; two or more fit into a datagram. */
+  /** A node's encoded profile. Two or more fit into a datagram. */
   profileBytesMax: 512,
-  /** Of parts of a profile; a host name has at most 253 bytes. */
+  /** The parts of a profile. A host name has at most 253 bytes. */
   nodeIdBytesMax: 128,
   clusterIdBytesMax: 128,
   zoneBytesMax: 128,
   addressBytesMax: 262,
   /** Keys accepted at once: one in use, others coming and going. */
   keysMax: 4,
-  /** Addresses of nodes heard of, whether they live or not. More are not taken in. */
+  /** Known addresses of nodes, alive or not. Further ones are ignored. */
   hostsMax: 1000,
   /** Failed and left nodes that are remembered; the oldest are forgotten first. */
   goneMax: 256,
@@ -19,31 +19,31 @@ export const GOSSIP_BOUNDS = {
   seedsMax: 256,
   /** Contacted in one round of seeking, besides one node that is well. */
   seekTargetsMax: 8,
-  /** Requests that cost more than their own size (tell me all, probe somebody for me), a second. */
+  /** Requests per second that cost more than their own size: full syncs and relayed probes. */
   costlyRequestsPerSecondMax: 200,
-  /** Node ids of other clusters, and others that one warns about once, that are remembered. */
+  /** Remembered subjects of one-time warnings, such as node ids of other clusters. */
   warnedOnceMax: 1000,
 } as const;
 
 /** How gossip behaves; all in milliseconds. */
 export interface SwimOptions {
-  /** A node probes one other every so often. Shorter: failures are noticed sooner, at a cost to every node. */
+  /** How often a node probes another. A shorter interval detects failures sooner, at a cost to every node. */
   probeIntervalMs: number;
-  /** The probed node has so long to answer, before others are asked to try. */
+  /** The time for a direct answer, before other nodes are asked to probe. */
   probeTimeoutMs: number;
-  /** The others have so long to reach it, before it is suspect. */
+  /** The time for the other nodes' probes, before the node is suspect. */
   relayedProbeTimeoutMs: number;
-  /** A suspect has so long to object, before it counts as failed. */
+  /** The time for a suspect to refute, before it counts as failed. */
   suspectTimeoutMs: number;
-  /** Lost nodes and seeds are contacted every so often (from 0.75 to 1.25 times that, by chance). */
+  /** How often lost nodes and seeds are contacted, with a jitter of 25 %. */
   seekIntervalMs: number;
   /** The same while no other node is known. */
   lonelySeekIntervalMs: number;
-  /** Failed and left nodes are remembered, and failed ones contacted, for so long. */
+  /** How long failed and departed nodes are remembered. Failed ones are contacted for as long. */
   rememberGoneMs: number;
-  /** How long a node that goes takes to say so. */
+  /** How long a leaving node takes to announce it. */
   farewellMs: number;
-  /** A kind of trouble is logged once in so long, with how often it came. */
+  /** Each kind of problem is logged once in this time, with its count. */
   warnIntervalMs: number;
 }
 

@@ -2,7 +2,7 @@ import { createCipheriv, createDecipheriv, createHash, hkdfSync, randomBytes } f
 import { RingfoldError } from '../../core/errors.js';
 import { GOSSIP_BOUNDS } from './bounds.js';
 
-/** Puts messages into datagrams that nobody without the key can read or make, and takes them out again. */
+/** Encrypts and authenticates datagrams, so that nobody without the key can read or forge them. */
 export interface DatagramSeal {
   /** Bytes that sealing adds. */
   readonly overheadBytes: number;
@@ -12,8 +12,8 @@ export interface DatagramSeal {
 }
 
 /**
- * malformed: not of our making. unencrypted: in plain, which only nodes without a key take. encrypted: the other
- * way around. unknownKey: sealed with a key that is not accepted. forged: changed on the way, or made up.
+ * malformed: not a Ringfold datagram. unencrypted: plain text, which only nodes without a key accept. encrypted: the
+ * reverse. unknownKey: sealed with a key that is not accepted. forged: altered or made up.
  */
 export type SealProblem = 'malformed' | 'unencrypted' | 'encrypted' | 'unknownKey' | 'forged';
 
@@ -55,12 +55,12 @@ const PLAIN: DatagramSeal = {
 };
 
 interface DerivedKey {
-  /** Tells which of several keys was used, and nothing else of it. */
+  /** Identifies the key without revealing anything about it. */
   id: Buffer;
   secret: Uint8Array;
 }
 
-/** The cluster's key serves other ends too: each gets a key of its own, so that they do not weaken one another. */
+/** The cluster's key has other uses too. Each use derives its own key, so that they cannot weaken one another. */
 function deriveKey(key: Uint8Array): DerivedKey {
   const secret = new Uint8Array(hkdfSync('sha256', key, NO_SALT, 'ringfold gossip aes-256-gcm', 32));
   const id = createHash('sha256').update('ringfold gossip key id').update(secret).digest();
@@ -101,7 +101,7 @@ function decrypt(secret: Uint8Array, datagram: Buffer): Buffer | undefined {
     decipher.final();
     return message;
   } catch {
-    // The only way in which Node says that the tag does not fit.
+    // Node.js reports a wrong tag only by throwing.
     return undefined;
   }
 }

@@ -6,13 +6,13 @@ import type { HostTable } from './host-table.js';
 export interface DuplicateWatchOptions {
   logger: Logger;
   options: SwimOptions;
-  /** Of the node that looks. */
+  /** This node's id. */
   nodeId: string;
   ownHost: string;
   startedAtMs: number;
 }
 
-/** Notices two processes that both say they are the same node, which is what a copied data directory leads to. */
+/** Detects two processes that claim the same node id, as happens with a copied data directory. */
 export class DuplicateWatch {
   private readonly options: DuplicateWatchOptions;
   private readonly warned = new Set<string>();
@@ -36,10 +36,10 @@ export class DuplicateWatch {
   }
 }
 
-/** By when a process that has gone was missed by everybody, with time to spare. */
+/** The time after which all nodes have noticed that a process is gone, with a margin. */
 function timeToMissMs(options: SwimOptions, hostCount: number): number {
   const { probeIntervalMs, probeTimeoutMs, relayedProbeTimeoutMs, suspectTimeoutMs } = options;
-  // Each host is probed once in a round over all of them: twice that at worst, when first early and then late.
+  // Each host is probed once in a round. At worst it is first in one round and last in the next.
   const untilProbedMs = 2 * (hostCount + 1) * probeIntervalMs;
   return untilProbedMs + probeTimeoutMs + relayedProbeTimeoutMs + 2 * suspectTimeoutMs;
 }

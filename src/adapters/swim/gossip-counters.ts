@@ -3,9 +3,11 @@ import type { Logger } from '../../ports/logger.js';
 import type { SealProblem } from './datagram-seal.js';
 
 /**
- * Why something was dropped. Of datagrams: those of SealProblem, and invalidShape: sealed well, but not a message.
- * Of messages: otherCluster, tooManyHosts (hostsMax), tooFrequent (costlyRequestsPerSecondMax), failed: handling
- * it threw. Of what was to be sent: oversized, unsendable: the system refused it.
+ * Why something was dropped.
+ * - Datagrams: the reasons of SealProblem, or invalidShape (authentic, but no message).
+ * - Messages: otherCluster, tooManyHosts (hostsMax), tooFrequent (costlyRequestsPerSecondMax), failed (the handler
+ * threw).
+ * - Outgoing data: oversized, or unsendable (the system refused it).
  */
 export const DROP_REASONS = [
   'malformed',
@@ -49,7 +51,7 @@ const WHAT_HAPPENED: Readonly<Record<DropReason, string>> = {
   unsendable: 'gossip could not be sent',
 };
 
-/** Counts what is dropped, and says so, at a bounded rate. */
+/** Counts drops, and logs them at a bounded rate. */
 export class DropLog {
   datagramsSent = 0;
   datagramsReceived = 0;
@@ -65,13 +67,13 @@ export class DropLog {
     this.options = options;
   }
 
-  /** Of those that came from others. */
+  /** The number of drops among received data. */
   get receivedDropped(): number {
     const { oversized, unsendable, ...received } = this.dropped;
     return Object.values(received).reduce((sum, count) => sum + count, 0);
   }
 
-  /** @param about the last one of its kind, for the log: whom it came from, say */
+  /** @param about details of the latest drop for the log, such as its sender */
   count(reason: DropReason, about: object): void {
     const { clock, logger, warnIntervalMs } = this.options;
     const total = ++this.dropped[reason];

@@ -4,7 +4,7 @@ import { formatHostPort, splitHostPort } from '../../lib/host-port.js';
 import type { GossipProfile, GossipState } from '../../ports/membership.js';
 import { GOSSIP_BOUNDS } from './bounds.js';
 
-/** What swim carries of a node: its profile, and that it has gone for good. */
+/** The metadata that swim spreads about a node: its profile, and whether it has left. */
 export interface GossipMeta extends GossipProfile {
   readonly isGone: boolean;
 }
@@ -37,7 +37,7 @@ const KIND_OF_TYPE = new Map<number, GossipMessage['kind']>([
 const TYPE_BYTES = 1;
 const LENGTH_BYTES = 2;
 
-/** Raised by one a few times in a node's life, from the wall clock in milliseconds at its start. */
+/** An incarnation starts at the wall clock in milliseconds, and grows by one a few times in a node's life. */
 const INCARNATION_MAX = 2 ** 52;
 
 const { nodeIdBytesMax, clusterIdBytesMax, zoneBytesMax, addressBytesMax, profileBytesMax } = GOSSIP_BOUNDS;
@@ -62,11 +62,11 @@ const hostShape = z.tuple([
   host,
   z.literal([0, 1, 2]),
   count.max(INCARNATION_MAX),
-  // Bounded on the way in as on the way out, or what was taken in could not be passed on.
+  // Incoming profiles have the same bound as outgoing ones, or they could not be passed on.
   profileShape.refine((profile) => encodedBytes(profile) <= profileBytesMax),
 ]);
 
-/** Lists without names: an update of a node takes half the bytes, and twice as many fit into a datagram. */
+/** Encodes lists instead of named fields, which halves the size of an update. */
 export function encodeMessage(message: object): Buffer {
   return Buffer.from(JSON.stringify(toList(message as Record<string, unknown>)));
 }
@@ -178,6 +178,6 @@ function parseJson(source: string): unknown {
 function isIpAndPort(address: string): boolean {
   const parsed = splitHostPort(address);
   if (parsed === undefined || isIP(parsed.host) === 0 || parsed.port === 0) return false;
-  // Hosts are known by this text: one host, one text.
+  // Hosts are identified by this text, so only the canonical form is accepted.
   return formatHostPort(parsed) === address;
 }

@@ -8,7 +8,7 @@ import type { DropLog } from './gossip-counters.js';
 import { decodeMessages, type GossipMessage } from './gossip-message.js';
 import type { AddressFamily } from './resolve-host.js';
 
-/** As of node:dgram. */
+/** Like `createSocket` of node:dgram. */
 export type CreateSocket = (type: 'udp4' | 'udp6') => Socket;
 
 export interface GossipSocketOptions {
@@ -46,7 +46,7 @@ export class GossipSocket {
     return this.socket.address().port;
   }
 
-  /** Loses it when it cannot be sent; gossip repeats itself. */
+  /** A message that cannot be sent is dropped, because gossip repeats itself. */
   send(message: Uint8Array, toHost: string): void {
     const { seal, drops } = this.options;
     const to = parseHostPort(toHost);
@@ -70,7 +70,7 @@ export class GossipSocket {
     await closed;
   }
 
-  /** Anybody can send here: whatever comes, the process goes on. */
+  /** Anyone can send to this port, so no datagram may crash the process. */
   private receive(datagram: Buffer, from: RemoteInfo): void {
     const { seal, drops, onMessages } = this.options;
     const fromHost = formatHostPort({ host: from.address, port: from.port });

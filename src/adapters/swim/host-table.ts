@@ -4,12 +4,12 @@ import type { HostState } from './gossip-message.js';
 
 /** What was last heard of an address. */
 interface HostRecord extends HostState {
-  /** On the monotonic clock: since when it lives, or has gone. */
+  /** When it last came alive or went away, on the monotonic clock. */
   sinceMs: number;
 }
 
 export interface HostTableOptions {
-  /** Of the node that looks: not among the members. */
+  /** This node, which is not listed among the members. */
   ownNodeId: string;
   rememberGoneMs: number;
 }
@@ -61,7 +61,7 @@ export class HostTable {
     return [...best.values()].map(toMember).sort((a, b) => (a.nodeId < b.nodeId ? -1 : 1));
   }
 
-  /** Where members that failed were last; not where they are no longer. */
+  /** The last addresses of failed members, without the addresses that they had moved from. */
   failedHosts(): string[] {
     const failed = this.members().filter(({ health }) => health === 'failed');
     return failed.map(({ gossipAddress }) => gossipAddress);
@@ -76,7 +76,7 @@ export class HostTable {
     return [...this.records.values()].filter(condition).map(({ host }) => host);
   }
 
-  /** Addresses gone for so long, or so many ago, that they are to be forgotten. */
+  /** Addresses to forget: they have been gone too long, or too many others have gone since. */
   outdatedHosts(nowMs: number): string[] {
     const gone = [...this.records.values()].filter((record) => !isLive(record));
     const newestFirst = gone.sort((a, b) => b.sinceMs - a.sinceMs);
@@ -88,8 +88,8 @@ export class HostTable {
   }
 
   /**
-   * Node ids at which two processes have lived side by side for `graceMs`, with their addresses. For less long it
-   * is a restarted node, whose old address nobody has missed yet.
+   * Node ids that two processes have used at once for `graceMs`, with their addresses. A shorter overlap is a restarted
+   * node whose old address has not been missed yet.
    */
   duplicates(ownHost: string, nowMs: number, graceMs: number): { nodeId: string; hosts: string[] }[] {
     const hostsOf = new Map<string, string[]>([[this.options.ownNodeId, [ownHost]]]);
@@ -107,8 +107,8 @@ function isLive({ state }: HostState): boolean {
 }
 
 /**
- * Which of two addresses of a node to believe. Incarnations begin at the start's wall clock, so that the later
- * process has the higher one; should that clock have gone back, the earlier address stops answering in the end.
+ * Decides which of a node's two addresses is current. Incarnations begin at the wall clock, so the later process has
+ * the higher one. If that clock went back, the earlier address eventually stops answering.
  */
 function isNewer(record: HostState, than: HostState): boolean {
   if (isLive(record) !== isLive(than)) return isLive(record);

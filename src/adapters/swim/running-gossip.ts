@@ -30,7 +30,7 @@ export interface RunningGossipOptions {
   onChange: () => void;
 }
 
-/** A farewell is said so often: datagrams get lost. */
+/** The farewell is repeated, because datagrams get lost. */
 const FAREWELLS = 3;
 
 /** Gossip from the moment its socket is bound until the farewell. */
@@ -81,7 +81,7 @@ export class RunningGossip {
     for (const message of messages) {
       if (this.admission.admits(message, fromHost)) this.swim.deliver(message, fromHost);
     }
-    // Who believes this node to be gone hears at once that it is not; gossip would not go there.
+    // A sender that believes this node gone is corrected at once, because gossip would not reach it.
     const known = this.table.get(fromHost);
     const isEstranged = known === undefined || known.state === 2;
     if (this.swim.incarnation !== before && isEstranged) this.swim.sync([fromHost]);
@@ -98,7 +98,7 @@ export class RunningGossip {
   }
 
   seek(addresses: readonly string[]): void {
-    // To be told again of what is sought already must not cost anything.
+    // Addresses that are already sought must cause no work.
     if (!this.seeker.add(addresses)) return;
     this.cancelRound();
     this.round();
@@ -108,7 +108,7 @@ export class RunningGossip {
     return this.table.members();
   }
 
-  /** Says farewell, then is silent. */
+  /** Announces that this node leaves, and then stops. */
   async stop(): Promise<void> {
     const { clock, options } = this.wiring;
     this.cancelRound();
@@ -129,7 +129,7 @@ export class RunningGossip {
     this.seeker.round(nowMs);
     const isAlone = this.table.liveHosts().length === 0;
     const intervalMs = isAlone ? options.lonelySeekIntervalMs : options.seekIntervalMs;
-    // Not all at once, should all have been started at once.
+    // The jitter spreads the rounds of nodes that started together.
     const jitteredMs = intervalMs * (0.75 + this.prng.float() / 2);
     this.cancelRound = clock.schedule(jitteredMs, () => this.round());
   }

@@ -12,26 +12,26 @@ export interface SeekerOptions {
   prng: Prng;
   family: AddressFamily;
   ownHost: string;
-  /** It says that nobody answers after so long alone. */
+  /** The time alone after which it warns that nobody answers. */
   warnIntervalMs: number;
   table: HostTable;
-  /** The address that a name has now; undefined: none. */
+  /** Resolves a name to its current address, or to undefined. */
   resolve: typeof resolveHostPort;
-  /** Exchanges all that is known with these. */
+  /** Exchanges the full member list with these hosts. */
   contact: (hosts: readonly string[]) => void;
 }
 
 /**
- * Goes on looking for those that are not there: seeds that do not answer yet, nodes that failed. swim probes failed
- * nodes never again, so without it the halves of a healed network would stay apart.
+ * Keeps contacting missing nodes: seeds that do not answer yet, and nodes that failed. swim never probes a failed node
+ * again, so without this the halves of a healed network would stay apart.
  */
 export class Seeker {
   private readonly options: SeekerOptions;
-  /** What each seed's name meant last. */
+  /** The last address that each seed's name resolved to. */
   private readonly hostOfSeed = new Map<string, string | undefined>();
   private readonly unresolved = new Set<string>();
   private isResolving = false;
-  /** On the monotonic clock; infinity when that was said. */
+  /** On the monotonic clock. Infinite once the warning has been logged. */
   private aloneSinceMs: number | undefined;
 
   constructor(options: SeekerOptions) {
@@ -59,7 +59,7 @@ export class Seeker {
     return [...this.hostOfSeed.keys()];
   }
 
-  /** Contacts some of the missing, and one that is well, in case it knows others than we do. */
+  /** Contacts some missing nodes, and one healthy node in case it knows others. */
   round(nowMs: number): void {
     const { prng, table, contact } = this.options;
     const live = table.liveHosts();
@@ -72,7 +72,7 @@ export class Seeker {
     void this.contactByName();
   }
 
-  /** Said once for each time that it is alone: an operator who has mistyped an address should find out. */
+  /** Warns once for each period alone, so that an operator notices a mistyped address. */
   private warnWhenAlone(isAlone: boolean, nowMs: number): void {
     const { warnIntervalMs, logger } = this.options;
     if (!isAlone || this.hostOfSeed.size === 0) {
@@ -94,7 +94,7 @@ export class Seeker {
     return host !== ownHost && (known === undefined || known.state === 2);
   }
 
-  /** Names may mean another address than before, when nobody answers at that one. */
+  /** A name may have a new address when nobody answers at the old one. */
   private async contactByName(): Promise<void> {
     if (this.isResolving) return;
     this.isResolving = true;

@@ -21,13 +21,13 @@ export interface SwimMembershipOptions {
   /** Name or address that others reach this node by, when it is not the one it listens on. */
   advertise?: string;
   profile: GossipProfile;
-  /** 32 bytes each. Sent with the first, received with any. None: everybody can read, and forge, all of it. */
+  /** 32 bytes each. The first is used, and all are accepted. Without keys, anyone can read and forge gossip. */
   keys: readonly Uint8Array[];
   clock: Clock;
   logger: Logger;
   random: Random;
   options?: Partial<SwimOptions>;
-  /** Where datagrams go: UDP sockets of node:dgram unless told otherwise. */
+  /** Default: UDP sockets of node:dgram. */
   createSocket?: CreateSocket;
 }
 
@@ -92,7 +92,7 @@ class GossipingMembership implements SwimMembership {
   }
 
   follow(listener: () => void): () => void {
-    // Of its own for each call, so that a listener may follow twice.
+    // Each call gets its own wrapper, so that a listener can be registered twice.
     const own = () => listener();
     this.listeners.add(own);
     return () => void this.listeners.delete(own);
@@ -144,13 +144,13 @@ class GossipingMembership implements SwimMembership {
   }
 
   private async shutDown(): Promise<void> {
-    // A start that failed has told its caller why.
+    // A failed start has already reported its error to its caller.
     await this.starting?.catch(() => {});
     await this.gossip?.stop();
     await this.socket?.close();
   }
 
-  /** What arrives in one turn of the event loop is told at once. */
+  /** Changes in one turn of the event loop are reported together. */
   private notifySoon(): void {
     if (this.isNotifying) return;
     this.isNotifying = true;

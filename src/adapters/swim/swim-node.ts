@@ -8,7 +8,7 @@ import {
   MESSAGE_TYPE,
 } from './gossip-message.js';
 
-/** Of a failed direct probe, how many others are asked to try. */
+/** The number of other nodes that are asked to probe after a direct probe has failed. */
 const RELAYS = 3;
 const SUSPECT = 1;
 
@@ -18,7 +18,7 @@ export interface SwimNodeOptions {
   meta: GossipMeta;
   /** Higher than that of any earlier process at this address. */
   incarnation: number;
-  /** Unlike that of any earlier process, so that old answers do not count for new probes. */
+  /** Differs from that of any earlier process, so that old answers do not count for new probes. */
   firstSequence: number;
   options: SwimOptions;
   /** What the seal adds to a datagram. */
@@ -58,7 +58,7 @@ export class SwimNode {
     this.swim.net.emit(kind, data, fromHost);
   }
 
-  /** Tells these hosts all that is known, and asks for all they know. */
+  /** Exchanges the full member list with these hosts. */
   sync(hosts: readonly string[]): void {
     this.swim.membership.sync(hosts);
   }
@@ -67,14 +67,13 @@ export class SwimNode {
     this.swim.membership.updateMeta(meta);
   }
 
-  /** Says directly to these hosts what `announce` leaves to gossip. */
+  /** Sends directly to these hosts what `announce` leaves to gossip. */
   send(hosts: readonly string[]): void {
     const { membership, net } = this.swim;
     const message = { type: MESSAGE_TYPE.update, data: membership.local.data() };
     for (const host of hosts) net.sendMessages([message], host);
   }
 
-  /** As if it had never been heard of. */
   forget(host: string): void {
     const { membership } = this.swim;
     clearTimeout(membership.hostToSuspectTimeout[host]);
@@ -96,14 +95,14 @@ export class SwimNode {
 function makeSwim({ host, meta, incarnation, options, overheadBytes }: SwimNodeOptions): Swim<GossipMeta> {
   return new Swim<GossipMeta>({
     local: { host, meta, incarnation },
-    // Of its own codecs the one that does not load native code; replaced at once.
+    // This codec of swim loads no native code. It is replaced at once.
     codec: 'json',
     interval: options.probeIntervalMs,
     pingTimeout: options.probeTimeoutMs,
     pingReqTimeout: options.relayedProbeTimeoutMs,
     suspectTimeout: options.suspectTimeoutMs,
     pingReqGroupSize: RELAYS,
-    // Else a node that hears of its former self takes over what that said of itself.
+    // Otherwise a node that hears of its earlier process would adopt that process's metadata.
     preferCurrentMeta: true,
     udp: { type: 'udp4', maxDgramSize: GOSSIP_BOUNDS.datagramBytesMax - overheadBytes },
   });
@@ -128,8 +127,8 @@ function useOwnSocket(net: Swim.Net, send: SwimNodeOptions['send']): void {
 }
 
 /**
- * swim starts the suspect's time anew at each failed probe: with many members and a short interval it would never
- * run out. A suspicion of what the node has objected to since, or that is settled, is none.
+ * swim restarts a suspect's timer at each failed probe, so with many members and a short interval it would never
+ * expire. A suspicion that was refuted or is settled is ignored.
  */
 function suspectOnlyOnce(membership: Swim.Membership<GossipMeta>): void {
   membership.suspectListener = (probed) => {

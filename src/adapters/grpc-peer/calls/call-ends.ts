@@ -24,7 +24,7 @@ export class CallEnds {
     if (deadlineMs <= clock.monotonicMs()) throw tooLate(other);
   }
 
-  /** For the other side, whose clock is another; 0 for no end. */
+  /** The deadline as a duration, because the other side has its own clock. 0 means no deadline. */
   static remainingMs(clock: Clock, { deadlineMs }: PeerCallOptions): number {
     return deadlineMs === Number.POSITIVE_INFINITY
       ? 0

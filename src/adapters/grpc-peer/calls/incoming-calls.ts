@@ -16,7 +16,7 @@ export interface IncomingCallsOptions {
   readonly fromNodeId: string;
   readonly handlers: Pick<PeerHandlers, 'onCall' | 'onStream'>;
   readonly post: PostMessage;
-  /** Answers that wait to be sent are too large already. */
+  /** Whether the unsent answers have reached their size limit. */
   readonly isFull: () => boolean;
   readonly clock: Clock;
   readonly logger: Logger;
@@ -32,7 +32,7 @@ interface UnderWay {
 export class IncomingCalls {
   private readonly options: IncomingCallsOptions;
   private readonly underWay = new Map<number, UnderWay>();
-  /** Calls whose answers still wait to be sent count too, and cancelled ones that have not ended. */
+  /** Includes calls whose answers are not sent yet, and cancelled calls that are still running. */
   private count = 0;
   private lastId = 0;
 
@@ -58,7 +58,7 @@ export class IncomingCalls {
     }
   }
 
-  /** The link is gone, and with it whoever waits for answers. */
+  /** Cancels all calls, because the link is gone. */
   cancelAll(): void {
     for (const id of [...this.underWay.keys()]) this.cancel(id);
   }

@@ -3,9 +3,9 @@ import { LinkViolation } from '../inbox.js';
 import { ITEM_OVERHEAD_BYTES, type PeerBounds } from '../peer-bounds.js';
 
 export interface ItemsSource {
-  /** So much was taken. */
+  /** The reader has consumed this many bytes. */
   credit(sizeBytes: number): void;
-  /** Nothing more comes, or nothing more is wanted. */
+  /** The stream has ended, or the reader has cancelled it. */
   over(isCancelled: boolean): void;
 }
 
@@ -16,14 +16,14 @@ interface Waiter {
   reject(error: RingfoldError): void;
 }
 
-/** Credit is given for so large a share of the window at once. */
+/** Credit is sent when the reader has consumed this fraction of the window. */
 const CREDIT_SHARE = 4;
 
 export function itemCost(item: Uint8Array): number {
   return item.length + ITEM_OVERHEAD_BYTES;
 }
 
-/** A stream at the side that reads it: items that came, until they are taken. Taking them lets more come. */
+/** The reading end of a stream. It buffers items, and taking them gives the sender credit for more. */
 export class IncomingItems implements AsyncIterator<Uint8Array, undefined> {
   private readonly bounds: PeerBounds;
   private readonly source: ItemsSource;
@@ -70,12 +70,12 @@ export class IncomingItems implements AsyncIterator<Uint8Array, undefined> {
     waiter.resolve({ done: false, value: item });
   }
 
-  /** What came is still to be had. */
+  /** Buffered items can still be read. */
   end(): void {
     this.finish(undefined, false);
   }
 
-  /** What came before is still to be had, unless this side gave up. */
+  /** Buffered items can still be read, unless this side has cancelled. */
   fail(error: RingfoldError, isCancelled: boolean): void {
     this.finish(error, isCancelled);
   }
@@ -100,7 +100,7 @@ export class IncomingItems implements AsyncIterator<Uint8Array, undefined> {
     for (const waiter of others) waiter.resolve({ done: true, value: undefined });
   }
 
-  /** An error is told once, then the iteration is over. */
+  /** An error is thrown once, and then the iteration is over. */
   private afterEnd({ error }: { readonly error: RingfoldError | undefined }): Promise<Next> {
     if (error === undefined) return Promise.resolve({ done: true, value: undefined });
     this.outcome = { error: undefined };

@@ -14,13 +14,13 @@ export interface OutgoingCallsOptions {
   /** `node n2 at 10.0.0.2:7402`, for messages. */
   readonly other: string;
   readonly post: PostMessage;
-  /** Requests that wait to be sent are too large already. */
+  /** Whether the unsent requests have reached their size limit. */
   readonly isFull: () => boolean;
   readonly clock: Clock;
   readonly bounds: PeerBounds;
 }
 
-/** One that awaits what the other side says to its call. */
+/** A call that awaits the other side's messages. */
 interface Awaiting {
   receive(message: PeerMessage): void;
   fail(error: RingfoldError): void;
@@ -40,7 +40,7 @@ export class OutgoingCalls {
     return this.awaiting.size;
   }
 
-  /** Since the beginning. */
+  /** The number of calls made so far. */
   get madeCount(): number {
     return this.lastId;
   }
@@ -105,7 +105,7 @@ export class OutgoingCalls {
     const { kind, id } = message;
     if (id > this.lastId) throw new LinkViolation('answered a call that was never made');
     if (kind < PART.response || kind > PART.end) throw unexpectedAnswer(message);
-    // Without anybody awaiting it: the call was given up meanwhile.
+    // If nobody awaits the message, the call was cancelled.
     this.awaiting.get(id)?.receive(message);
   }
 

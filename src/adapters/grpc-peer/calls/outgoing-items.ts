@@ -1,7 +1,7 @@
 import { WakeUp } from '../../../lib/wake-up.js';
 import { itemCost } from './incoming-items.js';
 
-/** A stream at the side that makes it: the next item is asked for only when the other side can take it. */
+/** The sending end of a stream. It pulls the next item only when the other side has room for it. */
 export class OutgoingItems {
   private readonly iterator: AsyncIterator<Uint8Array>;
   private readonly send: (item: Uint8Array) => void;
@@ -49,7 +49,7 @@ export class OutgoingItems {
     }
   }
 
-  /** The source may hold something open. How its own ending fails concerns nobody any more. */
+  /** The source may hold resources. Nobody is left to hear of a failure while it releases them. */
   private letGo(): void {
     void Promise.resolve(this.iterator.return?.()).catch(() => {});
   }

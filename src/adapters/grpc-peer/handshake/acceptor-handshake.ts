@@ -22,7 +22,10 @@ interface Pending {
   readonly established: Established;
 }
 
-/** The side that accepts a link: checks what the other says of itself, proves that it has the key, then asks the same. */
+/**
+ * The accepting side of a handshake. It checks the opener's claims, proves that it has the key, and then checks the
+ * opener's proof.
+ */
 export class AcceptorHandshake {
   private readonly identity: LinkIdentity;
   private pending: Pending | undefined;
@@ -58,7 +61,7 @@ export class AcceptorHandshake {
     return { replies: [welcome, proof], established: undefined };
   }
 
-  /** The key that both will use. */
+  /** Returns the key that both sides will use. */
   private check(hello: LinkHello, ownClusterId: string): ClusterKey | undefined {
     const { nodeId, expectedNodeId, clusterId } = hello;
     const own = this.identity.nodeId;

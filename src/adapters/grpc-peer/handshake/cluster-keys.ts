@@ -7,7 +7,7 @@ const KEY_ID_BYTES = 8;
 const KEY_ID_LABEL = 'ringfold peer key id';
 
 export interface ClusterKey {
-  /** Names the key without telling it. */
+  /** Identifies the key without revealing it. */
   readonly id: Buffer;
   readonly secret: Uint8Array;
 }
@@ -29,7 +29,7 @@ export class ClusterKeys {
     });
   }
 
-  /** Undefined: the node has none, and neither may the others. */
+  /** Undefined if the node has no key. Then its peers must have none either. */
   get used(): ClusterKey | undefined {
     return this.keys[0];
   }

@@ -3,7 +3,7 @@ import { Seals } from '../seal.js';
 import type { ClusterKey, ClusterKeys } from './cluster-keys.js';
 import { type Side, sessionSecrets } from './proofs.js';
 
-/** What this node says of itself when a link begins. */
+/** How this node introduces itself on a link. */
 export interface LinkIdentity {
   readonly nodeId: string;
   /** Empty: it belongs to no cluster yet. */
@@ -16,7 +16,7 @@ export interface LinkIdentity {
 export interface Established {
   readonly nodeId: string;
   readonly clusterId: string;
-  /** What this node said of its own cluster. */
+  /** The cluster id that this node sent. */
   readonly ownClusterId: string;
   readonly carriesFrames: boolean;
   /** Undefined: the nodes share no key. */

@@ -15,13 +15,16 @@ import { HandshakeRefusal, PROTOCOL, refusalReasonOf } from './refusal.js';
 
 export interface OpenerStep {
   readonly replies: readonly Buffer[];
-  /** The link is there; what is sent from now on follows the replies. */
+  /** Set once the link is established. Later messages follow the replies. */
   readonly established: Established | undefined;
 }
 
 const REFUSAL_MESSAGE_LENGTH_MAX = 400;
 
-/** The side that opens a link: says who it is and whom it wants, then has the other prove itself, then itself. */
+/**
+ * The opening side of a handshake. It names itself and the node that it wants, checks the other side's proof, and then
+ * sends its own.
+ */
 export class OpenerHandshake {
   private readonly identity: LinkIdentity;
   private readonly expectedNodeId: string;
@@ -30,7 +33,7 @@ export class OpenerHandshake {
   readonly hello: Buffer;
   private welcome: { readonly content: LinkWelcome; readonly transcript: Buffer } | undefined;
 
-  /** @param expectedNodeId empty for whoever is there */
+  /** @param expectedNodeId empty to accept any node */
   constructor(identity: LinkIdentity, expectedNodeId: string, carriesFrames: boolean) {
     this.identity = identity;
     this.expectedNodeId = expectedNodeId;
@@ -107,7 +110,7 @@ export class OpenerHandshake {
   }
 }
 
-/** What the other side said when it refused; not to be trusted, but to be shown. */
+/** The other side's refusal. It is not authenticated, so it is only good for messages. */
 export function receivedRefusal({
   reason,
   message,

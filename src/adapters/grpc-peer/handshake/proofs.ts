@@ -28,7 +28,7 @@ export function isProofOf(side: Side, key: ClusterKey, transcript: Buffer, proof
   return proof.length === expected.length && timingSafeEqual(proof, expected);
 }
 
-/** What each side seals with; no other link ever has the same. */
+/** Derives each side's sealing key. They are unique to this link. */
 export function sessionSecrets(key: ClusterKey, transcript: Buffer): Record<Side, Buffer> {
   const bytes = Buffer.from(hkdfSync('sha256', key.secret, transcript, SESSION_LABEL, 2 * SECRET_BYTES));
   return { opener: bytes.subarray(0, SECRET_BYTES), acceptor: bytes.subarray(SECRET_BYTES) };

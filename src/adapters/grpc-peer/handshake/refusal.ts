@@ -1,4 +1,4 @@
-/** Why a link does not come about, for programs; the message says it for people. */
+/** Why a handshake failed, for programs. The message explains it to people. */
 export type RefusalReason =
   | 'protocol'
   | 'key'
@@ -15,14 +15,14 @@ export interface ProtocolRange {
   readonly max: number;
 }
 
-/** What this version of the software speaks on a link. */
+/** The protocol versions that this software speaks on a link. */
 export const PROTOCOL: ProtocolRange = { min: 1, max: 1 };
 
-/** This side or the other does not want the link. */
+/** One of the two sides refuses the link. */
 export class HandshakeRefusal extends Error {
   override readonly name = 'HandshakeRefusal';
   readonly reason: RefusalReason;
-  /** The other side's, when that is what does not fit. */
+  /** The other side's versions, if they are the reason. */
   readonly theirProtocol: ProtocolRange | undefined;
 
   constructor(reason: RefusalReason, message: string, theirProtocol?: ProtocolRange) {
@@ -43,7 +43,7 @@ const REASONS: readonly string[] = [
   'closing',
 ] satisfies RefusalReason[];
 
-/** As the other side told it; a reason of a newer version is `unknown`. */
+/** Parses the other side's reason. A reason from a newer version becomes `unknown`. */
 export function refusalReasonOf(text: string): RefusalReason {
   return REASONS.includes(text) ? (text as RefusalReason) : 'unknown';
 }

@@ -11,8 +11,8 @@ import {
 import { maskedCrc } from '../verify/masked-crc.js';
 
 /**
- * A write-ahead file with the whole records of a damaged one, and nothing else. LevelDB would drop all that follows a
- * damaged record in its block of 32 KiB; its repair would take damaged records for good ones.
+ * Returns a write-ahead file with only the intact records of a damaged one. LevelDB would drop everything after a
+ * damaged record in its block of 32 KiB, and its repair would accept damaged records.
  */
 export function rescueLog(log: Buffer): Buffer {
   const records: Buffer[] = [];
@@ -20,8 +20,8 @@ export function rescueLog(log: Buffer): Buffer {
   let position = 0;
   while (position < log.length) {
     if (!isIntactFragment(log, position)) {
-      // The next one may be at any byte, since lengths cannot be relied upon any more. What was damaged may have been a
-      // part of the record that had begun, or the end of it.
+      // Lengths can no longer be trusted, so the next fragment may begin at any byte. The damage may have hit the
+      // middle or the end of the record that had begun.
       position++;
       chunks = [];
       continue;

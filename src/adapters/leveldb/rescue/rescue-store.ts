@@ -12,17 +12,17 @@ import { rescueTable, varint } from './rescue-table.js';
 export interface RescuedStore {
   /** What is damaged in the store. */
   findings: readonly Finding[];
-  /** LevelDB put the tables together itself, so `compact` before anything is looked up by its key. */
+  /** LevelDB's repair listed the tables, so `compact` must run before any lookup by key. */
   isRepaired: boolean;
 }
 
 /**
- * Makes a store that LevelDB can open from what is intact of one, which is only read: LevelDB cannot be opened without
- * changing files. Whatever is in `to` is lost. Intact tables become links, so the copy costs little room: LevelDB never
- * writes into a table.
+ * Builds a store that LevelDB can open from the intact parts of another. The source is only read, since opening it
+ * would change its files. Anything in `to` is lost. Intact tables are linked, not copied, because LevelDB never writes
+ * into a table.
  *
- * As long as MANIFEST is intact its list of tables is kept. Otherwise LevelDB's repair makes a new one: of all tables
- * that are there, some of them left-overs, so that what was deleted may be back.
+ * An intact MANIFEST keeps its list of tables. Otherwise LevelDB's repair lists all tables that it finds, including
+ * leftovers, so deleted rows may return.
  */
 export async function rescueStore(from: string, to: string): Promise<RescuedStore> {
   const findings = await verifyFiles(from);
@@ -52,7 +52,7 @@ export async function rescueStore(from: string, to: string): Promise<RescuedStor
   }
   if (live === undefined && files.tables.size + files.logs.size > 0) {
     await ClassicLevel.repair(to);
-    // Files that it has no use for. All of them are in the store as well.
+    // The repair puts unusable files here. The original store still has all of them.
     await rm(join(to, 'lost'), { recursive: true, force: true });
     return { findings, isRepaired: true };
   }

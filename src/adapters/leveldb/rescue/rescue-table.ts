@@ -11,7 +11,7 @@ import { FormatError, INTERNAL_SUFFIX_SIZE_BYTES } from '../verify/byte-reader.j
 import { maskedCrc } from '../verify/masked-crc.js';
 import { dataBlockHandles, FOOTER_SIZE_BYTES, MAGIC } from '../verify/table-format.js';
 
-/** Longest block looked for: one with the largest value that a row may have, and a little. */
+/** The longest block to search for: the largest value of a row, plus a margin. */
 const BLOCK_SIZE_BYTES_MAX = 4 * 1024 * 1024;
 /** Kinds of change in an internal key: a deletion, a value (LevelDB, db/dbformat.h). */
 const CHANGE_KIND_MAX = 1;
@@ -69,9 +69,9 @@ function lastKeyOf(table: Buffer, handle: BlockHandle): Buffer | undefined {
 }
 
 /**
- * The blocks of rows in a table whose index is lost, up to the first that is damaged. They stand one after the other
- * without their lengths, but each ends in a byte of two possible values and a checksum over all of it. After the rows
- * come filters and indexes. The last of them looks like a block of rows, but never is the first.
+ * Finds the data blocks of a table whose index is lost, up to the first damaged one. Blocks have no stored length, but
+ * each ends in a byte with two possible values and a checksum. Filters and indexes follow the data blocks. The last of
+ * those looks like a data block, but never comes first.
  */
 function findBlocks(table: Buffer): BlockHandle[] {
   const blocks: BlockHandle[] = [];

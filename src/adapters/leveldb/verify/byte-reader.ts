@@ -1,6 +1,4 @@
-/**
- * What is read does not have the shape that LevelDB gives it, although its checksum is right or it has none.
- */
+/** The data does not have LevelDB's format, although its checksum is right or it has none. */
 export class FormatError extends Error {
   override readonly name = 'FormatError';
 }

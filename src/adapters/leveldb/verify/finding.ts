@@ -14,9 +14,7 @@ export interface Finding {
   offset: number;
   /** For the operator. */
   what: string;
-  /**
-   * The rows that may be hurt: wrong, missing, or older than they should be. Undefined: any row of the store.
-   */
+  /** The rows that may be wrong, missing or outdated. Undefined: any row of the store. */
   keys: KeySpan | undefined;
 }
 

@@ -14,13 +14,13 @@ export interface LogProblem {
   what: string;
 }
 
-/** How a log ends. A torn record is one whose write never finished, so nobody was told that it is there. */
+/** How a log ends. A torn record is one whose write never finished, so it was never acknowledged. */
 export type LogEnd =
   | { kind: 'clean' }
   | { kind: 'torn'; offset: number }
   | { kind: 'damaged'; problem: LogProblem };
 
-/** Gets each whole record: where it begins, and its payload in pieces, in the memory of the log. */
+/** Receives each whole record: its offset, and its payload as chunks of the log's own memory. */
 export type RecordVisitor = (offset: number, chunks: readonly Buffer[]) => void;
 
 /**

@@ -19,8 +19,8 @@ interface DataBlock {
 }
 
 /**
- * Checks every block of a table. `keys` are those that MANIFEST says the table holds: where it cannot be told
- * which block is hurt, all of them are.
+ * Checks every block of a table. `keys` is the table's span in MANIFEST. If the damaged block is unknown, the whole
+ * span counts as damaged.
  */
 export function verifyTable(table: Buffer, keys: KeySpan): TableProblem[] {
   const all = (offset: number, what: string): TableProblem[] => [{ offset, what, keys }];

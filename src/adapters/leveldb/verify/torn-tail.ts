@@ -17,16 +17,14 @@ const ZEROS_MIN = 8;
 type Verdict = 'damaged' | 'torn' | { continuesAt: number };
 
 /**
- * Tells what a power loss leaves of an unfinished write from rot in what was acknowledged. LevelDB makes no
- * such difference: it drops either in silence. `position` is where the first fragment begins that is not
- * intact.
+ * Distinguishes a write that a power loss interrupted from damage to acknowledged data. LevelDB silently drops both.
+ * `position` is the start of the first fragment that is not intact.
  *
- * Batches are written one at a time, each made durable before the next begins. So what is torn is
- * the last record alone: none begins after it, and the file ends where it does. And what is missing of it was
- * never written: the file ends early, or whole sectors of it read as zeros. Everything else is damage.
+ * Each batch is durable before the next begins, so only the last record can be torn: no record begins after it, and the
+ * file ends with it. Its missing parts were never written, so the file ends early or whole sectors read as zeros.
+ * Everything else is damage.
  *
- * What no reader of the file can tell: rot that looks the same, zeroing a sector of the last record or
- * shortening the file.
+ * Damage that zeroes a sector of the last record, or shortens the file, looks the same and cannot be detected.
  */
 export function looksTorn(log: Buffer, position: number): boolean {
   if (recordBeginsAfter(log, position)) return false;
@@ -65,12 +63,12 @@ function judgeLostHeader(log: Buffer, at: number): Verdict {
   return { continuesAt: blockEndAt(log, at) };
 }
 
-/** A fragment that would be right if it ended with the file was not cut off: its length is damaged. */
+/** If the fragment would be valid ending with the file, it was not truncated: its length is damaged. */
 function judgeCutOff(log: Buffer, at: number): Verdict {
   return hasCrc(log.subarray(at + 6), log.readUInt32LE(at)) ? 'damaged' : 'torn';
 }
 
-/** At any byte, since lengths cannot be relied upon any more. */
+/** Searches at every byte, because lengths can no longer be trusted. */
 function recordBeginsAfter(log: Buffer, position: number): boolean {
   for (let at = position + 1; at + LOG_HEADER_SIZE_BYTES <= log.length; at++) {
     const type = log[at + 6];

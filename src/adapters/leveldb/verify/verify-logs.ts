@@ -9,9 +9,9 @@ interface NamedLog extends WriteAheadLog {
 }
 
 /**
- * Checks the write-ahead files whose rows are in no table yet. Any row may be in them, so no finding tells
- * keys. Only the last of them that holds anything may end in a torn record: LevelDB turns to the next one
- * when all before was acknowledged.
+ * Checks the write-ahead files whose rows are in no table yet. They may hold any row, so findings name no keys. Only
+ * the last file with content may end in a torn record, because LevelDB starts a new file only when all earlier writes
+ * were acknowledged.
  */
 export async function verifyLogs(
   directory: string,
@@ -32,7 +32,7 @@ export async function verifyLogs(
   return findings;
 }
 
-/** Those that hold rows which are in no table yet, in their order. */
+/** Returns the files with rows that are in no table yet, in order. */
 export function liveLogNames(names: ReadonlyMap<number, string>, live: LiveFiles): string[] {
   return [...names]
     .filter(([number]) => number >= live.logNumber || number === live.previousLogNumber)
@@ -86,9 +86,9 @@ const BATCH_HEADER_SIZE_BYTES = 12;
 /** What a write-ahead file holds, as far as it was read. */
 interface WriteAheadLog {
   end: LogEnd;
-  /** Of its first row; undefined when it has none. */
+  /** The sequence number of its first row; undefined if it has none. */
   firstSequence: number | undefined;
-  /** That the row after its last one has. */
+  /** The sequence number that follows its last row. */
   nextSequence: number | undefined;
 }
 
@@ -114,7 +114,7 @@ export function readWriteAheadLog(log: Buffer): WriteAheadLog {
 }
 
 function readBatchHeader(chunks: readonly Buffer[]): { sequence: number; rowCount: number } | undefined {
-  // The first piece may be as short as nothing, at the end of a block.
+  // At the end of a block, the first chunk may be empty.
   const [first] = chunks;
   const header =
     first !== undefined && first.length >= BATCH_HEADER_SIZE_BYTES ? first : Buffer.concat(chunks);
