@@ -4,9 +4,9 @@ import { ACTIVITY } from './check-event.js';
 import { defineBuiltIn } from './define-aggregate.js';
 import { isOutdated } from './is-outdated.js';
 
-/** What happened to a customer, in numbers. Times are those at which events occurred, in milliseconds since 1970. */
+/** Counts of a customer's events. Times say when events occurred, in milliseconds since 1970. */
 export interface ActivityState {
-  /** All events, those of types that `types` has no room for included. */
+  /** The number of all events, including types that did not fit into `types`. */
   readonly events: number;
   readonly firstAtMs: number | null;
   readonly lastAtMs: number | null;
@@ -17,23 +17,23 @@ export interface EventTypeActivity {
   readonly events: number;
   readonly firstAtMs: number;
   readonly lastAtMs: number;
-  /** Data of the one that occurred last; absent when it is too long to be kept here. */
+  /** The data of the event that occurred last. Absent if it is too long to keep here. */
   readonly lastData?: unknown;
 }
 
-/** Bounds of the state; the events keep everything. */
+/** Limits of the state. The events themselves are always stored in full. */
 export const ACTIVITY_STATE_LIMITS = {
-  /** The types that came first; events of others count in the total alone. */
+  /** The first types get an entry. Events of later types only count in the total. */
   typesMax: 32,
-  /** Characters of JSON of the last data of a type. */
+  /** The longest `lastData` that is kept, in characters of JSON. */
   lastDataLengthMax: 500,
 } as const;
 
 const nothing: ActivityState = { events: 0, firstAtMs: null, lastAtMs: null, types: {} };
 
 /**
- * Takes any event with any data, so that nobody has to write a model before the first append. A model file may have an
- * aggregate of this type with schemas and folds: it then folds the events that are there already.
+ * Accepts any event with any data, so the first append needs no model. A model file may define an aggregate of this
+ * type with schemas and folds, which then folds the events that are already stored.
  */
 export const activity = defineBuiltIn({
   type: ACTIVITY,

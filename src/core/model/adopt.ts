@@ -6,8 +6,8 @@ import type { Index, Projection } from './derived.js';
 const METHODS = ['check', 'fold', 'isNewest', 'newest'] as const;
 
 /**
- * What `defineAggregate` has made, undefined for anything else. One of another copy of Ringfold, such as that in
- * `ringfold-client`, throws errors of a class that this copy does not know: they are replaced by our own.
+ * Returns a result of `defineAggregate` ready for use, or undefined for any other value. An aggregate from another copy
+ * of Ringfold, such as `ringfold-client`, throws that copy's error class, so its errors are converted.
  */
 export function adoptAggregate(value: unknown): Aggregate | undefined {
   if (isDefinedAggregate(value)) return value;
@@ -30,7 +30,7 @@ function isLikeAggregate(value: unknown): value is Aggregate {
   );
 }
 
-/** What `defineIndex` or `defineProjection` has made, of this copy of Ringfold or another one; undefined for anything else. */
+/** Like `adoptAggregate`, for a result of `defineIndex` or `defineProjection`. */
 export function adoptDerived(value: unknown): Index | Projection | undefined {
   const { kind, name, keysOf, select, keyOf, add, merge } = Object(value) as Partial<Index & Projection>;
   if (typeof name !== 'string') return undefined;

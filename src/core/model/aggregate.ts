@@ -3,50 +3,50 @@ import type { Masks } from './mask.js';
 /** An aggregate as the node uses it: what `defineAggregate` makes, with the user's types erased. */
 export interface Aggregate {
   readonly type: string;
-  /** Declared by the author; a change makes stored folded states worthless. */
+  /** Declared by the author. A change invalidates the stored folded states. */
   readonly stateVersion: number;
-  /** Store a folded state at least every so many events. */
+  /** The most events between two stored folded states. */
   readonly snapshotEvery: number;
-  /** Undefined: masked accounts see all of it. */
+  /** Undefined if masked accounts see everything. */
   readonly masks?: Masks | undefined;
-  /** Undefined: all events stay. */
+  /** Undefined if all events are kept. */
   readonly retain?: Retain | undefined;
   /**
-   * A state of an earlier `stateVersion` as the current one has it, where the events that led to it were not retained.
-   * Undefined: nobody has said how.
+   * Converts a state of an earlier `stateVersion` whose events were not retained. Undefined if the author gave no such
+   * function.
    * @throws FOLD_FAILED
    */
   readonly upgradeState?: ((state: unknown, fromVersion: number) => unknown) | undefined;
   /** The state before the first event; deeply frozen. */
   readonly initial: unknown;
-  /** Names of its events, for messages and docs; it may take others as well. */
+  /** The names of its listed events, for messages and docs. It may accept others as well. */
   readonly eventTypes: readonly string[];
-  /** The same with their current versions. */
+  /** The current version of each listed event. */
   readonly eventVersions: ReadonlyMap<string, number>;
   /**
-   * Checks an event that is about to be appended, bringing data of an older version up first.
-   * Returns the current version and what the schema made of the data.
+   * Checks an event before it is appended. Data of an older version is upcast first. Returns the current version and
+   * the schema's output.
    * @throws UNKNOWN_EVENT, INVALID_EVENT (details: `path`, `reason`), MODEL_OUTDATED (a newer version than known)
    */
   check(type: string, version: number | undefined, data: unknown): { version: number; data: unknown };
   /**
-   * The state after one more event, which is brought up to the current version first.
+   * Returns the state after one more event, which is upcast to the current version first.
    * @throws MODEL_OUTDATED (unknown type or newer version), FOLD_FAILED (details: `revision`)
    */
   fold(state: unknown, event: FoldedEvent): unknown;
   /**
-   * Whether the model knows no newer shape of such an event, so that its data need not even be parsed: true of most
-   * events, and of types and versions that the model does not know.
+   * Whether the event needs no upcasting, so its data need not even be parsed. True for most events, and for types and
+   * versions that the model does not know.
    */
   isNewest(type: string, version: number): boolean;
   /**
-   * A stored event in its newest shape, for readers. Upcasters run; schema and fold do not. It never throws: an event
-   * that an upcaster cannot bring up stays readable as it was stored, and its `version` says so.
+   * Upcasts a stored event for readers, without running the schema or the fold. It never throws: if an upcaster fails,
+   * the event is returned as stored, with its stored `version`.
    */
   newest(type: string, version: number, data: unknown): { version: number; data: unknown };
 }
 
-/** How many of a stream's latest events stay, or for how long each does. */
+/** How many of a stream's latest events are kept, or for how long each is kept. */
 export type Retain = { readonly maxCount: number } | { readonly maxAgeMs: number };
 
 /** An event as folds see it. */
@@ -58,7 +58,7 @@ export interface FoldedEvent {
   readonly customerId: string;
   readonly revision: number;
   readonly occurredAtMs: number;
-  /** `occurredAtMs` came with the append; otherwise it is when the node took the event. */
+  /** True if the append gave `occurredAtMs`. Otherwise that is the time when the node accepted the event. */
   readonly isTimeGiven?: boolean;
   readonly recordedAtMs: number;
 }

@@ -3,6 +3,7 @@ import { customerModel } from './customer.js';
 import { customerIndexes } from './customer-indexes.js';
 
 /**
- * What every node knows. `customerModel` stays apart, so that `client.for(customerModel)` needs no name of an aggregate.
+ * The model that every node has. `customerModel` is separate, so that `client.for(customerModel)` needs no aggregate
+ * name.
  */
 export const builtInModel = customerModel.withAggregates([activity], customerIndexes);

@@ -1,6 +1,6 @@
 /**
- * Authors count the state versions of their aggregates from 1. States that a node has stored for a built-in aggregate must
- * not be taken for those of one that replaces it, so built-in ones are counted from here on.
+ * The state versions of built-in aggregates start here, while authors count from 1. So a state stored for a built-in
+ * aggregate is never mistaken for a state of the aggregate that replaces it.
  */
 export const BUILT_IN_STATE_VERSIONS_FROM = 1_000_000_000;
 

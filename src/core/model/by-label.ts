@@ -1,9 +1,9 @@
-/** Labels are free text, and `constructor` is one: every object inherits a member of that name. */
+/** Ignores inherited properties: labels are free text, and `constructor` is a valid one. */
 export function ownMember<Value>(byLabel: Readonly<Record<string, Value>>, label: string): Value | undefined {
   return Object.hasOwn(byLabel, label) ? byLabel[label] : undefined;
 }
 
-/** Without the oldest one when there is one too many. */
+/** Drops the oldest entry if there are more than `countMax`. */
 export function withoutOldest<Value>(
   byLabel: Readonly<Record<string, Value>>,
   countMax: number,

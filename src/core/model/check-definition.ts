@@ -40,7 +40,7 @@ export interface CheckedDefinition {
 }
 
 /**
- * Takes a definition that may come from plain JavaScript, so nothing about it is certain.
+ * Checks every field, because the definition may come from plain JavaScript.
  * @throws INVALID_MODEL naming the place, what is wrong and what is right
  */
 export function checkDefinition(definition: unknown): CheckedDefinition {
@@ -102,7 +102,7 @@ function knownEvents(where: string, events: unknown): Pick<KnownEvents, 'byType'
   };
 }
 
-/** Without versions, since their types may have nothing in common but that nobody listed them. */
+/** Unlisted events have no versions or upcasters, because their types may have nothing in common. */
 function unlistedEvents(aggregate: string, event: unknown): KnownEvents['unlisted'] {
   const where = `${aggregate}, event '${UNLISTED}'`;
   const fields = object(where, event);
@@ -145,14 +145,14 @@ function isEventType(type: string): boolean {
 }
 
 function zodSchema(where: string, schema: unknown): KnownEvent['schema'] {
-  // `_zod` tells a zod 4 schema from one of zod 3, whose types and issues differ.
+  // `_zod` distinguishes zod 4 from zod 3, whose types and issues differ.
   if (typeof schema === 'object' && schema !== null && '_zod' in schema && 'safeParse' in schema) {
     return schema as KnownEvent['schema'];
   }
   throw invalidModel(where, `schema must be a zod 4 schema, such as z.strictObject({ … })`);
 }
 
-/** One from each version below the current one: an event once stored must stay readable. */
+/** Requires an upcaster from every version below the current one, so that stored events stay readable. */
 function upcasters(where: string, version: number, upcast: unknown): readonly Upcaster[] {
   const given = object(`${where}: upcast`, upcast);
   const needed = Array.from({ length: version - 1 }, (_, index) => String(index + 1));

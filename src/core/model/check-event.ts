@@ -23,11 +23,11 @@ export const ACTIVITY = 'activity';
 interface Issue {
   readonly path: readonly PropertyKey[];
   readonly message: string;
-  /** Members that a strict schema does not know. */
+  /** Fields that a strict schema does not know. */
   readonly keys?: readonly string[];
 }
 
-/** `Aggregate.check`. */
+/** Implements `Aggregate.check`. */
 export function checkEvent(
   events: KnownEvents,
   type: string,
@@ -41,7 +41,7 @@ export function checkEvent(
   return { version: known.version, data: parse(events, known, current) };
 }
 
-/** What the definition of a listed event has settled. */
+/** Checks the name and version. For a listed event they were checked with its definition. */
 function checkUnlisted(events: KnownEvents, known: KnownEvent): void {
   const issue = (message: string) => invalidEvent(events, known, [{ path: [], message }]);
   if (!EVENT_NAME.test(known.type))
@@ -53,7 +53,7 @@ function checkUnlisted(events: KnownEvents, known: KnownEvent): void {
 function unknownEvent(events: KnownEvents, type: string): RingfoldError {
   const names = [...events.byType.keys()];
   const meant = similarName(type, names);
-  // Somebody who has just begun need not write a model before the first append.
+  // Points newcomers to the aggregate that needs no model.
   const other = events.aggregateType === ACTIVITY ? '' : `; the aggregate '${ACTIVITY}' takes any event`;
   const advice =
     meant === undefined
@@ -132,13 +132,13 @@ function invalidEvent(
   );
 }
 
-/** `tag is missing`, but `tag: Invalid input` in zod's words. */
+/** Joins path and reason: `tag is missing`, but `tag: Invalid input` for zod's own messages. */
 function issueText({ path, reason }: { path: string; reason: string }): string {
   if (path === '') return reason;
   return /^[a-z]/.test(reason) ? `${path} ${reason}` : `${path}: ${reason}`;
 }
 
-/** What zod says of a member that is not there. */
+/** Matches zod's message for a missing field. */
 const MISSING = /^Invalid input: expected .*, received undefined$/;
 
 function describeIssue(issue: Issue, known: KnownEvent): { path: string; reason: string } {
@@ -149,7 +149,7 @@ function describeIssue(issue: Issue, known: KnownEvent): { path: string; reason:
   };
 }
 
-/** The member of the data that a misspelt one was most likely meant to be. */
+/** Suggests the field that a misspelt name most likely means. */
 function meant({ path, keys = [] }: Issue, { schema }: KnownEvent): string {
   if (path.length > 0 || !(schema instanceof z.ZodObject)) return '';
   const similar = similarName(keys[0] ?? '', Object.keys(schema.shape));

@@ -5,15 +5,15 @@ import { LIMITS } from '../limits.js';
 import { NotJsonError, toJson } from './json.js';
 
 /**
- * The members of a definition, which may come from plain JavaScript: nothing about them is certain. What is wrong is an
- * INVALID_MODEL that names the place, what is wrong there and what is right.
+ * Checks for the fields of a definition, which may come from plain JavaScript. Each throws an INVALID_MODEL that names
+ * the place, the mistake and what is expected.
  */
 
-/** What 32 bits hold, as the wire format does. */
+/** The wire format stores versions in 32 bits. */
 export const VERSION_MAX = 2 ** 32 - 1;
 
 export function name(where: string, member: string, value: unknown): string {
-  // One byte a character, so the length is the one in bytes.
+  // These characters take one byte each, so the length is also the size.
   if (
     typeof value === 'string' &&
     /^[A-Za-z0-9_-]+$/.test(value) &&

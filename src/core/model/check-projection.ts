@@ -11,26 +11,26 @@ import { occurredAtMsOf, TEST_CUSTOMER_ID, type TestEvent, testTimeMs } from './
 
 /** An event that a projection counts in a test. */
 export interface GivenEvent extends TestEvent {
-  /** Default: the same one for all events that name none. */
+  /** Default: one customer shared by all events without an id. */
   readonly customerId?: string;
   /** The same as `occurredAt`, in milliseconds since 1970. */
   readonly occurredAtMs?: number;
 }
 
-/** Ways in which the events of a key are divided among partitions, and how many of its events are. */
+/** How many random divisions of a key's events among partitions are tried, and how many events each divides. */
 const DIVISIONS = 200;
 const DIVIDED_EVENTS_MAX = 200;
 const SHOWN_LENGTH_MAX = 200;
 
 /**
- * Counts events in a test and looks for mistakes that would show in a cluster only: functions that depend on something
- * else than their arguments, and a `merge` whose result depends on how the events are divided among partitions.
+ * Runs a projection in a test, and checks for mistakes that would only show in a cluster: impure functions, and a
+ * `merge` whose result depends on how the events are divided among partitions.
  *
  *     expect(checkProjection(revenue, events)).toEqual([{ key: 'EUR', value: 2900 }]);
  *
- * @returns the total of each key, in the order of the keys
+ * @returns the total of each key, in key order
  * @throws INVALID_MODEL naming the mistake and the fewest events that show it; FOLD_FAILED when a function throws or
- *   changes its arguments; what appending such events throws
+ *   changes its arguments; any error that appending these events would throw
  */
 export function checkProjection<Total>(
   projection: DefinedProjection<Total>,
@@ -46,14 +46,14 @@ export function checkProjection<Total>(
   };
   checkAdd();
   if (!projection.isByCustomer) for (const counted of byKey) checkMerge(projection, counted);
-  // Later on, a clock that `add` may have read says something else.
+  // Check again: if `add` reads a clock, the time has moved on by now.
   checkAdd();
   return totals
     .flatMap(({ key, value }) => (value === undefined ? [] : { key, value }))
     .sort((one, other) => compareKeys(one.key, other.key));
 }
 
-/** An event, and its place in what the test gave. */
+/** An event and its position in the test's list. */
 interface Numbered {
   readonly at: number;
   readonly event: ProjectedEvent;
@@ -64,7 +64,7 @@ interface CountedByKey {
   readonly events: readonly Numbered[];
 }
 
-/** Checked as an append would check them, and with the state of their customer after each. */
+/** Checks the events as an append would, and attaches the customer's state after each. */
 function projectedEvents(aggregate: Aggregate, events: readonly GivenEvent[]): Numbered[] {
   const customers = new Map<string, { state: unknown; revision: number }>();
   return events.map(({ customerId = TEST_CUSTOMER_ID, metadata = {}, ...given }, at) => {
@@ -102,7 +102,7 @@ function countedByKey(projection: Projection, events: readonly Numbered[]): Coun
   return [...byKey.values()];
 }
 
-/** Undefined: there are no events, or the last one has dropped the total. */
+/** Returns undefined if there are no events, or if the last one dropped the total. */
 function totalOf<Total>(
   projection: DefinedProjection<Total>,
   events: readonly Numbered[],
@@ -112,7 +112,7 @@ function totalOf<Total>(
   return total as Total | undefined;
 }
 
-/** The events of a key, each with the partition of two that counts it. */
+/** The events of a key, each assigned to one of two partitions. */
 type Division = readonly { readonly numbered: Numbered; readonly part: number }[];
 
 function checkMerge(projection: DefinedProjection<unknown>, { key, events }: CountedByKey): void {
@@ -125,7 +125,7 @@ function checkMerge(projection: DefinedProjection<unknown>, { key, events }: Cou
   }
 }
 
-/** Leaves out events one by one, as long as those that are left show a fault. */
+/** Shrinks the example: drops events one by one for as long as the fault still shows. */
 function mergeFault(projection: DefinedProjection<unknown>, key: Key, found: Division): RingfoldError {
   let division = found;
   for (let at = 0; at < division.length; ) {
@@ -147,8 +147,8 @@ function partsOf(division: Division): Numbered[][] {
 }
 
 /**
- * What is wrong with the merged total of two partitions; undefined: nothing. If it is always that of all events, it does
- * not matter either how more than two partitions are grouped.
+ * Describes what is wrong with the merged total of two partitions, or returns undefined. Two are enough: if their merge
+ * always equals the total of all events, so does any grouping of more.
  */
 function faultOf(projection: DefinedProjection<unknown>, key: Key, division: Division): string | undefined {
   const [a, b] = partsOf(division).map((events) => totalOf(projection, events));

@@ -3,8 +3,8 @@ import type { Aggregate } from './aggregate.js';
 import { invalidModel, show } from './check-fields.js';
 
 /**
- * The events that a definition names; an empty set stands for all.
- * @throws INVALID_MODEL for what is no list of events of the aggregate
+ * Returns the event types that a definition names. An empty set means all.
+ * @throws INVALID_MODEL unless `events` is a list of the aggregate's event types
  */
 export function chosenEvents(
   where: string,
@@ -33,7 +33,7 @@ export function checkEventsKnown(aggregates: readonly Aggregate[], types: readon
   }
 }
 
-/** Whatever the data, an aggregate says first whether it knows the event. */
+/** `check` looks up the type before it reads the data, so any data will do. */
 function refusalOfType(aggregate: Aggregate, type: string): RingfoldError | undefined {
   try {
     aggregate.check(type, undefined, undefined);

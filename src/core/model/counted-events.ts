@@ -2,22 +2,23 @@ import { Prng } from '../../lib/prng.js';
 import { isJsonObject, type ValuePath, valueAt } from './json-value.js';
 import type { PartialFold, Steps } from './partial-fold.js';
 
-/** One bit of a 32-bit number each. */
+/** Each selection, and each measure, is one bit of a 32-bit number. */
 const SELECTIONS = 32;
 export const MEASURES_MAX = 32;
-/** An event that was left out less often may be one of those that nobody misses. */
+/** An event must be missing from this many folded selections to be proven necessary. */
 const LEFT_OUT_MIN = 3;
 /** Sums of fractions depend on their order in the last digits. */
 const ROUNDING = 1e-9;
 
 /**
- * Of these events those that are certain to change the value when any one of them is left out, because each adds its
- * share to a number: a sum, a count, the length of a list. Trying that out one by one would take a fold of all for each
- * event. Instead some random selections are folded: where a number is what the shares of the selected events add up to
- * each time, it is a sum. An event whose share depended on another one would be found out by every selection that has
- * only one of the two; two rounds of 32 miss one in a hundred million.
+ * Finds the events that are certainly needed for the value, because each adds its share to a number: a sum, a count,
+ * the length of a list.
  *
- * @param measures where the value has what may be such a number; `MEASURES_MAX` at most
+ * Leaving out one event at a time would cost a whole fold per event, so random selections are folded instead. A number
+ * is a sum if it equals the total of the selected shares every time. If one event's share depends on another event, any
+ * selection with only one of the two reveals it. Two rounds of 32 miss one case in a hundred million.
+ *
+ * @param measures paths in the value that may hold such a number; at most `MEASURES_MAX`
  */
 export function* countedEvents(
   fold: PartialFold,
@@ -55,8 +56,8 @@ function* countedInRound(
 }
 
 /**
- * For each event the selections that it is in. Half of them leave out every other event, and half every eighth: a model
- * may be able to fold only little less than everything.
+ * Returns, for each event, a bit for each selection that includes it. Half of the selections omit one event in two. The
+ * others omit one in eight, because a model may fail to fold when much is missing.
  */
 function selectionsOf(count: number, round: number): Uint32Array {
   const prng = Prng.seeded(count, round);
@@ -66,7 +67,7 @@ function selectionsOf(count: number, round: number): Uint32Array {
   });
 }
 
-/** What each event adds to each measure, and what that makes for each selection. */
+/** Tracks what each event adds to each measure, and the resulting sums for each selection. */
 class Shares {
   /** By event: a bit for each measure that it changed. */
   readonly changed: number[] = [];
@@ -87,7 +88,7 @@ class Shares {
     }
   }
 
-  /** Takes the value after the next event. */
+  /** Records the value after the next event. */
   add(value: unknown): void {
     const after = this.measure(value);
     const selections = this.selections[this.changed.length]!;
@@ -124,7 +125,7 @@ class Shares {
   }
 }
 
-/** Where a value has something that can be counted, the outermost first. */
+/** Returns paths in a value that can be measured, the outermost first. */
 export function outermostMeasures(value: unknown): readonly ValuePath[] {
   const found: { path: ValuePath; part: unknown }[] = [{ path: [], part: value }];
   for (let at = 0; at < found.length && found.length < MEASURES_MAX; at++) {
@@ -136,7 +137,7 @@ export function outermostMeasures(value: unknown): readonly ValuePath[] {
   return found.slice(0, MEASURES_MAX).map(({ path }) => path);
 }
 
-/** A number itself, otherwise how many there are of what a value is made of. */
+/** Measures a value: a number as itself, anything else by its length or its number of fields. */
 function sizeOf(value: unknown): number {
   if (typeof value === 'number') return value;
   if (typeof value === 'string' || Array.isArray(value)) return value.length;

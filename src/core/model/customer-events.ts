@@ -1,21 +1,21 @@
 import { z } from 'zod';
 
 /**
- * Data of the built-in customer's events. Strict objects: a member that the model does not know is an error
- * instead of being dropped. When something happened is the event's `occurredAt`, so no data repeats it.
+ * Schemas of the built-in customer's events. The objects are strict, so an unknown field is an error instead of being
+ * dropped. The time of an event is its `occurredAt`, so no schema repeats it.
  */
 
 const text = (lengthMax: number) => z.string().min(1).max(lengthMax);
-/** An id that the shop gives: of an order, a payment, another customer. */
+/** The shop's own id for an order, a payment or another customer. */
 const id = text(256);
-/** A word for programs, such as `email-marketing`. */
+/** A machine-readable name, such as `email-marketing`. */
 const label = z
   .string()
   .regex(
     /^[a-z0-9][a-z0-9._:-]{0,63}$/,
     'must be 1 to 64 of a-z 0-9 . _ : - and begin with a letter or digit',
   );
-/** As a shop writes them: `VIP`, `Newsletter 2024`. Tags become members of the state, which `__proto__` must not be. */
+/** Free text such as `VIP` or `Newsletter 2024`. Tags become keys in the state, so `__proto__` is refused. */
 const tag = z
   .string()
   .regex(
@@ -25,7 +25,7 @@ const tag = z
 
 const name = text(200);
 const email = z.email({ pattern: z.regexes.unicodeEmail, error: 'must be an e-mail address' });
-/** As people write them: facts of the past are not refused for their spacing. */
+/** Lenient, so that historical data is not refused for its formatting. */
 const phone = z
   .string()
   .regex(
@@ -43,11 +43,11 @@ const address = z.strictObject({
 /** A sum of thousands of these still fits 2^53. */
 const AMOUNT_MINOR_MAX = 1_000_000_000_000;
 const ITEM_COUNT_MAX = 1_000_000;
-// By form, not by list: currencies come and go, and old purchases were made in old ones.
+// Checks the form only: currencies come and go, and old purchases were made in old ones.
 const currency = z.string().regex(/^[A-Z]{3}$/, 'must be an ISO 4217 currency code of three capital letters');
 /** In the currency's minor unit, so that sums are exact: 29.33 dollars are 2933, 500 yen are 500. */
 const money = z.strictObject({ amountMinor: z.int().min(0).max(AMOUNT_MINOR_MAX), currency });
-/** What an amount was wrong by: below zero when it was too high. */
+/** A correction to an amount. Negative if the amount was too high. */
 const moneyDifference = z.strictObject({
   amountMinor: z.int().min(-AMOUNT_MINOR_MAX).max(AMOUNT_MINOR_MAX),
   currency,
@@ -55,8 +55,8 @@ const moneyDifference = z.strictObject({
 const reason = text(500).optional();
 
 /**
- * What an order came to. A cancellation repeats it, because the state keeps sums and not every order: that is
- * what bounds the state, and sums stay right however many orders there were.
+ * The totals of an order. A cancellation repeats them, because the state keeps only sums. That bounds the state, and
+ * the sums stay right for any number of orders.
  */
 const order = { orderId: id, itemCount: z.int().min(1).max(ITEM_COUNT_MAX), total: money };
 
@@ -75,7 +75,7 @@ const item = z.strictObject({
   sku: id.optional(),
   name: text(ITEM_NAME_LENGTH_MAX).optional(),
   quantity: z.number().min(-ITEM_COUNT_MAX).max(ITEM_COUNT_MAX),
-  /** For one unit. */
+  /** The price of one unit. */
   price: z
     .strictObject({ amountMinor: z.number().min(-AMOUNT_MINOR_MAX).max(AMOUNT_MINOR_MAX), currency })
     .optional(),
@@ -89,12 +89,12 @@ export const customerEvents = {
     email: email.optional(),
     phone: phone.optional(),
     address: address.optional(),
-    /** Where from: `web`, `store-berlin`, … */
+    /** Where the customer registered: `web`, `store-berlin`, … */
     channel: label.optional(),
   }),
   nameChanged: z.strictObject({ name }),
   emailChanged: z.strictObject({ email }),
-  /** Null: there is none any more. */
+  /** Null removes the value. */
   phoneChanged: z.strictObject({ phone: phone.nullable() }),
   addressChanged: z.strictObject({ address: address.nullable() }),
   /** `source`: the form or the text that was agreed to, as evidence. */
@@ -104,7 +104,7 @@ export const customerEvents = {
   /** All items of an order that was placed without them or was edited. They replace earlier ones and change no sum. */
   orderItemized: z.strictObject({ orderId: id, items }),
   orderCancelled: z.strictObject({ ...order, reason }),
-  /** The sums were told wrong: these differences put them right, and no other order is counted. */
+  /** Corrects the sums of an order by these differences, without counting another order. */
   orderCorrected: z.strictObject({
     orderId: id,
     itemCount: z.int().min(-ITEM_COUNT_MAX).max(ITEM_COUNT_MAX),
@@ -112,17 +112,17 @@ export const customerEvents = {
     reason,
   }),
   paymentReceived: z.strictObject({ amount: money, orderId: id.optional(), method: label.optional() }),
-  /** As `orderCorrected`, for what was received. */
+  /** Like `orderCorrected`, for payments. */
   paymentCorrected: z.strictObject({ amount: moneyDifference, orderId: id.optional(), reason }),
   paymentRefunded: z.strictObject({ amount: money, orderId: id.optional(), reason }),
-  /** As `orderCorrected`, for what was refunded. */
+  /** Like `orderCorrected`, for refunds. */
   refundCorrected: z.strictObject({ amount: moneyDifference, orderId: id.optional(), reason }),
   loyaltyPointsEarned: z.strictObject({ points, orderId: id.optional(), reason }),
   loyaltyPointsSpent: z.strictObject({ points, orderId: id.optional(), reason }),
   tagged: z.strictObject({ tag }),
   untagged: z.strictObject({ tag }),
   noteAdded: z.strictObject({ text: text(2000), author: text(200).optional() }),
-  /** This customer was a double of that one, which carries on. */
+  /** This customer was a duplicate of the named one, which remains in use. */
   mergedInto: z.strictObject({ customerId: id }),
   closed: z.strictObject({ reason }),
 };

@@ -12,8 +12,8 @@ import {
 import { isOutdated } from './is-outdated.js';
 
 /**
- * Folds of the built-in customer that take more than a line. What they fold has happened, so they object to
- * nothing: an order cancelled that was never placed, or an event after the closing, counts as told.
+ * The longer folds of the built-in customer. Events are facts, so no fold refuses one: the cancellation of an unknown
+ * order counts, and so does an event after the closing.
  */
 
 interface Event<Name extends CustomerEventName> extends FoldedEvent {
@@ -51,7 +51,7 @@ function lastTouchedAtMs({ givenAtMs, withdrawnAtMs }: Consent): number {
   return withdrawnAtMs ?? givenAtMs ?? Number.NEGATIVE_INFINITY;
 }
 
-/** Imports may tell of old orders after newer ones: first and last go by the time, not by the order of telling. */
+/** Imports may append old orders after newer ones, so first and last go by time, not by position. */
 export function orderPlaced(state: CustomerState, event: Event<'orderPlaced'>): CustomerState {
   const { orders } = state;
   const { itemCount, total } = event.data;
@@ -85,7 +85,7 @@ export function orderCancelled(state: CustomerState, event: Event<'orderCancelle
   });
 }
 
-/** Differences, so that a corrected order adds up to what it would have been told right at first. */
+/** Adds the differences, so the sums end up as if the order had been right at first. */
 export function orderCorrected(state: CustomerState, event: Event<'orderCorrected'>): CustomerState {
   const { orders } = state;
   const { itemCount, total } = event.data;

@@ -8,7 +8,7 @@ import type { Index, Key, KeySelection } from './derived.js';
 import { foldedTag, normalEmail, normalOrderId, normalPhone, trimmed, trimmedStart } from './normal-forms.js';
 import { selectKeys } from './ordered-key.js';
 
-/** Makes the version of an index whose keys are texts in the form that `normalize` gives them. */
+/** Creates one version of an index whose keys are texts passed through `normalize`. */
 type Versions = (version: number, normalize: (text: string) => string) => Index;
 
 const emailIndex: Versions = (version, normalize) =>
@@ -46,7 +46,7 @@ const lastOrderIndex = defineBuiltInIndex({
   events: ['order-placed'],
 });
 
-/** Earlier versions, which nodes of an earlier release keep and ask for. Their keys must not change. */
+/** Earlier versions, which nodes of an earlier release still maintain and query. Their keys must not change. */
 const earlierIndexes: Index[] = [
   emailIndex(1, (text) => text.toLowerCase()),
   phoneIndex(1, (text) => text.replace(/[^+0-9]/g, '').replace(/^00/, '+')),
@@ -54,7 +54,7 @@ const earlierIndexes: Index[] = [
   orderIndex(1, (text) => text),
 ].map((index) => ({ ...index, retiredAtLevel: FEATURE_LEVELS.normalKeys }));
 
-/** What support staff and shops look for. Raise an index's version when its keys change. */
+/** The built-in indexes. Raise an index's version when its keys change. */
 export const customerIndexes: readonly Index[] = [
   emailIndex(2, normalEmail),
   { ...phoneIndex(2, normalPhone), select: selectPhones },
@@ -65,18 +65,18 @@ export const customerIndexes: readonly Index[] = [
 ];
 
 function selectPhones({ prefix, ...others }: KeySelection) {
-  // Without its letters, `ana` would be the beginning of every number.
+  // Normalizing `ana` would leave an empty prefix, which matches every number.
   const digits = (text: string) => (/\p{L}/u.test(text) ? text : normalPhone(text));
   return selectKeys(mapTexts(others, normalPhone), mapTexts({ prefix }, digits));
 }
 
-/** Ends the folded tag in a key. The tag's own spelling follows if it is another one. No tag has control characters. */
+/** Ends the case-folded tag in a key. The original spelling follows if it differs. Tags have no control characters. */
 const SPELLING = '\0';
-/** The type, the escaped separator and the end of a stored key. */
+/** The type byte, the escaped separator and the end byte of a stored key. */
 const TAG_KEY_OVERHEAD_BYTES = 4;
 const encoder = new TextEncoder();
 
-/** A customer with several spellings of a tag is found once, by the first. */
+/** A customer with several spellings of a tag gets one key, with the first spelling. */
 function tagKeys(tags: readonly string[]): string[] {
   const keys = new Map<string, string>();
   for (const tag of tags) {

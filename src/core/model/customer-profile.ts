@@ -4,7 +4,7 @@ import { type ChangeTimes, type CustomerState, changed, type Profile } from './c
 import { isOutdated } from './is-outdated.js';
 
 interface ProfileEvent extends FoldedEvent {
-  /** Null: there is none any more. */
+  /** Null removes a value. */
   readonly data: {
     readonly name?: string | undefined;
     readonly email?: string | undefined;
@@ -13,12 +13,12 @@ interface ProfileEvent extends FoldedEvent {
   };
 }
 
-/** Folds every event that tells parts of the profile and nothing else. */
+/** Folds the events that change only the profile. */
 export function profileChanged(state: CustomerState, event: ProfileEvent): CustomerState {
   return changed(state, profileAfter(state, event, state.registeredAtMs));
 }
 
-/** Registering again opens a closed customer again. */
+/** Registering again reopens a closed customer. */
 export function registered(
   state: CustomerState,
   event: FoldedEvent & { readonly data: CustomerEventData<'registered'> },
@@ -32,7 +32,7 @@ export function registered(
 
 const PARTS = ['name', 'email', 'phone', 'address'] as const satisfies (keyof Profile)[];
 
-/** Each part by itself, since an event may be older than one and newer than another. */
+/** Handles each field separately, because an event may be older than one field and newer than another. */
 function profileAfter(
   { profile: known, changedAtMs, registeredAtMs: knownRegisteredAtMs }: CustomerState,
   event: ProfileEvent,

@@ -1,19 +1,19 @@
 import type { Address } from './customer-events.js';
 
 /**
- * A customer now. Small and bounded however long the history: lookups answer with it whole, and caches hold it. Every part is always there.
- * Times are those at which things occurred, in milliseconds since 1970.
+ * A customer's current state. It stays small however long the history is, because lookups return all of it and caches
+ * hold it. Every field is always present. Times say when things occurred, in milliseconds since 1970.
  */
 export interface CustomerState {
   readonly profile: Profile;
-  /** The latest registration. */
+  /** The time of the latest registration. */
   readonly registeredAtMs: number | null;
-  /** By purpose; a purpose that is not here was never consented to. */
+  /** By purpose. A missing purpose has no consent. */
   readonly consents: Readonly<Record<string, Consent>>;
   readonly orders: Orders;
   /** By ISO 4217 currency code. */
   readonly spend: Readonly<Record<string, Spend>>;
-  /** Loyalty points earned less those spent. */
+  /** Loyalty points earned minus points spent. */
   readonly points: number;
   /** Oldest first. */
   readonly tags: readonly string[];
@@ -30,19 +30,16 @@ export interface Profile {
   readonly address?: Address;
 }
 
-/**
- * When the facts occurred that do not say so themselves. Imported history may tell of older ones later, which then change
- * nothing.
- */
+/** When the facts without a time of their own occurred. Older facts that are imported later then change nothing. */
 export interface ChangeTimes {
-  /** Absent for what is in the profile since `registeredAtMs`; there as well for what is gone from it. */
+  /** Absent if the field is unchanged since `registeredAtMs`. Also present for a field that was removed. */
   readonly name?: number;
   readonly email?: number;
   readonly phone?: number;
   readonly address?: number;
-  /** For each of the customer's `tags`, in their order: when it was set, and set again since. */
+  /** For each of the customer's `tags`, in the same order: the times at which it was set. */
   readonly tags?: readonly (readonly number[])[];
-  /** By tag: when it was last taken away. */
+  /** By tag: when it was last removed. */
   readonly untagged?: Readonly<Record<string, number>>;
 }
 
@@ -54,7 +51,7 @@ export interface Consent {
 }
 
 export interface Orders {
-  /** All that were placed, those cancelled later included. */
+  /** All placed orders, including orders that were cancelled later. */
   readonly placed: number;
   readonly cancelled: number;
   readonly itemsPlaced: number;
@@ -64,8 +61,8 @@ export interface Orders {
 }
 
 /**
- * Sums in the currency's minor unit, each of one kind of event, so that none hides another: what orders
- * come to is `placed - cancelled`, what was earned is `paid - refunded`, what is owed is the difference of these.
+ * Sums in the currency's minor unit, one for each kind of event. The order value is `placed - cancelled`, the revenue
+ * is `paid - refunded`, and the difference between the two is the amount owed.
  */
 export interface Spend {
   readonly placedMinor: number;
@@ -80,13 +77,13 @@ export interface Note {
   readonly atMs: number;
 }
 
-/** Bounds of the state; the events keep everything. */
+/** Limits of the state. The events themselves are always stored in full. */
 export const CUSTOMER_STATE_LIMITS = {
-  /** When one more comes, the one touched longest ago is forgotten, which counts as not given. */
+  /** Beyond this, the least recently changed consent is dropped, and then counts as not given. */
   consentsMax: 32,
-  /** When one more comes, the oldest goes. */
+  /** Beyond this, the oldest tag is dropped. */
   tagsMax: 32,
-  /** How often a tag may be set again before the state forgets one of these times. */
+  /** How many of the times at which a tag was set are kept. */
   tagTimesMax: 8,
   /** Characters of the last note that the state shows. */
   noteTextLengthMax: 200,
@@ -107,8 +104,8 @@ export const noCustomer: CustomerState = {
 };
 
 /**
- * The state with some parts replaced. Written out, because objects of one fixed shape are made ten times as fast
- * as by `{ ...state, … }`, and a lookup that misses the caches folds tens of events.
+ * Returns the state with some fields replaced. The fields are written out, because an object of fixed shape is built
+ * ten times as fast as `{ ...state, … }`, and a lookup that misses the caches folds tens of events.
  */
 export function changed(state: CustomerState, change: Partial<CustomerState>): CustomerState {
   return {

@@ -9,15 +9,15 @@ interface TagEvent extends FoldedEvent {
 
 const { tagsMax, tagTimesMax } = CUSTOMER_STATE_LIMITS;
 
-/** A tag that is there already keeps its place. */
+/** A tag that is already set keeps its position. */
 export function tagged(state: CustomerState, event: TagEvent): CustomerState {
   const { tag } = event.data;
   const { tags: times = [], untagged } = state.changedAtMs;
   if (untagged !== undefined && isOutdated(event, ownMember(untagged, tag))) return state;
   const knownAtMs = times[state.tags.indexOf(tag)] ?? [];
-  // An older event may still tell that the tag was taken away between two of these times.
+  // Keep every time: an older event may still arrive that removes the tag between two of them.
   const setAtMs = knownAtMs.toSpliced(placeOf(event, knownAtMs), 0, event.occurredAtMs);
-  // The first time says where the tag stands among the others, the last one whether it is still there.
+  // Keep the first time, which orders the tags, and the last, which decides whether the tag is still set.
   return withTag(state, event, setAtMs.length > tagTimesMax ? setAtMs.toSpliced(1, 1) : setAtMs);
 }
 
@@ -33,7 +33,7 @@ export function untagged(state: CustomerState, event: TagEvent): CustomerState {
   });
 }
 
-/** @param setAtMs when the event's tag was set; empty: it is not there any more */
+/** @param setAtMs the times at which the event's tag was set; empty removes the tag */
 function withTag(state: CustomerState, event: TagEvent, setAtMs: readonly number[]): CustomerState {
   const { tag } = event.data;
   const { tags: knownTimes = [], ...otherTimes } = state.changedAtMs;
@@ -54,7 +54,7 @@ function withTag(state: CustomerState, event: TagEvent, setAtMs: readonly number
   });
 }
 
-/** Where an event belongs among what occurred at these times, oldest first. */
+/** Returns the position of an event among these times, which are sorted oldest first. */
 function placeOf(event: FoldedEvent, timesMs: readonly number[]): number {
   let place = timesMs.length;
   while (place > 0 && isOutdated(event, timesMs[place - 1])) place--;

@@ -6,12 +6,12 @@ import { tagged, untagged } from './customer-tags.js';
 import { defineBuiltIn } from './define-aggregate.js';
 import { createModel } from './model.js';
 
-/** The built-in aggregate: a shop's customer. A model file may replace it by one of its own of type `customer`. */
+/** The built-in aggregate: a shop's customer. A model file may replace it with its own aggregate of type `customer`. */
 export const customer = defineBuiltIn({
   type: 'customer',
   stateVersion: 2,
   initial: noCustomer as CustomerState,
-  // Who it is, and free text, which may say the same.
+  // Personal details, and free text that may contain them.
   mask: ['profile.*', 'notes.last.text', 'closed.reason'],
   events: {
     registered: { schema: data.registered, mask: ['name', 'email', 'phone', 'address'], fold: registered },
@@ -26,7 +26,7 @@ export const customer = defineBuiltIn({
     'order-cancelled': { schema: data.orderCancelled, mask: ['reason'], fold: folds.orderCancelled },
     'order-corrected': { schema: data.orderCorrected, mask: ['reason'], fold: folds.orderCorrected },
     'payment-received': { schema: data.paymentReceived, mask: [], fold: folds.paymentReceived },
-    // What is received and what it was wrong by add up to the same sum.
+    // Payments and their corrections add to the same sum.
     'payment-corrected': { schema: data.paymentCorrected, mask: ['reason'], fold: folds.paymentReceived },
     'payment-refunded': { schema: data.paymentRefunded, mask: ['reason'], fold: folds.paymentRefunded },
     'refund-corrected': { schema: data.refundCorrected, mask: ['reason'], fold: folds.paymentRefunded },
@@ -48,5 +48,5 @@ export const customer = defineBuiltIn({
   },
 });
 
-/** The customer alone: a typed client of it need not name the aggregate. */
+/** A model with only the customer, so a typed client need not name the aggregate. */
 export const customerModel = createModel([customer]);

@@ -29,7 +29,7 @@ import { isNewest, newestShape } from './newest-shape.js';
  *       },
  *     });
  *
- * Give `initial` a type (`initial: empty as Cart`) where its value says too little, as `[]` does.
+ * Give `initial` a type (`initial: empty as Cart`) if too little can be inferred from its value, as from `[]`.
  * @throws INVALID_MODEL naming the place in the definition and what is wrong there
  */
 export function defineAggregate<const Type extends string, State, Schemas extends Record<string, unknown>>(
@@ -39,8 +39,8 @@ export function defineAggregate<const Type extends string, State, Schemas extend
 }
 
 /**
- * As `defineAggregate`, for aggregates of Ringfold's own. Tests prove that their folds are pure, so lookups are spared
- * the guard against those that are not.
+ * Like `defineAggregate`, for built-in aggregates. Tests prove that their folds are pure, so lookups skip the fold
+ * guard.
  */
 export function defineBuiltIn<const Type extends string, State, Schemas extends Record<string, unknown>>(
   definition: AggregateDefinition<Type, State, Schemas>,
@@ -78,7 +78,7 @@ function define<const Type extends string, State, Schemas extends Record<string,
   return defined;
 }
 
-/** `Aggregate.upgradeState`: with an error that names the function, if it fails or returns no JSON. */
+/** Implements `Aggregate.upgradeState`. The error names the function if it throws or does not return JSON. */
 function upgradedState(
   aggregate: string,
   upgrade: (state: unknown, fromVersion: number) => unknown,
@@ -106,7 +106,7 @@ const REASON_LENGTH_MAX = 300;
 
 const definedAggregates = new WeakSet<object>();
 
-/** Whether this very `defineAggregate` made it, and not one of another copy of Ringfold. */
+/** Whether the value comes from `defineAggregate` of this copy of Ringfold. */
 export function isDefinedAggregate(value: unknown): value is Aggregate {
   return typeof value === 'object' && value !== null && definedAggregates.has(value);
 }

@@ -17,8 +17,8 @@ export type IndexDefinition<Of extends Aggregate> = IndexOptions<Of> & (KeysOfSt
 
 interface KeysOfState<Of extends Aggregate> {
   /**
-   * By what a customer is found: texts, numbers or lists of them, at most 256. An undefined one is left out. Pure,
-   * synchronous, and never changes the state it is given.
+   * Returns the keys by which a customer is found: at most 256 texts, numbers or lists of them. Undefined keys are
+   * skipped. It must be pure and synchronous, and must not change the state.
    */
   keys: (state: StateOf<Of>) => readonly (Key | undefined)[];
   eventKeys?: never;
@@ -26,41 +26,42 @@ interface KeysOfState<Of extends Aggregate> {
 
 interface KeysOfEvents<Of extends Aggregate> {
   /**
-   * For what a state does not hold, such as the ids of all orders: by what a customer is found from the event on, for good.
-   * The latest 1,000 keys of a customer are kept. Otherwise as `keys`.
+   * Like `keys`, for values that the state does not hold, such as the ids of all orders. The keys of each event are
+   * added to the customer's earlier keys. The latest 1,000 are kept.
    */
   eventKeys: (event: StoredEventOf<Of> & FoldedEvent) => readonly (Key | undefined)[];
   keys?: never;
 }
 
 interface IndexOptions<Of extends Aggregate> {
-  /** 1 to 64 of `A-Z a-z 0-9 _ -`: what `client.find` and `ringfold find` name. */
+  /** 1 to 64 of `A-Z a-z 0-9 _ -`. `client.find` and `ringfold find` take this name. */
   name: string;
-  /** Raise it when `keys` changes, or what the state says: nodes then build the index again. */
+  /** Raise it when `keys` or the content of the state changes. Nodes then rebuild the index. */
   version: number;
-  /** Whose states it looks at. */
+  /** The aggregate to index. */
   of: Of;
   /**
-   * Gives texts one form, both those that `keys` returns and those that people search for: `(text) => text.toLowerCase()`.
-   * Default: texts stay as they are.
+   * Normalizes the texts in keys and in searches, for example `(text) => text.toLowerCase()`. Default: texts stay
+   * unchanged.
    */
   normalize?: (text: string) => string;
-  /** The only events that change the keys. Others then cost next to nothing. Default: all of the aggregate. */
+  /** The only events that change the keys. Other events then cost almost nothing. Default: all events. */
   events?: readonly EventTypeOf<Of>[];
   /**
-   * No two customers should have the same key. An index cannot refuse an append, and finds all who have it. Default: false.
+   * Declares that no two customers should share a key. An index cannot refuse an append, so a search still finds every
+   * customer with the key. Default: false.
    */
   unique?: boolean;
 }
 
 /** An index that still knows the type of the states that it finds. */
 export interface DefinedIndex<State> extends Index {
-  /** It is never there at run time. */
+  /** Carries the type only. It does not exist at run time. */
   readonly '~state'?: State;
 }
 
 /**
- * Defines by what customers are found:
+ * Defines keys by which customers can be found:
  *
  *     const byCity = defineIndex({
  *       name: 'city',
@@ -77,14 +78,14 @@ export function defineIndex<Of extends Aggregate>(
   return define(definition, false);
 }
 
-/** As `defineIndex`, for indexes of Ringfold's own: see `defineBuiltIn`. */
+/** Like `defineIndex`, for built-in indexes. See `defineBuiltIn`. */
 export function defineBuiltInIndex<Of extends Aggregate>(
   definition: IndexDefinition<Of>,
 ): DefinedIndex<StateOf<Of>> {
   return define({ ...definition, version: BUILT_IN_STATE_VERSIONS_FROM + definition.version }, true);
 }
 
-/** @param definition may come from plain JavaScript, so nothing about it is certain */
+/** Checks every field, because the definition may come from plain JavaScript. */
 function define(definition: unknown, isBuiltIn: boolean): Index {
   const what = 'the definition of an index';
   const fields = object(what, definition);
@@ -124,7 +125,7 @@ function define(definition: unknown, isBuiltIn: boolean): Index {
   return {
     ...{ ...identity, version, aggregateType, isUnique: unique },
     eventTypes: chosenEvents(where, 'events', aggregate, events),
-    // The text of functions of our own depends on how a release is built.
+    // Built-in functions are left out, because their source text depends on how a release is built.
     fingerprint: fingerprintOf(
       aggregateType,
       stateVersion,
@@ -143,7 +144,7 @@ function define(definition: unknown, isBuiltIn: boolean): Index {
 
 type Normalize = (text: string) => unknown;
 
-/** Makes keys of what `keys` returned or somebody searches for. */
+/** Returns a function that checks and normalizes a key, from `keys` or from a search. */
 function keyMaker(normalize: Normalize | undefined): (value: unknown) => Key {
   if (normalize === undefined) return checkKey;
   const normalized = (member: unknown) => (typeof member === 'string' ? normalize(member) : member);

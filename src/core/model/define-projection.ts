@@ -25,34 +25,34 @@ const EXPIRES_AFTER_MS_MAX = 100 * 366 * 24 * 60 * 60 * 1000;
 
 /** What `defineProjection` takes. `Total` is inferred from `initial` alone. */
 export type ProjectionDefinition<Of extends Aggregate, Type extends string, Total> = {
-  /** 1 to 64 of `A-Z a-z 0-9 _ -`: what `ringfold projection` names. */
+  /** 1 to 64 of `A-Z a-z 0-9 _ -`. `ringfold projection` takes this name. */
   name: string;
-  /** Raise it when a function changes, or what the events or states say: nodes then count everything again. */
+  /** Raise it when a function, or the content of events or states, changes. Nodes then rebuild the projection. */
   version: number;
-  /** Which events count; without `events`, all of the aggregate. */
+  /** The events to count. Without `events`, all events of the aggregate count. */
   from: { aggregate: Of; events?: readonly Type[] };
   /** A key's total before its first event, as JSON. */
   initial: Total;
   /**
-   * The key's total after one more event, at most 64 KiB as JSON. Undefined: the key is dropped, and begins at `initial`
-   * next time. Pure, synchronous, and never changes what it is given.
+   * Returns the key's total after one more event, at most 64 KiB as JSON. Undefined drops the key, which then starts
+   * from `initial` again. It must be pure and synchronous, and must not change its arguments.
    */
   add: (total: NoInfer<Total>, event: EventFrom<Of, Type>) => NoInfer<Total> | undefined;
-  /** A key and its total are dropped so long after its last event. Default: they stay. */
+  /** Drops a key and its total this long after its last event. Default: never. */
   expiresAfterMs?: number;
 } & (ByKey<NoInfer<Total>, EventFrom<Of, Type>> | ByCustomer);
 
 interface ByKey<Total, Event> {
-  /** Which total the event counts for: a text, a number or a list of them. Undefined: it does not count. */
+  /** Returns the key that the event counts for: a text, a number or a list of them. Undefined skips the event. */
   key: (event: Event) => Key | undefined;
   /**
-   * One total of two. Each partition of the cluster counts its own customers, and reads put these totals together in any
-   * order: the result must be that of counting all events in one place.
+   * Combines two totals. Each partition counts its own customers, and reads merge these totals in any order. The result
+   * must equal the total of counting all events in one place.
    */
   merge: (a: Total, b: Total) => Total;
 }
 
-/** Each customer has a total of its own, which goes when the customer is removed. */
+/** Each customer has its own total, which is removed with the customer. */
 interface ByCustomer {
   key?: never;
   merge?: never;
@@ -63,7 +63,7 @@ type EventFrom<Of extends Aggregate, Type extends string> = Type extends unknown
   ? EventOfType<Type, DataOf<StoredEventOf<Of>, Type>> & { readonly state: StateOf<Of> }
   : never;
 
-/** Of the event with exactly this name, or else of the aggregate's unlisted events. */
+/** The data of the event with exactly this name, or else the data of the aggregate's unlisted events. */
 type DataOf<Stored, Type extends string> = [ExactDataOf<Stored, Type>] extends [never]
   ? Stored extends { type: infer Name; data: infer Data }
     ? [Type] extends [Name]
@@ -86,7 +86,7 @@ export interface DefinedProjection<Total> extends Projection {
 }
 
 /**
- * Defines what is counted over the events of all customers, by any key:
+ * Defines totals over the events of all customers, grouped by any key:
  *
  *     const revenueByCurrency = defineProjection({
  *       name: 'revenue-by-currency',
@@ -109,7 +109,7 @@ export function defineProjection<
   return define(definition) as DefinedProjection<Total>;
 }
 
-/** @param definition may come from plain JavaScript, so nothing about it is certain */
+/** Checks every field, because the definition may come from plain JavaScript. */
 function define(definition: unknown): DefinedProjection<unknown> {
   const what = 'the definition of a projection';
   const fields = object(what, definition);
@@ -190,7 +190,7 @@ const TOTALS = {
   others: 'the event, or an object of the model',
 } as const;
 
-/** The author's functions as nodes call them. */
+/** Wraps the author's functions in the checks that nodes apply. */
 function guarded(
   identity: Pick<Projection, 'kind' | 'name' | 'version'>,
   { key, add, merge }: Functions,
@@ -198,7 +198,7 @@ function guarded(
   const guard = new FoldGuard(TOTALS);
   const [adding, merging] = [{ fold: add }, merge && { fold: merge }];
 
-  /** What `folding` makes of a total, and of an event or another total. */
+  /** Applies `folding` to a total and an event, or to two totals. */
   const next = (
     folding: { fold: Functions['add'] },
     total: unknown,
@@ -249,7 +249,7 @@ function guarded(
   };
 }
 
-/** The leader's model lacks an event that the state needs: a matter of the node, not of the projection. */
+/** The leader's model lacks an event that the state needs. That is the node's fault, not the projection's. */
 function isOutdated(thrown: unknown): boolean {
   return thrown instanceof RingfoldError && thrown.code === 'MODEL_OUTDATED';
 }
@@ -267,7 +267,7 @@ const encoder = new TextEncoder();
 /** No UTF-16 code unit needs more bytes than this in UTF-8, so short texts need not be measured. */
 const BYTES_PER_CODE_UNIT_MAX = 3;
 
-/** The size of a total that is over the limit. */
+/** Returns the size of a total if it is over the limit. */
 function largeSizeOf(total: unknown): number | undefined {
   if (typeof total === 'number') return undefined;
   const text = JSON.stringify(total);

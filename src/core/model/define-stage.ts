@@ -13,33 +13,33 @@ const CONCURRENCY_DEFAULT = 64;
 interface StageOptions<Of extends Aggregate, Type> {
   /** 1 to 64 of `A-Z a-z 0-9 _ -`. Errors, metrics and `ringfold status` name the stage by it. */
   name: string;
-  /** The aggregate whose events pass the stage. */
+  /** The aggregate whose events go through the stage. */
   of: Of;
-  /** The only events that pass it. Default: all of the aggregate. */
+  /** The only events that go through the stage. Default: all events. */
   events?: readonly Type[];
-  /** How long it may take for one event, 1 to 60,000. Default: 1,000. */
+  /** The time limit for one event, 1 to 60,000. Default: 1,000. */
   timeoutMs?: number;
 }
 
 export interface FilterDefinition<Of extends Aggregate, Type> extends StageOptions<Of, Type> {
-  /** False drops the event. Pure and synchronous. */
+  /** Returns false to drop the event. It must be pure and synchronous. */
   keep: (event: IncomingEvent & Chosen<EventOf<Of>, NoInfer<Type>>) => boolean;
 }
 
 export interface SanitizeDefinition<Of extends Aggregate, Type> extends StageOptions<Of, Type> {
   /** Fields to delete, such as `data.card.cvv` or `metadata.ip`. The schema need not know them. */
   remove?: readonly `${'data' | 'metadata'}.${string}`[];
-  /** By field: what to store in place of its value. Pure and synchronous. */
+  /** By field: a function that returns the value to store instead. It must be pure and synchronous. */
   mask?: NoInfer<Masks<Fields<DataOf<Of, Type>, 'data'> | Fields<unknown, 'metadata'>>>;
 }
 
 export interface EnrichDefinition<Of extends Aggregate, Type> extends StageOptions<Of, Type> {
-  /** Returns members to add to the event's data and metadata, or nothing. `signal` is aborted after `timeoutMs`. */
+  /** Returns fields to add to the event's data and metadata, or nothing. `signal` is aborted after `timeoutMs`. */
   add: (
     event: IncomingEvent & Chosen<EventOf<Of>, NoInfer<Type>>,
     call: { signal: AbortSignal },
   ) => NoInfer<Added<DataOf<Of, Type>> | Promise<Added<DataOf<Of, Type>>>>;
-  /** Calls that a node makes at the same time, 1 to 10,000. Default: 64. */
+  /** The most calls that a node makes at once, 1 to 10,000. Default: 64. */
   concurrency?: number;
 }
 
@@ -48,7 +48,7 @@ type DataOf<Of extends Aggregate, Type> = Extract<Chosen<EventOf<Of>, Type>, { d
 type Added<Data> = { data?: Partial<Data>; metadata?: Record<string, unknown> } | undefined;
 type Masks<Field extends [string, unknown]> = { [One in Field as One[0]]?: (value: One[1]) => unknown };
 
-/** `[path, type]` of a value and of all that is in it. Types may be recursive, so deep paths are not checked. */
+/** `[path, type]` for a value and everything in it. Types may be recursive, so deep paths are not checked. */
 type Fields<Value, Path extends string> =
   | [Path, Exclude<Value, undefined>]
   | (unknown extends Value
@@ -90,7 +90,7 @@ export function sanitize<Of extends Aggregate, Type extends EventTypeOf<Of> = Ev
   return { ...base, kind: 'sanitize', fields };
 }
 
-/** A stage of `intake` that adds to events, and may ask other systems for it. @throws INVALID_MODEL */
+/** A stage of `intake` that adds fields to events, and may call other systems to get them. @throws INVALID_MODEL */
 export function enrich<Of extends Aggregate, Type extends EventTypeOf<Of> = EventTypeOf<Of>>(
   definition: EnrichDefinition<Of, Type>,
 ): Stage {
@@ -104,7 +104,7 @@ export function enrich<Of extends Aggregate, Type extends EventTypeOf<Of> = Even
   };
 }
 
-/** Checks what all stages have. @param definition may come from plain JavaScript, so nothing about it is certain */
+/** Checks the fields that all stages have, because the definition may come from plain JavaScript. */
 function checked(kind: Stage['kind'], definition: unknown, ownMembers: readonly string[]) {
   const what = `the definition of a stage (${kind})`;
   const members = object(what, definition);

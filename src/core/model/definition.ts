@@ -10,30 +10,33 @@ export interface AggregateDefinition<Type extends string, State, Schemas extends
   /** The state before the first event, as JSON. */
   initial: State;
   /**
-   * By name: 1 to 128 bytes without spaces at the ends. Names are stored with the events: never change or drop one. The name `*`
-   * stands for all events that are not listed.
+   * The events by name: 1 to 128 bytes without spaces at the ends. Names are stored with the events, so never change or
+   * drop one. The name `*` stands for all events that are not listed.
    */
   events: EventDefinitions<NoInfer<State>, Schemas>;
-  /** Store a folded state every so many events, 1 to 10,000; default 8. Lower: faster cold lookups, more writes. */
+  /**
+   * The number of events between stored folded states, 1 to 10,000; default 8. A lower number means faster cold lookups
+   * and more writes.
+   */
   snapshotEvery?: number;
   /**
-   * Paths in the state that masked accounts do not see, like `profile.email`. They then see the data only of events that
-   * have a `mask` of their own.
+   * Paths in the state that are hidden from masked accounts, like `profile.email`. These accounts then see an event's
+   * data only if the event has its own `mask`.
    */
   mask?: readonly string[];
   /**
-   * For streams that grow without end: keep the state and the latest events, either the last `maxCount` of them or those of the
-   * last `maxAgeMs`. Older ones leave the disk, some time later.
+   * For streams that grow without end. Keeps the state and the latest events: the last `maxCount`, or the events of the
+   * last `maxAgeMs`. Older events are deleted from disk some time later.
    */
   retain?: Retain;
   /**
-   * With `retain`: makes a state of an earlier `stateVersion` one of the current version, since the events that led to it may
-   * be gone. Pure, as folds are.
+   * With `retain`: converts a state of an earlier `stateVersion` to the current one, because its events may be gone. It
+   * must be pure, like a fold.
    */
   upgradeState?: (state: UpgradedState, fromVersion: number) => NoInfer<State>;
 }
 
-/** It has the shape that an earlier version of the model gave it. Authors may annotate it: hence `any`. */
+/** A state in the shape of an earlier version of the model. It is `any` so that authors can annotate it. */
 // biome-ignore lint/suspicious/noExplicitAny: as said above
 type UpgradedState = any;
 
@@ -43,34 +46,34 @@ export type EventDefinitions<State, Schemas extends Record<string, unknown>> = {
     : EventDefinition<State, Name & string, SchemaOf<Schemas[Name]>>;
 };
 
-/** Of events without a schema nothing is inferred, which stands for any. */
+/** An event without a schema accepts any data. */
 type SchemaOf<Inferred> = Inferred extends ZodType ? Inferred : ZodType;
 
 export interface EventDefinition<State, Name extends string, Schema extends ZodType> {
   /** Raise it when the shape of the data changes, with an upcaster from each older version. Default 1. */
   version?: number;
-  /** Checks data before it is appended; what it returns is stored, as JSON. Make it a strict object. */
+  /** Checks data before it is appended. Its output is stored as JSON. Use a strict object. */
   schema: Schema;
-  /** Paths in the data that masked accounts do not see; `[]` shows all of it. */
+  /** Paths in the data that are hidden from masked accounts. `[]` hides nothing. */
   mask?: readonly string[];
-  /** By version: makes stored data of that version data of the next one. Pure; never changes its argument. */
+  /** By version: converts stored data to the next version. It must be pure and must not change its argument. */
   upcast?: Readonly<Record<number, Upcaster>>;
   /**
-   * The state after the event. Pure, synchronous, and never changes the state it is given.
-   * What it folds has happened, so it takes note instead of objecting: it should not throw.
+   * Returns the state after the event. It must be pure and synchronous, and must not change the given state. It should
+   * not throw, because the event has already happened.
    */
   fold: (state: State, event: EventOfType<Name, z.output<Schema>>) => State;
 }
 
-/** For events that are not listed. They keep the version that they were appended with, 1 unless it was told. */
+/** Defines the events that are not listed. They keep the version that they were appended with, by default 1. */
 export interface UnlistedEventsDefinition<State, Schema extends ZodType> {
-  /** What the data of all of them must pass. Default: any JSON. */
+  /** The schema for the data of all unlisted events. Default: any JSON. */
   schema?: Schema;
-  /** As that of a listed event; `event.type` tells which one it is. */
+  /** Like the fold of a listed event. `event.type` is the event's name. */
   fold: (state: State, event: EventOfType<string, z.output<Schema>>) => State;
 }
 
-/** `(data) => data` of the next version. Authors may annotate their argument: hence a method's loose parameter. */
+/** Converts data to the next version. It is typed as a method so that authors can annotate the argument. */
 export type Upcaster = { upcast(data: unknown): unknown }['upcast'];
 
 export interface EventOfType<Name extends string, Data> extends FoldedEvent {
@@ -82,14 +85,14 @@ export interface EventOfType<Name extends string, Data> extends FoldedEvent {
 export interface DefinedAggregate<Type extends string, State, Event, Stored = Event> extends Aggregate {
   readonly type: Type;
   readonly initial: State;
-  /** These two carry types for `EventOf` and `StoredEventOf`; they are never there at run time. */
+  /** These two carry types for `EventOf` and `StoredEventOf`. They do not exist at run time. */
   readonly '~event'?: Event;
   readonly '~stored'?: Stored;
 }
 
 /**
- * What can be appended: the union of `{ type, data }` with the data that each schema accepts. With `*` any other type
- * too: TypeScript cannot say "any text but these", so the data of listed events is then checked by the node alone.
+ * The events that can be appended: the union of `{ type, data }` with each schema's input. `*` adds any other type.
+ * TypeScript cannot express "any text but these", so only the node then checks the data of listed events.
  */
 export type AppendableEvent<Schemas extends Record<string, unknown>> = {
   [Name in keyof Schemas]: {
@@ -98,7 +101,7 @@ export type AppendableEvent<Schemas extends Record<string, unknown>> = {
   };
 }[keyof Schemas];
 
-/** What readers get in its newest shape: the union of `{ type, data }` with what each schema made of the data. */
+/** The events that readers get, in their newest shape: the union of `{ type, data }` with each schema's output. */
 export type ReadableEvent<Schemas extends Record<string, unknown>> = {
   [Name in keyof Schemas]: {
     type: Name extends '*' ? AnyName : Name & string;
@@ -109,7 +112,7 @@ export type ReadableEvent<Schemas extends Record<string, unknown>> = {
 /** Any text. Written so that editors go on suggesting the listed names. */
 type AnyName = string & Record<never, never>;
 
-/** `StateOf<typeof customer>`: the state that lookups of this aggregate answer with. */
+/** `StateOf<typeof customer>`: the state that lookups of this aggregate return. */
 export type StateOf<Defined extends Aggregate> = Defined extends { readonly initial: infer State }
   ? State
   : never;

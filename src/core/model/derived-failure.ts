@@ -8,12 +8,12 @@ const REASON_LENGTH_MAX = 300;
 export interface CalledFor {
   /** The function's name in the definition. */
   readonly member: string;
-  /** `customer 'ana'` */
+  /** For the message, like `customer 'ana'`. */
   readonly subject: string;
   readonly details: ErrorDetails;
 }
 
-/** What goes wrong in an author's function concerns that definition alone. */
+/** The error for a failure in an author's function. It affects only that index or projection. */
 export function derivedFailure(
   { kind, name, version }: Pick<Index | Projection, 'kind' | 'name' | 'version'>,
   { member, subject, details }: CalledFor,
@@ -28,7 +28,7 @@ export function derivedFailure(
   );
 }
 
-/** The event that a function was called for. */
+/** Describes the event that a function was called for. */
 export function concerned(event: ProjectedEvent): Omit<CalledFor, 'member'> {
   const { customerId, revision, type } = event;
   return {

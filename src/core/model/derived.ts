@@ -1,39 +1,39 @@
 import type { FoldedEvent } from './aggregate.js';
 
-/** What indexes and projections are sorted by. */
+/** A key of an index or projection. Results are sorted by it. */
 export type Key = string | number | readonly (string | number)[];
 
-/** Which keys are meant; each part that is given narrows the choice, and without any it is all keys. */
+/** Selects keys. Each given field narrows the selection, and an empty selection matches all keys. */
 export interface KeySelection {
-  /** This key alone. */
+  /** Exactly this key. */
   readonly equals?: Key | undefined;
-  /** Texts that begin with this one, or lists that begin with the members of this one. */
+  /** Texts that begin with this text, or lists that begin with the items of this list. */
   readonly prefix?: Key | undefined;
-  /** From this key on. */
+  /** The lower bound, inclusive. */
   readonly from?: Key | undefined;
-  /** Up to this key, and without it. */
+  /** The upper bound, exclusive. */
   readonly to?: Key | undefined;
 }
 
-/** A half-open range of encoded keys, whatever follows them. It is empty when `end` is not above `start`. */
+/** A half-open range of encoded keys, with any bytes after them. It is empty when `end` is not above `start`. */
 export interface EncodedKeyRange {
   readonly start: Uint8Array;
-  /** Undefined: to the last key. */
+  /** Undefined means no upper bound. */
   readonly end: Uint8Array | undefined;
 }
 
-/** What nodes derive from events and keep: an index or a projection. Several versions of one may stand side by side. */
+/** An index or a projection, which nodes derive from events and store. Several versions may exist side by side. */
 interface Derived {
   /** 1 to 64 of `A-Z a-z 0-9 _ -`. An index and a projection never share one. */
   readonly name: string;
   readonly version: number;
-  /** Whose events it is derived from. */
+  /** The aggregate whose events it is derived from. */
   readonly aggregateType: string;
-  /** Only these matter to it; empty: all. */
+  /** The only event types that affect it. Empty means all. */
   readonly eventTypes: ReadonlySet<string>;
   /**
-   * Of its functions and options. A different one under the same version means that the author changed the definition and
-   * has not raised its version, so that what is kept may be wrong.
+   * A hash of its functions and options. A different hash under the same version means that the author changed the
+   * definition without raising the version, so the stored rows may be wrong.
    */
   readonly fingerprint: string;
   /**
@@ -49,41 +49,41 @@ export interface Index extends Derived {
   /** No two customers should have the same key. */
   readonly isUnique: boolean;
   /**
-   * By what the customer is found, each key once.
-   * @throws FOLD_FAILED when the author's function throws, or returns what is no key, or too many or too large ones
+   * Returns the customer's keys, without duplicates.
+   * @throws FOLD_FAILED when the author's function throws, or returns invalid, too many or too large keys
    */
   keysOf(state: unknown, customerId: string): readonly Key[];
   /**
-   * By what the customer is found from this event on, besides its other keys. Undefined: its keys are those of its state.
+   * Returns the keys that an event adds to the customer's keys. Undefined if the keys come from the state.
    * @throws FOLD_FAILED, MODEL_OUTDATED
    */
   readonly keysOfEvent: ((event: ProjectedEvent) => readonly Key[]) | undefined;
-  /** Where the keys are that a caller searches for, in the form that `keysOf` gives them. @throws INVALID_ARGUMENT */
+  /** Returns the range of stored keys for a search, normalized as in `keysOf`. @throws INVALID_ARGUMENT */
   select(searched: KeySelection): EncodedKeyRange;
-  /** What callers get for a stored key. Default: the key itself. */
+  /** Converts a stored key to the key that callers get. Default: unchanged. */
   readonly shownKey?: (stored: Key) => Key;
 }
 
 /** An event as projections see it: in its newest shape, with the customer's state after it. See `projectedEvent`. */
 export interface ProjectedEvent extends FoldedEvent {
   readonly aggregateType: string;
-  /** Folded when first asked for. */
+  /** Folded on first access. */
   readonly state: unknown;
 }
 
 /** A projection as the node uses it: what `defineProjection` makes. */
 export interface Projection extends Derived {
   readonly kind: 'projection';
-  /** Its keys are customer ids, so that it has no `merge` of its own, and a total ends with the customer. */
+  /** Its keys are customer ids, so it has no `merge`, and a total is removed with its customer. */
   readonly isByCustomer: boolean;
-  /** A key ends so long after its last event. */
+  /** A key expires this long after its last event. */
   readonly expiresAfterMs: number | undefined;
   /** Deeply frozen. */
   readonly initial: unknown;
-  /** Undefined: the event does not count. @throws FOLD_FAILED, MODEL_OUTDATED */
+  /** Returns undefined if the event does not count. @throws FOLD_FAILED, MODEL_OUTDATED */
   keyOf(event: ProjectedEvent): Key | undefined;
-  /** Undefined: the key goes, and begins at `initial` next time. @throws FOLD_FAILED, MODEL_OUTDATED */
+  /** Returns undefined to drop the key, which then starts from `initial`. @throws FOLD_FAILED, MODEL_OUTDATED */
   add(total: unknown, event: ProjectedEvent): unknown;
-  /** Of two partitions, for one key. @throws FOLD_FAILED */
+  /** Combines the totals of two partitions for one key. @throws FOLD_FAILED */
   merge(a: unknown, b: unknown, key: Key): unknown;
 }

@@ -4,26 +4,25 @@ import { isSameJson } from './json-value.js';
 import type { PartialFold, Steps } from './partial-fold.js';
 
 export interface EventsBehind {
-  /** Undefined when the state has nothing there. */
+  /** Undefined if the state has no value at the path. */
   value: unknown;
-  /** Places in the history, in order. */
+  /** Positions in the history, in order. */
   places: readonly number[];
 }
 
-/** So few events are tried one by one; more are first tried many at a time. */
+/** Up to this many events are tried one by one. More are first tried in groups. */
 const ONE_BY_ONE_MAX = 128;
 
 /**
- * The events behind a value: folding only these gives the same value, and leaving out any one of them does not. None,
- * when the value is what it was before the first event.
+ * Finds the events behind a value: folding only these gives the same value, and leaving out any one of them does not.
+ * There are none if the value equals the initial one.
  *
- * Many sets may do that. The one that people expect has the events that made the value what it is, and of several that
- * would do the newest: of two changes to one address the later one; but of two equal tags the first, since the second
- * changed nothing. So the search begins with the last change of each member, then takes all changes of those members for
- * which that is not enough, such as sums, and the rest of the history only when other parts of the state matter. What
- * is not needed is left out of that, the oldest first.
+ * Many sets may qualify. People expect the newest events that really changed the value: the later of two changes to an
+ * address, but the first of two equal tags, because the second changed nothing. So the search starts with the last
+ * change of each field. It then adds all changes of the fields that need more, such as sums. It adds the rest of the
+ * history only when other parts of the state matter. Finally it drops unneeded events, the oldest first.
  *
- * @throws what the model throws when it folds the whole history; REQUEST_TOO_LARGE
+ * @throws any error of the model from folding the whole history; REQUEST_TOO_LARGE
  */
 export function* eventsBehind(fold: PartialFold): Steps<EventsBehind> {
   const changes = new MemberChanges(fold.initialValue);
@@ -50,7 +49,7 @@ class Search {
     this.changes = changes;
   }
 
-  /** A small set of events that gives the value. @param changing all that changed the value in any way */
+  /** Returns a small set of events that gives the value. @param changing all events that changed the value */
   *firstEnough(changing: readonly number[]): Steps<readonly number[]> {
     const { changes } = this;
     const newest = changes.placesOf(() => true);
@@ -66,13 +65,13 @@ class Search {
     return yield* this.withoutNeedlessTypes([...this.fold.events.keys()]);
   }
 
-  /** Leaves out events until each one that is left is needed. */
+  /** Drops events until every remaining one is needed. */
   *least(enough: readonly number[]): Steps<readonly number[]> {
     const isLong = enough.length > ONE_BY_ONE_MAX;
     const needed = isLong ? yield* this.counted(enough) : new Set<number>();
     const kept = new Set(enough);
     let isSettled = false;
-    // An event may be needed only because of one that is left out later.
+    // Repeat, because an event may be needed only for another one that is dropped later.
     while (!isSettled) {
       const countBefore = kept.size;
       const unsure = [...kept].filter((place) => !needed.has(place));
@@ -91,7 +90,7 @@ class Search {
     return counted;
   }
 
-  /** Types of events that do not matter are most of what a value has nothing to do with. */
+  /** Drops whole event types, which removes most of the unrelated events in a few folds. */
   private *withoutNeedlessTypes(places: readonly number[]): Steps<readonly number[]> {
     const types = new Set(this.fold.events.map((event) => event.type));
     let kept = places;
@@ -102,7 +101,7 @@ class Search {
     return kept;
   }
 
-  /** Takes those of the given events out of `kept` that are not needed, the oldest first. */
+  /** Removes the unneeded events among `places` from `kept`, the oldest first. */
   private *leaveOut(kept: Set<number>, places: readonly number[], manyAtATime: boolean): Steps<void> {
     if (places.length === 0) return;
     if (manyAtATime || places.length === 1) {

@@ -1,8 +1,8 @@
 import type { RingfoldError } from '../errors.js';
 
 /**
- * An error's message as a log may have it. What a function of the model throws can quote a customer's data, and neither
- * masks nor removals reach into a log.
+ * Returns an error's message in a form that is safe to log. An error thrown by the model can quote a customer's data,
+ * and neither masks nor removals apply to logs.
  */
 export function messageForLog({ code, message, cause }: RingfoldError): string {
   if (code !== 'FOLD_FAILED') return message;

@@ -1,11 +1,14 @@
 import { isJsonObject, isSameJson, memberOf, type ValuePath } from './json-value.js';
 
 /**
- * Which events changed which members of a value, as it was folded. Lists count as a whole: when one item goes, all
- * others move.
+ * Records which events changed which fields of a value during a fold. A list counts as one field, because removing an
+ * item moves the others.
  */
 export class MemberChanges {
-  /** By JSON pointer (RFC 6901), innermost members only: the places of events, since the member was last as in the beginning. */
+  /**
+   * By the JSON pointer (RFC 6901) of each leaf field: the positions of the events that changed it since it last had
+   * its initial value.
+   */
   private readonly places = new Map<string, number[]>();
   private readonly initial: unknown;
   private value: unknown;
@@ -15,13 +18,13 @@ export class MemberChanges {
     this.value = initial;
   }
 
-  /** Takes note of what the value is after the event at this place. */
+  /** Records the value after the event at this position. */
   note(value: unknown, place: number): void {
     this.compare('', this.initial, this.value, value, place);
     this.value = value;
   }
 
-  /** In order. @param isLastEnough says of each member whether its last change is all that is asked for */
+  /** Returns the positions of changes, in order. @param isLastEnough whether a field needs only its last change */
   placesOf(isLastEnough: (member: string) => boolean): number[] {
     const found = new Set<number>();
     for (const [member, places] of this.places) {
@@ -30,7 +33,7 @@ export class MemberChanges {
     return [...found].sort((one, other) => one - other);
   }
 
-  /** Paths to those that changed most often. */
+  /** Returns the paths of the fields that changed most often. */
   busiest(countMax: number): ValuePath[] {
     return [...this.places]
       .sort(([, one], [, other]) => other.length - one.length)
@@ -38,7 +41,7 @@ export class MemberChanges {
       .map(([member]) => pathOf(member));
   }
 
-  /** Those members that differ between the value now and another one. */
+  /** Returns the fields that differ between the current value and another one. */
   differingFrom(other: unknown): ReadonlySet<string> {
     const differing = new MemberChanges(this.value);
     differing.note(other, 0);
@@ -53,7 +56,7 @@ export class MemberChanges {
       return;
     }
     const compareWithin = (name: string, was: unknown, is: unknown) => {
-      // Most members stay what they were: they should cost nothing more.
+      // Most fields are unchanged, so skip them early.
       if (was === is) return;
       const within = `${member}/${name.replaceAll('~', '~0').replaceAll('/', '~1')}`;
       this.compare(within, memberOf(initial, name), was, is, place);

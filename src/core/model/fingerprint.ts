@@ -1,8 +1,8 @@
 import { xxHash32 } from '../hash.js';
 
 /**
- * Eight hexadecimal digits that differ when one of the parts does. Functions count by their text, without its spacing,
- * which depends on what compiled them; what they call does not count.
+ * Hashes the parts into eight hexadecimal digits. A function counts by its source text without white space, which
+ * depends on the compiler. The functions that it calls do not count.
  */
 export function fingerprintOf(...parts: readonly unknown[]): string {
   const text = JSON.stringify(parts, (_, part) =>

@@ -7,7 +7,7 @@ import { type KnownEvent, type KnownEvents, knownEvent, upcast } from './known-e
 
 const REASON_LENGTH_MAX = 300;
 
-/** `Aggregate.fold`. What it folds is stored and acknowledged, so data is upcast but not checked again. */
+/** Implements `Aggregate.fold`. The event is already stored, so its data is upcast but not checked again. */
 export function foldEvent(events: KnownEvents, state: unknown, event: FoldedEvent): unknown {
   const known = knownEvent(events, event.type, event.version);
   if (!known) {
@@ -39,7 +39,7 @@ export function foldEvent(events: KnownEvents, state: unknown, event: FoldedEven
   return next;
 }
 
-/** With data of its own: upcasters may return constants of the model, which no fold may get to change. */
+/** Copies the data, because an upcaster may return a constant of the model, which no fold may change. */
 function broughtUp(events: KnownEvents, known: KnownEvent, event: FoldedEvent): FoldedEvent {
   try {
     const data = toJson(upcast(known, event.version, event.data));

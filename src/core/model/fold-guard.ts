@@ -2,20 +2,20 @@ import { z } from 'zod';
 import { freezeState } from './freeze-state.js';
 import { NotJsonError, toJson } from './json.js';
 
-/** Each fold is watched for so many events: code without strict mode changes frozen objects to no effect, in silence. */
+/** Each fold is watched for this many events, because non-strict code that changes a frozen object fails silently. */
 const WATCHED_EVENTS = 16;
 
-/** What has a fold: an event that a model knows, or an index or projection. */
+/** Anything with a fold: a known event, an index or a projection. */
 export interface Folding {
   fold(state: unknown, event: unknown): unknown;
 }
 
-/** What a fold is given and returns, for messages. */
+/** Words that describe the guarded value in messages. */
 interface Guarded {
   readonly name: string;
-  /** Who else may have parts of it. */
+  /** What may share parts of the value. */
   readonly sharedBy: string;
-  /** What else a fold is given or knows that is frozen. */
+  /** The other frozen objects that a fold can reach. */
   readonly others: string;
 }
 
@@ -26,8 +26,8 @@ const STATES: Guarded = {
 };
 
 /**
- * Keeps folds from mixing customers. States share objects, with each other and with the model: a constant that a fold
- * returns is part of every state it returned it for. So whatever a fold returns is frozen before anybody else gets it.
+ * Keeps folds from mixing up customers. States share objects with each other and with the model: a constant that a fold
+ * returns becomes part of many states. So every result of a fold is frozen before it is used.
  */
 export class FoldGuard {
   private readonly subject: Guarded;
@@ -38,12 +38,12 @@ export class FoldGuard {
     this.subject = subject;
   }
 
-  /** A state that was read from a row is frozen too, or folds would fail for some states and not for others. */
+  /** Also freezes a state that was read from a row, or a fold would fail for some states and not for others. */
   protect(state: unknown): void {
     if (!Object.isFrozen(state)) freezeState(state, undefined);
   }
 
-  /** What is wrong with the state that a fold has returned for an event; undefined: nothing. */
+  /** Describes what is wrong with the state that a fold returned, or returns undefined. */
   faultOf(next: unknown, known: Folding, state: unknown, event: unknown): string | undefined {
     if (!isFrozenJson(next, state)) return this.notJson(next);
     const watched = this.watched.get(known.fold) ?? 0;
@@ -54,7 +54,7 @@ export class FoldGuard {
     return undefined;
   }
 
-  /** Why a fold threw: the engine's own words for a change of a frozen object name neither the object nor the mend. */
+  /** Explains why a fold threw. V8's message for changing a frozen object names neither the object nor the fix. */
   reasonFor(thrown: unknown, known: Folding, state: unknown, event: unknown): string {
     const message = thrown instanceof Error ? thrown.message : String(thrown);
     if (!(thrown instanceof TypeError) || !FROZEN.test(message)) return message;
@@ -76,19 +76,19 @@ export class FoldGuard {
     return 'it returned what JSON cannot hold';
   }
 
-  /** Where a fold changes the state or total that it is given. Runs it once more, on a copy that it can change. */
+  /** Finds where a fold changes its input, by running it again on a mutable copy. */
   private changedPart(known: Folding, state: unknown, event: unknown): string | undefined {
     try {
       const copy = toJson(state);
       try {
         known.fold(copy, event);
       } catch {
-        // What it changed until then counts.
+        // Changes made before the throw still count.
       }
       const path = difference(state, copy);
       return path && this.pathText(path);
     } catch {
-      // Not a state that can be copied, so nothing can be said.
+      // The state cannot be copied, so the place is unknown.
       return undefined;
     }
   }
@@ -98,7 +98,7 @@ export class FoldGuard {
   }
 }
 
-/** As V8 puts it. */
+/** V8's messages for a change to a frozen object. */
 const FROZEN = /read only property|not extensible|^Cannot (delete|redefine) property/;
 
 function isFrozenJson(next: unknown, state: unknown): boolean {

@@ -1,12 +1,11 @@
 import { isPlainObject } from './json.js';
 
 /**
- * Freezes what a fold has returned, all the way down, so that a later fold that changes it fails instead of changing
- * what other customers' states hold too. Parts that are as before, at the same place, are frozen already: the cost is
- * that of the new parts.
+ * Deeply freezes the result of a fold, so that a later fold fails instead of changing objects that other customers'
+ * states share. Unchanged parts are already frozen, so only new parts cost time.
  *
- * @param before the state that the fold was given, frozen as well
- * @returns false when JSON cannot hold the value as it is; it may then be frozen in part
+ * @param before the frozen state that the fold was given
+ * @returns false if the value is not JSON; it may then be partly frozen
  */
 export function freezeState(value: unknown, before: unknown): boolean {
   if (typeof value !== 'object') return isJsonPrimitive(value);
@@ -20,8 +19,8 @@ function isJsonPrimitive(value: unknown): boolean {
 }
 
 /**
- * Objects that were frozen before we came to them: parts that moved within the state, and constants of which an author
- * may have frozen the surface alone. They are looked through once.
+ * Already frozen objects whose contents have been checked. Such an object has moved within the state, or is a constant
+ * that the author may have frozen only shallowly.
  */
 const lookedThrough = new WeakSet<object>();
 
@@ -37,12 +36,12 @@ function freezeObject(value: object, before: unknown): boolean {
 function freezeParts(value: object, before: unknown): boolean {
   const isArray = Array.isArray(value);
   if (!isArray && !isPlainObject(value)) return false;
-  // Members that stay the same keep their place among the others, and are read much faster without their names.
+  // Unchanged fields keep their position, and reading them by position is much faster than by name.
   const parts: readonly unknown[] = isArray ? value : Object.values(value);
   const partsBefore = partsOf(before);
   for (let at = 0; at < parts.length; at++) {
     const part = parts[at];
-    // JSON leaves out a member that is undefined, which reads the same afterwards. In a list it would become null.
+    // JSON omits an undefined field, which reads the same afterwards. In a list it would become null.
     if (part === undefined && !isArray) continue;
     if (!freezeState(part, at < partsBefore.length ? partsBefore[at] : undefined)) return false;
   }

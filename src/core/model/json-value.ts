@@ -1,9 +1,9 @@
-/** States and their parts, read as the JSON that lookups answer with: a member that is undefined is not there. */
+/** Reads states as the JSON that lookups return: an undefined field counts as absent. */
 
-/** Members from the outside in; those of a list are indexes, as text. */
+/** Field names, the outermost first. List indexes are written as text. */
 export type ValuePath = readonly string[];
 
-/** What a state has at a path; undefined when there is nothing. */
+/** Returns the value at a path, or undefined if there is none. */
 export function valueAt(state: unknown, path: ValuePath): unknown {
   let value = state;
   for (const member of path) {
@@ -15,7 +15,7 @@ export function valueAt(state: unknown, path: ValuePath): unknown {
 
 export function memberOf(value: unknown, member: string): unknown {
   if (typeof value !== 'object' || value === null || !Object.hasOwn(value, member)) return undefined;
-  // A list has a member `length` as well, which is not in its JSON.
+  // The `length` of a list is not part of its JSON.
   if (Array.isArray(value) && member === 'length') return undefined;
   return (value as Record<string, unknown>)[member];
 }
@@ -26,9 +26,9 @@ export function isJsonObject(value: unknown): value is JsonObject {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-/** Whether two values have the same JSON, whatever the order of their members. */
+/** Whether two values have the same JSON, in any order of fields. */
 export function isSameJson(one: unknown, other: unknown): boolean {
-  // Folds keep what they do not change, so that this settles most of a state at once.
+  // Folds reuse unchanged objects, so this settles most of a state at once.
   if (one === other) return true;
   if (typeof one !== 'object' || typeof other !== 'object' || one === null || other === null) return false;
   if (Array.isArray(one) || Array.isArray(other)) return isSameList(one, other);
@@ -40,7 +40,7 @@ function isSameList(one: unknown, other: unknown): boolean {
   return one.every((item, at) => isSameJson(item, other[at]));
 }
 
-/** Every member of the one is the same in the other. */
+/** Whether every field of `one` has the same value in `other`. */
 function isWithin(one: JsonObject, other: JsonObject): boolean {
   for (const member of Object.keys(one)) {
     if (!isSameJson(one[member], memberOf(other, member))) return false;

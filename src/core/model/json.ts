@@ -1,4 +1,4 @@
-/** What can be written as JSON and read back the same. */
+/** A value that can be written as JSON and read back unchanged. */
 export type JsonValue =
   | null
   | boolean
@@ -14,16 +14,16 @@ export type JsonValue =
  */
 export const JSON_DEPTH_MAX = 100;
 
-/** Where in a value, and why, it is not JSON. */
+/** Says where and why a value is not JSON. */
 export class NotJsonError extends Error {
   override readonly name = 'NotJsonError';
-  /** From the outside in. Put together on the way out, since nearly all values are JSON and need none. */
+  /** The outermost key first. It is built while the error unwinds, so valid values pay nothing for it. */
   readonly path: PropertyKey[] = [];
 }
 
 /**
- * A copy that JSON carries without loss: undefined members are dropped, -0 is 0.
- * @throws NotJsonError for what JSON would change silently: Date, Map, NaN, bigint, undefined in an array, …
+ * Returns a copy that survives JSON unchanged: undefined fields are dropped, and -0 becomes 0.
+ * @throws NotJsonError for a value that JSON would change silently: Date, Map, NaN, bigint, undefined in an array, …
  */
 export function toJson(value: unknown): JsonValue {
   try {
@@ -33,7 +33,7 @@ export function toJson(value: unknown): JsonValue {
   }
 }
 
-/** What is nested too deep may be so because it has no end: then the path ends where it begins again. */
+/** A value that is nested too deeply may be circular. If so, the error's path ends where the cycle closes. */
 function circular(value: unknown, path: readonly PropertyKey[]): NotJsonError | undefined {
   if (path.length <= JSON_DEPTH_MAX) return undefined;
   const ancestors = new Set<unknown>();
@@ -52,9 +52,9 @@ function circular(value: unknown, path: readonly PropertyKey[]): NotJsonError | 
 function copy(value: unknown, depth: number): JsonValue {
   if (value === null || typeof value === 'string' || typeof value === 'boolean') return value;
   if (typeof value === 'number') return copyNumber(value);
-  // One level more passes here: earlier releases stored such data, and it must still fold. Appends are checked as text.
+  // One extra level passes: earlier releases stored such data, and it must still fold. Appends are checked as text.
   if (depth > JSON_DEPTH_MAX) throw new NotJsonError(`is nested more than ${JSON_DEPTH_MAX} levels deep`);
-  // Not `map`, which passes over holes.
+  // `map` would skip holes.
   if (Array.isArray(value)) return Array.from(value, (item, index) => copyWithin(item, index, depth + 1));
   if (typeof value === 'object' && isPlainObject(value)) return copyObject(value, depth);
   throw new NotJsonError(`is ${describe(value)}, which JSON cannot hold`);
@@ -86,11 +86,11 @@ function copyWithin(content: unknown, member: string | number, depth: number): J
   }
 }
 
-/** Not an instance of a class, which JSON would make a plain object of. */
+/** False for an instance of a class, which JSON would turn into a plain object. */
 export function isPlainObject(value: object): boolean {
   const prototype = Object.getPrototypeOf(value);
   if (prototype === Object.prototype) return true;
-  // A model file may be evaluated in a context with an `Object` of its own: ask one level further.
+  // A model file may run in a context with its own `Object`, so check one level further.
   return prototype === null || Object.getPrototypeOf(prototype) === null;
 }
 

@@ -3,7 +3,7 @@ import type { FoldedEvent } from './aggregate.js';
 import type { Upcaster } from './definition.js';
 import type { FoldGuard } from './fold-guard.js';
 
-/** In a definition's `events`: every type that is not listed. */
+/** The name that stands for all unlisted types in a definition's `events`. */
 export const UNLISTED = '*';
 
 /**
@@ -12,17 +12,17 @@ export const UNLISTED = '*';
  */
 export const EVENT_VERSION_MAX = 1000;
 
-/** Names may have spaces within: shops and analytics tools send `Order Completed`. */
+/** Names may contain spaces, because shops and analytics tools send `Order Completed`. */
 export const EVENT_NAME = /^[^\s\p{C}]+(?: +[^\s\p{C}]+)*$/u;
 
-/** A checked definition with its types erased: what checking and folding work on. */
+/** A checked definition with its types erased, as checks and folds use it. */
 export interface KnownEvents {
   readonly aggregateType: string;
-  /** The listed ones. */
+  /** The listed events. */
   readonly byType: ReadonlyMap<string, KnownEvent>;
-  /** Undefined: what is not listed is not taken. */
+  /** Undefined if unlisted events are refused. */
   readonly unlisted: Pick<KnownEvent, 'schema' | 'upcasters' | 'fold'> | undefined;
-  /** Undefined for folds of Ringfold's own, which tests have proven pure. */
+  /** Undefined for built-in folds, which tests have proven pure. */
   readonly guard: FoldGuard | undefined;
 }
 
@@ -31,12 +31,12 @@ export interface KnownEvent {
   /** The current version, the only one that the schema and the fold know. */
   readonly version: number;
   readonly schema: ZodType;
-  /** The one from version n at index n - 1; `version - 1` of them. */
+  /** `version - 1` upcasters. The one from version n is at index n - 1. */
   readonly upcasters: readonly Upcaster[];
   fold(state: unknown, event: FoldedEvent): unknown;
 }
 
-/** Unlisted events have no newest version: each is taken at its own. */
+/** Unlisted events have no newest version, so each counts as current at its own version. */
 export function knownEvent(events: KnownEvents, type: string, version = 1): KnownEvent | undefined {
   const listed = events.byType.get(type);
   if (listed !== undefined || events.unlisted === undefined) return listed;
@@ -44,7 +44,7 @@ export function knownEvent(events: KnownEvents, type: string, version = 1): Know
   return { type, version, schema, upcasters, fold };
 }
 
-/** Data of an older version as the current version has it. `version` is 1 to the current one. */
+/** Converts data to the current version. `version` is between 1 and the current one. */
 export function upcast(known: KnownEvent, version: number, data: unknown): unknown {
   let current = data;
   for (let from = version; from < known.version; from++) current = known.upcasters[from - 1]!(current);

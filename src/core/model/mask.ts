@@ -1,12 +1,12 @@
 import { invalidModel, show } from './check-fields.js';
 
-/** Members from the outside in. `*` is any member, and a path leads through every item of a list. */
+/** Field names, the outermost first. `*` matches any field, and a path applies to every item of a list. */
 export type MaskPath = readonly string[];
 
-/** What masked accounts do not see of an aggregate (docs/reference/access.md). */
+/** The parts of an aggregate that are hidden from masked accounts (docs/reference/access.md). */
 export interface Masks {
   readonly state: readonly MaskPath[];
-  /** Paths in the data of current versions, by type. Of any other event all data is hidden. */
+  /** By event type: paths in the data of the current version. The data of any other event is hidden entirely. */
   readonly events: ReadonlyMap<string, readonly MaskPath[]>;
 }
 
@@ -42,7 +42,7 @@ function pathsOf(where: string, mask: unknown): MaskPath[] {
   });
 }
 
-/** A mistyped name would hide nothing. Only a schema that admits no other members can tell. */
+/** A mistyped name would hide nothing. This can only be checked against a schema that allows no other fields. */
 function checkMembers(where: string, paths: readonly MaskPath[], schema: unknown): void {
   const { shape, catchall } = Object(Object(schema)._zod?.def);
   if (shape === undefined || (catchall !== undefined && catchall._zod.def.type !== 'never')) return;
@@ -54,7 +54,7 @@ function checkMembers(where: string, paths: readonly MaskPath[], schema: unknown
   );
 }
 
-/** What is left of the paths inside a member, or inside an item of a list. An empty path hides all of it. */
+/** Returns the rest of the paths inside a field or a list item. An empty path hides all of it. */
 export function pathsWithin(paths: readonly MaskPath[], member: string): MaskPath[] {
   const mayBeIndex = !Number.isNaN(Number(member));
   const within = paths.flatMap((path) => {
@@ -70,7 +70,7 @@ export function hidesAll(paths: readonly MaskPath[]): boolean {
   return paths.some(({ length }) => length === 0);
 }
 
-/** A copy of a JSON value without what the paths name. */
+/** Returns a copy of a JSON value without the fields that the paths name. */
 export function masked(value: unknown, paths: readonly MaskPath[]): unknown {
   if (paths.length === 0 || typeof value !== 'object' || value === null) return value;
   const kept = Object.entries(value).flatMap(([member, inner]) => {

@@ -2,17 +2,17 @@ import { BUILT_IN_STATE_VERSIONS_FROM, isBuiltIn } from './built-in-versions.js'
 import type { Index, Projection } from './derived.js';
 import type { Model } from './model.js';
 
-/** What nodes tell each other of their models. */
+/** The description of its model that a node sends to other nodes. */
 export type ModelSummary = readonly AggregateSummary[];
 
 export interface AggregateSummary {
   readonly type: string;
   readonly stateVersion: number;
-  /** Those that are listed, with their current versions. */
+  /** The listed events, with their current versions. */
   readonly events: readonly { readonly type: string; readonly version: number }[];
   readonly indexes: readonly DerivedSummary[];
   readonly projections: readonly DerivedSummary[];
-  /** In their order. */
+  /** In the order in which they run. */
   readonly stages: readonly { readonly name: string; readonly fingerprint: string }[];
 }
 
@@ -22,8 +22,8 @@ interface DerivedSummary {
 }
 
 /**
- * Something that another model has: an aggregate, a newer version of its state, an event, an index or a projection, or a
- * newer version of one of these; or a stage.
+ * Something that only another model has: an aggregate, event, index, projection or stage, or a newer version of a
+ * state, event, index or projection.
  */
 export interface ModelGap {
   readonly aggregate: string;
@@ -32,10 +32,10 @@ export interface ModelGap {
   readonly eventVersion?: number;
   readonly index?: string;
   readonly projection?: string;
-  /** Of the index or projection. */
+  /** The version of the index or projection. */
   readonly version?: number;
   readonly stage?: string;
-  /** Both have the stage, with another definition or in another order. Which one is newer is not known. */
+  /** Both models have the stage, but its definition or position differs. It is unknown which is newer. */
   readonly differs?: boolean;
 }
 
@@ -55,7 +55,7 @@ export function summaryOf({ aggregates, indexes, projections, intake }: Model): 
   });
 }
 
-/** What `other` has from model files and `own` lacks. What is built in changes with the version of Ringfold alone. */
+/** Returns what `other` has and `own` lacks. Built-in parts are ignored: they change only with the Ringfold version. */
 export function modelGaps(own: ModelSummary, other: ModelSummary): ModelGap[] {
   return other.flatMap((theirs) => {
     const ours = own.find(({ type }) => type === theirs.type);
@@ -72,7 +72,7 @@ function derivedGaps(ours: AggregateSummary | undefined, theirs: AggregateSummar
     other.filter(
       ({ name, version }) =>
         version < BUILT_IN_STATE_VERSIONS_FROM &&
-        // An old version stands beside the new one only until that is built.
+        // An old version is kept only until the new one is built, so a newer version counts too.
         !own.some((one) => one.name === name && one.version >= version),
     );
   return [
@@ -116,7 +116,7 @@ function aggregateGaps(ours: AggregateSummary, theirs: AggregateSummary): ModelG
 
 const NAMED_MAX = 5;
 
-/** `aggregate 'cart', version 2 of event 'opened' of aggregate 'shop'` */
+/** Lists gaps like `aggregate 'cart', version 2 of event 'opened' of aggregate 'shop'`. */
 export function gapsText(gaps: readonly ModelGap[]): string {
   const named = gaps.slice(0, NAMED_MAX).map(gapText).join(', ');
   return gaps.length > NAMED_MAX ? `${named} and ${gaps.length - NAMED_MAX} more` : named;

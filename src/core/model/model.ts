@@ -4,21 +4,24 @@ import type { Aggregate } from './aggregate.js';
 import type { Index, Projection } from './derived.js';
 import type { Stage } from './stage.js';
 
-/** All that a node knows. Immutable. Knows the types of its aggregates at compile time as far as they were known. */
+/**
+ * The aggregates, indexes, projections and stages of a node. It is immutable, and keeps the types of its aggregates.
+ */
 export interface Model<Defined extends Aggregate = Aggregate> {
   readonly aggregates: readonly Defined[];
-  /** Several versions of one may stand side by side. */
+  /** Several versions of an index may exist side by side. */
   readonly indexes: readonly Index[];
-  /** As `indexes`. */
+  /** Several versions of a projection may exist side by side. */
   readonly projections: readonly Projection[];
   /** The stages that events pass before they are stored, in order. */
   readonly intake: readonly Stage[];
   /** @throws UNKNOWN_AGGREGATE naming the known ones */
   aggregate(type: string): Aggregate;
   /**
-   * A model in which these aggregates replace those of the same type, or are added. Indexes and projections of a replaced
-   * aggregate go with it; given ones replace those of the same name, or are added. Stages stay, and given ones follow them.
-   * @throws INVALID_MODEL as `createModel`
+   * Returns a model with these aggregates added. Each replaces an aggregate of the same type, whose indexes and
+   * projections are then dropped. Given indexes and projections replace any of the same name. Given stages run after
+   * the existing ones.
+   * @throws INVALID_MODEL like `createModel`
    */
   withAggregates<Other extends Aggregate>(
     aggregates: readonly Other[],
@@ -28,9 +31,10 @@ export interface Model<Defined extends Aggregate = Aggregate> {
 }
 
 /**
+ * Creates a model.
  * @param derived indexes and projections of these aggregates
- * @throws INVALID_MODEL when two aggregates have the same type, or types that differ only in capitals; when two indexes or
- *   projections have the same name and version, or an aggregate of theirs is missing; likewise for stages
+ * @throws INVALID_MODEL when two aggregates have the same type, ignoring case; when two indexes or projections have the
+ *   same name and version, or their aggregate is missing; likewise for stages
  */
 export function createModel<Defined extends Aggregate>(
   aggregates: readonly Defined[],
@@ -123,7 +127,7 @@ function indexByType<Defined extends Aggregate>(aggregates: readonly Defined[]):
   return byType;
 }
 
-/** Events would be stored under the one or the other, as whoever appends happens to write it. */
+/** Otherwise a typo in an append would store events under the wrong aggregate. */
 function checkTypesDifferInMoreThanCase(types: readonly string[]): void {
   const byLowerCase = new Map<string, string>();
   for (const type of types) {

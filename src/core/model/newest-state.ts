@@ -2,8 +2,8 @@ import { RingfoldError } from '../errors.js';
 import type { Aggregate } from './aggregate.js';
 
 /**
- * A state that cannot be folded again, since its events were not retained, as the aggregate has it now.
- * @throws MODEL_OUTDATED when the aggregate cannot take it, FOLD_FAILED when bringing it up fails
+ * Converts a state to the current version when it cannot be folded again because its events were not retained.
+ * @throws MODEL_OUTDATED when the aggregate cannot convert it, FOLD_FAILED when the conversion fails
  */
 export function newestState(aggregate: Aggregate, state: unknown, fromVersion: number): unknown {
   const { type, stateVersion, upgradeState } = aggregate;

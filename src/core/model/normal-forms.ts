@@ -21,7 +21,7 @@ export function normalPhone(text: string): string {
     .replace(TRUNK_ZERO, '$1');
 }
 
-/** Without case: `Straße` and `STRASSE` are one tag. Spaces at the end stay, so that this also serves for prefixes. */
+/** Folds case: `Straße` and `STRASSE` are one tag. Trailing spaces stay, so this also works for prefixes. */
 export function foldedTag(text: string): string {
   // The lower case of Σ depends on its position in a word.
   const lower = withPlainWidth(text).toLowerCase().toUpperCase().toLowerCase().replaceAll('ς', 'σ');
@@ -33,7 +33,7 @@ export function normalOrderId(text: string): string {
   return trimmed(text).normalize('NFC');
 }
 
-/** Also without the invisible marks that come along when text is copied from a mail or a contact card. */
+/** Also trims the invisible marks that come with text copied from a mail or a contact card. */
 export function trimmed(text: string): string {
   let end = text.length;
   while (end > 0 && INVISIBLE.test(text[end - 1]!)) end--;

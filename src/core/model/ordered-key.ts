@@ -5,8 +5,8 @@ import { LIMITS } from '../limits.js';
 import type { EncodedKeyRange, Key, KeySelection } from './derived.js';
 
 /**
- * Keys as bytes that sort as the keys do: numbers by value, then texts by their UTF-8 bytes, then lists member by member,
- * a shorter one first. No encoded key begins with another one, so anything may follow it in a row's key.
+ * Encodes keys as bytes that sort like the keys: numbers by value, then texts by their UTF-8 bytes, then lists item by
+ * item, the shorter first. No encoded key is a prefix of another, so anything may follow it in a row's key.
  *
  *     number   10, then the IEEE 754 double: its sign bit flipped, or all bits of a negative one
  *     text     20, then UTF-8 with 00 as 01 01 and 01 as 01 02, then 00
@@ -21,7 +21,7 @@ const NUMBER_BYTES = 8;
 const encoder = new TextEncoder();
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true });
 
-/** Where keys are put together: most are much shorter than the largest. */
+/** Keys are built here and then copied, because most are much shorter than the limit. */
 const scratch = new Uint8Array(LIMITS.keyBytesMax);
 const scratchView = new DataView(scratch.buffer);
 
@@ -32,12 +32,12 @@ export function encodeKey(key: Key): Uint8Array {
   return scratch.slice(0, end);
 }
 
-/** Below 0, 0 or above 0. */
+/** Returns a negative number, zero or a positive number, for sorting. */
 export function compareKeys(one: Key, other: Key): number {
   return compareBytes(encodeKey(one), encodeKey(other));
 }
 
-/** The key that the bytes begin with, and how many of them it takes. */
+/** Decodes the key at the start of the bytes, and returns it with its encoded length. */
 export function decodeKey(bytes: Uint8Array): { key: Key; length: number } {
   if (bytes[0] !== LIST) return decodeMember(bytes, 0);
   const key: (string | number)[] = [];
@@ -51,8 +51,8 @@ export function decodeKey(bytes: Uint8Array): { key: Key; length: number } {
 }
 
 /**
- * The keys that all selections have in common.
- * @throws INVALID_ARGUMENT for what `checkKey` refuses, and for a prefix that is a number
+ * Returns the range of the keys that match all selections.
+ * @throws INVALID_ARGUMENT for a key that `checkKey` refuses, and for a prefix that is a number
  */
 export function selectKeys(...selections: readonly KeySelection[]): EncodedKeyRange {
   return selections.flatMap(rangesOf).reduce(intersection, { start: NO_BYTES, end: undefined });
@@ -77,15 +77,16 @@ export function isListKey(bytes: Uint8Array): boolean {
   return bytes[0] === LIST;
 }
 
-/** Lists whose first member is in the range: what people mean who ask for `2026-12` where keys are days and currencies. */
+/** The lists whose first item is in the range. So `2026-12` also finds keys that consist of a day and a currency. */
 export function withFirstMember({ start, end }: EncodedKeyRange): EncodedKeyRange {
   const inList = (bytes: Uint8Array) => Uint8Array.of(LIST, ...bytes);
   return { start: inList(start), end: end && inList(end) };
 }
 
 /**
- * A key of user code or of a caller, with -0 as 0.
- * @throws INVALID_ARGUMENT unless it is a text, a finite number or a list of at least one of them, of at most 512 encoded bytes
+ * Checks a key from user code or a caller, and turns -0 into 0.
+ * @throws INVALID_ARGUMENT unless it is a text, a finite number or a list of at least one of them, of at most 512
+ * encoded bytes
  */
 export function checkKey(value: unknown): Key {
   const key = Array.isArray(value) ? checkList(value) : checkMember(value, 'a key');
@@ -97,13 +98,13 @@ export function checkKey(value: unknown): Key {
 
 function checkList(list: readonly unknown[]): Key {
   if (list.length === 0) throw invalidKey('a key is an empty list');
-  // Each member takes at least two bytes: what is longer need not be looked through.
+  // Each item takes at least two bytes, so a longer list is too large anyway.
   return Array.from(list.slice(0, LIMITS.keyBytesMax), (member) => checkMember(member, 'a member of a key'));
 }
 
 function checkMember(value: unknown, what: string): string | number {
   if (typeof value === 'string') {
-    // Two texts that UTF-8 makes equal would be one key.
+    // UTF-8 replaces lone surrogates, so two different texts would become one key.
     if (value.isWellFormed()) return value;
     throw invalidKey(`${what} has half a surrogate pair, which UTF-8 cannot express`);
   }
@@ -122,7 +123,7 @@ function invalidKey(message: string): RingfoldError {
   return new RingfoldError('INVALID_ARGUMENT', message);
 }
 
-/** Writes a key into the scratch bytes and returns where it ends; undefined when it does not fit. */
+/** Writes a key into `scratch` and returns where it ends, or undefined if it does not fit. */
 function put(key: Key, at: number): number | undefined {
   if (typeof key === 'number') return putNumber(key, at);
   if (typeof key === 'string') return putText(key, at);
@@ -144,7 +145,7 @@ function putNumber(value: number, at: number): number | undefined {
   return end;
 }
 
-/** Its own inverse, once the sign is known. */
+/** Flips bits so that doubles sort as bytes. Given the sign, it is its own inverse. */
 function orderBits(view: DataView, at: number, isNegative: boolean): void {
   view.setUint32(at, view.getUint32(at) ^ (isNegative ? 0xffffffff : 0x80000000));
   if (isNegative) view.setUint32(at + 4, view.getUint32(at + 4) ^ 0xffffffff);
@@ -181,7 +182,7 @@ function decodeNumber(bytes: Uint8Array, at: number): number {
   return view.getFloat64(0);
 }
 
-/** An encoded text or list without its end, which all begin with that it is a prefix of. */
+/** Encodes a text or list without its end byte. All keys with this prefix begin with these bytes. */
 function encodePrefix(prefix: Key): Uint8Array {
   if (typeof prefix === 'number')
     throw invalidKey(

@@ -3,13 +3,13 @@ import { LIMITS } from '../limits.js';
 import type { Aggregate, FoldedEvent } from './aggregate.js';
 import { type ValuePath, valueAt } from './json-value.js';
 
-/** Work that can be interrupted: whoever runs it decides at each step when to go on. */
+/** Work that can be paused: the caller decides after each step when to continue. */
 export type Steps<Result> = Generator<void, Result, void>;
 
 /** Folds between two steps. One fold takes from a fraction of a microsecond to a millisecond. */
 const FOLDS_PER_STEP = 8;
 
-/** Folds parts of one history, each time from the beginning, and looks at one value of the state. */
+/** Folds subsets of one history, each from the initial state, and reads one value of the result. */
 export class PartialFold {
   readonly initialValue: unknown;
   readonly events: readonly FoldedEvent[];
@@ -26,9 +26,9 @@ export class PartialFold {
   }
 
   /**
-   * The value after folding the events at these places and no others.
-   * @param watch is given the value after each of them
-   * @throws what the model throws; REQUEST_TOO_LARGE when all folds together are too many
+   * Returns the value after folding only the events at these positions.
+   * @param watch called with the value after each event
+   * @throws any error of the model; REQUEST_TOO_LARGE when the folds of all calls exceed the limit
    */
   *valueOf(places: Iterable<number>, watch?: (value: unknown, place: number) => void): Steps<unknown> {
     let state = this.aggregate.initial;
@@ -41,7 +41,7 @@ export class PartialFold {
     return valueAt(state, this.path);
   }
 
-  /** As `valueOf`; undefined when the model cannot fold these events without the others. */
+  /** Like `valueOf`, but returns undefined if the model cannot fold these events without the others. */
   *valueIfFolded(places: Iterable<number>): Steps<{ value: unknown } | undefined> {
     try {
       return { value: yield* this.valueOf(places) };

@@ -2,14 +2,14 @@ import { shorten } from '../../lib/shorten.js';
 import { RingfoldError } from '../errors.js';
 import type { ValuePath } from './json-value.js';
 
-/** A member that can be written without quotes. */
+/** A field name that can be written without quotes. */
 const PLAIN_NAME = /[^.[\]"]+/y;
 const INDEX = /\[(\d+)\]/y;
 const QUOTED_NAME = /\[("(?:[^"\\]|\\.)*")\]/y;
 const SHOWN_LENGTH_MAX = 100;
 
 /**
- * The members of a path like `profile.email`, `items[0].sku` or `consents["e.mail"]`; none for an empty text.
+ * Splits a path like `profile.email`, `items[0].sku` or `consents["e.mail"]`. An empty text is the empty path.
  * @throws INVALID_ARGUMENT
  */
 export function parsePath(text: string): ValuePath {
@@ -33,7 +33,7 @@ export function parsePath(text: string): ValuePath {
   return path;
 }
 
-/** A path as `parsePath` reads it. */
+/** The inverse of `parsePath`. */
 export function pathText(path: ValuePath): string {
   return path.map((member, at) => (at === 0 ? firstText(member) : laterText(member))).join('');
 }

@@ -3,8 +3,8 @@ import type { Aggregate, FoldedEvent } from './aggregate.js';
 import type { ProjectedEvent } from './derived.js';
 
 /**
- * An event for the projections of its aggregate. All of them get the same one, so it is frozen, its data and metadata too.
- * @param stateAfter the customer's state after the event; called until it returns
+ * Wraps an event for the projections of its aggregate. They all share it, so it is deeply frozen.
+ * @param stateAfter returns the customer's state after the event; not called again once it has succeeded
  */
 export function projectedEvent(
   aggregate: Aggregate,
@@ -14,7 +14,9 @@ export function projectedEvent(
   return Object.freeze(new EventWithState(aggregate, event, stateAfter));
 }
 
-/** A class of its own, since objects of one shape are made much faster than by spreads: one is made for every event. */
+/**
+ * A class, because one is created for every event, and objects of fixed shape are much faster to build than spreads.
+ */
 class EventWithState implements ProjectedEvent {
   readonly aggregateType: string;
   readonly type: string;

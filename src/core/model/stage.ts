@@ -3,7 +3,7 @@ import { RingfoldError } from '../errors.js';
 import { LIMITS } from '../limits.js';
 import { type JsonValue, toJson } from './json.js';
 
-/** An event on its way in: frozen, in the shape of its newest version, and not yet checked against its schema. */
+/** An event before it is stored: frozen, upcast to its newest version, and not yet checked against its schema. */
 export interface IncomingEvent {
   readonly customerId: string;
   readonly type: string;
@@ -13,16 +13,16 @@ export interface IncomingEvent {
   readonly occurredAtMs: number | undefined;
 }
 
-/** A member of a model's `intake`: what `filter`, `sanitize` and `enrich` make. See docs/reference/intake.md. */
+/** A step in a model's `intake`, made by `filter`, `sanitize` or `enrich`. See docs/reference/intake.md. */
 export type Stage = FilterStage | SanitizeStage | EnrichStage;
 
 export interface StageBase {
   readonly name: string;
   readonly aggregateType: string;
-  /** Empty: all. */
+  /** Empty means all events. */
   readonly eventTypes: ReadonlySet<string>;
   readonly timeoutMs: number;
-  /** Of what decides its results: nodes compare it. */
+  /** A hash of everything that decides its results. Nodes compare it. */
   readonly fingerprint: string;
 }
 
@@ -39,7 +39,7 @@ export interface SanitizeStage extends StageBase {
 export interface SecretField {
   /** Begins with `data` or `metadata`. */
   readonly path: readonly string[];
-  /** Undefined: the field is removed. */
+  /** Undefined removes the field. */
   readonly mask: ((value: unknown) => unknown) | undefined;
 }
 
@@ -49,7 +49,7 @@ export interface EnrichStage extends StageBase {
   readonly add: (event: IncomingEvent, call: { signal: AbortSignal }) => unknown;
 }
 
-/** Also true of a stage that another copy of Ringfold has made. */
+/** Also true for a stage from another copy of Ringfold. */
 export function isStage(value: unknown): value is Stage {
   const { kind, eventTypes } = Object(value);
   return ['filter', 'sanitize', 'enrich'].includes(kind) && eventTypes instanceof Set;
@@ -76,8 +76,8 @@ export function applyStage(
 }
 
 /**
- * The event after the `sanitize` stages alone. A field whose mask fails is blanked: a filter may keep the event from ever
- * reaching that mask.
+ * Applies only the `sanitize` stages. A field whose mask fails is blanked, because a filter may drop the event before
+ * it ever reaches that mask.
  */
 export function withoutSecrets(stages: readonly Stage[], event: IncomingEvent): IncomingEvent {
   let hidden = event;
@@ -108,7 +108,7 @@ function hide(stage: SanitizeStage, { path, mask }: SecretField, event: Incoming
   return deepFreeze(replaceAt(event, path, replace) as IncomingEvent);
 }
 
-/** A path leads through every item of a list. What does not change is not copied. */
+/** A path applies to every item of a list. Unchanged parts are not copied. */
 function replaceAt(value: unknown, path: readonly string[], replace: (value: unknown) => unknown): unknown {
   const [member, ...rest] = path;
   if (member === undefined) return replace(value);
@@ -123,7 +123,7 @@ function replaceAt(value: unknown, path: readonly string[], replace: (value: unk
   return after === undefined ? others : { ...value, [member]: after };
 }
 
-/** The event with what `add` has returned for it. @throws STAGE_FAILED */
+/** Merges the result of `add` into the event. @throws STAGE_FAILED */
 export function enriched(stage: EnrichStage, event: IncomingEvent, returned: unknown): IncomingEvent {
   if (returned === undefined) return event;
   const added = returnedJson(stage, event, returned);
@@ -167,10 +167,10 @@ function returnedJson(stage: Stage, event: IncomingEvent, returned: unknown): Js
   }
 }
 
-/** V8's words for a write to a frozen object. */
+/** V8's messages for a change to a frozen object. */
 const CHANGED_FROZEN = /^Cannot (assign to read only|add|delete|define|redefine) property/;
 
-/** Tells the class and the code of an error. Its message may quote the event, so it is neither shown nor kept as a cause. */
+/** Reports only the error's class and code. Its message may quote the event, so it is not shown or kept as a cause. */
 export function stageThrew(stage: Stage, event: IncomingEvent, thrown: unknown): RingfoldError {
   if (thrown instanceof TypeError && CHANGED_FROZEN.test(thrown.message))
     return stageFailed(stage, event, 'it tried to change the event, which is frozen');

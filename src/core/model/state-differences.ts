@@ -1,7 +1,7 @@
 import { isJsonObject, isSameJson, memberOf, type ValuePath } from './json-value.js';
 import { pathText } from './path-text.js';
 
-/** A place where two states differ. Undefined means that the state has nothing there. */
+/** A path at which two states differ. Undefined means that the state has no value there. */
 export interface StateDifference {
   path: string;
   now: unknown;
@@ -9,7 +9,7 @@ export interface StateDifference {
 }
 
 export interface StateDifferences {
-  /** The first ones. */
+  /** The first differences. */
   shown: StateDifference[];
   count: number;
 }
@@ -17,7 +17,7 @@ export interface StateDifferences {
 /** Further differences are only counted. */
 const SHOWN_MAX = 20;
 
-/** Where two states differ, as far inside as both have members; lists item by item. */
+/** Finds the innermost paths at which two states differ. Lists are compared item by item. */
 export function stateDifferences(now: unknown, then: unknown): StateDifferences {
   const found: StateDifferences = { shown: [], count: 0 };
   compare([], now, then, found);
