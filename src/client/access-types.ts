@@ -6,7 +6,7 @@ export type { Account, Rights } from '../core/access/account.js';
 export interface GrantOptions extends CallOptions {
   /** How long the token of a new account is valid. Default: for ever. */
   validMs?: number | undefined;
-  /** Client certificates with this common name stand for the account. A new account then gets no token. */
+  /** Client certificates with this common name authenticate as the account. A new account then gets no token. */
   commonName?: string | undefined;
 }
 
@@ -19,11 +19,11 @@ export interface RotateOptions extends CallOptions {
 
 /** The accounts of a cluster (docs/reference/access.md). Once there is one, every method needs `operate`. */
 export interface AccessControl {
-  /** In order of their names. Empty: access control is off. */
+  /** Returns the accounts, sorted by name. An empty list means that access control is off. */
   list(options?: CallOptions): Promise<readonly Account[]>;
   /**
    * Creates an account, or adds rights to one. The first account turns access control on, and must have `operate`.
-   * Returns a token only if it creates the account. Nobody can show that token again.
+   * Returns a token only if it creates the account. The token cannot be shown again.
    */
   grant(
     name: string,
@@ -32,8 +32,10 @@ export interface AccessControl {
   ): Promise<{ account: Account; token: string | undefined }>;
   /** Gives an account a new token. */
   rotate(name: string, options?: RotateOptions): Promise<{ account: Account; token: string }>;
-  /** Takes these rights away. Without any, deletes the account. @throws INVALID_ARGUMENT for the last operator */
+  /**
+   * Revokes these rights, or deletes the account if `rights` is omitted. @throws INVALID_ARGUMENT for the last operator
+   */
   revoke(name: string, rights?: Partial<Omit<Rights, 'masked'>>, options?: CallOptions): Promise<void>;
-  /** Deletes all accounts: everybody may do everything again. */
+  /** Deletes all accounts, which turns access control off. */
   turnOff(options?: CallOptions): Promise<void>;
 }

@@ -1,5 +1,5 @@
 /// <reference lib="esnext.disposable" preserve="true" />
-// For `Symbol.asyncDispose`, which the target of who compiles against it may not have.
+// For `Symbol.asyncDispose`, which the compiler target of a user may lack.
 /** The public types of the control plane's client. Log indexes and terms are plain numbers. */
 import type {
   BackupItem,
@@ -30,7 +30,7 @@ export interface DescribeNodeOptions extends CallOptions {
 }
 
 export interface UpgradeOptions extends CallOptions {
-  /** Only tell what would happen. Default false. */
+  /** Only reports what would happen. Default false. */
   checkOnly?: boolean;
 }
 
@@ -64,7 +64,7 @@ export type {
 export interface BackupCalls {
   /** Fixes one moment of all partitions. The nodes keep it open until the backup has been silent for a minute. */
   begin(request: BeginBackupRequest, options?: CallOptions): Promise<BackupMoment>;
-  /** Reads one part, which is possible once. */
+  /** Reads one part. Each part can be read only once. */
   read(request: ReadBackupRequest, options?: CallOptions): AsyncIterable<BackupItem>;
   /** Keeps the unread parts open for another minute. */
   keep(moment: OpenMoment, options?: CallOptions): Promise<void>;
@@ -73,67 +73,68 @@ export interface BackupCalls {
 }
 
 /**
- * A connection to the control plane of one node, which answers what it knows. Every method fails with RingfoldError
- * and nothing else, and is repeated within its deadline when the node cannot answer now.
+ * A connection to the control plane of one node, which answers from its own view. Methods fail only with RingfoldError.
+ * They retry within their deadline while the node cannot answer.
  */
 export interface AdminClient {
   readonly access: AccessControl;
   readonly backups: BackupCalls;
-  /** Everybody who belongs to the cluster, or did. */
+  /** Lists the current and former members of the cluster. */
   listMembers(options?: CallOptions): Promise<MemberList>;
-  /** Every partition: its range, its leader, its replicas. */
+  /** Lists every partition with its range, leader and replicas. */
   listPartitions(options?: CallOptions): Promise<PartitionList>;
-  /**
-   * How the node at the other end is doing, or, with `nodeId`, another one that it asks. A node of an earlier version
-   * always describes itself.
-   */
+  /** Describes the connected node, or the node with `nodeId`. A node of an earlier version always describes itself. */
   describeNode(options?: DescribeNodeOptions): Promise<NodeView>;
   /**
-   * The whole table first, then what changes. When the connection breaks it is asked for again, and begins anew with
-   * an update that is complete. Leaving the iteration ends it.
+   * Yields the whole table first, then the changes. After a broken connection it starts again with a complete update.
+   * Leaving the iteration ends the watch.
    */
   watchTopology(options?: CallOptions): AsyncIterable<TopologyUpdate>;
   /**
-   * Every member as `joined` first, then what happens. When the connection breaks it is asked for again, and begins
-   * anew with every member as `joined`. Leaving the iteration ends it.
+   * Yields every member as `joined` first, then the changes. After a broken connection it starts again with every
+   * member as `joined`. Leaving the iteration ends the watch.
    */
   watchMembers(options?: CallOptions): AsyncIterable<MemberEvent>;
-  /** Resolves when `toNodeId` leads the partition. @throws INVALID_ARGUMENT: no such partition, or no voter of it */
+  /**
+   * Resolves when `toNodeId` leads the partition.
+   * @throws INVALID_ARGUMENT: no such partition, or the node is not one of its voters
+   */
   transferLeader(partition: number, toNodeId: string, options?: CallOptions): Promise<void>;
   /**
-   * Has a member give away all that it holds and then leave. Resolves when that is agreed on, long before it is done.
+   * Makes a member hand over all its replicas and then leave. Resolves when the cluster has agreed, long before the
+   * work is done.
    * @throws INVALID_ARGUMENT: no such member, or the last active one
    */
   drain(nodeId: string, options?: CallOptions): Promise<void>;
-  /** Takes `drain` back, while the member has not been removed. @throws INVALID_ARGUMENT */
+  /** Cancels `drain`, unless the member has already been removed. @throws INVALID_ARGUMENT */
   undrain(nodeId: string, options?: CallOptions): Promise<void>;
   /**
-   * Lets the cluster use what the new software of its nodes can do. That is for good: nodes of the older version cannot
-   * come back. Changes nothing while members are in the way, which the answer names.
+   * Enables the features of the nodes' new version. This cannot be undone: nodes of the older version cannot return. If
+   * members block the upgrade, nothing changes and the result names them.
    */
   upgrade(options?: UpgradeOptions): Promise<UpgradeView>;
   /**
-   * Divides a partition in two. Resolves when that is agreed on, before it is done.
-   * @throws INVALID_ARGUMENT: no such partition, or it cannot be divided there
+   * Splits a partition in two. Resolves when the cluster has agreed, before the work is done.
+   * @throws INVALID_ARGUMENT: no such partition, or it cannot be split there
    */
   splitPartition(options: SplitPartitionOptions): Promise<SplitView>;
   /**
-   * Has `toNodeId` hold a replica in the place of `fromNodeId`. Resolves when that is agreed on, before it is done.
+   * Moves a replica from `fromNodeId` to `toNodeId`. Resolves when the cluster has agreed, before the work is done.
    * @throws INVALID_ARGUMENT: no such partition or node, or no replica there
    */
   movePartition(options: MovePartitionOptions): Promise<void>;
   /**
-   * All that a partition holds, or what is new since an earlier snapshot, as of one moment after the call. One that breaks
-   * off after its first piece fails with UNAVAILABLE and has to begin anew. Leaving the iteration ends it.
-   * @throws INVALID_ARGUMENT: no such partition, or `since` is no position of its history
+   * Yields a partition's contents, or the changes since an earlier snapshot, as of one moment after the call. If it
+   * breaks off after the first chunk, it fails with UNAVAILABLE and must be restarted. Leaving the iteration ends it.
+   * @throws INVALID_ARGUMENT: no such partition, or `since` is not a position in its history
    */
   snapshot(options: SnapshotOptions): AsyncIterable<SnapshotPiece>;
   /**
-   * Has the cluster remember a backup as its last good one, which `listMembers` then names. `ringfold backup` calls it.
+   * Records a backup as the cluster's last good one, which `listMembers` then reports. `ringfold backup` calls it.
    * @throws INVALID_ARGUMENT: another cluster, or one below feature level 7
    */
   recordBackup(options: RecordBackupOptions): Promise<void>;
-  /** Lets go of the connection; calls under way fail with CLOSED. Idempotent. */
+  /** Closes the connection. Calls in flight fail with CLOSED. Idempotent. */
   close(): Promise<void>;
   [Symbol.asyncDispose](): Promise<void>;
 }

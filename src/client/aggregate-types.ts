@@ -26,14 +26,14 @@ export interface AggregateClient<Defined extends Aggregate> {
     decide: TypedDecide<Defined>,
     options?: Omit<UpdateOptions, 'aggregate'>,
   ): Promise<AppendResult | undefined>;
-  /** In their newest shape, which the types say; not so with `asStored`. */
+  /** Reads events in their newest shape. With `asStored`, the types may not match the data. */
   read(
     customerId: string,
     options?: Omit<ReadOptions, 'aggregate'>,
   ): EventReading<TypedRecordedEvent<Defined>>;
   /**
-   * As `Client.consume`, for the events of this aggregate; `eventTypes` narrows their type. The consumer's own state
-   * takes its type from the handler: `(event, { state }: Attempt<{ orders: number }>) => …`.
+   * Like `Client.consume`, for the events of this aggregate. `eventTypes` narrows their type. The type of the
+   * consumer's own state comes from the handler: `(event, { state }: Attempt<{ orders: number }>) => …`.
    */
   consume<State = unknown>(name: string, handler: EventHandler<TypedRecordedEvent<Defined>, State>): Consumer;
   consume<Type extends EventTypeOf<Defined> = EventTypeOf<Defined>, State = unknown, TimerData = unknown>(
@@ -56,11 +56,11 @@ export interface TypedConsumeOptions<Type extends string, State = unknown, Timer
 export type TypedRecordedEvent<Defined extends Aggregate> = Omit<RecordedEvent, 'type' | 'data'> &
   StoredEventOf<Defined>;
 
-/** An event that the aggregate has, with the data that its schema accepts. */
+/** An event of the aggregate, with the data that its schema accepts. */
 export type TypedEvent<Defined extends Aggregate> = EventOf<Defined> &
   Pick<NewEvent, 'metadata' | 'occurredAt' | 'version'>;
 
-/** As `Decide`. */
+/** Like `Decide`, with the aggregate's types. */
 export type TypedDecide<Defined extends Aggregate> = (
   state: StateOf<Defined> | undefined,
   found: Lookup<StateOf<Defined>>,

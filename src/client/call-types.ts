@@ -3,67 +3,74 @@ import type { RestoreResult } from '../core/customer-store.js';
 export type RevisionInput = bigint | number;
 
 export interface CallOptions {
-  /** Cancels the call: it fails with CANCELLED. */
+  /** Cancels the call, which then fails with CANCELLED. */
   signal?: AbortSignal | undefined;
-  /** How long the call may take in all, retries included. Default: the client's `deadlineMs`. From 2^31 ms (24 days) on: for ever. */
+  /**
+   * The time limit for the call, including retries. Default: the client's `deadlineMs`. 2^31 ms (24 days) or more means
+   * no limit.
+   */
   deadlineMs?: number | undefined;
 }
 
-/** How a connection is encrypted. Certificates and keys are PEM, not names of files. */
+/** How a connection is encrypted. Certificates and keys are PEM contents, not file names. */
 export interface TlsOptions {
-  /** Who may have signed the node's certificate. Default: the authorities that Node.js knows. */
+  /** The authorities that may sign the node's certificate. Default: the authorities that Node.js trusts. */
   certificateAuthorities?: string | Uint8Array | undefined;
-  /** For nodes that ask who calls: a certificate and its private key. */
+  /** A client certificate and its private key, for nodes that ask for one. */
   certificate?: string | Uint8Array | undefined;
   privateKey?: string | Uint8Array | undefined;
 }
 
 export interface ConnectOptions {
-  /** `host:port` of a node's port: the data port for `connect`, the control port for `connectAdmin`. */
+  /** A node's `host:port`: the data port for `connect`, the control port for `connectAdmin`. */
   address?: string | undefined;
-  /** Several, of nodes of one cluster; the client finds the others by itself. Instead of `address`. */
+  /** Addresses of several nodes of one cluster, instead of `address`. The client discovers the other nodes. */
   addresses?: readonly string[] | undefined;
   /**
-   * Whether to find the cluster's other nodes and to ask owners themselves. Default true. With false only the nodes
-   * named here are asked, which pass requests on: for clients that reach no others, behind a load balancer for instance.
+   * Whether to discover the other nodes and send each call straight to its owner. Default true. With false, the client
+   * calls only the nodes named here, which forward requests. Use that when it cannot reach the others, for example
+   * behind a load balancer.
    */
   discover?: boolean | undefined;
   /**
-   * For calls that name no deadline of their own. Default 10,000. Streams have none unless they name it; but a read,
-   * or a subscription that has never begun, gives up when it has got nowhere for so long.
+   * The deadline of calls that set none. Default 10,000. Streams have no deadline by default, but a read, or a
+   * subscription that has not started yet, gives up after this long without progress.
    */
   deadlineMs?: number | undefined;
   /**
-   * Keeps states that were looked up in this process, and answers with them as long as they are fresh enough. What that
-   * means, and costs, is in docs/reference/client.md. Default: nothing is kept.
+   * Caches states in this process, and answers lookups from the cache while they are fresh enough. See
+   * docs/reference/client.md for guarantees and costs. Default: no cache.
    */
   nearCache?: NearCacheOptions | undefined;
-  /** Default: no encryption. `{}` is enough for a node whose certificate a well-known authority has signed. */
+  /** Default: no encryption. `{}` is enough if a well-known authority signed the node's certificate. */
   tls?: TlsOptions | undefined;
-  /** Of an account (docs/reference/access.md); empty for none. Default: the environment variable `RINGFOLD_TOKEN`. */
+  /**
+   * An account's token (docs/reference/access.md), or empty for none. Default: the environment variable
+   * `RINGFOLD_TOKEN`.
+   */
   token?: string | undefined;
 }
 
 /** `{}` for the defaults. */
 export interface NearCacheOptions {
   /**
-   * A state that is kept is answered with only if it reflects every append that was acknowledged, to anybody, so long ago.
-   * The longer, the less often nodes are asked whether it still does. 10 to 3,600,000; default 1,000.
+   * A cached state is returned only if it reflects every append that was acknowledged, to any client, this long ago. A
+   * higher value means fewer checks with the nodes. 10 to 3,600,000; default 1,000.
    */
   maxStalenessMs?: number | undefined;
-  /** About what all states that are kept may take in memory, estimated by their JSON; default 64 MiB. */
+  /** The approximate memory for all cached states, estimated from their JSON. Default 64 MiB. */
   sizeBytesMax?: number | undefined;
 }
 
-/** Counted since the client was made. */
+/** Counted since the client was created. */
 export interface NearCacheStatistics {
-  /** Lookups that were answered here. */
+  /** Lookups that the cache answered. */
   readonly hits: number;
-  /** Lookups that could have been, had there been a state that is fresh enough. */
+  /** Cacheable lookups that found no state that was fresh enough. */
   readonly misses: number;
-  /** States that a node said had changed, or that it had no room to watch. */
+  /** States dropped because a node reported a change, or had no room to watch them. */
   readonly ended: number;
-  /** States that are kept now. */
+  /** States in the cache now. */
   readonly states: number;
   readonly sizeBytes: number;
 }
@@ -74,7 +81,10 @@ export interface NewEvent {
   /** Schema version; default: the newest the node knows. */
   version?: number | undefined;
   metadata?: Record<string, unknown> | undefined;
-  /** When it happened; default: when it is recorded. A text like `2026-01-31T10:15:00+02:00`: a time of day has a zone. */
+  /**
+   * When the event happened. Default: when it is recorded. A text with a time of day needs a zone, like
+   * `2026-01-31T10:15:00+02:00`.
+   */
   occurredAt?: Date | string | undefined;
 }
 
@@ -83,22 +93,25 @@ export type Expected = 'any' | 'no_stream' | 'stream_exists' | RevisionInput;
 export interface AppendOptions extends CallOptions {
   /** Default `customer`. */
   aggregate?: string | undefined;
-  /** UUID text; default: a new one. A repeat with the same id gets the first answer again. */
+  /** A UUID as text. Default: a new one. Repeating an append with the same id returns the first result. */
   appendId?: string | undefined;
-  /** What the stream must look like. Default `any`. */
+  /** The condition that the stream must meet. Default `any`. */
   expected?: Expected | undefined;
 }
 
 export interface AppendResult {
   firstRevision: bigint;
   lastRevision: bigint;
-  /** Give it to a read to be at least as fresh as this append. */
+  /** Pass it to a read to see at least this append. */
   sessionToken: string;
   /** The `appendId` that you passed was already stored, by an earlier call or by this call's own retry. */
   repeated: boolean;
   /** The stream had no events before: it is new, or was removed. */
   beganStream: boolean;
-  /** Events that a `filter` of the model dropped; absent for none. If that is all, `firstRevision` > `lastRevision`. */
+  /**
+   * The number of events that a `filter` of the model dropped, absent for none. If it dropped all, `firstRevision` >
+   * `lastRevision`.
+   */
   filteredEvents?: number;
 }
 
@@ -124,16 +137,16 @@ export interface GetOptions extends CallOptions {
   /** The state after the last event recorded at or before this time. */
   atTime?: Date | string | undefined;
   /**
-   * The caller has this state: answer `not_modified` when it is still right. Pass the earlier answer, or what is named here
-   * of it. Only its session token protects against a store that was restored from an older copy meanwhile.
+   * Returns `not_modified` if this state is still current. Pass the earlier result, or these fields of it. Without the
+   * session token, a store that was since restored from an older copy goes unnoticed.
    */
   notModifiedSince?: { revision: RevisionInput; stateVersion: number; sessionToken?: string } | undefined;
   /** Default: `session` when a session token is given, else `linearizable`. */
   consistency?: 'linearizable' | 'session' | 'eventual' | undefined;
   sessionToken?: string | undefined;
   /**
-   * Asks another replica as well when the first has not answered by then, and takes the answer that comes first. With
-   * consistency `session` or `eventual` only. Default: never.
+   * Also asks a second replica if the first has not answered by then, and takes the faster answer. Only for consistency
+   * `session` or `eventual`. Default: never.
    */
   hedgeAfterMs?: number | undefined;
 }
@@ -170,7 +183,7 @@ export interface RecordedEvent<Data = unknown> {
   data: Data;
   metadata: Record<string, unknown>;
   occurredAt: Date;
-  /** `occurredAt` came with the append; otherwise it is when a node took the event. */
+  /** True if the append gave `occurredAt`. Otherwise that is the time when a node accepted the event. */
   isTimeGiven: boolean;
   recordedAt: Date;
   appendId: string;
@@ -184,7 +197,7 @@ export interface ReadOptions extends CallOptions {
   aggregate?: string | undefined;
   direction?: 'forwards' | 'backwards' | undefined;
   fromRevision?: RevisionInput | undefined;
-  /** The last one to read, in the direction of reading. */
+  /** The last revision to read, in the direction of reading. */
   toRevision?: RevisionInput | undefined;
   limit?: number | undefined;
   /** Events as they were appended. Default: in the newest shape that the model knows. */
@@ -196,7 +209,7 @@ export interface ReadOptions extends CallOptions {
 
 /** The events of a stream. Iterate it once. */
 export interface EventReading<Event = RecordedEvent> extends AsyncIterable<Event> {
-  /** Of the stream when the reading began. Undefined until something has come, and for a stream without events. */
+  /** The stream's last revision when the read began. Undefined until the first answer, and for an empty stream. */
   readonly lastRevision: bigint | undefined;
 }
 
@@ -214,13 +227,13 @@ export interface ExplainOptions extends CallOptions {
   atRevision?: RevisionInput | undefined;
 }
 
-/** The events behind a value: folding only these gives the same one, and each of them is needed for it. */
+/** The events behind a value: folding only these gives the same value, and each of them is needed. */
 export interface Explanation<Value = unknown> {
-  /** Undefined when the state has nothing there. */
+  /** Undefined if the state has no value at the path. */
   value: Value | undefined;
-  /** Oldest first; none when the value is what it was before the first event. */
+  /** Oldest first. Empty if the value equals the initial one. */
   events: RecordedEvent[];
-  /** The last one of the stream that was folded in. */
+  /** The last revision that was folded. */
   revision: bigint;
 }
 
@@ -234,24 +247,24 @@ export interface SubscribeOptions extends CallOptions {
   asStored?: boolean | undefined;
 }
 
-/** What a subscription yields: events, and once the sign that everything older has been sent. */
+/** A subscription yields events, and `caughtUp` once when all older events have been sent. */
 export type SubscriptionItem =
   | { kind: 'event'; event: RecordedEvent /** Resumes after this event. */; readonly checkpoint: string }
   | { kind: 'caughtUp'; readonly checkpoint: string };
 
 export interface SubscribeWithRemovalsOptions extends SubscribeOptions {
-  /** Tell of removed streams as well, whatever `eventTypes` says. */
+  /** Also reports removed streams, regardless of `eventTypes`. */
   removals: boolean;
 }
 
 /** A stream that was removed: all its events up to a revision are gone. */
 export interface StreamRemoval {
-  /** Absent when the removal was told late: nobody knows it any more. */
+  /** Absent if the removal is reported late, when the id is no longer stored. */
   customerId?: string;
-  /** As `customerDigest(customerId)` gives it. */
+  /** Equals `customerDigest(customerId)`. */
   customerDigest: string;
   aggregate: string;
-  /** The last one that is gone. Events that were appended since have higher ones, and come after this. */
+  /** The last removed revision. Later events have higher revisions, and are delivered after this removal. */
   lastRevision: bigint;
   /** When the event of that revision was recorded. */
   lastRecordedAt: Date;
@@ -259,7 +272,7 @@ export interface StreamRemoval {
   audit?: { actor: string; at: Date };
 }
 
-/** What a subscription yields besides when it was asked for removals. */
+/** The additional item that a subscription yields with `removals`. */
 export type RemovalItem = {
   kind: 'removed';
   removal: StreamRemoval /** Resumes after this removal. */;
@@ -268,23 +281,23 @@ export type RemovalItem = {
 
 export interface Subscription<Item = SubscriptionItem> extends AsyncIterable<Item> {
   /**
-   * Resumes after the last item that was taken, and after whatever no item was made of since: it moves on while only
-   * events come in that are not asked for. Until something is received: the one it was started from, or empty.
+   * Resumes after the last item that was taken. It also advances past events that the filter skips. Until something
+   * arrives, it is the starting checkpoint, or empty.
    */
   readonly checkpoint: string;
-  /** Ends it; the iteration finishes without an error. */
+  /** Ends the subscription. The iteration finishes without an error. */
   close(): void;
 }
 
 export interface RemoveOptions extends CallOptions {
-  /** One stream; default: the whole customer, every aggregate of it. */
+  /** Removes only this stream. Default: the whole customer, with all aggregates. */
   aggregate?: string | undefined;
   expectedRevision?: RevisionInput | undefined;
 }
 
 export interface RemoveResult {
   removedStreams: number;
-  /** Of a whole customer. */
+  /** Values are removed only with a whole customer. */
   removedValues: number;
   sessionToken: string;
 }
@@ -292,13 +305,13 @@ export interface RemoveResult {
 export interface UpdateOptions extends CallOptions {
   /** Default `customer`. */
   aggregate?: string | undefined;
-  /** How often to decide anew after somebody else was faster. Default 10; then it fails with REVISION_CONFLICT. */
+  /** How often to decide again after a concurrent append. Default 10. Then it fails with REVISION_CONFLICT. */
   retries?: number | undefined;
 }
 
 /**
- * What should happen to a customer, given its state (undefined when it has none); nothing: undefined, or no events. Called
- * again with the newer state when somebody else was faster, so it should do nothing else than decide.
+ * Returns the events to append, given the customer's state (undefined if it has none). Return undefined or no events to
+ * do nothing. It is called again after a concurrent append, so it should have no side effects.
  */
 export type Decide<State> = (state: State | undefined, found: Lookup<State>) => Decided | Promise<Decided>;
 

@@ -11,7 +11,7 @@ export function invalid(message: string, cause?: unknown): RingfoldError {
   return new RingfoldError('INVALID_ARGUMENT', message, { cause });
 }
 
-/** For messages: what was passed, as far as it fits in a sentence. */
+/** Formats an argument for a message, shortened to fit. */
 export function shown(value: unknown): string {
   return shorten(typeof value === 'string' ? `'${value}'` : textOf(value), SHOWN_LENGTH_MAX);
 }
@@ -26,9 +26,9 @@ function textOf(value: unknown): string {
 }
 
 /**
- * Runs what reads arguments. That runs code of the caller's (getters, proxies, `toString`), so it may throw anything.
+ * Runs code that reads arguments. Getters, proxies and `toString` of the caller may throw anything.
  *
- * @throws INVALID_ARGUMENT instead of what is no RingfoldError
+ * @throws INVALID_ARGUMENT in place of any error that is not a RingfoldError
  */
 export function checkedArguments<Result>(read: () => Result): Result {
   try {
@@ -39,14 +39,13 @@ export function checkedArguments<Result>(read: () => Result): Result {
   }
 }
 
-/** For messages: why something threw, whatever it threw. */
+/** Describes any thrown value for a message. */
 export function reasonOf(thrown: unknown): string {
   return thrown instanceof Error ? thrown.message : shown(thrown);
 }
 
 /**
- * Refuses options of other names. A misspelt `expected` would otherwise be an append without the check it was
- * meant to have.
+ * Refuses unknown options. Otherwise a misspelt `expected` would append without its check.
  *
  * @throws INVALID_ARGUMENT
  */
@@ -59,7 +58,7 @@ export function checkOptionNames(options: object, known: readonly string[]): voi
   }
 }
 
-/** Refuses members of other names: they would be dropped without a word. @throws INVALID_ARGUMENT */
+/** Refuses unknown fields, which would otherwise be dropped silently. @throws INVALID_ARGUMENT */
 export function checkMemberNames(value: object, known: readonly string[], what: string): void {
   for (const name of Object.keys(value)) {
     if (!known.includes(name))

@@ -4,15 +4,14 @@ import { Connection } from './transport/connection.js';
 import { headersWith, targetOf } from './transport/target.js';
 import type { ConnectOptions } from './types.js';
 
-/** What a cluster has to agree on may take as long as the election of a leader, and more. */
+/** A change that the cluster must agree on may have to wait for an election, or longer. */
 const DEADLINE_MS_DEFAULT = 60_000;
 const CONTROL_PORT = 7401;
 
 /**
- * A client of the control port of a node: `connectAdmin('127.0.0.1:7401')`. As `connect`, but for those who look
- * after a cluster.
+ * Like `connect`, but for operators: connects to a node's control port, as in `connectAdmin('127.0.0.1:7401')`.
  *
- * @param target `deadlineMs` is 60,000 when it is left out
+ * @param target `deadlineMs` defaults to 60,000
  * @throws INVALID_ARGUMENT
  */
 export function connectAdmin(target: ConnectOptions | string): AdminClient {

@@ -8,9 +8,9 @@ import type { Client, ConnectOptions } from './types.js';
 const DEADLINE_MS_DEFAULT = 10_000;
 
 /**
- * A client of the cluster that some nodes belong to: `connect('ringfold://127.0.0.1:7400')`, or with several addresses,
- * `ringfold://10.0.0.1:7400,10.0.0.2:7400?deadlineMs=2000`. Returns at once; connections are made when they are first
- * used, and made again when they break.
+ * Creates a client of a cluster: `connect('ringfold://127.0.0.1:7400')`, or with several addresses,
+ * `ringfold://10.0.0.1:7400,10.0.0.2:7400?deadlineMs=2000`. Returns at once. Connections open on first use, and reopen
+ * when they break.
  *
  * @throws INVALID_ARGUMENT
  */

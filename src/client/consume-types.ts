@@ -1,32 +1,32 @@
 import type { AppendItem, CallOptions, RecordedEvent } from './call-types.js';
 import type { ValueChange } from './value-types.js';
 
-/** Events for the processes of one name, each for one of them. */
+/** The options of a consumer. Processes that use the same name share its events, and each event goes to one of them. */
 export interface ConsumeOptions {
-  /** Where a new consumer begins. Default `now`; a known one goes on where it is, whatever is said here. */
+  /** Where a new consumer starts. Default `now`. An existing consumer ignores this and continues from its position. */
   from?: 'now' | 'beginning' | Date | undefined;
-  /** Default `customer` alone. */
+  /** Default: only `customer`. */
   aggregates?: readonly string[] | undefined;
   /** Default: all. */
   eventTypes?: readonly string[] | undefined;
-  /** False leaves out the events that an import has appended; it needs feature level 7. Default true. */
+  /** False skips imported events, which needs feature level 7. Default true. */
   imported?: boolean | undefined;
-  /** Customers that this process handles events of at the same time. 1 to 1,000; default 16. */
+  /** The most customers whose events this process handles at once. 1 to 1,000; default 16. */
   concurrency?: number | undefined;
   /**
-   * After an attempt that failed: `wait` tries again for ever while the customer's later events wait, `park` puts the event
-   * aside after `attempts` and goes on. `ringfold consumers` shows both. Default `wait`.
+   * What happens after a failed attempt. `wait` retries for ever while the customer's later events wait. `park` sets
+   * the event aside after `attempts` and continues. `ringfold consumers` shows both. Default `wait`.
    */
   onFailure?: 'wait' | 'park' | undefined;
-  /** Before an event is parked. Default 5. */
+  /** The attempts before an event is parked. Default 5. */
   attempts?: number | undefined;
-  /** Until the second attempt; twice as long each time after that, up to `retryMsMax`. Default 1,000. */
+  /** The delay before the second attempt. It doubles each time, up to `retryMsMax`. Default 1,000. */
   retryMs?: number | undefined;
-  /** Default 60,000. */
+  /** The longest delay between attempts. Default 60,000. */
   retryMsMax?: number | undefined;
-  /** How long an attempt may take. Then `signal` is aborted, and the attempt has failed. Default 60,000. */
+  /** The time limit for an attempt. Then its `signal` is aborted and it counts as failed. Default 60,000. */
   timeoutMs?: number | undefined;
-  /** For timers that handlers ask for with `later`. */
+  /** Handles the timers that handlers set with `later`. */
   onTimer?: TimerHandler | undefined;
   /** Called when an attempt fails, or when its result could not be saved before shutdown. Default: a warning on stderr. */
   onError?: ((error: Error, failed: RecordedEvent | TimerCall) => void) | undefined;
@@ -34,19 +34,19 @@ export interface ConsumeOptions {
   signal?: AbortSignal | undefined;
 }
 
-/** What a handler is told besides the event. */
+/** The second argument of a handler. */
 export interface Attempt<State = unknown> {
   /** The `state` that a handler last returned for this stream; undefined if there is none. */
   readonly state: State | undefined;
-  /** The same at every attempt, and of no other event: the idempotency key for whatever is called. */
+  /** An idempotency key for calls to other systems: unique to the event, and the same for every attempt. */
   readonly id: string;
-  /** From 1. */
+  /** The number of this attempt, starting at 1. */
   readonly attempt: number;
   /** Aborted when the attempt takes too long. */
   readonly signal: AbortSignal;
 }
 
-/** A handler has asked for it earlier. */
+/** A timer that a handler set with `later`, and that is now due. */
 export interface TimerCall<Data = unknown> {
   readonly customerId: string;
   readonly aggregate: string;
@@ -55,7 +55,7 @@ export interface TimerCall<Data = unknown> {
   readonly dueAt: Date;
 }
 
-/** What a short handler such as `(event) => fetch(url)` returns in passing. The event is done. */
+/** Incidental results of a short handler such as `(event) => fetch(url)`. The event counts as done. */
 type Ignored = null | boolean | number | bigint | string | readonly unknown[] | { readonly ok: boolean };
 // biome-ignore lint/suspicious/noConfusingVoidType: a handler that leads to nothing returns nothing
 type Handled = Effects | Ignored | undefined | void;
@@ -68,38 +68,38 @@ export type TimerHandler<Data = unknown, State = unknown> = (
   attempt: Attempt<State>,
 ) => Handled | Promise<Handled>;
 
-/** What an event leads to inside Ringfold: however often it is attempted, all of this is done once. */
+/** The changes that a handler makes in Ringfold. They apply exactly once, however often the event is attempted. */
 export interface Effects {
-  /** Kept for the customer's aggregate, and told with its next event. Null: nothing. Undefined: as before. */
+  /** Stored for this stream, and passed to the handler with its next event. Null clears it, and undefined keeps it. */
   state?: unknown;
-  /** For any customers. */
+  /** Events to append, to any customers. */
   append?: readonly Pick<AppendItem, 'customerId' | 'aggregate' | 'events'>[] | undefined;
   values?: readonly ({ customerId: string; expected?: never } & ValueChange)[] | undefined;
-  /** Calls of `onTimer`, by name: one of the same name is replaced. */
+  /** Timers that call `onTimer`. A timer replaces an earlier one of the same name. */
   later?: readonly { name: string; afterMs: number; data?: unknown }[] | undefined;
-  /** Names of timers that are not wanted any more. */
+  /** The names of timers to cancel. */
   cancel?: readonly string[] | undefined;
 }
 
 /** Takes events until it is closed. */
 export interface Consumer {
-  /** Resolves when it has ended; rejects when the cluster refuses it, for instance for an event type that the model lacks. */
+  /** Resolves when the consumer has ended. Rejects if the cluster refuses it, for example for an unknown event type. */
   readonly closed: Promise<void>;
-  /** Takes no new events, and waits for the handlers at work. Idempotent. */
+  /** Stops taking events, and waits for running handlers. Idempotent. */
   close(): Promise<void>;
   [Symbol.asyncDispose](): Promise<void>;
 }
 
-/** Consumers of all processes, for those who look after them. */
+/** Lets operators inspect and change the consumers of the whole cluster. */
 export interface Consumers {
   list(options?: CallOptions): Promise<ConsumerStatus[]>;
-  /** Attempts events again that wait or were parked: all of the consumer, or a customer's. Resolves with how many. */
+  /** Retries the consumer's waiting and parked events, or only one customer's. Resolves with their number. */
   retry(name: string, options?: ChangeConsumerOptions): Promise<number>;
-  /** Gives events up that wait or were parked. Resolves with how many. */
+  /** Skips waiting and parked events. Resolves with their number. */
   skip(name: string, options?: ChangeConsumerOptions): Promise<number>;
-  /** Counts what `forget` would drop. Undefined: there is no such consumer. */
+  /** Counts what `forget` would drop. Resolves with undefined if there is no such consumer. */
   inventory(name: string, options?: CallOptions): Promise<ConsumerInventory | undefined>;
-  /** Drops a consumer that no process uses, with all that it keeps. One of its name begins anew. */
+  /** Deletes an unused consumer and all its data. A later consumer of the same name starts afresh. */
   forget(name: string, options?: CallOptions): Promise<void>;
 }
 
@@ -108,41 +108,44 @@ export interface ChangeConsumerOptions extends CallOptions {
 }
 
 export interface ConsumerInventory {
-  /** Some events were not handed out yet. */
+  /** Some events have not been delivered yet. */
   isBehind: boolean;
-  /** `writes` were returned by handlers and are not done yet; `failures` wait or are parked. Undefined: a node is too old to count. */
+  /**
+   * `writes` were returned by handlers but are not applied yet. `failures` are waiting or parked. Undefined if a node
+   * is too old to count them.
+   */
   kept: { states: number; timers: number; writes: number; failures: number } | undefined;
 }
 
 export interface ConsumerStatus {
   name: string;
   aggregates: readonly string[];
-  /** Empty: all. */
+  /** Empty means all. */
   eventTypes: readonly string[];
   /** False if it leaves out imported events; otherwise absent. */
   imported?: boolean;
-  /** Processes that take events at the moment. */
+  /** The number of processes that are taking events. */
   processes: number;
-  /** Appends that it has not passed; where there are many, about so many. */
+  /** The appends that it has not processed yet. A large number is an estimate. */
   appendsBehind: number;
-  /** Since the oldest event was recorded that waits for it. */
+  /** The time since the oldest unprocessed event was recorded. */
   behindMs: number;
   waiting: number;
   parked: number;
-  /** The first 100 of them. */
+  /** The first 100 waiting or parked events. */
   events: readonly TroubledEvent[];
 }
 
-/** An event that handlers have failed for. */
+/** An event whose handler has failed. */
 export interface TroubledEvent {
   customerId: string;
   aggregate: string;
   revision: bigint;
-  /** In place of an event. */
+  /** The timer's name, if a timer failed instead of an event. */
   timer: string | undefined;
   isParked: boolean;
   attempts: number;
   message: string;
-  /** Undefined: only `retry` starts another attempt. */
+  /** Undefined if only `retry` starts another attempt. */
   retryAt: Date | undefined;
 }

@@ -3,8 +3,8 @@ import { createHash } from 'node:crypto';
 const DIGEST_BYTES = 16;
 
 /**
- * How removals name a customer whose id is forgotten: the first 16 bytes of a SHA-256, in hexadecimal. Keep it beside
- * what you store of a customer, to find that when the removal is told.
+ * Returns the digest by which a removal names a customer whose id is gone: the first 16 bytes of a SHA-256, in
+ * hexadecimal. Store it with your own data about a customer, to find that data when the removal arrives.
  */
 export function customerDigest(customerId: string): string {
   // The zero byte ends the name of the tenant, which is empty.

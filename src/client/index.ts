@@ -1,4 +1,4 @@
-/** `ringfold`: what a program needs that uses a node. */
+/** `ringfold`: the client library. */
 
 export { type ErrorCode, type ErrorDetails, RingfoldError } from '../core/errors.js';
 export {

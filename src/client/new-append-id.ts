@@ -1,7 +1,10 @@
 import { uuidText } from '../lib/uuid.js';
 import { appendIdBytes } from './calls/append-request.js';
 
-/** An append id of the kind that costs nodes least (UUID version 7), for callers that need it before they append. */
+/**
+ * Returns a new append id, for callers that need it before they append. It is a UUID version 7, which costs nodes
+ * least.
+ */
 export function newAppendId(): string {
   return uuidText(appendIdBytes(undefined));
 }

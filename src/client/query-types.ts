@@ -2,20 +2,20 @@ import type { CustomerState } from '../core/model/customer-state.js';
 import type { Key } from '../core/model/derived.js';
 import type { CallOptions, LookupOutcome } from './call-types.js';
 
-/** A part of all keys, in their order: numbers, then texts, then lists. `{}` is all of them. */
+/** A range of keys. Keys sort as numbers, then texts, then lists. `{}` selects all. */
 export interface KeyRange {
-  /** Texts that begin with this one, or lists that begin with the members of this one. */
+  /** Texts that begin with this text, or lists that begin with the items of this list. */
   prefix?: Key | undefined;
-  /** From this key on. */
+  /** The lower bound, inclusive. */
   from?: Key | undefined;
-  /** Up to this key, and without it. */
+  /** The upper bound, exclusive. */
   to?: Key | undefined;
 }
 
 export interface PageOptions extends CallOptions {
-  /** How many at most. Default: all. */
+  /** The most items to return. Default: all. */
   limit?: number | undefined;
-  /** Goes on after an earlier answer: its `nextPageToken`. */
+  /** The `nextPageToken` of an earlier result, to continue after it. */
   pageToken?: string | undefined;
 }
 
@@ -29,24 +29,26 @@ export interface StatesOption {
   states: true;
 }
 
-/** Asked for page by page while it is iterated, so that it may be long. Iterate it once. */
+/** A result that is fetched page by page as it is iterated, so it may be long. Iterate it once. */
 export interface Pages<Item> extends AsyncIterable<Item> {
-  /** All of it. Give a `limit` when there may be many. */
+  /** Collects all items. Set a `limit` if there may be many. */
   toArray(): Promise<Item[]>;
-  /** For `pageToken`, when all items up to the `limit` have been taken. Undefined: there were no more. */
+  /**
+   * The `pageToken` to continue with, set once all items up to the `limit` are taken. Undefined if there are no more.
+   */
   readonly nextPageToken: string | undefined;
 }
 
 export interface FoundCustomer {
   customerId: string;
-  /** The key that it was found by; undefined without an index. */
+  /** The key that matched. Undefined for `list`. */
   key: Key | undefined;
 }
 
-/** With the state when `status` is `found`: the customer may have been removed meanwhile. */
+/** Has the state only if `status` is `found`, because the customer may have been removed in the meantime. */
 export type FoundState<State> = FoundCustomer & LookupOutcome<State>;
 
-/** What a definition tells the client; a name alone will do. */
+/** The fields of an index definition that the client needs. Calls also accept the name alone. */
 export interface NamedIndex<State> {
   readonly name: string;
   readonly aggregateType: string;
@@ -56,25 +58,25 @@ export interface NamedIndex<State> {
 /** The indexes of the built-in `customer`. */
 export type BuiltInIndexName = 'email' | 'phone' | 'tag' | 'order' | 'last-order';
 
-/** As `NamedIndex`. */
+/** Like `NamedIndex`, for a projection. */
 export interface NamedProjection<Total> {
   readonly kind: 'projection';
   readonly name: string;
   readonly initial?: Total;
 }
 
-/** What a projection has counted. */
+/** Reads the totals of a projection. */
 export interface ProjectionClient<Total> {
-  /** Undefined: no event has counted for the key, or its total was dropped. */
+  /** Resolves with undefined if no event has counted for the key, or its total was dropped. */
   get(key: Key, options?: CallOptions): Promise<Total | undefined>;
-  /** In the order of the keys. Without `keys`, all. */
+  /** Lists totals in key order. Without `keys`, it lists all. */
   list(keys?: Key | KeyRange, options?: KeysOptions): Pages<{ key: Key; value: Total }>;
 }
 
 export interface CustomerQueries {
   /**
-   * Customers by the keys of an index, in the order of the keys: `find('email', 'ana@example.com')`. Whoever has appended
-   * finds it.
+   * Finds customers by an index, in key order: `find('email', 'ana@example.com')`. It sees the caller's earlier
+   * appends.
    * @param index its definition, or its name
    * @param keys one key, or a range
    */
@@ -93,7 +95,7 @@ export interface CustomerQueries {
     keys: Key | KeyRange,
     options?: KeysOptions,
   ): Pages<FoundCustomer>;
-  /** All customers, in an order that stays the same. */
+  /** Lists all customers, in a stable order. */
   list<State>(options: PageOptions & StatesOption): Pages<FoundState<State>>;
   list(options?: PageOptions): Pages<FoundCustomer>;
 }

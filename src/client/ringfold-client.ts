@@ -95,7 +95,7 @@ const SUBSCRIBE_OPTIONS = [
 const HISTORIES_OPTIONS = [...CALL_OPTIONS, 'customerId'];
 const REMOVE_OPTIONS = [...CALL_OPTIONS, 'aggregate', 'expectedRevision'];
 
-/** The public client of a cluster. What each method does is in types.ts. */
+/** The public client of a cluster. The methods are documented in types.ts. */
 export class RingfoldClient implements Client {
   protected readonly nodes: ClusterConnections;
   protected readonly deadlineMs: number;
@@ -147,7 +147,7 @@ export class RingfoldClient implements Client {
     return appendMany(this.nodes, items, bounds);
   }
 
-  // Not async: that would put a promise around the promise, on the way of every lookup.
+  // Not async, which would add a promise to every lookup.
   get<State = unknown>(customerId: string, options: GetOptions = {}): Promise<Lookup<State>> {
     try {
       return this.lookUp(customerId, options).then(lookup<State>);
@@ -156,7 +156,7 @@ export class RingfoldClient implements Client {
     }
   }
 
-  /** @throws INVALID_ARGUMENT, at once */
+  /** @throws INVALID_ARGUMENT, synchronously */
   private lookUp(customerId: string, options: GetOptions): Promise<GetResult> {
     const { nodes, deadlineMs } = this;
     const { bounds, attempt } = prepareCall({
@@ -322,7 +322,7 @@ export class RingfoldClient implements Client {
     return this.close();
   }
 
-  /** Checks what must hold for the call as a whole; its items fail one by one. */
+  /** Checks the call as a whole. Invalid items fail individually later. */
   private boundsOf(options: CallOptions, known: readonly string[], checkItems?: () => void): CallBounds {
     const bounds = checkedArguments(() => {
       checkOptionNames(options, known);

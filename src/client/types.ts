@@ -42,8 +42,8 @@ import type { CustomerChanges, Values, WriteOptions, WriteResult } from './value
 export type * from './call-types.js';
 
 /**
- * Reads that see all that was written or read through it, from any replica: cheaper than linearizable ones, which ask the
- * leader. Lasts as long as the object.
+ * A session's reads see everything that it has written or read before. Any replica can serve them, so they are cheaper
+ * than linearizable reads, which ask the leader. A session lasts as long as the object.
  */
 export interface Session extends Pick<Client, 'append' | 'update'> {
   /** Its reads take no `consistency` and no `sessionToken`. */
@@ -60,7 +60,7 @@ export interface Session extends Pick<Client, 'append' | 'update'> {
 
 type IsUnion<Whole, Part = Whole> = Part extends Whole ? ([Whole] extends [Part] ? false : true) : never;
 
-/** A connection to Ringfold. Every method fails with RingfoldError and nothing else. */
+/** A connection to Ringfold. Methods fail only with RingfoldError. */
 export interface Client extends CustomerQueries {
   append(
     customerId: string,
@@ -74,9 +74,9 @@ export interface Client extends CustomerQueries {
     options?: Pick<GetOptions, 'aggregate' | 'consistency' | 'sessionToken'> & CallOptions,
   ): Promise<LookupOutcome<State>[]>;
   /**
-   * Reads, lets `decide` say what should happen, and appends that if nothing else has happened meanwhile; otherwise once
-   * more. Undefined when there was nothing to append.
-   * @throws what `decide` throws; REVISION_CONFLICT when somebody else was faster each time
+   * Reads the state, calls `decide`, and appends its events unless the stream has changed in the meantime, in which
+   * case it starts over. Resolves with undefined if there was nothing to append.
+   * @throws any error of `decide`; REVISION_CONFLICT when every attempt met a concurrent append
    */
   update<State = unknown>(
     customerId: string,
@@ -84,16 +84,16 @@ export interface Client extends CustomerQueries {
     options?: UpdateOptions,
   ): Promise<AppendResult | undefined>;
   /**
-   * Appends to several aggregates of a customer and changes their values, all of it or nothing:
-   * `write('ana', { appends: [{ events: ordered }], values: [{ name: 'cart', delete: true }] })`.
+   * Appends to several aggregates of a customer and changes its values, all or nothing: `write('ana', { appends: [{
+   * events: ordered }], values: [{ name: 'cart', delete: true }] })`.
    * @throws REVISION_CONFLICT when an aggregate or a value is not as expected
    */
   write(customerId: string, changes: CustomerChanges, options?: WriteOptions): Promise<WriteResult>;
   /** State that needs no history: a cart, when the customer was last seen, a flag. */
   readonly values: Values;
   /**
-   * These calls for one kind of aggregate, with its states and events typed: `client.for(customer)`, or of a model:
-   * `client.for(shopModel, 'cart')`. A model of one aggregate needs no name: `client.for(customerModel)`.
+   * Returns a client for one aggregate, with typed states and events: `client.for(customer)`, or from a model,
+   * `client.for(shopModel, 'cart')`. A model with one aggregate needs no name: `client.for(customerModel)`.
    * @throws INVALID_ARGUMENT when the model has no such aggregate, or none was named and it has several
    */
   for<Defined extends Aggregate>(aggregate: Defined): AggregateClient<Defined>;
@@ -106,16 +106,17 @@ export interface Client extends CustomerQueries {
     ...type: IsUnion<Defined> extends true ? [type: Defined['type']] : []
   ): AggregateClient<Defined>;
   /**
-   * What a projection has counted: `client.for(revenueByDay).get('2026-12-24')`.
+   * Returns a client for a projection's totals: `client.for(revenueByDay).get('2026-12-24')`.
    * @param projection its definition, or its name
    */
   for<Total>(projection: NamedProjection<Total> | string): ProjectionClient<Total>;
-  /** Reads of its own writes from any replica. */
+  /** Starts a session, which reads its own writes from any replica. */
   session(): Session;
   read(customerId: string, options?: ReadOptions): EventReading;
   /**
-   * Which events are behind a value of the state: `explain('ana', 'profile.email')`.
-   * @param path as in `spend.EUR.paidMinor`, `items[0].sku`, `consents["e.mail"]`, or its members; empty: the whole state
+   * Finds the events behind a value of the state: `explain('ana', 'profile.email')`.
+   * @param path like `spend.EUR.paidMinor`, `items[0].sku` or `consents["e.mail"]`, or a list of its parts; empty for
+   *   the whole state
    */
   explain<Value = unknown>(
     customerId: string,
@@ -123,43 +124,43 @@ export interface Client extends CustomerQueries {
     options?: ExplainOptions,
   ): Promise<Explanation<Value>>;
   /**
-   * What is stored of all customers, or of one with every aggregate of it: as it is stored, removals included, and in an
-   * order that stays the same. For copies that `restore` takes; `ringfold export` writes them to a file.
+   * Yields the histories of all customers, or of one, exactly as stored, including removals, in a stable order.
+   * `restore` accepts them, and `ringfold export` writes them to a file.
    */
   histories(options?: HistoriesOptions): AsyncIterable<CustomerHistory>;
   /**
-   * Stores histories as they were: no schema is applied, and revisions, append ids and times are kept. May be repeated.
-   * One outcome for each; a customer's histories must be given in their order. At most 3 MiB at a time.
+   * Stores histories unchanged: no schema is applied, and revisions, append ids and times are kept. It is safe to
+   * repeat, and returns one outcome per history. Pass a customer's histories in order, and at most 3 MiB per call.
    */
   restore(histories: readonly CustomerHistory[], options?: CallOptions): Promise<RestoreOutcome[]>;
   /** One step of `ringfold restore`. Applications have no use for it, and its arguments may change. */
   restoreBackup(step: RestoreStep, options?: CallOptions): Promise<RestoreAnswer>;
   /** The id of the cluster that answers, as `ringfold status` shows it. It never changes. */
   clusterId(options?: CallOptions): Promise<string>;
-  /** The feature level that the cluster uses, which `ringfold upgrade` raises. 0: the node is too old to say. */
+  /** The cluster's feature level, which `ringfold upgrade` raises. 0 if the node is too old to report it. */
   featureLevel(options?: CallOptions): Promise<number>;
   subscribe(options: SubscribeWithRemovalsOptions): Subscription<SubscriptionItem | RemovalItem>;
   subscribe(options?: SubscribeOptions): Subscription;
   /**
-   * Reacts to events, together with all processes that use the same name: each event is for one of them, a customer's come one
-   * after the other, and those of many customers at once. What the handler returns is done exactly once:
-   * `consume('points', (event) => ({ append: [{ customerId: friend, events: earned }] }))`.
+   * Runs a handler for events, shared among all processes that use the same name. Each event goes to one process. A
+   * customer's events are handled in order, and different customers concurrently. The effects that the handler returns
+   * apply exactly once: `consume('points', (event) => ({ append: [{ customerId: friend, events: earned }] }))`.
    * @throws INVALID_ARGUMENT
    */
   consume(name: string, handler: EventHandler): Consumer;
   consume(name: string, options: ConsumeOptions, handler: EventHandler): Consumer;
-  /** How far consumers are, and the events that they have trouble with. */
+  /** The progress of consumers, and their failed events. */
   readonly consumers: Consumers;
   /**
-   * Removes for good. Made again by itself only when it has certainly not been done: the node had no room for it, or
-   * was never reached. A repeat of one that was done would remove what was appended since; so when it fails with
-   * UNAVAILABLE, STORAGE_FULL, DEADLINE_EXCEEDED or the like and its message says that its fate is unknown, look with
-   * `get` before you repeat it.
+   * Removes a customer or one of its streams permanently. The client retries only if the removal was certainly not
+   * done: the node had no room for it, or was never reached. Repeating a completed removal would also remove later
+   * appends. So if it fails with UNAVAILABLE, STORAGE_FULL, DEADLINE_EXCEEDED or the like, and the message says that
+   * the outcome is unknown, check with `get` before you repeat it.
    */
   remove(customerId: string, options?: RemoveOptions): Promise<RemoveResult>;
   /** Undefined without a near cache. */
   readonly nearCacheStatistics?: NearCacheStatistics;
-  /** Lets go of the connection; calls under way fail with CLOSED. Idempotent. */
+  /** Closes the client. Calls in flight fail with CLOSED. Idempotent. */
   close(): Promise<void>;
   [Symbol.asyncDispose](): Promise<void>;
 }

@@ -3,12 +3,12 @@ import type { AppendItem, CallOptions, GetOptions, RevisionInput } from './call-
 /** State of customers that needs no history: a cart, when they were last seen, a flag. */
 export interface Values {
   /**
-   * Puts a value in place of whatever was there. By itself a retry never overwrites a newer one.
+   * Sets a value, replacing any earlier one. An automatic retry never overwrites a newer value.
    * @param value anything that JSON can hold
    * @throws REVISION_CONFLICT when the value is not as expected; `actualVersion` is in the details
    */
   put(customerId: string, name: string, value: unknown, options?: PutValueOptions): Promise<PutValueResult>;
-  /** Undefined when there is none, or its time is over. The value has the type that the caller says it has. */
+  /** Resolves with undefined if the value is missing or has expired. The `Value` type is not checked. */
   get<Value = unknown>(
     customerId: string,
     name: string,
@@ -16,19 +16,19 @@ export interface Values {
   ): Promise<CustomerValue<Value> | undefined>;
   /** @throws REVISION_CONFLICT when the value is not as expected */
   delete(customerId: string, name: string, options?: DeleteValueOptions): Promise<DeleteValueResult>;
-  /** All values of a customer as they were at one moment, by name. @throws REQUEST_TOO_LARGE for more than 3 MiB */
+  /** Lists a customer's values at one moment, sorted by name. @throws REQUEST_TOO_LARGE for more than 3 MiB */
   list(customerId: string, options?: ListValuesOptions & { namesOnly?: false }): Promise<CustomerValue[]>;
-  /** Without their contents. */
+  /** With `namesOnly`, lists the values without their contents. */
   list(customerId: string, options: ListValuesOptions): Promise<Omit<CustomerValue, 'value'>[]>;
 }
 
-/** What must be there: this version, or no value at all. */
+/** The condition for a change: the value has this version, or does not exist. */
 export type ExpectedVersion = 'absent' | RevisionInput;
 
 export interface PutValueOptions extends CallOptions {
-  /** Default: whatever is there. */
+  /** Default: no condition. */
   expected?: ExpectedVersion | undefined;
-  /** The value is gone after so long. 1 ms to ten years; default: it stays. */
+  /** The value expires after this time, from 1 ms to ten years. Default: never. */
   ttlMs?: number | undefined;
   /** As with `append`. */
   appendId?: string | undefined;
@@ -38,14 +38,14 @@ export type DeleteValueOptions = Omit<PutValueOptions, 'ttlMs'>;
 export type GetValueOptions = Pick<GetOptions, 'consistency' | 'sessionToken'> & CallOptions;
 
 export interface ListValuesOptions extends GetValueOptions {
-  /** Leave out what the values hold. Default false. */
+  /** Omits the contents of the values. Default false. */
   namesOnly?: boolean | undefined;
 }
 
 export interface PutValueResult {
   /** Grows with every change, and is never used again for the customer. */
   version: bigint;
-  /** Give it to a read to be at least as fresh. */
+  /** Pass it to a read to see at least this change. */
   sessionToken: string;
   /** The `appendId` that you passed was already stored, by an earlier call or by this call's own retry. */
   repeated: boolean;
@@ -57,12 +57,12 @@ export interface CustomerValue<Value = unknown> {
   name: string;
   value: Value;
   version: bigint;
-  /** Undefined: it stays. */
+  /** Undefined if it never expires. */
   expiresAt: Date | undefined;
   sessionToken: string;
 }
 
-/** What `write` does to a customer: all of it, or nothing. */
+/** The changes that `write` applies to a customer, all or nothing. */
 export interface CustomerChanges {
   /** Each aggregate at most once. */
   appends?: readonly Pick<AppendItem, 'events' | 'aggregate' | 'expected'>[] | undefined;
@@ -82,7 +82,7 @@ export interface WriteOptions extends CallOptions {
 export interface WriteResult {
   /** In the order of `appends`. */
   appends: { firstRevision: bigint; lastRevision: bigint; beganStream: boolean; filteredEvents?: number }[];
-  /** Of all values that were put; undefined without values. */
+  /** The version of all values that were put. Undefined if there were none. */
   valueVersion: bigint | undefined;
   sessionToken: string;
   repeated: boolean;

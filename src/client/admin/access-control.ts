@@ -15,8 +15,8 @@ const REVOCABLE = [...LISTED_RIGHTS, 'operate'];
 export interface AccessCalls {
   list(options: CallOptions): Promise<readonly Account[]>;
   /**
-   * @param known the names that the options may have
-   * @param token the one whose hash is in the change
+   * @param known the allowed option names
+   * @param token the token whose hash is in the change
    */
   change(
     change: () => AccessChange,
@@ -85,7 +85,7 @@ function newToken(): string {
   return `${TOKEN_PREFIX}${randomBytes(TOKEN_BYTES).toString('base64url')}`;
 }
 
-/** A token is random throughout, so its hash needs neither salt nor slowness. */
+/** A token is fully random, so it needs neither a salt nor a slow hash. */
 function hashOf(token: string): string {
   return createHash('sha256').update(token).digest('hex').slice(0, HASH_HEX_LENGTH);
 }

@@ -5,7 +5,7 @@ import { RingfoldError } from '../../core/errors.js';
 type Accounts = readonly Account[];
 type Revocation = Extract<AccessChange, { kind: 'revoke' }>;
 
-/** All of them retry, and share one deadline. */
+/** These calls retry, and share one deadline. */
 export interface ChangeCalls {
   send(): Promise<Accounts>;
   /** @param token replaces the caller's own */
@@ -13,8 +13,9 @@ export interface ChangeCalls {
 }
 
 /**
- * After a lost answer, the repeat of a change can be refused because the first attempt worked. The accounts then show it.
- * @param token the one whose hash is in the change
+ * Sends a change. After a lost answer, the retry can be refused because the first attempt worked, so a refusal is
+ * checked against the accounts.
+ * @param token the token whose hash is in the change
  */
 export async function changeAccess(
   change: AccessChange,
@@ -26,7 +27,8 @@ export async function changeAccess(
     return await calls.send();
   } catch (thrown) {
     if (change.kind === 'turn_off' || RingfoldError.from(thrown).code !== 'UNAUTHENTICATED') throw thrown;
-    // The first grant shuts its caller out, as does rotating one's own token without grace. Only the new token works then.
+    // The first grant locks its caller out, as does rotating the caller's token without grace. Only the new token
+    // works.
     const accounts = await calls.list(token).catch(() => []);
     if (accounts.some(({ tokens }) => tokens.some(({ hash }) => hash === change.token?.hash)))
       return accounts;

@@ -44,7 +44,7 @@ const SNAPSHOT_OPTIONS: readonly string[] = [...CALL_OPTIONS, 'partition', 'sinc
 const RECORD_BACKUP_OPTIONS: readonly string[] = [...CALL_OPTIONS, 'clusterId', 'backup'];
 const MOVE_OPTIONS: readonly string[] = [...CALL_OPTIONS, 'partition', 'fromNodeId', 'toNodeId'];
 
-/** The control plane's client over one connection. What each method does is in admin-types.ts. */
+/** The control plane's client over one connection. The methods are documented in admin-types.ts. */
 export class GrpcAdminClient implements AdminClient {
   readonly access = accessControl({
     list: (options) => this.call(CONTROL_CALLS.listAccounts, options, () => NOTHING),
@@ -52,7 +52,7 @@ export class GrpcAdminClient implements AdminClient {
   });
   readonly backups: BackupCalls = {
     begin: async (request, options = {}) => this.call(CONTROL_CALLS.beginBackup, options, () => request),
-    // After any other failure, the part is lost.
+    // Retries only when the node is busy. After any other failure, the part is lost.
     read: (request, options = {}) =>
       this.stream(CONTROL_CALLS.readBackup, options, () => request, CALL_OPTIONS, isBusy),
     keep: async (moment, options = {}) => {
@@ -171,7 +171,7 @@ export class GrpcAdminClient implements AdminClient {
     return this.close();
   }
 
-  /** All calls may be repeated: they ask, or say how things shall be. */
+  /** All these calls are safe to retry: they either read, or set a desired state. */
   private call<Request, Response>(
     method: Method<Request, unknown, Response>,
     options: CallOptions,
@@ -182,7 +182,7 @@ export class GrpcAdminClient implements AdminClient {
     return withRetries(this.connection, bounds, attempt);
   }
 
-  /** A stream of stored data. It is asked for again only before its first item. */
+  /** Streams stored data. It retries only before the first item. */
   private async *stream<Request, Item>(
     method: Method<Request, unknown, Item>,
     options: CallOptions,
@@ -275,7 +275,7 @@ function checkPartition(partition: number): void {
     throw invalid(`partition must be a whole number of at least 0, not ${shown(partition)}`);
 }
 
-/** Numbers of partitions travel like hashes. */
+/** Partition numbers have the same 32-bit range as hashes. */
 function isHash(value: number): boolean {
   return Number.isSafeInteger(value) && value >= 0 && value < HASH_SPACE_SIZE;
 }

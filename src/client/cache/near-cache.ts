@@ -11,39 +11,39 @@ import type { NearCacheBounds } from './near-cache-bounds.js';
  * @limit client States in a near cache. The oldest unused states are evicted.
  */
 export const NEAR_CACHE_STATES_MAX = 65_536;
-/** About what a state takes beside its parts, with all that leads to it. */
+/** The approximate memory of an entry and the maps that refer to it, without the state itself. */
 const STATE_OVERHEAD_BYTES = 600;
-/** Parsed JSON takes more than its text. */
+/** Parsed JSON takes more memory than its text. */
 const PARSED_SIZE_FACTOR = 4;
-/** However short the staleness that is allowed. */
+/** Applies however small `maxStalenessMs` is. */
 const CONFIRM_INTERVAL_MS_MIN = 5;
-/** However long: a client that asks nothing for a second rests, and keeps nothing. */
+/** Applies however large `maxStalenessMs` is: a client that is idle for a second drops its streams and their states. */
 const CONFIRM_INTERVAL_MS_MAX = 500;
 const WATCH_NUMBER_MAX = 2 ** 32 - 1;
 
-/** Its bounds; the rest is for tests. */
+/** The cache's bounds. The other settings are for tests. */
 export interface NearCacheSettings extends NearCacheBounds {
   statesMax?: number;
   /** On the scale of `performance.now()`. */
   nowMs?: () => number;
 }
 
-/** A state that is kept, or was asked for to be kept. */
+/** A state that is cached, or has been requested for the cache. */
 export class KeptState {
   readonly number: number;
   readonly customerId: string;
   readonly aggregate: string;
   readonly stream: KeptStream;
-  /** From then on changes are told. */
+  /** The node reports all changes after this time. */
   readonly askedAtMs: number;
-  /** Undefined: it was not answered yet. */
+  /** Undefined until the answer arrives. */
   found: Lookup<unknown> | undefined;
   epoch: KeptEpoch | undefined;
-  /** The newest that was read past the cache meanwhile. */
+  /** The newest state that a lookup outside the cache returned while this one was pending. */
   seen: Lookup<unknown> | undefined;
   sizeBytes = STATE_OVERHEAD_BYTES;
   isOver = false;
-  /** Since it was last looked at whether it should make room. */
+  /** Whether it was hit since eviction last considered it. */
   wasHit = false;
 
   constructor(number: number, customerId: string, aggregate: string, stream: KeptStream, askedAtMs: number) {
@@ -54,20 +54,20 @@ export class KeptState {
     this.askedAtMs = askedAtMs;
   }
 
-  /** All that was acknowledged before is in it. */
+  /** The state reflects every append that was acknowledged before this time. */
   get freshAsOfMs(): number {
     return Math.max(this.askedAtMs, this.epoch!.confirmedAtMs);
   }
 }
 
-/** What came from one copy of a partition. */
+/** The states that came from one copy of a partition. */
 interface KeptEpoch {
   readonly states: Set<KeptState>;
-  /** When that was asked which confirmed it last. */
+  /** When the latest successful confirmation was requested. */
   confirmedAtMs: number;
 }
 
-/** What came over one connection's stream. */
+/** The states that came over one connection's stream. */
 interface KeptStream {
   readonly connection: Connection;
   readonly states: Set<KeptState>;
@@ -77,9 +77,9 @@ interface KeptStream {
 }
 
 /**
- * States that were looked up, as long as they are fresh enough (docs/internals/decisions/0011). A state is as fresh as the moment when it,
- * or later the confirmation of its epoch, was asked for: what has changed before is told on the stream before the answer.
- * Only this process's monotonic clock counts.
+ * Caches states for as long as they are fresh enough (docs/internals/decisions/0011). A state is as fresh as the moment
+ * when it was requested, or when its epoch's latest confirmation was: the node reports earlier changes on the stream
+ * before it answers. Only this process's monotonic clock is used.
  */
 export class NearCache implements StateCache {
   private readonly options: Required<NearCacheSettings>;
@@ -93,7 +93,7 @@ export class NearCache implements StateCache {
   private hits = 0;
   private misses = 0;
   private endedCount = 0;
-  /** Told of use of a connection that the client itself does not see, and of its failures. */
+  /** Report the cache's own use of connections, and its failures, which the client would not see otherwise. */
   onUse: () => void = () => {};
   onFailure: (connection: Connection, error: RingfoldError) => void = () => {};
 
@@ -108,7 +108,7 @@ export class NearCache implements StateCache {
     return { hits, misses, ended, states: byNumber.size, sizeBytes };
   }
 
-  /** Undefined: there is none that is fresh enough. */
+  /** Returns undefined if no cached state is fresh enough. */
   find(aggregate: string, customerId: string): Lookup<unknown> | undefined {
     const kept = this.byAggregate.get(aggregate)?.get(customerId);
     const found = kept?.found;
@@ -118,7 +118,7 @@ export class NearCache implements StateCache {
     }
     const nowMs = this.options.nowMs();
     const { stream } = kept;
-    // States of this stream are in use: those that have grown old for want of use become fresh again, too.
+    // A confirmation covers the whole stream, so it also refreshes states that went stale while unused.
     if (nowMs >= stream.confirmDueAtMs) this.confirm(stream, nowMs);
     if (nowMs - kept.freshAsOfMs > this.options.maxStalenessMs) {
       this.misses++;
@@ -129,7 +129,7 @@ export class NearCache implements StateCache {
     return found;
   }
 
-  /** A state is about to be asked for; undefined when it is already, by somebody else. */
+  /** Reserves an entry before a state is requested. Returns undefined if a request is already in flight. */
   begin(connection: Connection, aggregate: string, customerId: string): KeptState | undefined {
     const earlier = this.byAggregate.get(aggregate)?.get(customerId);
     if (earlier !== undefined) {
@@ -156,9 +156,9 @@ export class NearCache implements StateCache {
   }
 
   /**
-   * It was answered. What has been told of it meanwhile has come before.
-   * @param epoch 0: it is not watched
-   * @param stateSizeBytes of its JSON
+   * Stores the answer to a request. Any change reported in the meantime has already ended the entry.
+   * @param epoch 0 if the node does not watch the state
+   * @param stateSizeBytes the size of the state's JSON
    */
   keep(kept: KeptState, epoch: number, found: Lookup<unknown>, stateSizeBytes: number): void {
     if (kept.isOver) {
@@ -192,7 +192,7 @@ export class NearCache implements StateCache {
     this.byAge.markEnded();
   }
 
-  /** Whoever has changed it sees the change, whatever was asked for before. */
+  /** Drops a customer's states, pending ones too, so that the client sees its own writes. */
   forget(customerId: string): void {
     for (const states of [...this.byAggregate.values()]) {
       const kept = states.get(customerId);
@@ -200,7 +200,7 @@ export class NearCache implements StateCache {
     }
   }
 
-  /** It was read past the cache: nobody who has seen that is shown something older afterwards. */
+  /** Records a state that was read outside the cache, so that the cache never returns an older one afterwards. */
   recordSeen(aggregate: string, customerId: string, seen: Lookup<unknown>): void {
     const kept = this.byAggregate.get(aggregate)?.get(customerId);
     if (kept === undefined) return;
@@ -211,7 +211,7 @@ export class NearCache implements StateCache {
     }
   }
 
-  // ---- what nodes tell
+  // ---- messages from nodes
 
   ended(watches: readonly number[]): void {
     for (const number of watches) {
@@ -229,9 +229,9 @@ export class NearCache implements StateCache {
     for (const kept of [...stream.states]) this.drop(kept);
   }
 
-  // ---- parts
+  // ---- internals
 
-  /** Asks that what is kept be as fresh as now. */
+  /** Asks the node to confirm that the cached states are still current. */
   private confirm(stream: KeptStream, nowMs: number): void {
     stream.confirmDueAtMs = nowMs + this.confirmIntervalMs;
     this.onUse();
@@ -242,7 +242,7 @@ export class NearCache implements StateCache {
     stream.isConfirming = true;
     const { maxStalenessMs } = this.options;
     const request = encodeConfirmRequest({ epochs, waitMs: Math.ceil(maxStalenessMs / 2) });
-    // Whoever leads meanwhile, it is this node that has to say.
+    // Only this node can confirm its watches, even if the leader has changed.
     const call = { kind: 'confirm', customerId: '', request, passOn: true } as const;
     stream.connection
       .exchange(call, { deadlineAtMs: performance.now() + maxStalenessMs })
@@ -278,7 +278,7 @@ export class NearCache implements StateCache {
     return stream;
   }
 
-  /** Of those that came first; one that was hit since may stay for another round. */
+  /** Evicts the oldest states. A state that was hit gets a second chance. */
   private makeRoom(statesMax: number, sizeBytesMax: number): void {
     while (this.byNumber.size > statesMax || this.sizeBytes > sizeBytesMax) {
       const oldest = this.byAge.takeOldest();
@@ -311,7 +311,7 @@ function epochOf(stream: KeptStream, number: number): KeptEpoch {
 function isNewer(seen: Lookup<unknown>, kept: Lookup<unknown>): boolean {
   if (seen.status === 'not_found') return false;
   if (kept.status === 'not_found') return true;
-  // The last event that a removal has taken away has the removal's revision.
+  // A removal has the same revision as the last event that it removed.
   const isRemoved = seen.status === 'removed' && kept.status !== 'removed';
   return seen.revision > kept.revision || (isRemoved && seen.revision === kept.revision);
 }

@@ -30,16 +30,16 @@ import type {
 import type { CustomerChanges, WriteOptions, WriteResult } from '../value-types.js';
 import type { NearCache } from './near-cache.js';
 
-/** So many hits, and the next ones wait for a turn of the event loop: hits alone would never let it go on. */
+/** After this many hits, lookups wait for the next turn of the event loop. A run of hits would otherwise starve it. */
 const HITS_PER_TURN_MAX = 1_024;
 const DEFAULT_AGGREGATE = aggregateTypeOrDefault('');
 const KEPT_OPTIONS = [...CALL_OPTIONS, 'aggregate'];
 
-/** A client that answers lookups from states that it keeps, as long as they are fresh enough. */
+/** A client that answers lookups from a near cache while the cached states are fresh enough. */
 export class NearCachedClient extends RingfoldClient {
   private readonly cache: NearCache;
   private hitsInTurn = 0;
-  /** For the next turns, in order. */
+  /** Lookups that wait for a later turn, in order. */
   private readonly waiting: (() => void)[] = [];
 
   constructor(nodes: ClusterConnections, deadlineMs: number, cache: NearCache) {
@@ -84,7 +84,7 @@ export class NearCachedClient extends RingfoldClient {
     try {
       return await super.append(customerId, events, options);
     } finally {
-      // Also when it has failed: of a conflict the caller knows that what is kept is old, of others nobody knows.
+      // Also after a failure: a conflict proves the cached state stale, and other failures leave the outcome unknown.
       this.cache.forget(customerId);
     }
   }
@@ -123,7 +123,7 @@ export class NearCachedClient extends RingfoldClient {
     return this.get<State>(customerId, options);
   }
 
-  /** Wakes as many as may be hits in one turn: if all were, each time, a hundred thousand would take seconds. */
+  /** Wakes only one turn's worth of lookups. Waking all each time would take seconds for a hundred thousand. */
   private beginTurn(): void {
     this.hitsInTurn = 0;
     const woken = this.waiting.splice(0, HITS_PER_TURN_MAX);
@@ -131,7 +131,7 @@ export class NearCachedClient extends RingfoldClient {
     for (const goOn of woken) goOn();
   }
 
-  /** The call says itself how fresh, or which state. */
+  /** For lookups that specify their own consistency, or a particular state. */
   private async getPastCache<State>(customerId: string, options?: GetOptions): Promise<Lookup<State>> {
     const found = await super.get<State>(customerId, options);
     this.cache.recordSeen(options?.aggregate || DEFAULT_AGGREGATE, customerId, found);
@@ -152,7 +152,7 @@ export class NearCachedClient extends RingfoldClient {
     return (await withRetries(nodes, bounds, attempt)) as Lookup<State>;
   }
 
-  /** As `exchangeWithOwner`, but what is answered is kept. */
+  /** Like `exchangeWithOwner`, but caches the answer. */
   private async askOwner(
     customerId: string,
     aggregate: string,
@@ -185,7 +185,7 @@ export class NearCachedClient extends RingfoldClient {
     const { cache } = this;
     const kept = cache.begin(connection, aggregate, call.customerId);
     if (kept === undefined) {
-      // Somebody asks for it already: one is enough to be kept.
+      // Another lookup is already fetching this state for the cache.
       const found = frozenLookup(await connection.exchange({ kind: 'get', ...call }, bounds));
       cache.recordSeen(aggregate, call.customerId, found);
       return found;
@@ -204,8 +204,8 @@ export class NearCachedClient extends RingfoldClient {
 }
 
 /**
- * The aggregate of a lookup that asks for nothing but the newest state; undefined for others, and for those whose options
- * are wrong: they are refused by whoever reads them.
+ * Returns the aggregate of a lookup that only wants the newest state. Returns undefined for other lookups, and for
+ * invalid options, which the uncached path then refuses.
  */
 function aggregateOfPlainLookup(options: GetOptions): string | undefined {
   try {
@@ -216,7 +216,7 @@ function aggregateOfPlainLookup(options: GetOptions): string | undefined {
     const { aggregate, signal, deadlineMs } = options;
     if (signal !== undefined && signal.aborted !== false) return undefined;
     if (deadlineMs !== undefined && !(deadlineMs > 0)) return undefined;
-    // An empty name is the default one's.
+    // An empty name means the default aggregate.
     if (aggregate === undefined || aggregate === '') return DEFAULT_AGGREGATE;
     return typeof aggregate === 'string' ? aggregate : undefined;
   } catch {
@@ -224,14 +224,14 @@ function aggregateOfPlainLookup(options: GetOptions): string | undefined {
   }
 }
 
-/** Whether it is kept or not: whoever changes a state finds out at once, and not only when it is a kept one. */
+/** Freezes every state, cached or not, so that code that changes one fails consistently. */
 function frozenLookup(result: GetResult): Lookup<unknown> {
   const found = lookup(result);
   if (found.status === 'found') deepFreeze(found.state);
   return found;
 }
 
-/** All but the state, which is frozen, is the caller's own. */
+/** Gives the caller its own copy of everything but the frozen state. */
 function copyOf(found: Lookup<unknown>): Lookup<unknown> {
   if (found.status !== 'found') return answer({ ...found });
   const { state, revision, stateVersion, recordedAt, sessionToken } = found;

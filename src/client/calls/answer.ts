@@ -1,7 +1,7 @@
 /**
- * What answers of the client inherit, so that `JSON.stringify` takes them: it refuses bigints. Revisions become decimal
- * text. To whoever lists, copies or compares their members they are plain objects. (A `toJSON` of their own would cost
- * more than a lookup from the near cache.)
+ * The prototype of the client's results. `JSON.stringify` refuses bigints, so `toJSON` writes them as decimal text.
+ * Results still list, copy and compare like plain objects. A `toJSON` property on each result would cost more than a
+ * lookup from the near cache.
  */
 class Answer {
   toJSON(): object {
@@ -16,7 +16,7 @@ export function answer<Members extends object>(members: Members): Members {
   return Object.setPrototypeOf(members, Answer.prototype);
 }
 
-/** Made faster than by `answer`, since lookups are what most callers do. */
+/** Faster to build than with `answer`, because lookups are the most common call. */
 export class FoundLookup<State> extends Answer {
   readonly status = 'found';
   readonly state: State;
@@ -35,5 +35,5 @@ export class FoundLookup<State> extends Answer {
   }
 }
 
-// Their constructor is that of all objects then, which many comparisons ask for.
+// Their constructor is then `Object`, which many equality checks require.
 for (const { prototype } of [Answer, FoundLookup]) Reflect.deleteProperty(prototype, 'constructor');

@@ -14,15 +14,15 @@ import { answer } from './answer.js';
 import { appendRequest } from './append-request.js';
 import { appendResult } from './results.js';
 
-/** To one node. */
+/** Per node. */
 const REQUESTS_AT_ONCE_MAX = 4;
-/** Fewer are not worth a request of their own. */
+/** Fewer items are not worth a separate request. */
 const ITEMS_PER_LANE_MIN = 250;
 const ITEM_FIELDS = ['customerId', 'events', 'aggregate', 'appendId', 'expected', 'imported'];
 
 /**
- * Sends the items to the nodes that own their customers, to each in lanes, one request at a time in each. A customer's items are all in one lane, so they are
- * appended in their order whatever is retried.
+ * Sends the items to the nodes that own their customers. Each node gets several lanes, each with one request at a time.
+ * A customer's items share a lane, so they keep their order even with retries.
  */
 export async function appendMany(
   nodes: ClusterConnections,
@@ -49,7 +49,7 @@ export async function appendMany(
   return outcomes;
 }
 
-/** The places of one node's items in each lane. */
+/** Divides the positions of one node's items among lanes. */
 function lanesOf(items: readonly AppendItem[], owned: readonly number[]): number[][] {
   const count = Math.min(REQUESTS_AT_ONCE_MAX, Math.ceil(owned.length / ITEMS_PER_LANE_MIN));
   const lanes = Array.from({ length: count }, (): number[] => []);
@@ -57,7 +57,7 @@ function lanesOf(items: readonly AppendItem[], owned: readonly number[]): number
   return lanes;
 }
 
-/** Items that have none fail later, in whatever lane they are. */
+/** An item without an id fails later, so any lane will do. */
 function customerIdOf(item: AppendItem): string {
   try {
     return typeof item.customerId === 'string' ? item.customerId : '';
@@ -66,7 +66,7 @@ function customerIdOf(item: AppendItem): string {
   }
 }
 
-/** One by one, because many items are many bytes. An item that is wrong fails alone. */
+/** Encodes lazily to bound memory. An invalid item fails alone. */
 function* encodedItems(
   items: readonly AppendItem[],
   lane: readonly number[],
@@ -92,8 +92,8 @@ function encodedItem(items: readonly AppendItem[], at: number): BatchItem {
 }
 
 /**
- * What failed for now, except where a later append of the same customer has succeeded: sent again, it would come
- * after what was to follow it. The caller learns of the failure instead.
+ * Picks the items that failed transiently, unless a later append of the same customer has succeeded. A retry would then
+ * break their order, so the caller gets the failure instead.
  */
 export function appendsToSendAgain(
   items: readonly BatchItem[],

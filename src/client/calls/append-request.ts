@@ -13,7 +13,7 @@ import { checkMemberNames, checkText, invalid, revisionNumber, shown, timeMs } f
 import type { AppendItem, Expected, NewEvent } from '../types.js';
 import { jsonBytes, metadataBytes } from './json-bytes.js';
 
-/** The request that an append stands for, with an append id in any case. @throws INVALID_ARGUMENT, REQUEST_TOO_LARGE */
+/** Builds an append's request, which always has an append id. @throws INVALID_ARGUMENT, REQUEST_TOO_LARGE */
 export function appendRequest(item: AppendItem): AppendRequest {
   checkText(item.customerId, 'the customer id');
   checkCustomerId(item.customerId);
@@ -32,7 +32,7 @@ export function appendRequest(item: AppendItem): AppendRequest {
   return request;
 }
 
-/** What goes to one stream. @throws INVALID_ARGUMENT, REQUEST_TOO_LARGE */
+/** Builds the part of a request for one stream. @throws INVALID_ARGUMENT, REQUEST_TOO_LARGE */
 export function streamEvents(item: Pick<AppendItem, 'events' | 'aggregate' | 'expected'>): StreamEvents {
   const events: readonly NewEvent[] = Array.isArray(item.events) ? item.events : [item.events];
   checkEventCount(events.length);
@@ -50,7 +50,7 @@ export function aggregateType(aggregate: string | undefined): string {
   return aggregateTypeOrDefault(aggregate);
 }
 
-/** Neither by `map`, which passes over holes, nor by `Array.from`, which takes as long as all the rest. */
+/** A plain loop: `map` skips holes, and `Array.from` takes as long as all the rest. */
 function proposedEvents(events: readonly NewEvent[]): ProposedEvent[] {
   const proposed: ProposedEvent[] = [];
   for (let at = 0; at < events.length; at++) proposed.push(proposedEvent(events[at] as NewEvent, at));

@@ -4,7 +4,7 @@ import type { Pauses } from '../transport/calls-under-way.js';
 import { provesNotExecuted } from '../transport/error-mapping.js';
 import { withRetries } from '../transport/retry.js';
 
-/** After these a request may have been carried out, or may still be. All others are answers. */
+/** After these errors a request may have been executed, or may still be. All other errors are definite refusals. */
 const FATE_UNKNOWN: ReadonlySet<ErrorCode> = new Set([
   'UNAVAILABLE',
   'RESOURCE_EXHAUSTED',
@@ -17,10 +17,10 @@ const FATE_UNKNOWN: ReadonlySet<ErrorCode> = new Set([
 ]);
 
 /**
- * Repeats only what was certainly not carried out. A removal is not idempotent: when it was done, its answer got
- * lost and somebody registered anew, a repeat would remove that.
+ * Retries only if the removal was certainly not executed. It is not idempotent: if its answer was lost and the customer
+ * has registered again, a retry would remove the new data.
  *
- * @throws what the attempt failed with, saying so when its fate is unknown
+ * @throws the attempt's error, whose message says so if the outcome is unknown
  */
 export async function callRemoval<Result>(
   pauses: Pauses,
@@ -29,7 +29,7 @@ export async function callRemoval<Result>(
 ): Promise<Result> {
   let unknownFate: RingfoldError | undefined;
   const attemptOnce = async () => {
-    // Before anything is sent, its fate is known.
+    // Outside the `try`, because nothing has been sent yet and the outcome is known.
     pauses.throwIfEnded(bounds);
     try {
       return await attempt();
@@ -42,7 +42,7 @@ export async function callRemoval<Result>(
   try {
     return await withRetries(pauses, bounds, attemptOnce, provesNotExecuted);
   } catch (thrown) {
-    // Told instead of an earlier attempt's reason, which would say that nothing was done.
+    // An earlier attempt's error would wrongly suggest that nothing was done.
     throw unknownFate ?? thrown;
   }
 }

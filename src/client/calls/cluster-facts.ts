@@ -9,7 +9,7 @@ export function askClusterId(nodes: ClusterConnections, bounds: CallBounds): Pro
   return askRoutes(nodes, bounds, ({ clusterId }) => clusterId || undefined);
 }
 
-/** 0: the node is too old to say. */
+/** Returns 0 if the node is too old to report it. */
 export function askFeatureLevel(nodes: ClusterConnections, bounds: CallBounds): Promise<number> {
   return askRoutes(nodes, bounds, ({ isComplete, featureLevel = 0 }) =>
     isComplete ? featureLevel : undefined,

@@ -36,27 +36,27 @@ import { CALL_OPTIONS } from './prepared-call.js';
 const LIST_OPTIONS = [...CALL_OPTIONS, 'limit', 'pageToken', 'states'];
 const FIND_OPTIONS = [...LIST_OPTIONS, 'descending'];
 const PROJECTION_OPTIONS = [...CALL_OPTIONS, 'limit', 'pageToken', 'descending'];
-/** States of a page are held in memory together. */
+/** A page's states are all in memory at once. */
 const PAGE_STATES_MAX = 100;
 
-/** A node that is older may be upgraded meanwhile. */
+/** How long a node is treated as older. It may be upgraded in the meantime. */
 const OLDER_FOR_MS = 60_000;
 
 type QueryKind = 'find' | 'readProjection';
 type FindOptions = KeysOptions & { states?: boolean };
 
-/** A page of what was asked for, and the token of the next one. */
+/** A page of results, and the token of the next page. */
 interface Page<Item> {
   readonly items: readonly Item[];
   readonly nextPageToken: string;
 }
 
-/** Questions that concern all customers. Any node answers them, with the help of the others. */
+/** Queries over all customers. Any node answers them, by asking the others. */
 export class QueryClient {
   private readonly nodes: ClusterConnections;
   private readonly deadlineMs: number;
   private readonly getMany: Client['getMany'];
-  /** Older nodes know these questions only as calls by themselves: until when they are not asked otherwise. */
+  /** Older nodes accept these queries only as separate calls. This holds until when a node is called that way. */
   private readonly olderUntilMs = new WeakMap<Connection, number>();
 
   constructor(nodes: ClusterConnections, deadlineMs: number, getMany: Client['getMany']) {
@@ -65,7 +65,7 @@ export class QueryClient {
     this.getMany = getMany;
   }
 
-  /** @param index undefined: all customers */
+  /** @param index undefined lists all customers */
   find(
     index: NamedIndex<unknown> | string | undefined,
     keys: Key | KeyRange,
@@ -90,7 +90,7 @@ export class QueryClient {
       if (!states) return { items: customers, nextPageToken };
       const ids = customers.map(({ customerId }) => customerId);
       const outcomes = await this.getMany(ids, { ...this.optionsWithin(bounds), aggregate });
-      // What a lookup answers with inherits how it becomes JSON.
+      // Assign to the lookup's result, to keep the `toJSON` that it inherits.
       const items = customers.map((customer, at) => Object.assign(outcomes[at]!, customer));
       return { items, nextPageToken };
     });
@@ -137,7 +137,10 @@ export class QueryClient {
     return withRetries(nodes, within, () => this.ask(kind, method, request, isOfOneKey, within));
   }
 
-  /** One key is asked for together with all calls of this turn: a call by itself costs more than the search. */
+  /**
+   * A query for one key shares a frame with this turn's other calls, because a separate call costs more than the
+   * search.
+   */
   private async ask<Kind extends QueryKind>(
     kind: Kind,
     method: CalledMethod<ExchangeResults[Kind]>,
@@ -157,7 +160,7 @@ export class QueryClient {
         nodes.recordFailure(connection, error);
         throw error;
       }
-      // The question may be wrong, or the node older than this way of asking it.
+      // Either the query is invalid, or the node is too old to accept it in a frame.
       const answer = await askApart();
       olderUntilMs.set(connection, performance.now() + OLDER_FOR_MS);
       return answer;
@@ -169,7 +172,7 @@ export class QueryClient {
     return { signal: bounds.signal, deadlineMs: Math.max(1, leftMs) };
   }
 
-  /** The caller's deadline is for all pages. Without it, each page has the client's. */
+  /** The caller's deadline covers all pages. Without one, each page gets the client's default. */
   private deadlineOfPage({ deadlineAtMs }: CallBounds): number {
     return Number.isFinite(deadlineAtMs) ? deadlineAtMs : performance.now() + this.deadlineMs;
   }
@@ -192,7 +195,7 @@ function keysRequest(
 
 function selectionOf(keys: Key | KeyRange): KeySelection {
   if (typeof keys !== 'object' || keys === null || Array.isArray(keys)) return { equals: checkKey(keys) };
-  // A Date or a Map has no members either, and is no wish for everything.
+  // A Date or a Map has no fields either, and must not select all keys.
   if (Object.keys(keys).length === 0 && !isPlain(keys)) {
     throw invalid(
       `a key must be a text, a number or a list of them, or a range { prefix, from, to }, not ${shown(keys)}`,
@@ -204,13 +207,13 @@ function selectionOf(keys: Key | KeyRange): KeySelection {
   return { prefix, from, to };
 }
 
-/** Also in another realm, which has an `Object` of its own. */
+/** Also true for an object from another realm, which has its own `Object`. */
 function isPlain(value: object): boolean {
   const prototype = Object.getPrototypeOf(value);
   return prototype === null || Object.getPrototypeOf(prototype) === null;
 }
 
-/** Asks for page after page while it is iterated. */
+/** Fetches pages as it is iterated. */
 class PageReading<Item> implements Pages<Item> {
   nextPageToken: string | undefined;
   private readonly items: AsyncGenerator<Item, void, undefined>;

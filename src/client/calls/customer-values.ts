@@ -34,19 +34,19 @@ const FRESHNESS_OPTIONS = ['consistency', 'sessionToken'];
 const GET_OPTIONS = [...CALL_OPTIONS, ...FRESHNESS_OPTIONS];
 const LIST_OPTIONS = [...GET_OPTIONS, 'namesOnly'];
 
-/** Says how fresh reads have to be, and is told of all that is read and written. */
+/** Tracks the positions of all reads and writes, and decides how fresh reads must be. */
 interface SeenPositions {
   freshness(customerId: string): GetValueOptions;
   note(sessionToken: string): void;
 }
 
-/** The values of customers, and what is written together with them. */
+/** Reads and writes the values of customers, alone or together with appends. */
 export class CustomerValues implements Values {
   private readonly nodes: ClusterConnections;
   private readonly deadlineMs: number;
   private readonly session: SeenPositions | undefined;
 
-  /** @param session default: callers say themselves how fresh reads have to be */
+  /** @param session without one, callers choose how fresh reads must be */
   constructor(nodes: ClusterConnections, deadlineMs: number, session?: SeenPositions) {
     this.nodes = nodes;
     this.deadlineMs = deadlineMs;
@@ -82,7 +82,7 @@ export class CustomerValues implements Values {
     return { sessionToken, repeated };
   }
 
-  /** Appends and values together. */
+  /** Writes appends and values atomically. */
   async write(
     customerId: string,
     changes: CustomerChanges,
@@ -125,7 +125,7 @@ export class CustomerValues implements Values {
     return values.map((value) => (options.namesOnly ? valueHead : customerValue)(value, sessionToken));
   }
 
-  /** A retry carries the same append id, so that it changes nothing that was changed since. */
+  /** A retry carries the same append id, so it cannot overwrite a later change. */
   private async call(
     customerId: string,
     changes: () => CustomerChanges,
@@ -189,7 +189,7 @@ function customerValue(value: domain.CustomerValue, sessionToken: string): Custo
   return answer({ name, value: parsed(value), version, expiresAt, sessionToken });
 }
 
-/** Nodes take any bytes, and earlier releases took numbers of any length. */
+/** Nodes accept any bytes, and earlier releases accepted numbers of any length. */
 function parsed({ name, value }: domain.CustomerValue): unknown {
   try {
     return parseKeepingDigits(utf8Text(value));

@@ -2,7 +2,7 @@ import { CUSTOMER_STORE_SERVICE } from '../../api/customer-store-service.js';
 import type { CustomerHistory } from '../../core/customer-store.js';
 import { asBuffer, NO_BYTES } from '../../lib/bytes.js';
 
-/** What `histories` of a snapshot's piece says, or those of several pieces one after the other. @throws for other bytes */
+/** Decodes the `histories` of one snapshot chunk, or of several concatenated. @throws for other bytes */
 export function decodeHistories(histories: Uint8Array): readonly CustomerHistory[] {
   return CUSTOMER_STORE_SERVICE.export.responseDeserialize(asBuffer(histories)).customers;
 }

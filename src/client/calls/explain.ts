@@ -15,7 +15,7 @@ import { recordedEvent } from './results.js';
 
 const EXPLAIN_OPTIONS = [...CALL_OPTIONS, 'aggregate', 'atRevision'];
 
-/** `Client.explain`. */
+/** Implements `Client.explain`. */
 export async function explain<Value>(
   nodes: ClusterConnections,
   deadlineMs: number,

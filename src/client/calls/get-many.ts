@@ -12,10 +12,10 @@ import type { GetOptions, LookupOutcome } from '../types.js';
 import { getRequest } from './lookup-request.js';
 import { lookup } from './results.js';
 
-/** To one node. */
+/** Per node. */
 const REQUESTS_AT_ONCE_MAX = 4;
 
-/** Looks up in batches, each at the node that owns its customers. An id that is wrong fails alone. */
+/** Looks up in batches, each at the node that owns its customers. An invalid id fails alone. */
 export async function getMany<State>(
   nodes: ClusterConnections,
   customerIds: readonly string[],
@@ -48,7 +48,7 @@ export async function getMany<State>(
     const batches = [...batchesOf(encodedItems(places))];
     await Promise.all(batches.map((batch) => permits.run(() => sendBatch(call, batch))));
   };
-  // One that is no text fails later, wherever it would be asked for.
+  // An id that is not a string fails later, so any node will do.
   const texts = Array.from(customerIds, (id: unknown) => (typeof id === 'string' ? id : ''));
   await Promise.all(placesByOwner(nodes, texts).map(lookUp));
   return outcomes;

@@ -13,7 +13,7 @@ import { StreamBreaks } from '../transport/stream-breaks.js';
 import { unlessSilent } from '../transport/unless-silent.js';
 import type { RestoreOutcome } from '../types.js';
 
-/** What is stored, as it is stored; of one customer or of all. Goes on after the last piece when the answer breaks off. */
+/** Reads the stored histories of one customer or of all. After a break it resumes behind the last chunk. */
 export async function* readHistories(
   nodes: ClusterConnections,
   customerId: string | undefined,
@@ -43,8 +43,8 @@ export async function* readHistories(
 }
 
 /**
- * Stores histories as they were, in one request; what fails for now is sent again.
- * @throws REQUEST_TOO_LARGE, and what the request fails with as a whole
+ * Stores histories unchanged in one request, and resends the ones that fail transiently.
+ * @throws REQUEST_TOO_LARGE, or the error of the request as a whole
  */
 export async function restoreHistories(
   nodes: ClusterConnections,
@@ -63,7 +63,7 @@ export async function restoreHistories(
     const failure = places.map((at) => outcomes[at]!).find(isPassing);
     if (failure !== undefined) throw failure;
   }).catch((thrown: unknown) => {
-    // Each failure is told where it belongs.
+    // Once histories have their own outcomes, failures are reported there.
     if (places.length === 0 || !places.some((at) => outcomes[at] !== undefined)) throw thrown;
   });
   return outcomes;

@@ -3,12 +3,12 @@ import { NO_BYTES, utf8Bytes, utf8Text } from '../../lib/bytes.js';
 import { invalid } from '../check-arguments.js';
 import { jsonText } from './json-text.js';
 
-/** @throws INVALID_EVENT for what JSON cannot hold */
+/** @throws INVALID_EVENT for a value that JSON cannot hold */
 export function jsonBytes(value: unknown, what: string): Uint8Array {
   return utf8Bytes(jsonText(value, what));
 }
 
-/** Bytes of a JSON object; none for undefined. @throws INVALID_ARGUMENT unless it is an object, INVALID_EVENT */
+/** Encodes a JSON object, or undefined as no bytes. @throws INVALID_ARGUMENT unless it is an object, INVALID_EVENT */
 export function metadataBytes(metadata: unknown, what: string): Uint8Array {
   if (metadata === undefined) return NO_BYTES;
   if (typeof metadata !== 'object' || metadata === null || Array.isArray(metadata)) {
@@ -17,7 +17,7 @@ export function metadataBytes(metadata: unknown, what: string): Uint8Array {
   return jsonBytes(metadata, what);
 }
 
-/** @throws INTERNAL: the node sends nothing but JSON */
+/** @throws INTERNAL, because a node sends only valid JSON */
 export function parsedJson(
   bytes: Uint8Array,
   what: string,

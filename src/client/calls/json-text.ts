@@ -7,10 +7,10 @@ import { shorten } from '../../lib/shorten.js';
 const PATH_LENGTH_MAX = 200;
 
 /**
- * As `JSON.stringify`, which turns NaN into null, a Map into {} and a Date into a text without a word.
+ * Like `JSON.stringify`, but refuses to silently turn NaN into null, a Map into {} or a Date into a text.
  *
- * @param what the value is, for errors
- * @throws INVALID_EVENT for what would be stored as something else (details: `path`, `reason`)
+ * @param what names the value in errors
+ * @throws INVALID_EVENT for a value that would be stored as something else (details: `path`, `reason`)
  */
 export function jsonText(value: unknown, what: string): string {
   const text = JSON.stringify(isPlainJson(value, 0) ? value : jsonOf(value, what));
@@ -18,13 +18,13 @@ export function jsonText(value: unknown, what: string): string {
   return text;
 }
 
-/** As `toJson` sees it, but without a copy: every append goes through here. What is not that plain may still be JSON. */
+/** A fast path for `toJson` that makes no copy, since every append comes here. A value that fails may still be JSON. */
 function isPlainJson(value: unknown, depth: number): boolean {
   if (typeof value === 'string' || typeof value === 'boolean' || value === null) return true;
   if (typeof value === 'number') return Number.isFinite(value);
   if (typeof value !== 'object' || depth > JSON_DEPTH_MAX) return false;
   if (Array.isArray(value)) {
-    // Not `every`, which passes over holes.
+    // `every` would skip holes.
     for (let at = 0; at < value.length; at++) if (!isPlainJson(value[at], depth + 1)) return false;
     return true;
   }
@@ -44,7 +44,7 @@ function jsonOf(value: unknown, what: string): JsonValue {
     if (!(thrown instanceof NotJsonError)) throw thrown;
     const { path, message } = thrown;
     const passed = valuesAlong(path, value);
-    // A cycle is as deep as one cares to look.
+    // A value that is nested too deeply may be a cycle.
     const again = passed.findIndex(
       (inside, depth) => typeof inside === 'object' && passed.indexOf(inside) < depth,
     );
@@ -54,7 +54,7 @@ function jsonOf(value: unknown, what: string): JsonValue {
   }
 }
 
-/** From the outermost on. */
+/** Returns the values along a path, the outermost first. */
 function valuesAlong(path: readonly PropertyKey[], value: unknown): unknown[] {
   const passed = [value];
   for (const member of path) passed.push((passed.at(-1) as Record<PropertyKey, unknown>)[member]);

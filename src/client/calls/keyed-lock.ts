@@ -8,10 +8,10 @@ interface Waiter {
   isGone: boolean;
 }
 
-/** One at a time for each key, in the order of asking. */
+/** A lock per key, granted in the order of requests. */
 export class KeyedLock {
   private readonly pauses: Pauses;
-  /** By key: who waits for the one whose turn it is. */
+  /** For each held key, the callers that wait for it. */
   private readonly waiters = new Map<string, Waiter[]>();
 
   constructor(pauses: Pauses) {
@@ -23,9 +23,9 @@ export class KeyedLock {
   }
 
   /**
-   * Resolves when it is the caller's turn.
-   * @returns what to call when it is over
-   * @throws CLOSED, CANCELLED, DEADLINE_EXCEEDED while it is not
+   * Resolves when the caller holds the lock.
+   * @returns a function that releases it
+   * @throws CLOSED, CANCELLED, DEADLINE_EXCEEDED while waiting
    */
   async take(key: string, bounds: CallBounds): Promise<() => void> {
     const before = this.waiters.get(key);

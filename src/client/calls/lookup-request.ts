@@ -17,7 +17,7 @@ import { aggregateType } from './append-request.js';
 export function getRequest(customerId: string, options: GetOptions): GetRequest {
   checkText(customerId, 'the customer id');
   checkCustomerId(customerId);
-  // No spread: this is on the way of every lookup, and objects that are put together are slow to make.
+  // No spread: it is slow, and every lookup comes here.
   const { consistency, sessionToken } = freshness(options);
   return {
     customerId,
@@ -59,7 +59,7 @@ function asOf({ atRevision, atTime }: GetOptions): GetRequest['asOf'] {
   return atTime === undefined ? undefined : { kind: 'time', timeMs: timeMs(atTime, 'atTime') };
 }
 
-/** What an earlier `get` has answered may be passed as it is. */
+/** The result of an earlier `get` may be passed unchanged. */
 const LOOKUP_MEMBERS = ['revision', 'stateVersion', 'sessionToken', 'status', 'state', 'recordedAt'];
 
 function notModifiedSince(since: GetOptions['notModifiedSince']): GetRequest['notModifiedSince'] {
@@ -77,7 +77,7 @@ function notModifiedSince(since: GetOptions['notModifiedSince']): GetRequest['no
   };
 }
 
-/** A token alone asks to be as fresh as it says; without any, reads are as fresh as can be. */
+/** The default consistency is `session` with a token, and `linearizable` without. */
 export function freshness(options: {
   consistency?: Consistency | undefined;
   sessionToken?: string | undefined;

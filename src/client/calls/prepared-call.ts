@@ -3,10 +3,10 @@ import { checkedArguments, checkOptionNames } from '../check-arguments.js';
 import { type CallBounds, callBounds } from '../transport/call-bounds.js';
 import type { CallOptions } from '../types.js';
 
-/** Names of what every call takes. */
+/** The options that every call takes. */
 export const CALL_OPTIONS: readonly string[] = ['signal', 'deadlineMs'];
 
-/** A call with all checked that can be found wrong before something is sent. */
+/** A call that has passed every check that is possible before sending. */
 export interface PreparedCall<Response> {
   bounds: CallBounds;
   attempt: () => Promise<Response>;
@@ -16,9 +16,9 @@ export interface CallToPrepare<Response> {
   options: CallOptions;
   /** Names of the options that the call takes. */
   known: readonly string[];
-  /** For a call that names none. */
+  /** The default for a call that sets no deadline. */
   deadlineMs: number;
-  /** Encoded. */
+  /** Returns the encoded request. */
   request: () => Buffer;
   send: (request: Buffer, bounds: CallBounds) => Promise<Response>;
 }

@@ -9,7 +9,7 @@ import { SilentNode, unlessSilent } from '../transport/unless-silent.js';
 import type { EventReading, RecordedEvent } from '../types.js';
 import { recordedEvent } from './results.js';
 
-/** What `read` answers: the events, and what the node says of their stream. */
+/** The result of `read`: the events, and the stream's last revision. */
 export class StreamReading implements EventReading {
   lastRevision: bigint | undefined;
   private readonly events: AsyncGenerator<RecordedEvent, void, undefined>;
@@ -25,10 +25,7 @@ export class StreamReading implements EventReading {
   }
 }
 
-/**
- * The events of a stream. When the answer breaks off it is asked for again from the next event on; but not for
- * longer than `patienceMs` without a single event.
- */
+/** Reads a stream's events. After a break it resumes at the next event, but gives up after `patienceMs` without one. */
 export async function* readEvents(
   nodes: ClusterConnections,
   request: domain.ReadRequest,
@@ -47,7 +44,7 @@ export async function* readEvents(
         read,
         read.requestSerialize(rest),
         bounds,
-        // Whoever passes it on looks after the owner itself.
+        // A node that forwards the call follows a change of owner itself.
         isPassedOn ? undefined : customerId,
       );
       for await (const { events, lastRevision } of unlessSilent(
@@ -65,7 +62,7 @@ export async function* readEvents(
       return;
     } catch (thrown) {
       const error = RingfoldError.from(thrown);
-      // One that was left for another owner may be well.
+      // If the read left this node because the owner changed, the node may be healthy.
       if (nodes.routeTo(customerId).connection === connection) nodes.recordFailure(connection, error);
       if (error instanceof SilentNode) throw error;
       await breaks.wait(error, patienceMs);
@@ -73,7 +70,7 @@ export async function* readEvents(
   }
 }
 
-/** What is still to be read after an event; undefined for nothing. */
+/** Returns the request for the events after this revision, or undefined if none remain. */
 export function requestAfter(request: domain.ReadRequest, revision: number): domain.ReadRequest | undefined {
   const fromRevision = request.direction === 'forwards' ? revision + 1 : revision - 1;
   const limit = request.limit - 1;

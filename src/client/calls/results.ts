@@ -5,9 +5,9 @@ import type { AppendResult, Lookup, RecordedEvent } from '../types.js';
 import { answer, FoundLookup } from './answer.js';
 import { parsedJson } from './json-bytes.js';
 
-/** The domain's results as users see them: revisions as bigint, times as Date, data as values. */
+/** Converts results to their public form: revisions as bigint, times as Date, data as parsed values. */
 
-/** An append id that the client has made can only have been repeated by the client's own retry. */
+/** If the client generated the append id, a repeat can only be its own retry, which is not reported. */
 export function isCallersRepeat({ repeated }: { repeated: boolean }, givenId: string | undefined): boolean {
   return repeated && givenId !== undefined;
 }
@@ -26,7 +26,7 @@ export function appendResult(result: domain.AppendResult, givenId?: string): App
   return answer(appended);
 }
 
-/** The state has the type that the caller says it has. */
+/** The caller's `State` type is not checked. */
 export function lookup<State>(result: domain.GetResult): Lookup<State> {
   const { sessionToken } = result;
   if (result.status === 'not_found') return { status: 'not_found', sessionToken };

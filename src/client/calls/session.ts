@@ -22,18 +22,20 @@ interface Position {
   readonly index: number;
 }
 
-/** Remembers for each partition how far it has written or read, and asks replicas to be as far. */
+/** Remembers the last position written or read in each partition, and requires replicas to have reached it. */
 export class ClientSession implements Session {
   private readonly client: Client;
   private readonly nodes: ClusterConnections;
-  /** By partition, as the cluster was founded. A token of another part of one has the read ask the leader. */
+  /**
+   * By partition, as the cluster was founded. After a split, a token from another part sends the read to the leader.
+   */
   private readonly positions = new Map<number, Position>();
   private clusterId: string | undefined;
-  /** A restored cluster has taken the place of the first one. It has other partitions, so no position holds any more. */
+  /** A restored cluster has replaced the first one. It has other partitions, so all positions are void. */
   private hasChangedCluster = false;
   readonly values: CustomerValues;
 
-  /** @param deadlineMs of calls that have none */
+  /** @param deadlineMs the default for calls that set none */
   constructor(client: Client, nodes: ClusterConnections, deadlineMs: number) {
     this.client = client;
     this.nodes = nodes;
@@ -72,12 +74,12 @@ export class ClientSession implements Session {
     return result;
   }
 
-  /** While it is not known which partition the customer is in, only the newest is fresh enough for certain. */
+  /** While the customer's partition is unknown, only a linearizable read is certain to be fresh enough. */
   freshness(customerId: string): Pick<GetOptions, 'consistency' | 'sessionToken'> {
     const partition = this.nodes.partitionOf(customerId)?.partition;
     if (partition === undefined || this.hasChangedCluster) return { consistency: 'linearizable' };
     const position = this.positions.get(partition);
-    // Nothing of it was seen yet: whatever a replica has is fresh enough.
+    // The session has not seen this partition yet, so any replica is fresh enough.
     if (position === undefined) return { consistency: 'eventual' };
     return { consistency: 'session', sessionToken: position.token };
   }
@@ -92,7 +94,7 @@ export class ClientSession implements Session {
   }
 }
 
-/** Types do not let anybody say it; without them it would be ignored. @throws INVALID_ARGUMENT */
+/** The types forbid these options, but plain JavaScript would see them silently ignored. @throws INVALID_ARGUMENT */
 function checkNoFreshness(options: Pick<GetOptions, 'consistency' | 'sessionToken'>): void {
   if (options?.consistency === undefined && options?.sessionToken === undefined) return;
   throw invalid('a session says itself how fresh its reads are: leave out consistency and sessionToken');

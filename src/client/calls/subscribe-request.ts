@@ -38,7 +38,7 @@ function start(from: SubscribeOptions['from'] = 'now'): SubscribeRequest['start'
     throw invalid(`from must be beginning, now or { checkpoint }, not ${shown(from)}`);
   }
   checkOptionNames(from, ['checkpoint']);
-  // Found out here, before the first event is waited for.
+  // Fail here for an invalid checkpoint, not when the first event is awaited.
   decodeCheckpoint(from.checkpoint);
   return { kind: 'checkpoint', checkpoint: from.checkpoint };
 }

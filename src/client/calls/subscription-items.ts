@@ -5,26 +5,25 @@ import { answer } from './answer.js';
 import { recordedEvent } from './results.js';
 
 /**
- * The checkpoints inside a step. After its last item it is the step's own. Before that it is the one before the
- * step, with the cursors of the items so far in the place of those of their partitions. They are put together
- * only when asked for: few callers keep one for every event.
+ * The checkpoints inside a step. After the last item it is the step's own. Earlier it is the checkpoint before the
+ * step, updated with the cursors of the items so far. They are built on demand, because few callers keep one per event.
  */
 export class StepCheckpoints {
   private readonly before: string;
   private readonly step: domain.SubscriptionStep;
   private readonly places: readonly (domain.SubscribedRemoval | domain.SubscribedEvent)[];
   private cursors: Map<number, Uint8Array> | undefined;
-  /** So many items are in `cursors`. */
+  /** The number of items applied to `cursors`. */
   private included = 0;
 
-  /** `before`: what the step goes on from; empty when the subscription began with it. */
+  /** @param before the checkpoint that the step continues from; empty for the first step of a new subscription */
   constructor(before: string, step: domain.SubscriptionStep) {
     this.before = before;
     this.step = step;
     this.places = [...(step.removals ?? []), ...step.events];
   }
 
-  /** Resumes after the item at this place in the step: removals come first. */
+  /** Returns the checkpoint after the item at this position in the step. Removals come first. */
   after(at: number): string {
     if (at === this.places.length - 1) return this.step.checkpoint;
     if (this.cursors === undefined || this.included > at + 1) this.startAgain();
@@ -43,7 +42,7 @@ export class StepCheckpoints {
   }
 }
 
-/** `console.log` of an item shows what it is to callers. */
+/** Makes `console.log` show only an item's public fields. */
 const INSPECT = Symbol.for('nodejs.util.inspect.custom');
 
 class EventItem {
@@ -98,7 +97,7 @@ class RemovedItem {
   }
 }
 
-/** What a consumer gets of a step: removals, events, and the sign that the past is done with. */
+/** Yields a step's removals, then its events, then `caughtUp` if it applies. */
 export function* itemsOf(
   step: domain.SubscriptionStep,
   before: string,

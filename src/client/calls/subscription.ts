@@ -13,13 +13,13 @@ import { itemsOf } from './subscription-items.js';
 type Item = SubscriptionItem | RemovalItem;
 
 /**
- * Follows events, and goes on from the last step received when the connection breaks: for ever once it has begun,
- * unless it has a deadline or a signal. Asks at once, so that what is appended next is not missed, and takes only
- * as much as is consumed.
+ * Follows events, and resumes after the last received step when the connection breaks. Once started it retries for
+ * ever, unless it has a deadline or a signal. It subscribes at once, so the next append is not missed, and reads only
+ * as fast as items are consumed.
  */
 export class GrpcSubscription implements Subscription<Item> {
   private readonly nodes: ClusterConnections;
-  /** Whoever was asked last. */
+  /** The connection of the latest attempt. */
   private connection: Connection;
   private readonly request: SubscribeRequest;
   private readonly bounds: CallBounds;
@@ -28,7 +28,7 @@ export class GrpcSubscription implements Subscription<Item> {
   private readonly items: AsyncGenerator<Item, void, undefined>;
   private readonly closing = new AbortController();
   private responses: ResponseStream<SubscriptionStep>;
-  /** Of the last step that came in. */
+  /** The checkpoint of the last received step. */
   private received: string;
   /** The last item, or a step without events that came after it. */
   private lastTaken: { readonly checkpoint: string } | undefined;
@@ -58,7 +58,7 @@ export class GrpcSubscription implements Subscription<Item> {
     this.closing.abort();
   }
 
-  /** Iterate once; a second iteration goes on where the first has stopped. Leaving it closes the subscription. */
+  /** A second iteration continues where the first stopped. Leaving an iteration closes the subscription. */
   [Symbol.asyncIterator](): AsyncIterator<Item> {
     return this.items;
   }
@@ -74,7 +74,7 @@ export class GrpcSubscription implements Subscription<Item> {
           yield* this.take(step);
           if (this.closing.signal.aborted) return;
         }
-        // A node ends a subscription with an error only; whatever ended this one, it is asked for again.
+        // A node only ends a subscription with an error, so treat a clean end as a break.
         throw new RingfoldError('UNAVAILABLE', 'the node ended the subscription');
       } catch (thrown) {
         await this.askAgain(RingfoldError.from(thrown));
@@ -85,11 +85,11 @@ export class GrpcSubscription implements Subscription<Item> {
   private async *take(step: SubscriptionStep): AsyncGenerator<Item, void, undefined> {
     const before = this.received;
     this.received = step.checkpoint;
-    // Steps are taken one after the other, so whatever came before this one was taken. Without this, a consumer
-    // whose filter lets little through would begin far back after a restart.
+    // Steps are taken in order, so everything before this one is done. Without this, a consumer with a narrow filter
+    // would start far back after a restart.
     if (step.events.length === 0 && step.removals === undefined) this.lastTaken = step;
     for (const item of itemsOf(step, before)) {
-      // Each subscription that goes on after a break catches up again; consumers were promised the sign once.
+      // Every resumed call catches up again, but `caughtUp` is promised only once.
       if (item.kind === 'caughtUp') {
         if (this.wasCaughtUp) continue;
         this.wasCaughtUp = true;
@@ -100,14 +100,16 @@ export class GrpcSubscription implements Subscription<Item> {
     }
   }
 
-  /** A node of an earlier version ignores the wish for them. Others of the cluster, or the same one later, may not. */
+  /**
+   * A node of an earlier version ignores `removals`. Retry, because another node, or this one later, may support it.
+   */
   private checkRemovals({ tellsRemovals }: SubscriptionStep, address: string): void {
     if (!this.request.removals || tellsRemovals) return;
     const message = `the node at ${address} runs an earlier version, which does not tell of removals; upgrade it, or subscribe without them`;
     throw new RingfoldError('UNAVAILABLE', message, { details: { address } });
   }
 
-  /** One that has never begun is likely to have a wrong address; one that has will go on some day. */
+  /** Silence before the start suggests a wrong address. After the start, the subscription waits for ever. */
   private get silenceMsMax(): number {
     return this.hasBegun ? Number.POSITIVE_INFINITY : this.patienceMs;
   }

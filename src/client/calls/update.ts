@@ -17,8 +17,8 @@ export interface UpdateCall<State> {
 }
 
 /**
- * Optimistic concurrency: read, decide, append at the revision that was read; again when it is not the last one any more.
- * Those of one client that were overtaken take turns: otherwise all but one of them would decide in vain each time.
+ * Optimistic concurrency: reads, decides, appends at the revision that was read, and repeats after a conflict. After a
+ * conflict, the updates of one client queue on a lock. Otherwise all but one would decide in vain each round.
  */
 export async function update<State>(
   client: Pick<Client, 'get' | 'append'>,
@@ -35,7 +35,7 @@ export async function update<State>(
       if (attempt.conflict === undefined) return attempt.result;
       if (conflicts >= retries) throw gaveUp(attempt.conflict, conflicts + 1);
       if (endTurn === undefined) endTurn = await turns.take(key, bounds);
-      // Somebody else's client.
+      // The conflict came from another client, so back off.
       else await pauses.pause(retryDelayMs(Math.min(conflicts, 3), 0), bounds);
     }
   } finally {
@@ -58,7 +58,7 @@ async function updateOnce<State>(
   { customerId, decide, aggregate, bounds }: UpdateCall<State>,
 ): Promise<Attempt> {
   pauses.throwIfEnded(bounds);
-  // Said although it is the default: a near cache answers lookups that do not say how fresh, and what it keeps may be old.
+  // Name the default consistency, so that a near cache does not answer with a stale state.
   const newest = { aggregate, consistency: 'linearizable', ...optionsOf(bounds) } as const;
   const found = await client.get<State>(customerId, newest);
   const events = await decide(found.status === 'found' ? found.state : undefined, found);
@@ -80,7 +80,7 @@ function expectedAfter(found: Lookup<unknown>): Expected {
 
 function optionsOf(bounds: CallBounds): CallOptions {
   const { signal } = bounds;
-  // It may pass just now: then the call says so.
+  // If the deadline has just passed, the call itself reports it.
   const deadlineMs = Math.max(Number.EPSILON, remainingMs(bounds));
   return { ...(signal && { signal }), ...(deadlineMs !== Number.POSITIVE_INFINITY && { deadlineMs }) };
 }

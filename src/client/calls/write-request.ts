@@ -18,7 +18,7 @@ import { jsonBytes } from './json-bytes.js';
 const PUT_MEMBERS = ['name', 'value', 'expected', 'ttlMs'];
 const DELETE_MEMBERS = ['name', 'delete', 'expected'];
 
-/** With an append id in any case. @throws INVALID_ARGUMENT, REQUEST_TOO_LARGE */
+/** Builds a write's request, which always has an append id. @throws INVALID_ARGUMENT, REQUEST_TOO_LARGE */
 export function writeRequest(
   customerId: string,
   changes: CustomerChanges,
@@ -45,7 +45,7 @@ export function writeRequest(
   };
 }
 
-/** @param place where it was given, for errors */
+/** @param place names the argument in errors */
 export function valueChange(change: ValueChange, place: string): domain.ValueChange {
   if (typeof change !== 'object' || change === null)
     throw invalid(`${place} must be an object like { name, value }, not ${shown(change)}`);
@@ -81,7 +81,7 @@ function valueBytes(name: string, value: unknown): Uint8Array {
   try {
     return jsonBytes(value, `the value ${shown(name)}`);
   } catch (thrown) {
-    // It is said of events.
+    // `jsonBytes` throws INVALID_EVENT, which does not fit a value.
     const { message, details } = RingfoldError.from(thrown);
     throw new RingfoldError('INVALID_ARGUMENT', message, { details, cause: thrown });
   }

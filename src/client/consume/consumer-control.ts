@@ -16,7 +16,7 @@ import { withRetries } from '../transport/retry.js';
 import type { CallOptions } from '../types.js';
 
 const CHANGE_OPTIONS = [...CALL_OPTIONS, 'customerId'];
-/** Events in trouble, of each consumer. */
+/** The failed events that are listed for each consumer. */
 const EVENTS_MAX = 100;
 
 /** Asks any node, which asks the others. */

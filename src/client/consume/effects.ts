@@ -12,8 +12,8 @@ import type { Effects } from '../consume-types.js';
 const EFFECTS = ['state', 'append', 'values', 'later', 'cancel'];
 
 /**
- * What a handler has returned, for the node. A result that is not meant as effects leads to nothing.
- * @param onDoubt is told the members of an ignored result that may be effects under quite other names
+ * Converts a handler's result for the node. A result that is not meant as effects is ignored.
+ * @param onDoubt called with the fields of an ignored result that might be effects under wrong names
  * @throws INVALID_ARGUMENT
  */
 export function outcomeOf(result: unknown, onDoubt: (members: readonly string[]) => void): DeliveryDone {
@@ -29,7 +29,7 @@ function isMeantAsEffects(result: object): boolean {
   const names = Object.keys(result);
   const isEffect = (name: string) => EFFECTS.includes(name);
   if (!isPlainObject(result)) return names.length > 0 && names.every(isEffect);
-  // Answers of other systems often have a `status` or a `value`, but seldom one that is an object and nothing else.
+  // Responses of other systems often have a `status` or a `value`, but rarely as their only field and as an object.
   const isMisspelt = (name: string) =>
     similarName(name, EFFECTS) !== undefined && typeof result[name] === 'object';
   return names.some(isEffect) || names.every(isMisspelt);

@@ -33,9 +33,9 @@ import { outcomeOf } from './effects.js';
 import { EventSource, type Outcome } from './event-source.js';
 import { HandlerPool } from './handler-pool.js';
 
-/** How often it is looked whether there are other nodes. */
+/** How often the consumer checks for new nodes. */
 const POLL_MS = 250;
-/** Delays between attempts grow no further. */
+/** Retry delays stop growing after this many doublings. */
 const DOUBLINGS_MAX = 30;
 const TIME_MS_MAX = 2 ** 31 - 1;
 const WARNING_INTERVAL_MS = 10_000;
@@ -67,13 +67,13 @@ export class EventConsumer implements Consumer {
   private readonly beganAtMs = Date.now();
   private readonly sources = new Map<string, EventSource>();
   private readonly turns: HandlerPool;
-  /** Resolves when it is closing and no handler is at work. */
+  /** Resolves when the consumer is closing and no handler is running. */
   private readonly idle: Promise<void>;
   private readonly warned = new Set<string>();
-  /** Undefined: it has warned that no node answers. */
+  /** Undefined after the warning that no node answers. */
   private answeredAtMs: number | undefined = performance.now();
   private warnedAtMs = Number.NEGATIVE_INFINITY;
-  /** No new events. */
+  /** Aborted to stop taking new events. */
   private readonly closing = new AbortController();
   private failure: RingfoldError | undefined;
 
@@ -127,7 +127,7 @@ export class EventConsumer implements Consumer {
         this.warnOfSilence();
         await this.nodes.pause(POLL_MS, { deadlineAtMs: Number.POSITIVE_INFINITY, signal });
       } catch (thrown) {
-        // Unless it was told to end, its client was.
+        // If the consumer was not closed, its client was.
         if (!signal.aborted) this.fail(thrown);
       }
     }
@@ -157,7 +157,7 @@ export class EventConsumer implements Consumer {
     }
   }
 
-  /** Nodes must hear from the process while its last handlers work, or they would give those events to others. */
+  /** Keeps calling the nodes while the last handlers run, or they would give those events to other processes. */
   private async stayUntilIdle(sources: readonly EventSource[]): Promise<void> {
     const staying = new AbortController();
     const calls = Promise.allSettled(sources.map((source) => source.run(staying.signal)));
@@ -195,12 +195,14 @@ export class EventConsumer implements Consumer {
     return source;
   }
 
-  /** Nodes hear of it at different times, and their clocks may differ from this one. */
+  /**
+   * Adds the consumer's age, because nodes learn of it at different times, and their clocks may differ from this one.
+   */
   private get agedStart(): ConsumerStart {
     return { ...this.start, beganAgoMs: performance.now() - this.madeAtMs, beganAtMs: this.beganAtMs };
   }
 
-  /** The cluster refuses the consumer: nothing would become of more attempts. */
+  /** Ends the consumer after a refusal that no retry can fix. */
   private readonly fail = (thrown: unknown): void => {
     this.failure ??= RingfoldError.from(thrown);
     this.closing.abort();
@@ -231,7 +233,7 @@ export class EventConsumer implements Consumer {
     }
   }
 
-  /** The handler has done its work. Another call would do it again, only to return the same. */
+  /** Does not retry: the handler has done its work, and would only repeat it and return the same result. */
   private unstorable(cause: RingfoldError, delivery: Delivery): Outcome {
     const message =
       `the handler has run, but its result cannot be stored: ${cause.message}. It is not called again until ` +
@@ -310,7 +312,7 @@ export class EventConsumer implements Consumer {
     process.emitWarning(message, { code: 'RINGFOLD_HANDLER_FAILED', detail });
   };
 
-  /** A consumer without a node looks the same as one without events. */
+  /** Warns, because an unreachable cluster otherwise looks the same as one without events. */
   private warnOfSilence(): void {
     if (this.answeredAtMs === undefined || performance.now() - this.answeredAtMs < SILENCE_WARNED_MS) return;
     this.answeredAtMs = undefined;
@@ -335,7 +337,7 @@ function isThenable(value: unknown): value is PromiseLike<unknown> {
   return typeof (value as PromiseLike<unknown> | undefined)?.then === 'function';
 }
 
-/** It may be what ends the processes, and then no handler would live to report the failure. */
+/** The event may be what crashes the processes, in which case no handler lives to report the failure. */
 function isPoisonous({ losses }: Delivery): boolean {
   return losses >= LIMITS.consumerLossesMax;
 }

@@ -6,9 +6,9 @@ import { LIMITS } from '../../core/limits.js';
 import type { ClusterConnections } from '../transport/cluster-connections.js';
 import { isTransient, retryDelayMs } from '../transport/retry.js';
 
-/** Of a call that asks for events, when there are none. */
+/** How long a node holds a call open when it has no events. */
 const WAIT_MS = 1_500;
-/** For a node that does not answer. */
+/** The deadline of a call, in case the node does not answer. */
 const CALL_MS_MAX = 5_000;
 /**
  * @limit consumer Time for a closing consumer to save its results. `onError` is called, and the events are delivered
@@ -28,9 +28,9 @@ export interface EventSourceOptions {
     'nodeId' | 'sessionId' | 'waitMs' | 'receivedId' | 'isLeaving' | 'doneIds'
   >;
   onDeliveries: (deliveries: readonly Delivery[]) => void;
-  /** The node takes nothing of what the delivery has led to. */
+  /** Called when the node refuses a delivery's effects. */
   onRefusal: (delivery: Delivery, error: RingfoldError) => void;
-  /** The node was not told what became of the delivery, and will hand it out again. */
+  /** Called when an outcome did not reach the node, which will deliver the event again. */
   onUnreported: (delivery: Delivery, error: RingfoldError) => void;
 }
 
@@ -39,13 +39,13 @@ interface Finished {
   readonly outcome: Outcome;
 }
 
-/** A consumer's events of one node: takes them, and tells what became of them. */
+/** Takes a consumer's events from one node, and reports their outcomes. */
 export class EventSource {
   private readonly options: EventSourceOptions;
   private readonly sessionId = randomUUID();
-  /** Until then a result is never given up: the node waits for it as long as the session lives. */
+  /** Unlimited until `leave`, because the node waits for an outcome as long as the session lives. */
   private givesUpAtMs = Number.POSITIVE_INFINITY;
-  /** The last delivery that has come. */
+  /** The id of the last delivery received. */
   private receivedId = 0;
   private finished: Finished[] = [];
   private reporting: Promise<void> | undefined;
@@ -54,7 +54,7 @@ export class EventSource {
     this.options = options;
   }
 
-  /** Until it is told to stop, or the node has left the cluster. @throws why the consumer is refused */
+  /** Takes events until it is aborted or the node leaves the cluster. @throws if the consumer is refused */
   async run(signal: AbortSignal): Promise<void> {
     const { nodes, nodeId, onDeliveries } = this.options;
     for (let failures = 0; !signal.aborted && nodes.followNodes().includes(nodeId); ) {
@@ -68,7 +68,7 @@ export class EventSource {
         );
         failures = 0;
         this.receivedId = deliveries.at(-1)?.id ?? this.receivedId;
-        // Handlers that have nothing to wait for end in this turn. The next call tells of them before `reportAll` can.
+        // Handlers that wait for nothing end in this turn, so the next call reports them before `reportAll` does.
         const turn = new Promise((resolve) => setImmediate(resolve));
         onDeliveries(deliveries);
         await turn;
@@ -90,17 +90,17 @@ export class EventSource {
     this.reporting ??= this.reportAll();
   }
 
-  /** Others get at once what this process has not finished. */
+  /** Ends the session, so that other processes get its unfinished events at once. */
   async leave(): Promise<void> {
     this.givesUpAtMs = performance.now() + REPORT_MS_MAX;
     await this.reporting;
-    // Otherwise the node finds out by itself, a few seconds later.
+    // If this fails, the node notices by itself a few seconds later.
     await this.take({ waitMs: 0, isLeaving: true, doneIds: [] }, LEAVE_MS_MAX, undefined).catch(
       () => undefined,
     );
   }
 
-  /** Events that have led to nothing: the node cannot refuse that, so they need no answer. */
+  /** Takes the finished events without effects. The node cannot refuse them, so they need no answer. */
   private takePlain(): Finished[] {
     const plain: Finished[] = [];
     const others: Finished[] = [];
@@ -126,9 +126,9 @@ export class EventSource {
       .unary(takeEvents, encoded, { deadlineAtMs: performance.now() + withinMs, signal });
   }
 
-  /** What has ended while a call is under way is told together with the next one. */
+  /** Reports outcomes in batches. Outcomes that arrive during a call go with the next one. */
   private async reportAll(): Promise<void> {
-    // Handlers that have nothing to wait for end together.
+    // Wait a turn, so that handlers that wait for nothing share a batch.
     await new Promise((resolve) => setImmediate(resolve));
     while (this.finished.length > 0)
       await this.reportWithRetries(this.finished.splice(0, LIMITS.consumerCapacityMax));
@@ -171,7 +171,7 @@ export class EventSource {
     const results = await nodes
       .connectionTo(nodeId)
       .unary(finishEvents, encoded, { deadlineAtMs: performance.now() + CALL_MS_MAX, signal: undefined });
-    // Cancelled: somebody else has the event by now.
+    // CANCELLED means that another process has the event by now.
     for (const [at, error] of results.entries())
       if (error !== undefined && error.code !== 'CANCELLED') onRefusal(told[at]!.delivery, error);
   }
@@ -182,7 +182,7 @@ export class EventSource {
     signal: AbortSignal | undefined,
   ): Promise<void> {
     const bounds = { deadlineAtMs: Number.POSITIVE_INFINITY, signal };
-    // Whoever has ended it looks by itself.
+    // An interrupted pause is ignored, because the caller checks for the end itself.
     await this.options.nodes.pause(retryDelayMs(failures, error.retryAfterMs), bounds).catch(() => undefined);
   }
 }

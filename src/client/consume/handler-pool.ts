@@ -7,13 +7,13 @@ interface Job {
 }
 
 /**
- * Runs a bounded number of handlers at a time, and never two of one customer. A leader sees to that too, but the next
- * leader hands out again what this process is still working on.
+ * Runs a bounded number of handlers at once, and never two for one customer. A leader also ensures that, but a new
+ * leader delivers events again that this process is still handling.
  */
 export class HandlerPool {
   private readonly concurrency: number;
   private readonly ready = new Queue<Job>();
-  /** For each customer with a job that is ready or running: those that come after it. */
+  /** For each customer with a ready or running job, the jobs queued behind it. */
   private readonly later = new Map<string, Job[]>();
   private running = 0;
   private onStopped: (() => void) | undefined;
@@ -34,7 +34,7 @@ export class HandlerPool {
     this.runReady();
   }
 
-  /** Starts no more jobs, and resolves when none is running. To be called once. */
+  /** Starts no more jobs, and resolves when none is running. Call it only once. */
   stop(): Promise<void> {
     return new Promise((resolve) => {
       this.onStopped = resolve;
