@@ -59,7 +59,7 @@ export function checkOptionNames(options: object, known: readonly string[]): voi
 }
 
 /** Refuses unknown fields, which would otherwise be dropped silently. @throws INVALID_ARGUMENT */
-export function checkMemberNames(value: object, known: readonly string[], what: string): void {
+export function checkFieldNames(value: object, known: readonly string[], what: string): void {
   for (const name of Object.keys(value)) {
     if (!known.includes(name))
       throw invalid(`${what} has no member ${shown(name)}; ${meantAmong(known, name)}`);

@@ -15,8 +15,7 @@ export {
 export type * from './access-types.js';
 export type * from './admin-types.js';
 export type * from './aggregate-types.js';
-export { connect } from './connect.js';
-export { connectAdmin } from './connect-admin.js';
+export { connect, connectAdmin } from './connect.js';
 export type * from './consume-types.js';
 export { customerDigest } from './customer-digest.js';
 export { newAppendId } from './new-append-id.js';

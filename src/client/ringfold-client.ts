@@ -9,7 +9,6 @@ import { aggregateClient, aggregateOf } from './aggregate-client.js';
 import type { AggregateClient } from './aggregate-types.js';
 import { appendMany } from './calls/append-many.js';
 import { appendRequest } from './calls/append-request.js';
-import { callRemoval } from './calls/call-removal.js';
 import { askClusterId, askFeatureLevel } from './calls/cluster-facts.js';
 import { QueryClient } from './calls/customer-queries.js';
 import { CustomerValues } from './calls/customer-values.js';
@@ -20,11 +19,10 @@ import { KeyedLock } from './calls/keyed-lock.js';
 import { getRequest, readRequest } from './calls/lookup-request.js';
 import { CALL_OPTIONS, prepareCall } from './calls/prepared-call.js';
 import { StreamReading } from './calls/read-events.js';
-import { removeRequest } from './calls/remove-request.js';
+import { callRemoval, removeRequest } from './calls/removal.js';
 import { appendResult, lookup } from './calls/results.js';
 import { ClientSession } from './calls/session.js';
-import { subscribeRequest } from './calls/subscribe-request.js';
-import { GrpcSubscription } from './calls/subscription.js';
+import { GrpcSubscription, subscribeRequest } from './calls/subscription.js';
 import { UPDATE_RETRIES_DEFAULT, update } from './calls/update.js';
 import { checkArray, checkedArguments, checkOptionNames, invalid, shown } from './check-arguments.js';
 import { ConsumerControl } from './consume/consumer-control.js';
@@ -102,7 +100,7 @@ export class RingfoldClient implements Client {
   readonly values: CustomerValues;
   readonly consumers: ConsumerControl;
   private readonly queries: QueryClient;
-  private readonly turns: KeyedLock;
+  private readonly locks: KeyedLock;
 
   constructor(nodes: ClusterConnections, deadlineMs: number) {
     this.nodes = nodes;
@@ -110,7 +108,7 @@ export class RingfoldClient implements Client {
     this.values = new CustomerValues(nodes, deadlineMs);
     this.queries = new QueryClient(nodes, deadlineMs, (ids, options) => this.getMany(ids, options));
     this.consumers = new ConsumerControl(nodes, deadlineMs);
-    this.turns = new KeyedLock(nodes);
+    this.locks = new KeyedLock(nodes);
   }
 
   get nearCacheStatistics(): NearCacheStatistics | undefined {
@@ -200,7 +198,7 @@ export class RingfoldClient implements Client {
         throw invalid(`retries must be a whole number of at least 0, not ${shown(retries)}`);
       return { customerId, decide, aggregate, retries, bounds: callBounds(options, this.deadlineMs) };
     });
-    return update(this, this.nodes, this.turns, call);
+    return update(this, this.nodes, this.locks, call);
   }
 
   for<Defined extends Aggregate>(defined: Defined | Model<Defined>, type?: string): AggregateClient<Defined>;

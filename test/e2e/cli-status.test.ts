@@ -1,5 +1,5 @@
 import { describe, expect, it } from 'vitest';
-import { connectAdmin } from '../../src/client/connect-admin.js';
+import { connectAdmin } from '../../src/client/connect.js';
 import { EXIT } from '../../src/tools/terminal/exit-codes.js';
 import { run } from '../support/command-line.js';
 import { type ControlPair, controlPairs } from '../support/control-pair.js';

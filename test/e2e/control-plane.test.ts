@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { systemClock } from '../../src/adapters/system-clock.js';
-import { connect } from '../../src/client/connect.js';
-import { connectAdmin } from '../../src/client/connect-admin.js';
+import { connect, connectAdmin } from '../../src/client/connect.js';
 import { type ErrorCode, RingfoldError } from '../../src/core/errors.js';
 import { CONTROL_LIMITS } from '../../src/server/admission.js';
 import { startControlServer } from '../../src/server/grpc/grpc-server.js';

@@ -1,7 +1,7 @@
 import { afterEach } from 'vitest';
 import { systemClock } from '../../src/adapters/system-clock.js';
 import type { AdminClient } from '../../src/client/admin-types.js';
-import { connectAdmin } from '../../src/client/connect-admin.js';
+import { connectAdmin } from '../../src/client/connect.js';
 import { type ControlServerOptions, startControlServer } from '../../src/server/grpc/grpc-server.js';
 import type { GrpcServer } from '../../src/server/grpc/plane.js';
 import { adminHandlers } from '../../src/service/handlers.js';

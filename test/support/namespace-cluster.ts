@@ -2,7 +2,7 @@ import type { ChildProcess } from 'node:child_process';
 import { randomBytes } from 'node:crypto';
 import { fileURLToPath } from 'node:url';
 import { onTestFinished } from 'vitest';
-import { connectAdmin } from '../../src/client/connect-admin.js';
+import { connectAdmin } from '../../src/client/connect.js';
 import { type AdminClient, type Client, connect, type PartitionView } from '../../src/client/index.js';
 import { NamespaceNetwork } from './network-namespaces.js';
 import { publishPorts } from './published-ports.js';

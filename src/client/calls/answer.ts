@@ -5,15 +5,15 @@
  */
 class Answer {
   toJSON(): object {
-    const members = Object.entries(this);
+    const fields = Object.entries(this);
     return Object.fromEntries(
-      members.map(([name, value]) => [name, typeof value === 'bigint' ? `${value}` : value]),
+      fields.map(([name, value]) => [name, typeof value === 'bigint' ? `${value}` : value]),
     );
   }
 }
 
-export function answer<Members extends object>(members: Members): Members {
-  return Object.setPrototypeOf(members, Answer.prototype);
+export function answer<Fields extends object>(fields: Fields): Fields {
+  return Object.setPrototypeOf(fields, Answer.prototype);
 }
 
 /** Faster to build than with `answer`, because lookups are the most common call. */

@@ -9,7 +9,7 @@ import type {
 import { checkCustomerId, checkEventType } from '../../core/names.js';
 import { randomUuid } from '../../lib/random-uuid.js';
 import { timedUuid, uuidBytes, uuidText } from '../../lib/uuid.js';
-import { checkMemberNames, checkText, invalid, revisionNumber, shown, timeMs } from '../check-arguments.js';
+import { checkFieldNames, checkText, invalid, revisionNumber, shown, timeMs } from '../check-arguments.js';
 import type { AppendItem, Expected, NewEvent } from '../types.js';
 import { jsonBytes, metadataBytes } from './json-bytes.js';
 
@@ -57,14 +57,14 @@ function proposedEvents(events: readonly NewEvent[]): ProposedEvent[] {
   return proposed;
 }
 
-const EVENT_MEMBERS = ['type', 'data', 'version', 'metadata', 'occurredAt'];
+const EVENT_FIELDS = ['type', 'data', 'version', 'metadata', 'occurredAt'];
 
 function proposedEvent(event: NewEvent, at: number): ProposedEvent {
   const place = `events[${at}]`;
   if (typeof event !== 'object' || event === null) {
     throw invalid(`${place} must be an object like { type, data }, not ${shown(event)}`);
   }
-  checkMemberNames(event, EVENT_MEMBERS, place);
+  checkFieldNames(event, EVENT_FIELDS, place);
   checkText(event.type, `${place}.type`);
   checkEventType(event.type);
   return {

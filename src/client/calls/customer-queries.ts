@@ -7,8 +7,8 @@ import type { Key, KeySelection } from '../../core/model/derived.js';
 import { checkKey } from '../../core/model/ordered-key.js';
 import {
   checkedArguments,
+  checkFieldNames,
   checkLimit,
-  checkMemberNames,
   checkOneOf,
   checkOptionNames,
   checkText,
@@ -201,7 +201,7 @@ function selectionOf(keys: Key | KeyRange): KeySelection {
       `a key must be a text, a number or a list of them, or a range { prefix, from, to }, not ${shown(keys)}`,
     );
   }
-  checkMemberNames(keys, ['prefix', 'from', 'to'], 'a range of keys');
+  checkFieldNames(keys, ['prefix', 'from', 'to'], 'a range of keys');
   const { prefix, from, to } = keys as KeyRange;
   for (const key of [prefix, from, to]) if (key !== undefined) checkKey(key);
   return { prefix, from, to };

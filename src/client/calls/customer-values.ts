@@ -37,7 +37,7 @@ const LIST_OPTIONS = [...GET_OPTIONS, 'namesOnly'];
 /** Tracks the positions of all reads and writes, and decides how fresh reads must be. */
 interface SeenPositions {
   freshness(customerId: string): GetValueOptions;
-  note(sessionToken: string): void;
+  record(sessionToken: string): void;
 }
 
 /** Reads and writes the values of customers, alone or together with appends. */
@@ -140,7 +140,7 @@ export class CustomerValues implements Values {
       send: (request, within) => exchangeWithOwner(nodes, customerId, 'write', request, within),
     });
     const result = await withRetries(nodes, bounds, attempt);
-    this.session?.note(result.sessionToken);
+    this.session?.record(result.sessionToken);
     return { ...result, repeated: isCallersRepeat(result, options.appendId) };
   }
 
@@ -171,7 +171,7 @@ export class CustomerValues implements Values {
       },
     });
     const result = await withRetries(nodes, bounds, attempt);
-    session?.note(result.sessionToken);
+    session?.record(result.sessionToken);
     return result;
   }
 }

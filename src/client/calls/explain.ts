@@ -49,15 +49,15 @@ export function explainRequest(
   return {
     customerId,
     aggregateType: aggregateType(aggregate),
-    path: typeof path === 'string' ? parsePath(path) : membersOf(path),
+    path: typeof path === 'string' ? parsePath(path) : fieldsOf(path),
     atRevision: atRevision === undefined ? undefined : revisionNumber(atRevision, 'atRevision'),
   };
 }
 
-function membersOf(path: readonly (string | number)[]): string[] {
+function fieldsOf(path: readonly (string | number)[]): string[] {
   checkArray(path, 'the path');
-  return path.map((member) => {
-    if (typeof member === 'string' || Number.isSafeInteger(member)) return String(member);
-    throw invalid(`the members of a path must be strings or whole numbers, not ${shown(member)}`);
+  return path.map((field) => {
+    if (typeof field === 'string' || Number.isSafeInteger(field)) return String(field);
+    throw invalid(`the members of a path must be strings or whole numbers, not ${shown(field)}`);
   });
 }

@@ -59,8 +59,8 @@ export async function restoreHistories(
     checkRequestSize(request, LIMITS.restoreBytesMax);
     const results = await callAt(nodes, nodes.any(), restore, request, bounds);
     for (const [index, result] of results.entries()) outcomes[places[index]!] = result;
-    places = places.filter((at) => isPassing(outcomes[at]!));
-    const failure = places.map((at) => outcomes[at]!).find(isPassing);
+    places = places.filter((at) => failedTransiently(outcomes[at]!));
+    const failure = places.map((at) => outcomes[at]!).find(failedTransiently);
     if (failure !== undefined) throw failure;
   }).catch((thrown: unknown) => {
     // Once histories have their own outcomes, failures are reported there.
@@ -69,6 +69,6 @@ export async function restoreHistories(
   return outcomes;
 }
 
-function isPassing(outcome: RestoreOutcome): outcome is RingfoldError {
+function failedTransiently(outcome: RestoreOutcome): outcome is RingfoldError {
   return outcome instanceof RingfoldError && isTransient(outcome);
 }

@@ -2,7 +2,7 @@ import type { CallBounds } from '../transport/call-bounds.js';
 import type { Pauses } from '../transport/calls-under-way.js';
 
 interface Waiter {
-  readonly turn: Promise<void>;
+  readonly granted: Promise<void>;
   readonly begin: () => void;
   hasBegun: boolean;
   isGone: boolean;
@@ -38,7 +38,7 @@ export class KeyedLock {
     const waiter = newWaiter();
     queue.push(waiter);
     try {
-      while (!waiter.hasBegun) await this.pauses.pause(Number.POSITIVE_INFINITY, bounds, waiter.turn);
+      while (!waiter.hasBegun) await this.pauses.pause(Number.POSITIVE_INFINITY, bounds, waiter.granted);
     } catch (error) {
       waiter.isGone = true;
       if (waiter.hasBegun) this.pass(key);
@@ -64,8 +64,8 @@ export class KeyedLock {
 
 function newWaiter(): Waiter {
   let begin = () => {};
-  const turn = new Promise<void>((resolve) => {
+  const granted = new Promise<void>((resolve) => {
     begin = resolve;
   });
-  return { turn, begin, hasBegun: false, isGone: false };
+  return { granted, begin, hasBegun: false, isGone: false };
 }

@@ -1,8 +1,8 @@
 import type { Consistency, GetRequest, ReadRequest } from '../../core/customer-store.js';
 import { checkCustomerId } from '../../core/names.js';
 import {
+  checkFieldNames,
   checkLimit,
-  checkMemberNames,
   checkOneOf,
   checkText,
   invalid,
@@ -60,14 +60,14 @@ function asOf({ atRevision, atTime }: GetOptions): GetRequest['asOf'] {
 }
 
 /** The result of an earlier `get` may be passed unchanged. */
-const LOOKUP_MEMBERS = ['revision', 'stateVersion', 'sessionToken', 'status', 'state', 'recordedAt'];
+const LOOKUP_FIELDS = ['revision', 'stateVersion', 'sessionToken', 'status', 'state', 'recordedAt'];
 
 function notModifiedSince(since: GetOptions['notModifiedSince']): GetRequest['notModifiedSince'] {
   if (since === undefined) return undefined;
   if (typeof since !== 'object' || since === null) {
     throw invalid(`notModifiedSince must be { revision, stateVersion }, not ${shown(since)}`);
   }
-  checkMemberNames(since, LOOKUP_MEMBERS, 'notModifiedSince');
+  checkFieldNames(since, LOOKUP_FIELDS, 'notModifiedSince');
   const { revision, stateVersion, sessionToken = '' } = since;
   checkText(sessionToken, 'notModifiedSince.sessionToken');
   return {

@@ -48,14 +48,14 @@ export class ClientSession implements Session {
     options?: AppendOptions,
   ): Promise<AppendResult> {
     const result = await this.client.append(customerId, events, options);
-    this.note(result.sessionToken);
+    this.record(result.sessionToken);
     return result;
   }
 
   async get<State = unknown>(customerId: string, options: GetOptions = {}): Promise<Lookup<State>> {
     checkNoFreshness(options);
     const found = await this.client.get<State>(customerId, { ...options, ...this.freshness(customerId) });
-    this.note(found.sessionToken);
+    this.record(found.sessionToken);
     return found;
   }
 
@@ -70,7 +70,7 @@ export class ClientSession implements Session {
     options?: UpdateOptions,
   ): Promise<AppendResult | undefined> {
     const result = await this.client.update(customerId, decide, options);
-    if (result !== undefined) this.note(result.sessionToken);
+    if (result !== undefined) this.record(result.sessionToken);
     return result;
   }
 
@@ -84,7 +84,7 @@ export class ClientSession implements Session {
     return { consistency: 'session', sessionToken: position.token };
   }
 
-  note(token: string): void {
+  record(token: string): void {
     const { clusterId, partition, generation, index } = decodeSessionToken(token);
     this.clusterId ??= clusterId;
     this.hasChangedCluster ||= clusterId !== this.clusterId;

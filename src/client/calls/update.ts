@@ -23,23 +23,23 @@ export interface UpdateCall<State> {
 export async function update<State>(
   client: Pick<Client, 'get' | 'append'>,
   pauses: Pauses,
-  turns: KeyedLock,
+  locks: KeyedLock,
   call: UpdateCall<State>,
 ): Promise<AppendResult | undefined> {
   const { customerId, aggregate = DEFAULT_AGGREGATE_TYPE, retries, bounds } = call;
   const key = `${aggregate}\0${customerId}`;
-  let endTurn = turns.isTaken(key) ? await turns.take(key, bounds) : undefined;
+  let release = locks.isTaken(key) ? await locks.take(key, bounds) : undefined;
   try {
     for (let conflicts = 0; ; conflicts++) {
       const attempt = await updateOnce(client, pauses, call);
       if (attempt.conflict === undefined) return attempt.result;
       if (conflicts >= retries) throw gaveUp(attempt.conflict, conflicts + 1);
-      if (endTurn === undefined) endTurn = await turns.take(key, bounds);
+      if (release === undefined) release = await locks.take(key, bounds);
       // The conflict came from another client, so back off.
       else await pauses.pause(retryDelayMs(Math.min(conflicts, 3), 0), bounds);
     }
   } finally {
-    endTurn?.();
+    release?.();
   }
 }
 

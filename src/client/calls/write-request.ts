@@ -4,7 +4,7 @@ import { LIMITS } from '../../core/limits.js';
 import { checkCustomerId, checkValueName } from '../../core/names.js';
 import {
   checkArray,
-  checkMemberNames,
+  checkFieldNames,
   checkOptionNames,
   checkText,
   invalid,
@@ -15,8 +15,8 @@ import type { CustomerChanges, ExpectedVersion, ValueChange } from '../value-typ
 import { appendIdBytes, streamEvents } from './append-request.js';
 import { jsonBytes } from './json-bytes.js';
 
-const PUT_MEMBERS = ['name', 'value', 'expected', 'ttlMs'];
-const DELETE_MEMBERS = ['name', 'delete', 'expected'];
+const PUT_FIELDS = ['name', 'value', 'expected', 'ttlMs'];
+const DELETE_FIELDS = ['name', 'delete', 'expected'];
 
 /** Builds a write's request, which always has an append id. @throws INVALID_ARGUMENT, REQUEST_TOO_LARGE */
 export function writeRequest(
@@ -38,7 +38,7 @@ export function writeRequest(
     streams: Array.from(appends, (append, at) => {
       if (typeof append !== 'object' || append === null)
         throw invalid(`appends[${at}] must be an object like { events }, not ${shown(append)}`);
-      checkMemberNames(append, ['events', 'aggregate', 'expected'], `appends[${at}]`);
+      checkFieldNames(append, ['events', 'aggregate', 'expected'], `appends[${at}]`);
       return streamEvents(append);
     }),
     values: Array.from(values, (value, at) => valueChange(value, `values[${at}]`)),
@@ -49,7 +49,7 @@ export function writeRequest(
 export function valueChange(change: ValueChange, place: string): domain.ValueChange {
   if (typeof change !== 'object' || change === null)
     throw invalid(`${place} must be an object like { name, value }, not ${shown(change)}`);
-  checkMemberNames(change, 'delete' in change ? DELETE_MEMBERS : PUT_MEMBERS, place);
+  checkFieldNames(change, 'delete' in change ? DELETE_FIELDS : PUT_FIELDS, place);
   checkText(change.name, 'the name of a value');
   checkValueName(change.name);
   const { name, expected } = change;

@@ -6,7 +6,7 @@ import { similarName } from '../../lib/similar-name.js';
 import { appendRequest } from '../calls/append-request.js';
 import { jsonBytes } from '../calls/json-bytes.js';
 import { valueChange } from '../calls/write-request.js';
-import { checkArray, checkMemberNames, checkText, invalid, shown } from '../check-arguments.js';
+import { checkArray, checkFieldNames, checkText, invalid, shown } from '../check-arguments.js';
 import type { Effects } from '../consume-types.js';
 
 const EFFECTS = ['state', 'append', 'values', 'later', 'cancel'];
@@ -16,12 +16,12 @@ const EFFECTS = ['state', 'append', 'values', 'later', 'cancel'];
  * @param onDoubt called with the fields of an ignored result that might be effects under wrong names
  * @throws INVALID_ARGUMENT
  */
-export function outcomeOf(result: unknown, onDoubt: (members: readonly string[]) => void): DeliveryDone {
+export function outcomeOf(result: unknown, onDoubt: (fields: readonly string[]) => void): DeliveryDone {
   if (typeof result !== 'object' || result === null || ArrayBuffer.isView(result)) return NO_EFFECTS;
   if (isMeantAsEffects(result)) return checkedEffects(result);
   const doubtful = (Array.isArray(result) ? result : [result]).find(isPlainObject);
-  const members = Object.keys(doubtful ?? {});
-  if (members.length > 0) onDoubt(members);
+  const fields = Object.keys(doubtful ?? {});
+  if (fields.length > 0) onDoubt(fields);
   return NO_EFFECTS;
 }
 
@@ -42,7 +42,7 @@ function isPlainObject(value: unknown): value is Record<string, unknown> {
 }
 
 function checkedEffects(effects: Effects): DeliveryDone {
-  checkMemberNames(effects, EFFECTS, 'what a handler returns');
+  checkFieldNames(effects, EFFECTS, 'what a handler returns');
   const { state, append = [], values = [], later = [], cancel = [] } = effects;
   for (const [name, list] of Object.entries({ append, values, later, cancel })) checkArray(list, name);
   return {
@@ -50,7 +50,7 @@ function checkedEffects(effects: Effects): DeliveryDone {
     state: state === undefined ? undefined : state === null ? NO_BYTES : jsonBytes(state, 'state'),
     writes: [
       ...Array.from(append, (item, at) => {
-        checkMemberNames(item, ['customerId', 'aggregate', 'events'], `append[${at}]`);
+        checkFieldNames(item, ['customerId', 'aggregate', 'events'], `append[${at}]`);
         const { customerId, ...stream } = appendRequest(item);
         return { customerId, appendId: NO_BYTES, streams: [stream], values: [] };
       }),
@@ -66,7 +66,7 @@ function checkedEffects(effects: Effects): DeliveryDone {
       }),
     ],
     later: Array.from(later, (timer, at) => {
-      checkMemberNames(timer, ['name', 'afterMs', 'data'], `later[${at}]`);
+      checkFieldNames(timer, ['name', 'afterMs', 'data'], `later[${at}]`);
       const { name, afterMs, data } = timer;
       checkText(name, `later[${at}].name`);
       checkValueName(name);

@@ -66,7 +66,7 @@ export class EventConsumer implements Consumer {
   private readonly madeAtMs = performance.now();
   private readonly beganAtMs = Date.now();
   private readonly sources = new Map<string, EventSource>();
-  private readonly turns: HandlerPool;
+  private readonly pool: HandlerPool;
   /** Resolves when the consumer is closing and no handler is running. */
   private readonly idle: Promise<void>;
   private readonly warned = new Set<string>();
@@ -86,9 +86,9 @@ export class EventConsumer implements Consumer {
     this.consumer = consumer;
     this.start = start;
     this.numbers = numbers;
-    this.turns = new HandlerPool(numbers.concurrency);
+    this.pool = new HandlerPool(numbers.concurrency);
     this.idle = new Promise((resolve) => {
-      this.closing.signal.addEventListener('abort', () => resolve(this.turns.stop()));
+      this.closing.signal.addEventListener('abort', () => resolve(this.pool.stop()));
     });
     const { signal } = options;
     if (signal?.aborted) this.closing.abort();
@@ -133,7 +133,7 @@ export class EventConsumer implements Consumer {
     }
     const sources = [...this.sources.values()];
     await Promise.all(takers);
-    if (this.turns.isBusy) await this.stayUntilIdle(sources);
+    if (this.pool.isBusy) await this.stayUntilIdle(sources);
     await Promise.all(sources.map((source) => source.leave()));
     if (this.failure !== undefined && this.failure.code !== 'CLOSED') throw this.failure;
   }
@@ -179,7 +179,7 @@ export class EventConsumer implements Consumer {
         for (const delivery of deliveries) {
           const { subject } = delivery;
           const { customerId } = subject.kind === 'event' ? subject.event : subject.timer;
-          this.turns.add({ customerId, run: () => this.handle(source, delivery) });
+          this.pool.add({ customerId, run: () => this.handle(source, delivery) });
         }
       },
       onRefusal: (delivery, error) =>
@@ -271,7 +271,7 @@ export class EventConsumer implements Consumer {
         return controller.signal;
       },
     };
-    const subject = subjectOf(delivery);
+    const subject = eventOrTimerOf(delivery);
     if (!('name' in subject)) return this.handler(subject, context);
     const { onTimer } = this.options;
     if (onTimer !== undefined) return onTimer(subject, context);
@@ -294,7 +294,7 @@ export class EventConsumer implements Consumer {
   /** Never rejects. */
   private async report(error: Error, delivery: Delivery): Promise<void> {
     try {
-      await (this.options.onError ?? this.warnOfFailure)(error, subjectOf(delivery));
+      await (this.options.onError ?? this.warnOfFailure)(error, eventOrTimerOf(delivery));
     } catch (thrown) {
       this.warnOnce('RINGFOLD_ON_ERROR_FAILED', `onError has failed: ${reasonOf(thrown)}`);
     }
@@ -320,10 +320,10 @@ export class EventConsumer implements Consumer {
     process.emitWarning(message, { code: 'RINGFOLD_NO_NODE' });
   }
 
-  private readonly onDoubt = (members: readonly string[]): void =>
+  private readonly onDoubt = (fields: readonly string[]): void =>
     this.warnOnce(
       'RINGFOLD_RESULT_IGNORED',
-      `a handler's result with ${shown(members.join(', '))} is ignored. Return nothing, or one object with state, append, values, later or cancel`,
+      `a handler's result with ${shown(fields.join(', '))} is ignored. Return nothing, or one object with state, append, values, later or cancel`,
     );
 
   private warnOnce(code: string, message: string): void {
@@ -342,7 +342,7 @@ function isPoisonous({ losses }: Delivery): boolean {
   return losses >= LIMITS.consumerLossesMax;
 }
 
-function subjectOf({ subject }: Delivery): RecordedEvent | TimerCall {
+function eventOrTimerOf({ subject }: Delivery): RecordedEvent | TimerCall {
   if (subject.kind === 'event') return recordedEvent(subject.event);
   const { customerId, aggregateType: aggregate, name, data, dueAtMs } = subject.timer;
   return answer({

@@ -136,44 +136,44 @@ export class EventSource {
   }
 
   /** Never rejects. */
-  private async reportWithRetries(told: readonly Finished[]): Promise<void> {
+  private async reportWithRetries(batch: readonly Finished[]): Promise<void> {
     for (let failures = 1; ; failures = Math.min(failures + 1, FAILURES_COUNTED_MAX)) {
       try {
-        return await this.report(told);
+        return await this.report(batch);
       } catch (thrown) {
         const error = RingfoldError.from(thrown);
         const isShutOut = ['CLOSED', 'UNAUTHENTICATED', 'PERMISSION_DENIED'].includes(error.code);
         if (isShutOut || performance.now() > this.givesUpAtMs) {
-          for (const { delivery } of told) this.options.onUnreported(delivery, error);
+          for (const { delivery } of batch) this.options.onUnreported(delivery, error);
           return;
         }
         const isRefused = error.code === 'REQUEST_TOO_LARGE' || error.code === 'INVALID_ARGUMENT';
-        if (isRefused && told.length > 1) {
+        if (isRefused && batch.length > 1) {
           // One outcome can spoil a whole call, and must not hold up the others.
-          const half = told.length >> 1;
-          await this.reportWithRetries(told.slice(0, half));
-          return await this.reportWithRetries(told.slice(half));
+          const half = batch.length >> 1;
+          await this.reportWithRetries(batch.slice(0, half));
+          return await this.reportWithRetries(batch.slice(half));
         }
-        const { delivery, outcome } = told[0]!;
+        const { delivery, outcome } = batch[0]!;
         if (isRefused && outcome.kind === 'done') return this.options.onRefusal(delivery, error);
         await this.pause(failures, error, undefined);
       }
     }
   }
 
-  private async report(told: readonly Finished[]): Promise<void> {
+  private async report(batch: readonly Finished[]): Promise<void> {
     const { nodes, nodeId, request, onRefusal } = this.options;
     const { finishEvents } = CUSTOMER_STORE_SERVICE;
     const { consumer } = request();
     const { sessionId } = this;
-    const deliveries = told.map(({ delivery: { id }, outcome }) => ({ id, outcome }));
+    const deliveries = batch.map(({ delivery: { id }, outcome }) => ({ id, outcome }));
     const encoded = finishEvents.requestSerialize({ nodeId, consumer: consumer.name, sessionId, deliveries });
     const results = await nodes
       .connectionTo(nodeId)
       .unary(finishEvents, encoded, { deadlineAtMs: performance.now() + CALL_MS_MAX, signal: undefined });
     // CANCELLED means that another process has the event by now.
     for (const [at, error] of results.entries())
-      if (error !== undefined && error.code !== 'CANCELLED') onRefusal(told[at]!.delivery, error);
+      if (error !== undefined && error.code !== 'CANCELLED') onRefusal(batch[at]!.delivery, error);
   }
 
   private async pause(

@@ -1,5 +1,5 @@
 import type { FoldedEvent } from './aggregate.js';
-import { ownMember } from './by-label.js';
+import { ownField } from './by-label.js';
 import { ACTIVITY } from './check-event.js';
 import { defineBuiltIn } from './define-aggregate.js';
 import { isOutdated } from './is-outdated.js';
@@ -44,7 +44,7 @@ export const activity = defineBuiltIn({
 
 function counted(state: ActivityState, event: FoldedEvent): ActivityState {
   const { type, occurredAtMs: atMs } = event;
-  const known = ownMember(state.types, type);
+  const known = ownField(state.types, type);
   const hasRoom = known !== undefined || Object.keys(state.types).length < ACTIVITY_STATE_LIMITS.typesMax;
   return {
     events: state.events + 1,

@@ -42,7 +42,7 @@ export function adoptDerived(value: unknown): Index | Projection | undefined {
       select: (searched) => withOwnErrors(() => index.select(searched)),
     };
   }
-  const isProjection = [keyOf, add, merge].every((member) => typeof member === 'function');
+  const isProjection = [keyOf, add, merge].every((field) => typeof field === 'function');
   if ((kind as string) !== 'projection' || !isProjection) return undefined;
   const projection = value as Projection;
   return {

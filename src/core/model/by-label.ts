@@ -1,5 +1,5 @@
 /** Ignores inherited properties: labels are free text, and `constructor` is a valid one. */
-export function ownMember<Value>(byLabel: Readonly<Record<string, Value>>, label: string): Value | undefined {
+export function ownField<Value>(byLabel: Readonly<Record<string, Value>>, label: string): Value | undefined {
   return Object.hasOwn(byLabel, label) ? byLabel[label] : undefined;
 }
 

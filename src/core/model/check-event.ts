@@ -37,7 +37,7 @@ export function checkEvent(
   const known = knownEvent(events, type, version);
   if (!known) throw unknownEvent(events, type);
   if (!events.byType.has(type)) checkUnlisted(events, known);
-  const current = bringUp(events, known, version ?? known.version, data);
+  const current = upcastChecked(events, known, version ?? known.version, data);
   return { version: known.version, data: parse(events, known, current) };
 }
 
@@ -72,7 +72,7 @@ function unknownEvent(events: KnownEvents, type: string): RingfoldError {
   );
 }
 
-function bringUp(events: KnownEvents, known: KnownEvent, version: number, data: unknown): unknown {
+function upcastChecked(events: KnownEvents, known: KnownEvent, version: number, data: unknown): unknown {
   if (!Number.isSafeInteger(version) || version < 1) {
     throw invalidEvent(events, known, [
       { path: [], message: `version ${version} is not a positive integer` },

@@ -12,7 +12,7 @@ import { NotJsonError, toJson } from './json.js';
 /** The wire format stores versions in 32 bits. */
 export const VERSION_MAX = 2 ** 32 - 1;
 
-export function name(where: string, member: string, value: unknown): string {
+export function name(where: string, field: string, value: unknown): string {
   // These characters take one byte each, so the length is also the size.
   if (
     typeof value === 'string' &&
@@ -23,16 +23,16 @@ export function name(where: string, member: string, value: unknown): string {
   }
   throw invalidModel(
     where,
-    `${member} must be 1 to ${LIMITS.aggregateTypeBytesMax} of a-z 0-9 _ - and A-Z, but is ${show(value)}`,
+    `${field} must be 1 to ${LIMITS.aggregateTypeBytesMax} of a-z 0-9 _ - and A-Z, but is ${show(value)}`,
   );
 }
 
-export function frozenJson(where: string, member: string, value: unknown): unknown {
+export function frozenJson(where: string, field: string, value: unknown): unknown {
   try {
     return deepFreeze(toJson(value));
   } catch (thrown) {
     if (!(thrown instanceof NotJsonError)) throw thrown;
-    throw invalidModel(where, `${[member, ...thrown.path].map(String).join('.')} ${thrown.message}`);
+    throw invalidModel(where, `${[field, ...thrown.path].map(String).join('.')} ${thrown.message}`);
   }
 }
 

@@ -167,7 +167,7 @@ function faultOf(projection: DefinedProjection<unknown>, key: Key, division: Div
 
 function impure(
   projection: Projection,
-  member: string,
+  functionName: string,
   where: string,
   once: unknown,
   again: unknown,
@@ -175,7 +175,7 @@ function impure(
   const differs = `first it gave ${show(once)}, then ${show(again)}`;
   return invalid(
     projection,
-    `${member} depends on something else than its arguments. For ${where}, ${differs}`,
+    `${functionName} depends on something else than its arguments. For ${where}, ${differs}`,
   );
 }
 

@@ -131,8 +131,8 @@ export function outermostMeasures(value: unknown): readonly ValuePath[] {
   for (let at = 0; at < found.length && found.length < MEASURES_MAX; at++) {
     const { path, part } = found[at]!;
     if (!isJsonObject(part)) continue;
-    for (const [member, content] of Object.entries(part))
-      found.push({ path: [...path, member], part: content });
+    for (const [field, content] of Object.entries(part))
+      found.push({ path: [...path, field], part: content });
   }
   return found.slice(0, MEASURES_MAX).map(({ path }) => path);
 }

@@ -1,6 +1,6 @@
 import { shorten } from '../../lib/shorten.js';
 import type { FoldedEvent } from './aggregate.js';
-import { ownMember, withoutOldest } from './by-label.js';
+import { ownField, withoutOldest } from './by-label.js';
 import type { CustomerEventData, CustomerEventName, Money } from './customer-events.js';
 import {
   type Consent,
@@ -22,14 +22,14 @@ interface Event<Name extends CustomerEventName> extends FoldedEvent {
 
 export function consentGiven(state: CustomerState, event: Event<'consentGiven'>): CustomerState {
   const { occurredAtMs: atMs } = event;
-  const known = ownMember(state.consents, event.data.purpose);
+  const known = ownField(state.consents, event.data.purpose);
   if (isOutdated(event, known?.givenAtMs)) return state;
   const isWithdrawnSince = isOutdated(event, known?.withdrawnAtMs);
   return withConsent(state, event, isWithdrawnSince ? { ...known, givenAtMs: atMs } : { givenAtMs: atMs });
 }
 
 export function consentWithdrawn(state: CustomerState, event: Event<'consentWithdrawn'>): CustomerState {
-  const known = ownMember(state.consents, event.data.purpose);
+  const known = ownField(state.consents, event.data.purpose);
   if (known && isOutdated(event, lastTouchedAtMs(known))) return state;
   return withConsent(state, event, { ...known, withdrawnAtMs: event.occurredAtMs });
 }

@@ -41,10 +41,10 @@ function profileAfter(
   const profile: Record<string, unknown> = {};
   const times: Record<string, unknown> = {};
   for (const part of PARTS) {
-    const told = event.data[part];
+    const given = event.data[part];
     const knownAtMs = changedAtMs[part] ?? (known[part] === undefined ? null : knownRegisteredAtMs);
-    const isNew = told !== undefined && !isOutdated(event, knownAtMs);
-    const value = isNew ? told : known[part];
+    const isNew = given !== undefined && !isOutdated(event, knownAtMs);
+    const value = isNew ? given : known[part];
     const atMs = isNew ? event.occurredAtMs : knownAtMs;
     const isThere = value !== undefined && value !== null;
     if (isThere) profile[part] = value;

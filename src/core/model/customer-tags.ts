@@ -1,5 +1,5 @@
 import type { FoldedEvent } from './aggregate.js';
-import { ownMember, withoutOldest } from './by-label.js';
+import { ownField, withoutOldest } from './by-label.js';
 import { CUSTOMER_STATE_LIMITS, type CustomerState, changed } from './customer-state.js';
 import { isOutdated } from './is-outdated.js';
 
@@ -13,7 +13,7 @@ const { tagsMax, tagTimesMax } = CUSTOMER_STATE_LIMITS;
 export function tagged(state: CustomerState, event: TagEvent): CustomerState {
   const { tag } = event.data;
   const { tags: times = [], untagged } = state.changedAtMs;
-  if (untagged !== undefined && isOutdated(event, ownMember(untagged, tag))) return state;
+  if (untagged !== undefined && isOutdated(event, ownField(untagged, tag))) return state;
   const knownAtMs = times[state.tags.indexOf(tag)] ?? [];
   // Keep every time: an older event may still arrive that removes the tag between two of them.
   const setAtMs = knownAtMs.toSpliced(placeOf(event, knownAtMs), 0, event.occurredAtMs);
@@ -24,7 +24,7 @@ export function tagged(state: CustomerState, event: TagEvent): CustomerState {
 export function untagged(state: CustomerState, event: TagEvent): CustomerState {
   const { tag } = event.data;
   const { tags: times = [], untagged = {} } = state.changedAtMs;
-  if (isOutdated(event, ownMember(untagged, tag))) return state;
+  if (isOutdated(event, ownField(untagged, tag))) return state;
   const setAgainAtMs = (times[state.tags.indexOf(tag)] ?? []).filter((atMs) => isOutdated(event, atMs));
   const next = withTag(state, event, setAgainAtMs);
   const all = { ...untagged, [tag]: event.occurredAtMs };

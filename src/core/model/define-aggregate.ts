@@ -11,7 +11,7 @@ import { foldEvent } from './fold-event.js';
 import { FoldGuard } from './fold-guard.js';
 import { NotJsonError, toJson } from './json.js';
 import type { KnownEvents } from './known-events.js';
-import { isNewest, newestShape } from './newest-shape.js';
+import { isNewest, newestShape } from './known-events.js';
 
 /**
  * Defines a kind of aggregate: which events it has, and how they fold into its state. The types of states

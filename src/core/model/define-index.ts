@@ -7,7 +7,7 @@ import { integer, invalidModel, name, object, onlyFields, show, VERSION_MAX } fr
 import { chosenEvents } from './chosen-events.js';
 import type { EventTypeOf, StateOf, StoredEventOf } from './definition.js';
 import type { Index, Key, KeySelection } from './derived.js';
-import { type CalledFor, concerned, derivedFailure } from './derived-failure.js';
+import { type CalledFor, derivedFailure, eventContext } from './derived-failure.js';
 import { fingerprintOf } from './fingerprint.js';
 import { FoldGuard } from './fold-guard.js';
 import { checkKey, selectKeys } from './ordered-key.js';
@@ -101,10 +101,13 @@ function define(definition: unknown, isBuiltIn: boolean): Index {
     throw invalidModel(where, `of must be what defineAggregate returns, but is ${show(of)}`);
   if (eventKeys !== undefined && keys !== undefined)
     throw invalidModel(where, 'it has both keys and eventKeys: leave out one of them');
-  const member = eventKeys === undefined ? 'keys' : 'eventKeys';
+  const functionName = eventKeys === undefined ? 'keys' : 'eventKeys';
   const derive = eventKeys ?? keys;
   if (typeof derive !== 'function')
-    throw invalidModel(where, `${member} must be a function (${eventKeys ? 'event' : 'state'}) => [key, …]`);
+    throw invalidModel(
+      where,
+      `${functionName} must be a function (${eventKeys ? 'event' : 'state'}) => [key, …]`,
+    );
   if (normalize !== undefined && typeof normalize !== 'function')
     throw invalidModel(where, 'normalize must be a function (text) => text');
   if (typeof unique !== 'boolean')
@@ -134,10 +137,12 @@ function define(definition: unknown, isBuiltIn: boolean): Index {
     ),
     keysOf: (state, customerId) =>
       eventKeys === undefined
-        ? keysFor(state, { member, subject: `customer '${customerId}'`, details: { customerId } })
+        ? keysFor(state, { functionName, target: `customer '${customerId}'`, details: { customerId } })
         : [],
     keysOfEvent:
-      eventKeys === undefined ? undefined : (event) => keysFor(event, { member, ...concerned(event) }),
+      eventKeys === undefined
+        ? undefined
+        : (event) => keysFor(event, { functionName, ...eventContext(event) }),
     select: (searched) => selectKeys(searchedKeys(identity.name, searched, toKey)),
   };
 }
@@ -147,7 +152,7 @@ type Normalize = (text: string) => unknown;
 /** Returns a function that checks and normalizes a key, from `keys` or from a search. */
 function keyMaker(normalize: Normalize | undefined): (value: unknown) => Key {
   if (normalize === undefined) return checkKey;
-  const normalized = (member: unknown) => (typeof member === 'string' ? normalize(member) : member);
+  const normalized = (item: unknown) => (typeof item === 'string' ? normalize(item) : item);
   return (value) => {
     const key = checkKey(value);
     return checkKey(typeof key === 'object' ? key.map(normalized) : normalized(key));

@@ -15,7 +15,7 @@ import {
 import { chosenEvents } from './chosen-events.js';
 import type { EventOfType, EventTypeOf, StateOf, StoredEventOf } from './definition.js';
 import type { Key, ProjectedEvent, Projection } from './derived.js';
-import { type CalledFor, concerned, derivedFailure } from './derived-failure.js';
+import { type CalledFor, derivedFailure, eventContext } from './derived-failure.js';
 import { fingerprintOf } from './fingerprint.js';
 import { FoldGuard } from './fold-guard.js';
 import { checkKey } from './ordered-key.js';
@@ -254,13 +254,13 @@ function isOutdated(thrown: unknown): boolean {
   return thrown instanceof RingfoldError && thrown.code === 'MODEL_OUTDATED';
 }
 
-function forEvent(member: string, event: ProjectedEvent): CalledFor {
-  return { member, ...concerned(event) };
+function forEvent(functionName: string, event: ProjectedEvent): CalledFor {
+  return { functionName, ...eventContext(event) };
 }
 
 function forKey(key: Key): CalledFor {
   const text = JSON.stringify(key);
-  return { member: 'merge', subject: `key ${text}`, details: { key: text } };
+  return { functionName: 'merge', target: `key ${text}`, details: { key: text } };
 }
 
 const encoder = new TextEncoder();

@@ -55,9 +55,9 @@ type Fields<Value, Path extends string> =
       ? [`${Path}.${string}`, unknown]
       : Path extends `${string}.${string}.${string}.${string}.${string}`
         ? [`${Path}.${string}`, unknown]
-        : Members<Value extends readonly (infer Item)[] ? Item : Value, Path>);
+        : NestedFields<Value extends readonly (infer Item)[] ? Item : Value, Path>);
 
-type Members<Value, Path extends string> = Value extends readonly unknown[]
+type NestedFields<Value, Path extends string> = Value extends readonly unknown[]
   ? [`${Path}.${string}`, unknown]
   : Value extends object
     ? { [Name in keyof Value & string]: Fields<Value[Name], `${Path}.${Name}`> }[keyof Value & string]
@@ -67,16 +67,16 @@ type Members<Value, Path extends string> = Value extends readonly unknown[]
 export function filter<Of extends Aggregate, Type extends EventTypeOf<Of> = EventTypeOf<Of>>(
   definition: FilterDefinition<Of, Type>,
 ): Stage {
-  const { where, members, base } = checked('filter', definition, ['keep']);
-  return { ...base, kind: 'filter', keep: callable<FilterStage['keep']>(where, 'keep', members.keep) };
+  const { where, given, base } = checked('filter', definition, ['keep']);
+  return { ...base, kind: 'filter', keep: callable<FilterStage['keep']>(where, 'keep', given.keep) };
 }
 
 /** A stage of `intake` that removes or masks fields before they are written anywhere. @throws INVALID_MODEL */
 export function sanitize<Of extends Aggregate, Type extends EventTypeOf<Of> = EventTypeOf<Of>>(
   definition: SanitizeDefinition<Of, Type>,
 ): Stage {
-  const { where, members, base } = checked('sanitize', definition, ['remove', 'mask']);
-  const { remove = [], mask = {} } = members;
+  const { where, given, base } = checked('sanitize', definition, ['remove', 'mask']);
+  const { remove = [], mask = {} } = given;
   if (!Array.isArray(remove))
     throw invalidModel(where, "remove must be a list of fields, such as ['data.cvv']");
   const fields: SecretField[] = [
@@ -94,8 +94,8 @@ export function sanitize<Of extends Aggregate, Type extends EventTypeOf<Of> = Ev
 export function enrich<Of extends Aggregate, Type extends EventTypeOf<Of> = EventTypeOf<Of>>(
   definition: EnrichDefinition<Of, Type>,
 ): Stage {
-  const { where, members, base } = checked('enrich', definition, ['add', 'concurrency']);
-  const { add, concurrency = CONCURRENCY_DEFAULT } = members;
+  const { where, given, base } = checked('enrich', definition, ['add', 'concurrency']);
+  const { add, concurrency = CONCURRENCY_DEFAULT } = given;
   return {
     ...base,
     kind: 'enrich',
@@ -105,13 +105,13 @@ export function enrich<Of extends Aggregate, Type extends EventTypeOf<Of> = Even
 }
 
 /** Checks the fields that all stages have, because the definition may come from plain JavaScript. */
-function checked(kind: Stage['kind'], definition: unknown, ownMembers: readonly string[]) {
+function checked(kind: Stage['kind'], definition: unknown, ownFields: readonly string[]) {
   const what = `the definition of a stage (${kind})`;
-  const members = object(what, definition);
-  const stageName = name(what, 'name', members.name);
+  const given = object(what, definition);
+  const stageName = name(what, 'name', given.name);
   const where = `stage '${stageName}'`;
-  onlyFields(where, members, ['name', 'of', 'events', 'timeoutMs', ...ownMembers]);
-  const { of, events, timeoutMs = TIMEOUT_MS_DEFAULT, keep, remove, mask, add } = members;
+  onlyFields(where, given, ['name', 'of', 'events', 'timeoutMs', ...ownFields]);
+  const { of, events, timeoutMs = TIMEOUT_MS_DEFAULT, keep, remove, mask, add } = given;
   const aggregate = adoptAggregate(of);
   if (aggregate === undefined)
     throw invalidModel(where, `of must be what defineAggregate returns, but is ${show(of)}`);
@@ -122,12 +122,12 @@ function checked(kind: Stage['kind'], definition: unknown, ownMembers: readonly 
     timeoutMs: integer(where, 'timeoutMs', timeoutMs, LIMITS.stageTimeoutMsMax),
     fingerprint: fingerprintOf(events, keep, remove, mask, add),
   };
-  return { where, members, base };
+  return { where, given, base };
 }
 
-function callable<Call>(where: string, member: string, value: unknown): Call {
+function callable<Call>(where: string, field: string, value: unknown): Call {
   if (typeof value === 'function') return value as Call;
-  throw invalidModel(where, `${member} must be a function, but is ${show(value)}`);
+  throw invalidModel(where, `${field} must be a function, but is ${show(value)}`);
 }
 
 /** Notations of other tools (`items[0]`, `items.0`, `items.*`) are refused: they would match nothing and hide nothing. */

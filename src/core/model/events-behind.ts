@@ -1,5 +1,5 @@
 import { countedEvents, MEASURES_MAX, outermostMeasures } from './counted-events.js';
-import { MemberChanges } from './field-changes.js';
+import { FieldChanges } from './field-changes.js';
 import { isSameJson } from './json-value.js';
 import type { PartialFold, Steps } from './partial-fold.js';
 
@@ -25,12 +25,12 @@ const ONE_BY_ONE_MAX = 128;
  * @throws any error of the model from folding the whole history; REQUEST_TOO_LARGE
  */
 export function* eventsBehind(fold: PartialFold): Steps<EventsBehind> {
-  const changes = new MemberChanges(fold.initialValue);
+  const changes = new FieldChanges(fold.initialValue);
   const changing: number[] = [];
   let before = fold.initialValue;
   const value = yield* fold.valueOf(fold.events.keys(), (after, place) => {
     if (!isSameJson(before, after)) changing.push(place);
-    changes.note(after, place);
+    changes.record(after, place);
     before = after;
   });
   if (isSameJson(value, fold.initialValue)) return { value, places: [] };
@@ -41,9 +41,9 @@ export function* eventsBehind(fold: PartialFold): Steps<EventsBehind> {
 class Search {
   private readonly fold: PartialFold;
   private readonly value: unknown;
-  private readonly changes: MemberChanges;
+  private readonly changes: FieldChanges;
 
-  constructor(fold: PartialFold, value: unknown, changes: MemberChanges) {
+  constructor(fold: PartialFold, value: unknown, changes: FieldChanges) {
     this.fold = fold;
     this.value = value;
     this.changes = changes;
@@ -57,7 +57,7 @@ class Search {
     if (result !== undefined && isSameJson(result.value, this.value)) return newest;
     const missed = result === undefined ? undefined : changes.differingFrom(result.value);
     const candidates = [
-      changes.placesOf((member) => missed !== undefined && !missed.has(member)),
+      changes.placesOf((field) => missed !== undefined && !missed.has(field)),
       changes.placesOf(() => false),
       changing,
     ];

@@ -1,10 +1,10 @@
-import { isJsonObject, isSameJson, memberOf, type ValuePath } from './json-value.js';
+import { fieldOf, isJsonObject, isSameJson, type ValuePath } from './json-value.js';
 
 /**
  * Records which events changed which fields of a value during a fold. A list counts as one field, because removing an
  * item moves the others.
  */
-export class MemberChanges {
+export class FieldChanges {
   /**
    * By the JSON pointer (RFC 6901) of each leaf field: the positions of the events that changed it since it last had
    * its initial value.
@@ -19,16 +19,16 @@ export class MemberChanges {
   }
 
   /** Records the value after the event at this position. */
-  note(value: unknown, place: number): void {
+  record(value: unknown, place: number): void {
     this.compare('', this.initial, this.value, value, place);
     this.value = value;
   }
 
   /** Returns the positions of changes, in order. @param isLastEnough whether a field needs only its last change */
-  placesOf(isLastEnough: (member: string) => boolean): number[] {
+  placesOf(isLastEnough: (field: string) => boolean): number[] {
     const found = new Set<number>();
-    for (const [member, places] of this.places) {
-      for (const place of isLastEnough(member) ? places.slice(-1) : places) found.add(place);
+    for (const [field, places] of this.places) {
+      for (const place of isLastEnough(field) ? places.slice(-1) : places) found.add(place);
     }
     return [...found].sort((one, other) => one - other);
   }
@@ -38,36 +38,36 @@ export class MemberChanges {
     return [...this.places]
       .sort(([, one], [, other]) => other.length - one.length)
       .slice(0, countMax)
-      .map(([member]) => pathOf(member));
+      .map(([field]) => pathOf(field));
   }
 
   /** Returns the fields that differ between the current value and another one. */
   differingFrom(other: unknown): ReadonlySet<string> {
-    const differing = new MemberChanges(this.value);
-    differing.note(other, 0);
+    const differing = new FieldChanges(this.value);
+    differing.record(other, 0);
     return new Set(differing.places.keys());
   }
 
-  private compare(member: string, initial: unknown, before: unknown, after: unknown, place: number): void {
+  private compare(field: string, initial: unknown, before: unknown, after: unknown, place: number): void {
     const namesAfter = namesIn(after);
     const namesBefore = namesIn(before);
     if (namesAfter.length === 0 && namesBefore.length === 0) {
-      this.compareInnermost(member, initial, before, after, place);
+      this.compareInnermost(field, initial, before, after, place);
       return;
     }
     const compareWithin = (name: string, was: unknown, is: unknown) => {
       // Most fields are unchanged, so skip them early.
       if (was === is) return;
-      const within = `${member}/${name.replaceAll('~', '~0').replaceAll('/', '~1')}`;
-      this.compare(within, memberOf(initial, name), was, is, place);
+      const within = `${field}/${name.replaceAll('~', '~0').replaceAll('/', '~1')}`;
+      this.compare(within, fieldOf(initial, name), was, is, place);
     };
     const [was, is] = [isJsonObject(before) ? before : {}, isJsonObject(after) ? after : {}];
-    for (const name of namesAfter) compareWithin(name, memberOf(was, name), is[name]);
+    for (const name of namesAfter) compareWithin(name, fieldOf(was, name), is[name]);
     for (const name of namesBefore) if (!Object.hasOwn(is, name)) compareWithin(name, was[name], undefined);
   }
 
   private compareInnermost(
-    member: string,
+    field: string,
     initial: unknown,
     before: unknown,
     after: unknown,
@@ -75,11 +75,11 @@ export class MemberChanges {
   ): void {
     if (isSameJson(before, after)) return;
     if (isSameJson(initial, after)) {
-      this.places.delete(member);
+      this.places.delete(field);
       return;
     }
-    const places = this.places.get(member);
-    if (places === undefined) this.places.set(member, [place]);
+    const places = this.places.get(field);
+    if (places === undefined) this.places.set(field, [place]);
     else places.push(place);
   }
 }

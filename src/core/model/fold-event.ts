@@ -21,7 +21,7 @@ export function foldEvent(events: KnownEvents, state: unknown, event: FoldedEven
   if (event.version > known.version) {
     throw modelOutdated(events, event, `knows it only up to version ${known.version}`);
   }
-  const current = event.version === known.version ? event : broughtUp(events, known, event);
+  const current = event.version === known.version ? event : upcastEvent(events, known, event);
   const { guard } = events;
   guard?.protect(state);
   let next: unknown;
@@ -40,7 +40,7 @@ export function foldEvent(events: KnownEvents, state: unknown, event: FoldedEven
 }
 
 /** Copies the data, because an upcaster may return a constant of the model, which no fold may change. */
-function broughtUp(events: KnownEvents, known: KnownEvent, event: FoldedEvent): FoldedEvent {
+function upcastEvent(events: KnownEvents, known: KnownEvent, event: FoldedEvent): FoldedEvent {
   try {
     const data = toJson(upcast(known, event.version, event.data));
     return { ...event, version: known.version, data };

@@ -1,6 +1,5 @@
 import { z } from 'zod';
-import { freezeState } from './freeze-state.js';
-import { NotJsonError, toJson } from './json.js';
+import { isPlainObject, NotJsonError, toJson } from './json.js';
 
 /** Each fold is watched for this many events, because non-strict code that changes a frozen object fails silently. */
 const WATCHED_EVENTS = 16;
@@ -11,7 +10,7 @@ export interface Folding {
 }
 
 /** Words that describe the guarded value in messages. */
-interface Guarded {
+interface MessageWords {
   readonly name: string;
   /** What may share parts of the value. */
   readonly sharedBy: string;
@@ -19,7 +18,7 @@ interface Guarded {
   readonly others: string;
 }
 
-const STATES: Guarded = {
+const STATES: MessageWords = {
   name: 'state',
   sharedBy: 'states of other customers',
   others: 'an object of the model',
@@ -30,12 +29,12 @@ const STATES: Guarded = {
  * returns becomes part of many states. So every result of a fold is frozen before it is used.
  */
 export class FoldGuard {
-  private readonly subject: Guarded;
+  private readonly words: MessageWords;
   /** How many events each fold has been watched for. */
   private readonly watched = new Map<Folding['fold'], number>();
 
-  constructor(subject: Guarded = STATES) {
-    this.subject = subject;
+  constructor(words: MessageWords = STATES) {
+    this.words = words;
   }
 
   /** Also freezes a state that was read from a row, or a fold would fail for some states and not for others. */
@@ -58,12 +57,12 @@ export class FoldGuard {
   reasonFor(thrown: unknown, known: Folding, state: unknown, event: unknown): string {
     const message = thrown instanceof Error ? thrown.message : String(thrown);
     if (!(thrown instanceof TypeError) || !FROZEN.test(message)) return message;
-    const changed = this.changedPart(known, state, event) ?? this.subject.others;
+    const changed = this.changedPart(known, state, event) ?? this.words.others;
     return `${this.changedInPlace(changed)} (${message})`;
   }
 
   private changedInPlace(what: string): string {
-    return `it changed ${what}, which ${this.subject.sharedBy} may share: return a new value instead`;
+    return `it changed ${what}, which ${this.words.sharedBy} may share: return a new value instead`;
   }
 
   private notJson(next: unknown): string {
@@ -94,7 +93,7 @@ export class FoldGuard {
   }
 
   private pathText(path: readonly PropertyKey[]): string {
-    return z.core.toDotPath([this.subject.name, ...path]);
+    return z.core.toDotPath([this.words.name, ...path]);
   }
 }
 
@@ -115,10 +114,65 @@ function isFrozenJson(next: unknown, state: unknown): boolean {
 function difference(before: unknown, after: unknown): PropertyKey[] | undefined {
   if (before === after) return undefined;
   if (typeof before !== 'object' || typeof after !== 'object' || before === null || after === null) return [];
-  const [members, membersAfter] = [before, after] as [Record<string, unknown>, Record<string, unknown>];
-  for (const member of new Set([...Object.keys(before), ...Object.keys(after)])) {
-    const within = difference(members[member], membersAfter[member]);
-    if (within !== undefined) return [Array.isArray(before) ? Number(member) : member, ...within];
+  const [fields, fieldsAfter] = [before, after] as [Record<string, unknown>, Record<string, unknown>];
+  for (const field of new Set([...Object.keys(before), ...Object.keys(after)])) {
+    const within = difference(fields[field], fieldsAfter[field]);
+    if (within !== undefined) return [Array.isArray(before) ? Number(field) : field, ...within];
   }
   return undefined;
 }
+
+/**
+ * Deeply freezes the result of a fold, so that a later fold fails instead of changing objects that other customers'
+ * states share. Unchanged parts are already frozen, so only new parts cost time.
+ *
+ * @param before the frozen state that the fold was given
+ * @returns false if the value is not JSON; it may then be partly frozen
+ */
+function freezeState(value: unknown, before: unknown): boolean {
+  if (typeof value !== 'object') return isJsonPrimitive(value);
+  return value === null || value === before || freezeObject(value, before);
+}
+
+function isJsonPrimitive(value: unknown): boolean {
+  return typeof value === 'number'
+    ? Number.isFinite(value)
+    : typeof value === 'string' || typeof value === 'boolean';
+}
+
+/**
+ * Already frozen objects whose contents have been checked. Such an object has moved within the state, or is a constant
+ * that the author may have frozen only shallowly.
+ */
+const checkedObjects = new WeakSet<object>();
+
+function freezeObject(value: object, before: unknown): boolean {
+  const wasFrozen = Object.isFrozen(value);
+  if (wasFrozen && checkedObjects.has(value)) return true;
+  if (!freezeParts(value, before)) return false;
+  if (wasFrozen) checkedObjects.add(value);
+  else Object.freeze(value);
+  return true;
+}
+
+function freezeParts(value: object, before: unknown): boolean {
+  const isArray = Array.isArray(value);
+  if (!isArray && !isPlainObject(value)) return false;
+  // Unchanged fields keep their position, and reading them by position is much faster than by name.
+  const parts: readonly unknown[] = isArray ? value : Object.values(value);
+  const partsBefore = partsOf(before);
+  for (let at = 0; at < parts.length; at++) {
+    const part = parts[at];
+    // JSON omits an undefined field, which reads the same afterwards. In a list it would become null.
+    if (part === undefined && !isArray) continue;
+    if (!freezeState(part, at < partsBefore.length ? partsBefore[at] : undefined)) return false;
+  }
+  return true;
+}
+
+function partsOf(before: unknown): readonly unknown[] {
+  if (typeof before !== 'object' || before === null) return NO_PARTS;
+  return Array.isArray(before) ? before : Object.values(before);
+}
+
+const NO_PARTS: readonly unknown[] = [];

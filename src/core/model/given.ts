@@ -6,7 +6,7 @@ import { adoptAggregate } from './adopt.js';
 import type { Aggregate } from './aggregate.js';
 import type { EventOf, StateOf } from './definition.js';
 import { NotJsonError, toJson } from './json.js';
-import { isJsonObject, memberOf } from './json-value.js';
+import { fieldOf, isJsonObject } from './json-value.js';
 import {
   occurredAtMsOf,
   SimulatedStream,
@@ -157,11 +157,7 @@ function outcomeOf(aggregate: Aggregate, result: Result): Outcome<unknown> {
       const fields = isJsonObject(expected) ? Object.keys(expected) : [];
       if (fields.length === 0) throw misuse('thenHas() needs an object with at least one field of the state');
       const state = acceptedState();
-      assertSame(
-        aggregate,
-        expected,
-        Object.fromEntries(fields.map((name) => [name, memberOf(state, name)])),
-      );
+      assertSame(aggregate, expected, Object.fromEntries(fields.map((name) => [name, fieldOf(state, name)])));
     },
     thenRefused(reason = '') {
       isChecked = true;

@@ -6,18 +6,18 @@ export type ValuePath = readonly string[];
 /** Returns the value at a path, or undefined if there is none. */
 export function valueAt(state: unknown, path: ValuePath): unknown {
   let value = state;
-  for (const member of path) {
-    value = memberOf(value, member);
+  for (const field of path) {
+    value = fieldOf(value, field);
     if (value === undefined) return undefined;
   }
   return value;
 }
 
-export function memberOf(value: unknown, member: string): unknown {
-  if (typeof value !== 'object' || value === null || !Object.hasOwn(value, member)) return undefined;
+export function fieldOf(value: unknown, field: string): unknown {
+  if (typeof value !== 'object' || value === null || !Object.hasOwn(value, field)) return undefined;
   // The `length` of a list is not part of its JSON.
-  if (Array.isArray(value) && member === 'length') return undefined;
-  return (value as Record<string, unknown>)[member];
+  if (Array.isArray(value) && field === 'length') return undefined;
+  return (value as Record<string, unknown>)[field];
 }
 
 export type JsonObject = Readonly<Record<string, unknown>>;
@@ -42,8 +42,8 @@ function isSameList(one: unknown, other: unknown): boolean {
 
 /** Whether every field of `one` has the same value in `other`. */
 function isWithin(one: JsonObject, other: JsonObject): boolean {
-  for (const member of Object.keys(one)) {
-    if (!isSameJson(one[member], memberOf(other, member))) return false;
+  for (const field of Object.keys(one)) {
+    if (!isSameJson(one[field], fieldOf(other, field))) return false;
   }
   return true;
 }

@@ -5,7 +5,7 @@ export type JsonValue =
   | number
   | string
   | readonly JsonValue[]
-  | { readonly [member: string]: JsonValue };
+  | { readonly [field: string]: JsonValue };
 
 /**
  * Recursive walks of JSON, ours and the engine's, must not exhaust the stack.
@@ -38,9 +38,9 @@ function circular(value: unknown, path: readonly PropertyKey[]): NotJsonError | 
   if (path.length <= JSON_DEPTH_MAX) return undefined;
   const ancestors = new Set<unknown>();
   let current = value;
-  for (const [depth, member] of path.entries()) {
+  for (const [depth, field] of path.entries()) {
     ancestors.add(current);
-    current = (current as Record<PropertyKey, unknown>)[member];
+    current = (current as Record<PropertyKey, unknown>)[field];
     if (!ancestors.has(current)) continue;
     const error = new NotJsonError('is a circular reference, which JSON cannot hold');
     error.path.push(...path.slice(0, depth + 1));
@@ -66,22 +66,21 @@ function copyNumber(value: number): number {
 }
 
 function copyObject(value: object, depth: number): JsonValue {
-  const members: Record<string, JsonValue> = {};
-  for (const member of Object.keys(value)) {
-    const content = (value as Record<string, unknown>)[member];
-    if (content !== undefined || member === '__proto__')
-      members[member] = copyWithin(content, member, depth + 1);
+  const fields: Record<string, JsonValue> = {};
+  for (const field of Object.keys(value)) {
+    const content = (value as Record<string, unknown>)[field];
+    if (content !== undefined || field === '__proto__') fields[field] = copyWithin(content, field, depth + 1);
   }
-  return members;
+  return fields;
 }
 
-function copyWithin(content: unknown, member: string | number, depth: number): JsonValue {
+function copyWithin(content: unknown, field: string | number, depth: number): JsonValue {
   try {
     // Assigning to it would set the copy's prototype.
-    if (member === '__proto__') throw new NotJsonError('is a name that is not allowed');
+    if (field === '__proto__') throw new NotJsonError('is a name that is not allowed');
     return copy(content, depth);
   } catch (thrown) {
-    if (thrown instanceof NotJsonError) thrown.path.unshift(member);
+    if (thrown instanceof NotJsonError) thrown.path.unshift(field);
     throw thrown;
   }
 }

@@ -2,6 +2,7 @@ import type { ZodType } from 'zod';
 import type { FoldedEvent } from './aggregate.js';
 import type { Upcaster } from './definition.js';
 import type { FoldGuard } from './fold-guard.js';
+import { toJson } from './json.js';
 
 /** The name that stands for all unlisted types in a definition's `events`. */
 export const UNLISTED = '*';
@@ -49,4 +50,27 @@ export function upcast(known: KnownEvent, version: number, data: unknown): unkno
   let current = data;
   for (let from = version; from < known.version; from++) current = known.upcasters[from - 1]!(current);
   return current;
+}
+
+/** Implements `Aggregate.isNewest`. */
+export function isNewest(events: KnownEvents, type: string, version: number): boolean {
+  const known = events.byType.get(type);
+  return known === undefined || version >= known.version;
+}
+
+/** Implements `Aggregate.newest`. */
+export function newestShape(
+  events: KnownEvents,
+  type: string,
+  version: number,
+  data: unknown,
+): { version: number; data: unknown } {
+  const known = events.byType.get(type);
+  if (known === undefined || version >= known.version) return { version, data };
+  try {
+    // Upcasters get a copy, so the stored data survives one that changes its argument and then throws.
+    return { version: known.version, data: toJson(upcast(known, version, toJson(data))) };
+  } catch {
+    return { version, data };
+  }
 }

@@ -10,7 +10,7 @@ export interface Masks {
   readonly events: ReadonlyMap<string, readonly MaskPath[]>;
 }
 
-const ANY_MEMBER = '*';
+const ANY_FIELD = '*';
 
 /** Undefined if neither the state nor an event has a mask. @throws INVALID_MODEL */
 export function checkedMasks(where: string, stateMask: unknown, definitions: object): Masks | undefined {
@@ -19,7 +19,7 @@ export function checkedMasks(where: string, stateMask: unknown, definitions: obj
     if (mask === undefined) continue;
     const place = `${where}, event '${type}'`;
     const paths = pathsOf(place, mask);
-    checkMembers(place, paths, schema);
+    checkFields(place, paths, schema);
     events.set(type, paths);
   }
   if (stateMask === undefined && events.size === 0) return undefined;
@@ -35,18 +35,18 @@ function pathsOf(where: string, mask: unknown): MaskPath[] {
   const rule = "mask must be a list of paths like 'profile.email', without indexes of lists";
   if (!Array.isArray(mask)) throw invalidModel(where, `${rule}, but is ${show(mask)}`);
   return mask.map((path) => {
-    const members = typeof path === 'string' ? path.split('.') : [''];
-    if (members.some((member) => /^\d*$|[[\]]/.test(member)))
+    const fields = typeof path === 'string' ? path.split('.') : [''];
+    if (fields.some((field) => /^\d*$|[[\]]/.test(field)))
       throw invalidModel(where, `${rule}, but has ${show(path)}`);
-    return members;
+    return fields;
   });
 }
 
 /** A mistyped name would hide nothing. This can only be checked against a schema that allows no other fields. */
-function checkMembers(where: string, paths: readonly MaskPath[], schema: unknown): void {
+function checkFields(where: string, paths: readonly MaskPath[], schema: unknown): void {
   const { shape, catchall } = Object(Object(schema)._zod?.def);
   if (shape === undefined || (catchall !== undefined && catchall._zod.def.type !== 'never')) return;
-  const unknown = paths.find(([first]) => first !== ANY_MEMBER && !Object.hasOwn(shape, first!));
+  const unknown = paths.find(([first]) => first !== ANY_FIELD && !Object.hasOwn(shape, first!));
   if (unknown === undefined) return;
   throw invalidModel(
     where,
@@ -55,10 +55,10 @@ function checkMembers(where: string, paths: readonly MaskPath[], schema: unknown
 }
 
 /** Returns the rest of the paths inside a field or a list item. An empty path hides all of it. */
-export function pathsWithin(paths: readonly MaskPath[], member: string): MaskPath[] {
-  const mayBeIndex = !Number.isNaN(Number(member));
+export function pathsWithin(paths: readonly MaskPath[], field: string): MaskPath[] {
+  const mayBeIndex = !Number.isNaN(Number(field));
   const within = paths.flatMap((path) => {
-    const rest = path[0] === member || path[0] === ANY_MEMBER ? [path.slice(1)] : [];
+    const rest = path[0] === field || path[0] === ANY_FIELD ? [path.slice(1)] : [];
     return mayBeIndex || path.length === 0 ? [path, ...rest] : rest;
   });
   if (within.length <= paths.length) return within;
@@ -73,9 +73,9 @@ export function hidesAll(paths: readonly MaskPath[]): boolean {
 /** Returns a copy of a JSON value without the fields that the paths name. */
 export function masked(value: unknown, paths: readonly MaskPath[]): unknown {
   if (paths.length === 0 || typeof value !== 'object' || value === null) return value;
-  const kept = Object.entries(value).flatMap(([member, inner]) => {
-    const within = pathsWithin(paths, member);
-    return hidesAll(within) ? [] : [[member, masked(inner, within)] as const];
+  const kept = Object.entries(value).flatMap(([field, inner]) => {
+    const within = pathsWithin(paths, field);
+    return hidesAll(within) ? [] : [[field, masked(inner, within)] as const];
   });
   return Array.isArray(value) ? kept.map(([, item]) => item) : Object.fromEntries(kept);
 }

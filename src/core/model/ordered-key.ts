@@ -39,13 +39,13 @@ export function compareKeys(one: Key, other: Key): number {
 
 /** Decodes the key at the start of the bytes, and returns it with its encoded length. */
 export function decodeKey(bytes: Uint8Array): { key: Key; length: number } {
-  if (bytes[0] !== LIST) return decodeMember(bytes, 0);
+  if (bytes[0] !== LIST) return decodeItem(bytes, 0);
   const key: (string | number)[] = [];
   let at = 1;
   while (bytes[at] !== END) {
-    const member = decodeMember(bytes, at);
-    key.push(member.key);
-    at += member.length;
+    const item = decodeItem(bytes, at);
+    key.push(item.key);
+    at += item.length;
   }
   return { key, length: at + 1 };
 }
@@ -78,7 +78,7 @@ export function isListKey(bytes: Uint8Array): boolean {
 }
 
 /** The lists whose first item is in the range. So `2026-12` also finds keys that consist of a day and a currency. */
-export function withFirstMember({ start, end }: EncodedKeyRange): EncodedKeyRange {
+export function withFirstItem({ start, end }: EncodedKeyRange): EncodedKeyRange {
   const inList = (bytes: Uint8Array) => Uint8Array.of(LIST, ...bytes);
   return { start: inList(start), end: end && inList(end) };
 }
@@ -89,7 +89,7 @@ export function withFirstMember({ start, end }: EncodedKeyRange): EncodedKeyRang
  * encoded bytes
  */
 export function checkKey(value: unknown): Key {
-  const key = Array.isArray(value) ? checkList(value) : checkMember(value, 'a key');
+  const key = Array.isArray(value) ? checkList(value) : checkItem(value, 'a key');
   if (put(key, 0) === undefined) {
     throw invalidKey(`a key has more than ${LIMITS.keyBytesMax} bytes as it is stored: make it shorter`);
   }
@@ -99,10 +99,10 @@ export function checkKey(value: unknown): Key {
 function checkList(list: readonly unknown[]): Key {
   if (list.length === 0) throw invalidKey('a key is an empty list');
   // Each item takes at least two bytes, so a longer list is too large anyway.
-  return Array.from(list.slice(0, LIMITS.keyBytesMax), (member) => checkMember(member, 'a member of a key'));
+  return Array.from(list.slice(0, LIMITS.keyBytesMax), (item) => checkItem(item, 'a member of a key'));
 }
 
-function checkMember(value: unknown, what: string): string | number {
+function checkItem(value: unknown, what: string): string | number {
   if (typeof value === 'string') {
     // UTF-8 replaces lone surrogates, so two different texts would become one key.
     if (value.isWellFormed()) return value;
@@ -129,8 +129,8 @@ function put(key: Key, at: number): number | undefined {
   if (typeof key === 'string') return putText(key, at);
   scratch[at] = LIST;
   let end: number | undefined = at + 1;
-  for (const member of key) {
-    end = put(member, end);
+  for (const item of key) {
+    end = put(item, end);
     if (end === undefined) return undefined;
   }
   return putEnd(end);
@@ -166,7 +166,7 @@ function putEnd(at: number): number | undefined {
   return at + 1;
 }
 
-function decodeMember(bytes: Uint8Array, at: number): { key: string | number; length: number } {
+function decodeItem(bytes: Uint8Array, at: number): { key: string | number; length: number } {
   if (bytes[at] === NUMBER) return { key: decodeNumber(bytes, at + 1), length: 1 + NUMBER_BYTES };
   assert(bytes[at] === TEXT, 'a stored key is a number, a text or a list of them');
   const end = bytes.indexOf(END, at);

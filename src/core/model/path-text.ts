@@ -26,30 +26,30 @@ export function parsePath(text: string): ValuePath {
     const bracketed = taken(INDEX) ?? unquoted(taken(QUOTED_NAME));
     const hasDot = bracketed === undefined && path.length > 0 && text[at] === '.';
     if (hasDot) at++;
-    const member = bracketed ?? (hasDot || path.length === 0 ? taken(PLAIN_NAME) : undefined);
-    if (member === undefined) throw invalidPath(text, at);
-    path.push(member);
+    const field = bracketed ?? (hasDot || path.length === 0 ? taken(PLAIN_NAME) : undefined);
+    if (field === undefined) throw invalidPath(text, at);
+    path.push(field);
   }
   return path;
 }
 
 /** The inverse of `parsePath`. */
 export function pathText(path: ValuePath): string {
-  return path.map((member, at) => (at === 0 ? firstText(member) : laterText(member))).join('');
+  return path.map((field, at) => (at === 0 ? firstText(field) : laterText(field))).join('');
 }
 
-function firstText(member: string): string {
-  return isPlain(member) ? member : `[${JSON.stringify(member)}]`;
+function firstText(field: string): string {
+  return isPlain(field) ? field : `[${JSON.stringify(field)}]`;
 }
 
-function laterText(member: string): string {
-  if (/^\d+$/.test(member)) return `[${member}]`;
-  return isPlain(member) ? `.${member}` : `[${JSON.stringify(member)}]`;
+function laterText(field: string): string {
+  if (/^\d+$/.test(field)) return `[${field}]`;
+  return isPlain(field) ? `.${field}` : `[${JSON.stringify(field)}]`;
 }
 
-function isPlain(member: string): boolean {
+function isPlain(field: string): boolean {
   PLAIN_NAME.lastIndex = 0;
-  return PLAIN_NAME.exec(member)?.[0] === member;
+  return PLAIN_NAME.exec(field)?.[0] === field;
 }
 
 function unquoted(text: string | undefined): string | undefined {

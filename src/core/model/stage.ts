@@ -110,25 +110,25 @@ function hide(stage: SanitizeStage, { path, mask }: SecretField, event: Incoming
 
 /** A path applies to every item of a list. Unchanged parts are not copied. */
 function replaceAt(value: unknown, path: readonly string[], replace: (value: unknown) => unknown): unknown {
-  const [member, ...rest] = path;
-  if (member === undefined) return replace(value);
+  const [field, ...rest] = path;
+  if (field === undefined) return replace(value);
   if (Array.isArray(value)) {
     const items = value.map((item) => replaceAt(item, path, replace));
     return items.every((item, at) => item === value[at]) ? value : items;
   }
-  if (!isJsonObject(value) || !Object.hasOwn(value, member)) return value;
-  const { [member]: before, ...others } = value;
+  if (!isJsonObject(value) || !Object.hasOwn(value, field)) return value;
+  const { [field]: before, ...others } = value;
   const after = replaceAt(before, rest, replace);
   if (after === before) return value;
-  return after === undefined ? others : { ...value, [member]: after };
+  return after === undefined ? others : { ...value, [field]: after };
 }
 
 /** Merges the result of `add` into the event. @throws STAGE_FAILED */
 export function enriched(stage: EnrichStage, event: IncomingEvent, returned: unknown): IncomingEvent {
   if (returned === undefined) return event;
   const added = returnedJson(stage, event, returned);
-  const isPart = ([part, members]: [string, unknown]) =>
-    (part === 'data' || part === 'metadata') && isJsonObject(members) && isJsonObject(event[part]);
+  const isPart = ([part, fields]: [string, unknown]) =>
+    (part === 'data' || part === 'metadata') && isJsonObject(fields) && isJsonObject(event[part]);
   if (!isJsonObject(added) || !Object.entries(added).every(isPart))
     throw stageFailed(
       stage,

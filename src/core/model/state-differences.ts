@@ -1,4 +1,4 @@
-import { isJsonObject, isSameJson, memberOf, type ValuePath } from './json-value.js';
+import { fieldOf, isJsonObject, isSameJson, type ValuePath } from './json-value.js';
 import { pathText } from './path-text.js';
 
 /** A path at which two states differ. Undefined means that the state has no value there. */
@@ -26,13 +26,13 @@ export function stateDifferences(now: unknown, then: unknown): StateDifferences 
 
 function compare(path: ValuePath, now: unknown, then: unknown, found: StateDifferences): void {
   if (isSameJson(now, then)) return;
-  const bothHaveMembers =
+  const bothHaveFields =
     (isJsonObject(now) && isJsonObject(then)) || (Array.isArray(now) && Array.isArray(then));
-  if (!bothHaveMembers) {
+  if (!bothHaveFields) {
     found.count++;
     if (found.shown.length < SHOWN_MAX) found.shown.push({ path: pathText(path), now, then });
     return;
   }
-  for (const member of new Set([...Object.keys(now), ...Object.keys(then)]))
-    compare([...path, member], memberOf(now, member), memberOf(then, member), found);
+  for (const field of new Set([...Object.keys(now), ...Object.keys(then)]))
+    compare([...path, field], fieldOf(now, field), fieldOf(then, field), found);
 }

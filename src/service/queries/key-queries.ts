@@ -30,7 +30,7 @@ import {
   isListKey,
   isTextPrefix,
   selectKeys,
-  withFirstMember,
+  withFirstItem,
 } from '../../core/model/ordered-key.js';
 import type { PartitionMap } from '../../core/partition-map.js';
 import { asBuffer, compareBytes, NO_BYTES } from '../../lib/bytes.js';
@@ -188,7 +188,7 @@ export class KeyQueries implements CustomerQueries {
         const range = definition.kind === 'index' ? definition.select(keys) : selectKeys(keys);
         const hasLists = areListItems(keys) && (await this.hasListKeys(definition, patienceMs, context));
         const question = hasLists
-          ? { ...questionOf(withFirstMember(range), request, token?.last), equals: undefined }
+          ? { ...questionOf(withFirstItem(range), request, token?.last), equals: undefined }
           : questionOf(range, request, token?.last);
         const ask = { ...question, definition: id, patienceMs };
         const pageOf = (part: Pick<Question, 'after' | 'limit'>) =>

@@ -1,11 +1,15 @@
+import type { RemoveRequest } from '../../core/customer-store.js';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
+import { checkAggregateType, checkCustomerId } from '../../core/names.js';
+import { checkText, invalid, revisionNumber } from '../check-arguments.js';
 import type { CallBounds } from '../transport/call-bounds.js';
 import type { Pauses } from '../transport/calls-under-way.js';
 import { provesNotExecuted } from '../transport/error-mapping.js';
 import { withRetries } from '../transport/retry.js';
+import type { RemoveOptions } from '../types.js';
 
 /** After these errors a request may have been executed, or may still be. All other errors are definite refusals. */
-const FATE_UNKNOWN: ReadonlySet<ErrorCode> = new Set([
+const OUTCOME_UNKNOWN: ReadonlySet<ErrorCode> = new Set([
   'UNAVAILABLE',
   'RESOURCE_EXHAUSTED',
   'STORAGE_FULL',
@@ -27,7 +31,7 @@ export async function callRemoval<Result>(
   bounds: CallBounds,
   attempt: () => Promise<Result>,
 ): Promise<Result> {
-  let unknownFate: RingfoldError | undefined;
+  let unknownOutcome: RingfoldError | undefined;
   const attemptOnce = async () => {
     // Outside the `try`, because nothing has been sent yet and the outcome is known.
     pauses.throwIfEnded(bounds);
@@ -35,7 +39,7 @@ export async function callRemoval<Result>(
       return await attempt();
     } catch (thrown) {
       const error = RingfoldError.from(thrown);
-      if (isFateUnknown(error)) unknownFate = withUnknownFate(error);
+      if (isOutcomeUnknown(error)) unknownOutcome = withUnknownOutcome(error);
       throw error;
     }
   };
@@ -43,18 +47,37 @@ export async function callRemoval<Result>(
     return await withRetries(pauses, bounds, attemptOnce, provesNotExecuted);
   } catch (thrown) {
     // An earlier attempt's error would wrongly suggest that nothing was done.
-    throw unknownFate ?? thrown;
+    throw unknownOutcome ?? thrown;
   }
 }
 
-function isFateUnknown(error: RingfoldError): boolean {
-  return FATE_UNKNOWN.has(error.code) && !provesNotExecuted(error);
+function isOutcomeUnknown(error: RingfoldError): boolean {
+  return OUTCOME_UNKNOWN.has(error.code) && !provesNotExecuted(error);
 }
 
-function withUnknownFate(error: RingfoldError): RingfoldError {
+function withUnknownOutcome(error: RingfoldError): RingfoldError {
   const { code, retryAfterMs, details } = error;
   const message =
     `${error.message}; whether the removal was done is unknown: look with get before repeating it, ` +
     'a repeat also removes what was appended since';
   return new RingfoldError(code, message, { cause: error, retryAfterMs, details });
+}
+
+/** @throws INVALID_ARGUMENT */
+export function removeRequest(customerId: string, options: RemoveOptions): RemoveRequest {
+  checkText(customerId, 'the customer id');
+  checkCustomerId(customerId);
+  const { aggregate, expectedRevision } = options;
+  if (aggregate === undefined) {
+    if (expectedRevision === undefined) return { customerId };
+    throw invalid('expectedRevision is that of one stream: name its aggregate, or leave it out');
+  }
+  checkText(aggregate, 'the aggregate');
+  checkAggregateType(aggregate);
+  if (expectedRevision === undefined) return { customerId, aggregateType: aggregate };
+  return {
+    customerId,
+    aggregateType: aggregate,
+    expectedRevision: revisionNumber(expectedRevision, 'expectedRevision'),
+  };
 }
