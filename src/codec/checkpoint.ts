@@ -10,8 +10,8 @@ const CHECKPOINT_FORMAT = 1;
 const checkpointSeal = seal('ringfold checkpoint');
 
 /**
- * Where a subscription stands in all its partitions. Cursors stay encoded here: whoever puts checkpoints together
- * need not understand them. A partition without a cursor has not been begun.
+ * A subscription's position in all its partitions. Cursors stay encoded, so code that assembles checkpoints need not
+ * understand them. A partition without a cursor has not been started.
  */
 export interface Checkpoint {
   clusterId: string;
@@ -29,7 +29,7 @@ export function encodeCursor(cursor: Cursor): Uint8Array {
 function cursorToMessage(cursor: Cursor): ringfold.internal.ICursor {
   const { fromIndex, sentEvents, scan, appliedIndexMin, mark, range, inherited } = cursor;
   const last = scan?.last;
-  // Zeros need not be written, and a checkpoint holds a cursor for every partition.
+  // Omit zeros to save space, because a checkpoint holds a cursor for every partition.
   return {
     fromIndex: fromIndex || undefined,
     sentEvents: sentEvents || undefined,
@@ -39,7 +39,7 @@ function cursorToMessage(cursor: Cursor): ringfold.internal.ICursor {
     rangeStart: range?.start || undefined,
     rangeEnd: range?.end,
     removalKey: scan?.lastRemoval,
-    // Field by field: each event that a subscriber is sent has a cursor, and a spread costs ten times as much.
+    // No spread, which costs ten times as much: every event sent to a subscriber has a cursor.
     customerId: last?.customerId,
     aggregateType: last?.aggregateType,
     revision: last?.revision,
@@ -58,7 +58,7 @@ function inheritedToMessage(
   return message;
 }
 
-/** @throws INVALID_CHECKPOINT for bytes that are none */
+/** @throws INVALID_CHECKPOINT for invalid bytes */
 export function decodeCursor(bytes: Uint8Array): Cursor {
   const message = orInvalid(() => messages.Cursor.decode(bytes));
   const cursor = cursorFromMessage(message);
@@ -105,7 +105,7 @@ export function encodeCheckpoint(checkpoint: Checkpoint): string {
   return checkpointSeal.close(messages.Checkpoint.encode(message).finish());
 }
 
-/** @throws INVALID_CHECKPOINT for text that is none, or of a format this version does not know */
+/** @throws INVALID_CHECKPOINT for invalid text, or a format that this version does not know */
 export function decodeCheckpoint(text: string): Checkpoint {
   const bytes = checkpointSeal.open(text);
   if (bytes === undefined) throw invalidCheckpoint();

@@ -44,7 +44,7 @@ export function encodeClusterRecord(record: ClusterRecord): Uint8Array {
   }).finish();
 }
 
-/** @throws INTERNAL for a status that this version does not know, RangeError for bytes that are no record */
+/** @throws INTERNAL for a status that this version does not know, RangeError for invalid bytes */
 export function decodeClusterRecord(bytes: Uint8Array): ClusterRecord {
   const message = ClusterRecordRow.decode(bytes);
   const starts = message.partitionStarts;
@@ -76,7 +76,7 @@ export function encodeClusterCommand(command: ClusterCommand): Uint8Array {
   return CommandMessage.encode(commandToMessage(command)).finish();
 }
 
-/** @throws INTERNAL for a kind that this version does not know, RangeError for bytes that are no command */
+/** @throws INTERNAL for a kind that this version does not know, RangeError for invalid bytes */
 export function decodeClusterCommand(bytes: Uint8Array): ClusterCommand {
   const message = CommandMessage.decode(bytes);
   const command = commandFromMessage(message);
@@ -190,7 +190,7 @@ function moveFromMessage({ partition, fromNodeId, toNodeId }: ringfold.internal.
   return { partition: partition ?? 0, fromNodeId: fromNodeId ?? '', toNodeId: toNodeId ?? '' };
 }
 
-/** Each begins where the one before ends: as long as nothing was split. */
+/** Whether each range begins where the previous one ends, which holds until the first split. */
 function areInOrder(ranges: readonly KeyRange[]): boolean {
   return ranges.every(({ end }, i) => end === (ranges[i + 1]?.start ?? HASH_SPACE_SIZE));
 }

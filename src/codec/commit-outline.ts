@@ -17,7 +17,7 @@ export interface CommitOutline {
   content: Uint8Array;
 }
 
-/** @throws for bytes that are no message */
+/** @throws for invalid bytes */
 export function outlineOfCommit(value: Uint8Array): CommitOutline {
   const reader = Reader.create(value);
   const runs: Uint8Array[] = [];

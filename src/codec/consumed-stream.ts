@@ -1,4 +1,4 @@
-/** What consumers know of streams ↔ bytes: proto/ringfold/internal/storage.proto. Decoding throws on bytes that are none. */
+/** Consumers' stream rows ↔ bytes: proto/ringfold/internal/storage.proto. Decoding throws on invalid bytes. */
 import type { WriteRequest as Write } from '../core/customer-store.js';
 import type { ConsumedStream, ConsumerTimer, Origin } from '../core/stream/consumed-stream.js';
 import { ringfold } from './generated/messages.js';

@@ -3,7 +3,7 @@ import { ringfold } from './generated/messages.js';
 
 const message = ringfold.internal.ExportCursor;
 
-/** Where an export stands: after these keys, each from its hash on; empty before the first one. */
+/** An export's position: the last key sent of each kind, from its hash on. A key is empty before the first row. */
 export interface ExportCursor {
   partition: number;
   commit: Uint8Array;
@@ -16,7 +16,7 @@ export function encodeExportCursor(cursor: ExportCursor): Uint8Array {
   return message.encode(cursor).finish();
 }
 
-/** @throws INVALID_ARGUMENT for bytes that are none */
+/** @throws INVALID_ARGUMENT for invalid bytes */
 export function decodeExportCursor(bytes: Uint8Array): ExportCursor {
   try {
     const { partition, commit, tombstone, value, appendId } = message.decode(bytes);

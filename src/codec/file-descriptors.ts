@@ -1,6 +1,6 @@
 import { fileDescriptors } from './generated/descriptors.js';
 
-/** A FileDescriptorProto each: the public services of a node, health and reflection, as a Protobuf compiler sees them. */
+/** Encoded FileDescriptorProtos of a node's public services, including health and reflection. */
 export const FILE_DESCRIPTORS: readonly Uint8Array[] = fileDescriptors.map((file) =>
   Buffer.from(file, 'base64'),
 );

@@ -1,4 +1,4 @@
-/** Questions by keys between nodes, and page tokens ↔ bytes: proto/ringfold/internal/query.proto. */
+/** Key queries between nodes, and page tokens ↔ bytes: proto/ringfold/internal/query.proto. */
 import { RingfoldError } from '../core/errors.js';
 import type { KeyPage, KeyPlace, KeyQuery } from '../core/key-pages.js';
 import { NO_BYTES } from '../lib/bytes.js';
@@ -8,14 +8,14 @@ import { seal } from './sealed-text.js';
 const messages = ringfold.internal;
 const pageSeal = seal('ringfold page');
 
-/** What one node asks another for its partitions. */
+/** A query that one node sends to another for that node's partitions. */
 export interface RemoteKeyQuery extends KeyQuery {
   readonly partitions: readonly number[];
-  /** Where the range of each ends for who asks. Empty: an older version does not say. */
+  /** The end of each partition's range, as the sender sees it. Empty from an older version. */
   readonly rangeEnds: readonly number[];
-  /** `index/email/1`; empty: the customers themselves. */
+  /** Like `index/email/1`. Empty for the list of customers. */
   readonly definition: string;
-  /** The one key that is asked for. */
+  /** Set if the query is for exactly one key. */
   readonly equals: Uint8Array | undefined;
   readonly patienceMs: number;
 }
@@ -62,8 +62,8 @@ export function encodePageToken(of: string, last: KeyPlace): string {
 }
 
 /**
- * Where the page before has ended, and in which of these it was read; undefined for the first page.
- * @throws INVALID_ARGUMENT for a text that is no page token, or of another question
+ * Returns where the previous page ended, and which of `ofAny` it came from. Undefined for the first page.
+ * @throws INVALID_ARGUMENT for an invalid token, or the token of another query
  */
 export function decodePageToken(
   ofAny: readonly string[],

@@ -58,7 +58,7 @@ function contentToMessage(entry: LogEntry): ringfold.internal.ICustomerCommand {
   }
 }
 
-/** @throws INTERNAL for a kind that this version does not know, RangeError for bytes that are no entry */
+/** @throws INTERNAL for a kind that this version does not know, RangeError for invalid bytes */
 export function decodeLogEntry(bytes: Uint8Array): LogEntry {
   const message = CustomerCommand.decode(bytes);
   const { space, customerId, stampedAtMs, actor } = message;
@@ -127,7 +127,7 @@ export function decodeLogEntry(bytes: Uint8Array): LogEntry {
   );
 }
 
-/** About what an entry takes, without encoding it. */
+/** Estimates an entry's size without encoding it. */
 export function logEntrySizeBytes(entry: LogEntry): number {
   let sizeBytes = OVERHEAD_BYTES + entry.customerId.length;
   if (entry.kind === 'remove' || entry.kind === 'split') return sizeBytes;
@@ -153,7 +153,7 @@ const REMOVED_APPEND_BYTES = 45;
 const NO_COMMIT = { events: [] };
 const NO_BYTES = new Uint8Array(0);
 
-/** Older versions know what has one stream and no values. */
+/** An append to one stream without values keeps the form that older versions can read. */
 function appendToMessage(entry: AppendEntry): ringfold.internal.ICustomerCommand {
   const append = eventsToMessage(entry);
   const { restoredVersion } = entry;
@@ -244,8 +244,8 @@ function restoreFromMessage(message: ringfold.internal.IRestoreCommand): Restore
 
 type RestoreContent = Omit<RestoreEntry, keyof EntryBase>;
 
-function truncationToMessage({ before, ...cut }: TruncationEntry) {
-  const { aggregateType, firstRevision, expectedFirstRevision, countedIndex, nextAppendId } = cut;
+function truncationToMessage({ before, ...truncation }: TruncationEntry) {
+  const { aggregateType, firstRevision, expectedFirstRevision, countedIndex, nextAppendId } = truncation;
   const { state, stateVersion, recordedAtMs } = before;
   return {
     ...{ aggregateType, firstRevision, expectedFirstRevision, countedIndex },

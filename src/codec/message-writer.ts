@@ -1,23 +1,25 @@
-/** A buffer that grew beyond this while a message was written is let go of. */
+/** A buffer that grew beyond this size is not reused. */
 const KEPT_BYTES_MAX = 256 * 1024;
 const FIRST_BYTES = 4096;
-/** Texts up to this are written here, byte by byte: cheaper than a call into Node. Their length takes one byte. */
+/**
+ * Texts up to this length are written byte by byte, which is cheaper than a call into Node. Their length fits one byte.
+ */
 const SHORT_TEXT_MAX = 64;
 const SHORT_BYTES_MAX = 24;
 const ONE_BYTE_MAX = 0x7f;
 const VARINT_BYTES_MAX = 10;
 
 /**
- * Writes protobuf messages from front to back into one buffer that is used again and again, where protobufjs makes an
- * object for every field: what a node writes most of all is rows and answers. Generated code takes it as its `Writer`.
- * 64-bit integers are plain numbers (https://protobuf.dev/programming-guides/encoding/).
+ * Writes protobuf messages front to back into one reused buffer. protobufjs allocates an object for every field, which
+ * is too slow for rows and answers. Generated code uses this class as its `Writer`. 64-bit integers are plain numbers
+ * (https://protobuf.dev/programming-guides/encoding/).
  */
 export class MessageWriter {
-  /** Not at work: writing is never interrupted, unless by an error. */
+  /** The writer that is free for reuse. One is enough, because only an error can interrupt writing. */
   private static idle: MessageWriter | undefined;
   private buffer = Buffer.allocUnsafeSlow(FIRST_BYTES);
   private at = 0;
-  /** Where the lengths of messages within messages belong. */
+  /** The positions of the length prefixes of open nested messages. */
   private readonly forks: number[] = [];
 
   static create(): MessageWriter {
@@ -26,7 +28,7 @@ export class MessageWriter {
     return writer;
   }
 
-  /** All that was written; the writer is not to be used any more. */
+  /** Returns a copy of the message. The writer must not be used afterwards. */
   finish(): Buffer {
     const { buffer, at } = this;
     const message = Buffer.allocUnsafe(at);
@@ -93,7 +95,7 @@ export class MessageWriter {
     return this;
   }
 
-  /** Begins a message within this one. */
+  /** Begins a nested message. */
   fork(): this {
     this.reserve(1);
     this.forks.push(this.at);
@@ -101,7 +103,7 @@ export class MessageWriter {
     return this;
   }
 
-  /** Ends it: its length comes before it, and takes more than the byte that was left for it when it is long. */
+  /** Ends a nested message. If its length needs more than the one reserved byte, the content is moved. */
   ldelim(): this {
     const lengthAt = this.forks.pop()!;
     const start = lengthAt + 1;
@@ -119,7 +121,7 @@ export class MessageWriter {
     return this;
   }
 
-  /** False when it is none, or more than its length fits into a byte: nothing is written then. */
+  /** Returns false, and writes nothing, if the text is not ASCII. Its length must fit one byte. */
   private putAscii(value: string): boolean {
     const { length } = value;
     this.reserve(length + 1);

@@ -59,12 +59,12 @@ export interface Method<Sent, Received, Response> {
   readonly requestBytesMax: number;
   requestSerialize(request: Sent): Buffer;
   /**
-   * Returns the error for bytes that are no such request, or too many. If it threw, grpc-js would answer only
-   * "Error deserializing request".
+   * Returns the error for an invalid or oversized request. If it threw, grpc-js would answer only "Error deserializing
+   * request".
    */
   requestDeserialize(bytes: Uint8Array): OrError<Received>;
   responseSerialize(response: Response): Buffer;
-  /** @throws when the bytes are no such response */
+  /** @throws for invalid bytes */
   responseDeserialize(bytes: Uint8Array): Response;
 }
 

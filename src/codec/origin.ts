@@ -35,7 +35,7 @@ export function encodeOrigin(origin: Origin): Uint8Array {
   return ringfold.internal.Origin.encode(originToMessage(origin)).finish();
 }
 
-/** @throws RangeError for bytes that are no origin */
+/** @throws RangeError for invalid bytes */
 export function decodeOrigin(bytes: Uint8Array): Origin {
   return originFromMessage(ringfold.internal.Origin.decode(bytes));
 }

@@ -30,14 +30,14 @@ export function encodePeerFrame(frame: PeerFrame<EncodedPayload>): Uint8Array {
     readProbe: frame.readProbe as ringfold.internal.IReadProbe | undefined,
     readConfirmation: frame.readConfirmation as ringfold.internal.IReadConfirmation | undefined,
     troubles: frame.troubles as ringfold.internal.IReplicaTrouble[],
-    leaders: frame.leaders.map((news) => ({
-      ...news,
-      configuration: configurationToMessage(news.configuration),
+    leaders: frame.leaders.map((update) => ({
+      ...update,
+      configuration: configurationToMessage(update.configuration),
     })),
   }).finish();
 }
 
-/** @throws RangeError for bytes that are no frame, INTERNAL for kinds that this version does not know */
+/** @throws RangeError for invalid bytes, INTERNAL for kinds that this version does not know */
 export function decodePeerFrame<Payload>(
   bytes: Uint8Array,
   payloadOf: (group: number, encoded: Uint8Array) => Payload,
@@ -65,7 +65,7 @@ type GroupMessageWire = ringfold.internal.IGroupMessage;
 
 type OtherMessage<Payload> = Exclude<Message<Payload>, { kind: 'heartbeat' | 'heartbeat_response' }>;
 
-/** What there are many of travels in columns. The order among messages of a frame is no promise of Raft's. */
+/** Heartbeats are numerous, so they travel in columns. Raft does not depend on the order of a frame's messages. */
 function sortedByKind(groupMessages: readonly GroupMessage<EncodedPayload>[]) {
   const others: GroupMessageWire[] = [];
   let heartbeats: HeartbeatColumns | undefined;
@@ -85,7 +85,7 @@ function sortedByKind(groupMessages: readonly GroupMessage<EncodedPayload>[]) {
   return { others, heartbeats, responses };
 }
 
-/** As the wire has them. */
+/** Heartbeats in their wire format. */
 class HeartbeatColumns {
   readonly groups: number[] = [];
   readonly from: number[] = [];
@@ -103,7 +103,7 @@ class HeartbeatColumns {
   }
 }
 
-/** @throws RangeError when the columns are not of one length */
+/** @throws RangeError when the columns differ in length */
 function takeHeartbeats<Payload>(
   kind: 'heartbeat' | 'heartbeat_response',
   columns: ringfold.internal.IHeartbeats,
@@ -187,7 +187,7 @@ function messageFromWire<Payload>(
   return { group, message, isToLearner: wire.isToLearner ?? false };
 }
 
-/** Each kind is made in one piece: spreads of objects cost more than all else here. */
+/** Each kind is built as one literal, because spreads would cost more than everything else here. */
 function bodyFromWire<Payload>(
   wire: GroupMessageWire,
   payloadOf: (encoded: Uint8Array) => Payload,
@@ -232,7 +232,7 @@ function entryToWire(entry: Entry<EncodedPayload>): ringfold.internal.ILogEntry 
   return { index: entry.index, term: entry.term, kind: entryKindNumber(entry.kind, payload), payload };
 }
 
-/** What an entry's content is on disk and on the wire; undefined for none. */
+/** Returns an entry's content as it is stored and sent, or undefined if it has none. */
 export function encodedContent(entry: Entry<EncodedPayload>): Uint8Array | undefined {
   if (entry.kind === 'command') return entry.payload.encoded;
   if (entry.kind === 'configuration') return encodeConfiguration(entry.configuration);
@@ -247,7 +247,7 @@ function entryFromWire<Payload>(
   return entryOf(index ?? 0, term ?? 0, entryKindOf(kind ?? 0), payload ?? NO_BYTES, payloadOf);
 }
 
-/** The entry that these bytes are the content of. */
+/** Builds an entry from its encoded content. */
 export function entryOf<Payload>(
   index: number,
   term: number,
@@ -274,13 +274,13 @@ function readConfirmationFromWire({ round, groups }: ringfold.internal.IReadConf
   };
 }
 
-function leaderUpdateFromWire(news: ringfold.internal.ILeaderNews): LeaderUpdate {
+function leaderUpdateFromWire(update: ringfold.internal.ILeaderNews): LeaderUpdate {
   return {
-    group: news.group ?? 0,
-    term: news.term ?? 0,
-    configurationIndex: news.configurationIndex ?? 0,
-    leaderNodeId: news.leaderNodeId ?? '',
-    configuration: configurationFromMessage(news.configuration ?? {}),
+    group: update.group ?? 0,
+    term: update.term ?? 0,
+    configurationIndex: update.configurationIndex ?? 0,
+    leaderNodeId: update.leaderNodeId ?? '',
+    configuration: configurationFromMessage(update.configuration ?? {}),
   };
 }
 

@@ -7,7 +7,7 @@ const kinds = messages.LinkPartKind;
 
 export const PEER_LINK_PATH = '/ringfold.internal.Peer/Link';
 
-/** What a part is, as numbered on the wire. */
+/** The kinds of parts, as numbered on the wire. */
 export const PART = {
   frame: kinds.LINK_PART_KIND_FRAME,
   request: kinds.LINK_PART_KIND_REQUEST,
@@ -28,7 +28,7 @@ export interface LinkHello {
   /** Empty: none yet. */
   readonly clusterId: string;
   readonly nodeId: string;
-  /** Empty: whoever is there. */
+  /** Empty accepts any node. */
   readonly expectedNodeId: string;
   readonly nonce: Uint8Array;
   /** Empty: none. */
@@ -50,7 +50,7 @@ export interface LinkRefusal {
   readonly protocolMax: number;
 }
 
-/** A message between nodes, or a piece of one. */
+/** A message between nodes, or a chunk of one. */
 export interface LinkPart {
   readonly kind: number;
   readonly id: number;
@@ -99,7 +99,7 @@ export function encodePacketToSeal(parts: readonly LinkPart[]): Buffer {
   return encode({ packet: { parts: parts as ringfold.internal.ILinkPart[] }, seal: EMPTY_SEAL });
 }
 
-/** What a seal covers, and the seal, both as views; undefined when the message has none. */
+/** Returns views of the covered bytes and the seal, or undefined if the message has no seal. */
 export function splitSeal(message: Uint8Array): { covered: Buffer; seal: Buffer } | undefined {
   const coveredBytes = message.length - SEAL_FIELD_BYTES;
   if (coveredBytes < 0) return undefined;

@@ -14,14 +14,14 @@ export type PeerRequest =
   | { kind: 'customer_call'; method: string; request: Uint8Array; principal: string }
   /** Answered by an IdentityAnswer. */
   | { kind: 'identity' }
-  /** Answered by nothing. */
+  /** The answer is empty. */
   | { kind: 'transfer'; group: number; toNodeId: string };
 
 export function encodePeerRequest(request: PeerRequest): Uint8Array {
   return messages.PeerRequest.encode(toMessage(request)).finish();
 }
 
-/** @throws RangeError for bytes that are no request, or of a kind that is not known */
+/** @throws RangeError for invalid bytes, or an unknown kind */
 export function decodePeerRequest(bytes: Uint8Array): PeerRequest {
   const { snapshot, proposal, customerCall, identity, transfer } = messages.PeerRequest.decode(bytes);
   if (snapshot != null) return { kind: 'snapshot', group: snapshot.group ?? 0 };
@@ -63,15 +63,15 @@ function toMessage(request: PeerRequest): ringfold.internal.IPeerRequest {
 
 export interface IdentityAnswer {
   nodeId: string;
-  /** Empty: unfounded. */
+  /** Empty if the node belongs to no cluster yet. */
   clusterId: string;
-  /** It was told to found a cluster when nobody else has. */
+  /** The node is configured to found a cluster if no other node has. */
   isBootstrapping: boolean;
   /** The cluster has removed the node that asked. */
   askerIsRemoved: boolean;
   /** `host:port` where others gossip with the node. Empty: it does not gossip yet, or its version does not say. */
   gossipAddress: string;
-  /** What the node's model has. Empty: its version does not say. */
+  /** A summary of the node's model. Empty from an older version. */
   model: ModelSummary;
 }
 
@@ -91,7 +91,7 @@ export function decodeIdentityAnswer(bytes: Uint8Array): IdentityAnswer {
 
 export interface ClusterProposalAnswer {
   clusterId: string;
-  /** Of the command's entry. */
+  /** The log index of the command. */
   index: number;
 }
 

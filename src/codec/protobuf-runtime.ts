@@ -3,12 +3,11 @@ import protobuf from 'protobufjs/minimal.js';
 import { MessageWriter } from './message-writer.js';
 
 /**
- * What the generated code runs on: protobufjs, with changes that stay ours alone (protobufjs' own
- * settings are global to the process and would change other users of it).
+ * The runtime of the generated code: protobufjs with local changes. Its own settings are global to the process, and
+ * would affect other users of the library.
  *
- * - 64-bit integers are plain numbers, and a value above 2^53 - 1 is an error instead of a rounded one.
- * - A string that is not UTF-8 is an error (proto3 demands it) instead of replacement characters, and so is one
- *   that is shorter than it says.
+ * - 64-bit integers are plain numbers, and a value above 2^53 - 1 is an error instead of being rounded.
+ * - A string that is not UTF-8 is an error, as proto3 demands. So is a string that is shorter than its length says.
  */
 class StrictReader extends protobuf.BufferReader {
   static override create(bytes: Uint8Array): StrictReader {
@@ -18,7 +17,7 @@ class StrictReader extends protobuf.BufferReader {
     return new StrictReader(buffer);
   }
 
-  // The declared return types below allow numbers, but for uint64 and its like say `Long`.
+  // These return numbers, but the base class declares `Long`. `never` fits both.
   override uint64(): never {
     return toSafeNumber(this.varint()) as never;
   }
@@ -35,7 +34,7 @@ class StrictReader extends protobuf.BufferReader {
     return toSafeNumber(value) as never;
   }
 
-  // protobufjs cuts a string whose length points past the end; that is a damaged message.
+  // protobufjs truncates a string whose length points past the end, but such a message is damaged.
   override string(): string {
     const length = this.uint32();
     const start = this.pos;
@@ -44,7 +43,7 @@ class StrictReader extends protobuf.BufferReader {
     this.pos = end;
     const buffer = this.buf as Buffer;
     const text = buffer.toString('utf8', start, end);
-    // A replacement character may be in the text itself: only then look at the bytes again.
+    // A replacement character may be part of the text, so only then validate the bytes.
     if (text.includes('�') && !isUtf8(buffer.subarray(start, end))) {
       throw new RangeError('a string is not valid UTF-8');
     }
@@ -64,7 +63,7 @@ class StrictReader extends protobuf.BufferReader {
     return this.longVarint(value);
   }
 
-  /** As `varint`, two's complement of 64 bits taken for negative. */
+  /** Like `varint`, but read as a signed 64-bit integer. */
   private varintBig(): number | bigint {
     const value = this.varint();
     return typeof value === 'bigint' ? BigInt.asIntN(64, value) : value;

@@ -21,14 +21,14 @@ const ENTRY_KINDS = {
 
 const MARK_BYTES = 6;
 
-/** The payload of an entry that is empty but for the mark of its term. */
+/** The payload of an empty entry that carries the mark of its term. */
 export function encodeMark(mark: number): Uint8Array {
   const bytes = Buffer.alloc(MARK_BYTES);
   bytes.writeUIntBE(mark, 0, MARK_BYTES);
   return bytes;
 }
 
-/** @throws RangeError for bytes that are none */
+/** @throws RangeError for invalid bytes */
 export function decodeMark(bytes: Uint8Array): number {
   return asBuffer(bytes).readUIntBE(0, MARK_BYTES);
 }
@@ -69,7 +69,7 @@ export function entryKindNumber(kind: EncodedEntry['kind'], payload: Uint8Array 
   return isMarked ? EntryKind.ENTRY_KIND_MARK : ENTRY_KINDS[kind];
 }
 
-/** What a replica must not forget, and where its log begins. */
+/** A replica's durable Raft state, and the start of its log. */
 export interface ReplicaState {
   hardState: HardState;
   logStart: Position;
@@ -89,7 +89,7 @@ export function decodeReplicaState(value: Uint8Array): ReplicaState {
   return { hardState: { term, votedFor }, logStart: { index: logStartIndex, term: logStartTerm } };
 }
 
-/** As protobufjs wants it, for messages that hold one. */
+/** Converts a configuration for the messages that embed one. */
 export function configurationToMessage({ replicas, nextReplicaId }: Configuration) {
   return {
     replicas: replicas.map(({ id, nodeId, role }) => ({
@@ -120,7 +120,7 @@ export function decodeConfiguration(value: Uint8Array): Configuration {
 
 /** The replica of a group that this node has. */
 export interface ReplicaPlace {
-  /** 0: none any more. */
+  /** 0 if the node no longer has a replica. */
   slot: number;
   replicaId: number;
   /** Replicas up to this id are gone for good. */
@@ -136,10 +136,10 @@ export function decodeReplicaPlace(value: Uint8Array): ReplicaPlace {
   return { slot, replicaId, removedReplicaId };
 }
 
-/** Where the next replica's rows go. */
+/** The allocation of slots, which hold the rows of replicas. */
 export interface Slots {
   nextSlot: number;
-  /** Their rows are to be cleared. */
+  /** Slots whose rows are still to be deleted. */
   discardedSlots: readonly number[];
 }
 
@@ -152,23 +152,23 @@ export function decodeSlots(value: Uint8Array): Slots {
   return { nextSlot, discardedSlots };
 }
 
-/** Which hashes a partition has, since the log entry with this index. */
+/** A partition's range of hashes, since the log entry with this index. */
 export interface RangeRow extends KeyRange {
   index: number;
-  /** What that entry has split off. */
+  /** The partition that this entry split off. */
   splitOff?: SplitOff;
 }
 
-/** How the group of a new partition begins: after the entry of another one's log that has split it off. */
+/** The initial state of a new partition's group, which starts after the split entry in its parent's log. */
 export interface SplitOff {
   /** The new partition's number. */
   child: number;
-  /** Of that entry. */
+  /** The term of the split entry. */
   term: number;
-  /** The replica that everybody has voted for in the next term. */
+  /** The replica that all replicas count as having voted for in the next term. */
   leader: ReplicaId;
   configuration: Configuration;
-  /** Of the new partition's hashes. */
+  /** The end of the new partition's range. */
   rangeEnd: number;
 }
 
@@ -193,7 +193,7 @@ export function decodeRange(value: Uint8Array): RangeRow {
   };
 }
 
-/** Where the part of a partition is that is about to be split off. */
+/** The location of the copied rows that are about to be split off. */
 export interface SplitCopyRow {
   child: number;
   atHash: number;

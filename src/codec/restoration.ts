@@ -62,7 +62,7 @@ function rowFromMessage({ key, value }: ringfold.internal.RestorationCommand.IRo
   return { key: key ?? NO_BYTES, value: value ?? NO_BYTES };
 }
 
-/** About what the entry takes, without encoding it. */
+/** Estimates the entry's size without encoding it. */
 export function restorationSizeBytes({ step }: RestorationEntry): number {
   if (step.kind === 'keepers') return setSizeBytes(step.set);
   if (step.kind !== 'rows') return 0;

@@ -37,7 +37,7 @@ function kindToMessage(step: RestoreStep): ringfold.internal.IRestoreStep {
   }
 }
 
-/** @throws INVALID_ARGUMENT for a step that this version does not know, RangeError for bytes that are none */
+/** @throws INVALID_ARGUMENT for a step that this version does not know, RangeError for invalid bytes */
 export function decodeRestoreStep(bytes: Uint8Array): RestoreStep {
   const { restoreId, hash, check, begin, rows, keepers, finish, partition, beginPartition } =
     messages.RestoreStep.decode(bytes);

@@ -1,4 +1,4 @@
-/** Row values ↔ domain records: proto/ringfold/internal/storage.proto. Decoding throws on bytes that are none. */
+/** Row values ↔ domain records: proto/ringfold/internal/storage.proto. Decoding throws on invalid bytes. */
 import { auditOf } from '../core/access/actor.js';
 import type { StoredEvent } from '../core/customer-store.js';
 import type {
@@ -19,7 +19,7 @@ export function encodeCommit(commit: Commit): Uint8Array {
     index: commit.index,
     recordedAtMs: commit.recordedAtMs,
     appendId: commit.appendId,
-    // What is empty is left out: it would cost as much to read as what is not.
+    // Omit empty fields, because they would cost as much to read as full ones.
     actor: commit.actor || undefined,
     isImported: commit.isImported || undefined,
     originIndex: commit.originIndex,
@@ -54,7 +54,7 @@ export function decodeCommit(value: Uint8Array): Commit {
   return commit;
 }
 
-/** The index alone, which is written first: for those who pass over most commits. */
+/** Reads only the index, which is written first. For scans that skip most commits. */
 export function indexOfCommit(value: Uint8Array): number {
   let index = 0;
   let factor = 1;
@@ -168,7 +168,7 @@ export function decodeFoldedState(value: Uint8Array): FoldedState {
   return { revision, stateVersion, recordedAtMs, state };
 }
 
-/** Up to which revision a removed stream is to be cleared from disk. @param index of the entry that asks for it */
+/** Records the revision up to which a removed stream is to be erased. @param index the entry that requests it */
 export function encodeErasure(lastRevision: number, index = 0): Uint8Array {
   return messages.ErasureRow.encode({ lastRevision, index }).finish();
 }
@@ -177,7 +177,7 @@ export function decodeErasure(value: Uint8Array): number {
   return messages.ErasureRow.decode(value).lastRevision;
 }
 
-/** Of the entry that asks for it. */
+/** Returns the index of the entry that requested the erasure. */
 export function indexOfErasure(value: Uint8Array): number {
   return messages.ErasureRow.decode(value).index;
 }
@@ -214,7 +214,7 @@ export function decodeQuarantine(value: Uint8Array): Quarantine {
   return { reason, sinceMs };
 }
 
-/** What the store is: written once, when it is founded. */
+/** The store's identity, written when it is founded. */
 export interface Founding {
   clusterId: string;
   nodeId: string;

@@ -4,8 +4,8 @@ import { asBuffer } from '../lib/bytes.js';
 const CHECKSUM_BYTES = 4;
 
 /**
- * Opaque text for callers to keep: base64url of the bytes and a checksum. The checksum is not for secrecy; it is
- * there because such texts are stored by others, in columns that cut them off or fields that mix them up.
+ * Opaque text for callers to keep: the bytes and a checksum, in base64url. The checksum gives no secrecy. It detects
+ * texts that were truncated or mixed up in the caller's storage.
  */
 export interface Seal {
   close(bytes: Uint8Array): string;
@@ -13,10 +13,10 @@ export interface Seal {
   open(text: string): Buffer | undefined;
 }
 
-/** The name goes into the checksum, so name what is sealed and its version: one kind is never taken for another. */
+/** The name seeds the checksum, so one kind of text is never taken for another. Name the content and its version. */
 export function seal(name: string): Seal {
   const seed = crc32(name);
-  // zlib takes an empty array that has no memory for none at all, and forgets the seed.
+  // zlib treats an empty array without memory as no input, and then drops the seed.
   const checksumOf = (bytes: Uint8Array) => (bytes.length === 0 ? seed : crc32(asBuffer(bytes), seed));
   return {
     close(bytes) {
@@ -27,7 +27,7 @@ export function seal(name: string): Seal {
     },
     open(text) {
       const sealed = Buffer.from(text, 'base64url');
-      // Buffer passes over what is not base64url.
+      // Buffer skips characters that are not base64url.
       if (sealed.toString('base64url') !== text) return undefined;
       const lengthBytes = sealed.length - CHECKSUM_BYTES;
       if (lengthBytes < 0) return undefined;

@@ -6,23 +6,23 @@ import { seal } from './sealed-text.js';
 const message = ringfold.internal.SessionToken;
 const tokenSeal = seal('ringfold session token 1');
 
-/** A position in a partition's log that a read can ask to have been reached. */
+/** A position in a partition's log, which a read can require a replica to have reached. */
 export interface SessionToken {
   clusterId: string;
-  /** As the cluster was founded, however often it was split since. */
+  /** The partition's number when the cluster was founded, regardless of later splits. */
   partition: number;
-  /** Of the partition; another one numbers its log anew. */
+  /** The partition's generation. Each generation numbers its log afresh. */
   generation: number;
   index: number;
-  /** Of the history that the index is of. Absent: from before there were marks. */
+  /** The mark of the history that the index belongs to. Absent in tokens from before marks existed. */
   mark?: number;
-  /** Of the partition. Absent: as the cluster was founded. */
+  /** The partition's range. Absent if it is unchanged since the cluster was founded. */
   range?: KeyRange;
 }
 
 export function encodeSessionToken(token: SessionToken): string {
   const { clusterId, partition, generation, index, mark, range } = token;
-  // One literal without spreads: every append has a token made.
+  // One literal without spreads, because every append gets a token.
   const encoded = message.encode({
     clusterId,
     partition,
@@ -35,7 +35,7 @@ export function encodeSessionToken(token: SessionToken): string {
   return tokenSeal.close(encoded.finish());
 }
 
-/** @throws INVALID_SESSION_TOKEN for text that is none */
+/** @throws INVALID_SESSION_TOKEN for invalid text */
 export function decodeSessionToken(text: string): SessionToken {
   const bytes = tokenSeal.open(text);
   if (bytes === undefined) throw invalidToken();
@@ -46,7 +46,7 @@ export function decodeSessionToken(text: string): SessionToken {
     if (rangeEnd > 0) token.range = { start: rangeStart, end: rangeEnd };
     return token;
   } catch (cause) {
-    // A checksum keeps accidents out, not those who compute it.
+    // The checksum stops accidents, but a caller can compute it for any bytes.
     throw invalidToken(cause);
   }
 }

@@ -55,7 +55,7 @@ export function setFromMessage(message: ringfold.internal.ISetCommand): SetChang
   };
 }
 
-/** About what it takes, without encoding it. */
+/** Estimates the entry's size without encoding it. */
 export function setSizeBytes({ keepers }: SetChanges): number {
   let sizeBytes = 0;
   for (const { customers, totals } of keepers) {

@@ -142,7 +142,7 @@ export function decodeShortCheckpoint(
   const inherited = inheritedOf(table);
   if (!areWithinBounds(inherited)) throw invalidCheckpoint();
   const encoded = [...cursors].map(([partition, cursor]): [number, Uint8Array] => {
-    // Nobody knows the range of a partition that was split off after the backup. The rest of its parent stands for it.
+    // The range of a partition that was split off after the backup is unknown, so its parent's cursor covers it.
     const atBackup = origin && rangeOf(partition, map);
     const range = atBackup && cursor.range && cursor.range.end < atBackup.end ? atBackup : cursor.range;
     return [

@@ -1,11 +1,11 @@
-/** Parts of a snapshot on their way ↔ bytes: proto/ringfold/internal/replication.proto. */
+/** Chunks of a snapshot in transit ↔ bytes: proto/ringfold/internal/replication.proto. */
 import type { SnapshotMetadata } from '../core/raft/types.js';
 import { ringfold } from './generated/messages.js';
 import { configurationFromMessage, configurationToMessage } from './replica-rows.js';
 
 const message = ringfold.internal.SnapshotChunk;
 
-/** First what it is, then rows, then how many there were. */
+/** A snapshot is a header, then rows, then the count of rows. */
 export type SnapshotChunk =
   | { kind: 'header'; metadata: SnapshotMetadata }
   | { kind: 'rows'; rows: Uint8Array; checksum: number }
@@ -25,7 +25,7 @@ export function encodeSnapshotChunk(chunk: SnapshotChunk): Uint8Array {
   }
 }
 
-/** @throws RangeError for bytes that are none */
+/** @throws RangeError for invalid bytes */
 export function decodeSnapshotChunk(bytes: Uint8Array): SnapshotChunk {
   const { header, rows, checksum, rowCount } = message.decode(bytes);
   if (header != null) {

@@ -55,11 +55,11 @@ export interface TruncationVersion {
 }
 
 export interface RestoreAnswer {
-  /** The partitions that the step concerned, in the order of their ranges. */
+  /** The partitions that the step affected, in the order of their ranges. */
   readonly partitions: readonly RestoredPartition[];
   /** The answering node's model; empty except for `check`. */
   readonly model: ModelSummary;
-  /** Its indexes and projections, encoded; likewise. */
+  /** Its indexes and projections, encoded. Also only for `check`. */
   readonly views?: Uint8Array;
   /** Undefined: the restore is not complete. */
   readonly finished: FinishedRestore | undefined;

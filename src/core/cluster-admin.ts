@@ -1,4 +1,4 @@
-/** What a cluster tells its operators and smart clients: the control plane in the words of the domain. */
+/** The control plane in domain types: what a cluster reports to operators and smart clients. */
 
 import type { BackupAdmin } from './backup-admin.js';
 import type { MemberAddresses, MemberStatus, RecordedBackup } from './cluster/record.js';
@@ -12,14 +12,14 @@ export interface MemberView {
   readonly nodeId: string;
   readonly addresses: MemberAddresses;
   readonly zone: string;
-  /** Agreed on. */
+  /** The status that the cluster has agreed on. */
   readonly status: MemberStatus;
-  /** What the asked node sees at the moment. */
+  /** The current view of the node that answers. */
   readonly health: MemberHealth;
-  /** Of its partitions; replicas includes those that it leads. */
+  /** How many partitions it leads and holds. `replicas` includes the partitions that it leads. */
   readonly leaders: number;
   readonly replicas: number;
-  /** The highest feature level that its software knows; 0 when an older node answers, which does not say. */
+  /** The highest feature level that its software knows. 0 if the answering node is too old to report it. */
   readonly featureLevelMax: number;
 }
 
@@ -37,7 +37,7 @@ export interface PartitionView {
   /** Half-open range of customer hashes. */
   readonly start: number;
   readonly end: number;
-  /** Undefined: none is known at the moment. */
+  /** Undefined if no leader is known at the moment. */
   readonly leaderNodeId: string | undefined;
   readonly term: number;
   readonly configurationIndex: number;
@@ -46,7 +46,7 @@ export interface PartitionView {
   readonly placement: readonly string[];
 }
 
-/** How a replica on the asked node is doing. */
+/** The status of a replica on the node that answers. */
 export interface ReplicaStatus {
   readonly partition: number;
   readonly replicaId: number;
@@ -54,11 +54,11 @@ export interface ReplicaStatus {
   readonly term: number;
   readonly commitIndex: number;
   readonly appliedIndex: number;
-  /** Of a leader: entries that its slowest replica is behind; of others 0. */
+  /** On a leader, the entries by which its slowest replica trails. Otherwise 0. */
   readonly lagEntries: number;
   /** Why it does not serve; empty when it does. */
   readonly problem: string;
-  /** About what it takes on the node's disk; 0 when an older node answers, which does not say. */
+  /** Its approximate size on disk. 0 if the node is too old to report it. */
   readonly sizeBytes: number;
   /** Requests that it has served since the node started. */
   readonly operations: number;
@@ -70,14 +70,14 @@ export interface ClusterView {
   readonly clusterId: string;
   /** The node that answers. */
   readonly nodeId: string;
-  /** Grows with every change of what this node knows. */
+  /** Grows with every change to this node's view. */
   readonly version: number;
   readonly replicationFactor: number;
-  /** What all members may use; 0 when an older node answers, which does not say. */
+  /** The level that all members may use. 0 if the answering node is too old to report it. */
   readonly featureLevel: number;
   readonly members: readonly MemberView[];
   readonly partitions: readonly PartitionView[];
-  /** Absent: none was recorded. */
+  /** Absent if no backup was recorded. */
   readonly lastBackup?: LastBackup;
 }
 
@@ -92,7 +92,7 @@ export interface RecordBackupRequest {
   readonly backup: RecordedBackup;
 }
 
-/** A part of the view, for those who ask for that part alone. */
+/** Parts of the view, for calls that need only that part. */
 export type MemberList = Omit<ClusterView, 'partitions'>;
 export type PartitionList = Omit<ClusterView, 'members' | 'featureLevel' | 'lastBackup'>;
 
@@ -103,13 +103,13 @@ export interface NodeView {
   readonly replicas: readonly ReplicaStatus[];
   /** Replica moves that this node's leaders have under way. */
   readonly movesInProgress: number;
-  /** What its model has; empty when an older node answers, which does not say. */
+  /** A summary of its model. Empty if the node is too old to report it. */
   readonly model: ModelSummary;
-  /** Indexes and projections that are being built, or that something is wrong with. */
+  /** Indexes and projections that are being built, or have a problem. */
   readonly derived: readonly DerivedStatus[];
-  /** Of data ports that other machines can reach: `access control`, `TLS`, or both. Absent: nothing. */
+  /** What its externally reachable data ports lack: `access control`, `TLS`, or both. Absent if nothing. */
   readonly portsLack?: readonly string[];
-  /** Absent: there are none, or the node is too old to say. */
+  /** Absent if there are none, or the node is too old to report them. */
   readonly consumers?: readonly ConsumerProgress[];
 }
 
@@ -124,30 +124,30 @@ export interface ConsumerProgress {
   readonly parkedCount: number;
 }
 
-/** An index or projection, as far as the node leads. */
+/** The status of an index or projection in the partitions that the node leads. */
 export interface DerivedStatus {
   readonly kind: 'index' | 'projection';
   readonly name: string;
   readonly version: number;
-  /** That the node leads. */
+  /** The number of partitions that the node leads. */
   readonly partitions: number;
-  /** Of the events of these partitions. */
+  /** The share of these partitions' events that has been processed. */
   readonly countedPercent: number;
   /** Events or customers for which a function of the definition failed since the node started. */
   readonly failures: number;
-  /** Empty: none. */
+  /** Empty if there was none. */
   readonly lastFailure: string;
-  /** Its functions are not those that it was begun with, but its version is. */
+  /** Its functions have changed since it was started, but its version has not. */
   readonly isChanged: boolean;
   /** The longest that a function of the definition took for one event; 0 while that is within the limit. */
   readonly slowestMs: number;
-  /** Keys of the whole cluster that several customers have, although the index is unique. One node tells of them. */
+  /** Keys of a unique index that several customers share, in the whole cluster. Only one node reports them. */
   readonly clashes: number;
-  /** One of these keys, as JSON; empty: none. */
+  /** One of these keys, as JSON. Empty if there is none. */
   readonly clashingKey: string;
 }
 
-/** The whole table first, then what has changed. `partitions` and `members` hold only what is new. */
+/** The first update holds the whole table. Later ones hold only the changed `partitions` and `members`. */
 export interface TopologyUpdate {
   readonly clusterId: string;
   readonly version: number;
@@ -161,24 +161,24 @@ export interface MemberEvent {
   readonly member: MemberView;
 }
 
-/** What the software of a cluster's nodes would allow, and what it uses. */
+/** The feature level that a cluster uses, and the level that its software would allow. */
 export interface UpgradeView {
-  /** In force. It is never lowered. */
+  /** The level in force. It is never lowered. */
   readonly featureLevel: number;
-  /** The highest one that the software of the asked node knows. */
+  /** The highest level that the answering node's software knows. */
   readonly featureLevelMax: number;
-  /** Members whose software does not know that one. While there are some, nothing is raised. */
+  /** Members whose software does not know that level. They block the upgrade. */
   readonly inTheWay: readonly MemberView[];
 }
 
 export interface UpgradeRequest {
-  /** Only tell what would happen. */
+  /** Only reports what would happen. */
   readonly checkOnly: boolean;
 }
 
 export interface SplitRequest {
   readonly partition: number;
-  /** The first customer hash of the new partition; undefined: the cluster chooses. */
+  /** The first customer hash of the new partition. Undefined lets the cluster choose. */
   readonly atHash?: number;
 }
 
@@ -191,21 +191,21 @@ export interface SplitView {
 
 export interface MoveRequest {
   readonly partition: number;
-  /** Who holds a replica now. */
+  /** The node that holds the replica now. */
   readonly fromNodeId: string;
-  /** Who is to hold it instead. */
+  /** The node that should hold it instead. */
   readonly toNodeId: string;
 }
 
 export interface SnapshotRequest {
   readonly partition: number;
-  /** Only what is new since then; undefined: all. */
+  /** Only the changes since this position. Default: everything. */
   readonly since?: MarkedPosition;
-  /** Only what was removed. */
+  /** Only removals. */
   readonly removalsOnly?: boolean;
 }
 
-/** What a snapshot shows: all that the partition had applied at one moment. */
+/** The moment of a snapshot, which holds everything that the partition had applied by then. */
 export interface SnapshotMoment extends MarkedPosition {
   /** Half-open range of customer hashes. */
   readonly start: number;
@@ -214,16 +214,16 @@ export interface SnapshotMoment extends MarkedPosition {
   readonly takenAtMs: number;
 }
 
-/** A part of a snapshot, in the order of customer hashes. */
+/** A chunk of a snapshot. Chunks are ordered by customer hash. */
 export interface SnapshotPiece {
-  /** Of the first piece, which has nothing else. */
+  /** Set in the first chunk, which holds nothing else. */
   readonly moment?: SnapshotMoment;
-  /** An `ExportResponse` as it is encoded, for those who only keep it. */
+  /** An encoded `ExportResponse`, so that a caller can store it without decoding. */
   readonly histories: Uint8Array;
-  /** The customers in it have hashes from the one to the other, both included. */
+  /** The range of its customers' hashes, with both ends included. */
   readonly firstHash: number;
   readonly lastHash: number;
-  /** What is in it, to be counted. */
+  /** Counts of its contents. */
   readonly events: number;
   readonly values: number;
   readonly removals: number;
@@ -233,36 +233,40 @@ export interface SnapshotPiece {
 export interface ClusterAdmin {
   readonly backups: BackupAdmin;
   describeCluster(context: CallContext): Promise<ClusterView>;
-  /** About the asked node, or another one that it asks. */
+  /** Describes this node, or asks the node with `nodeId`. */
   describeNode(context: CallContext, nodeId?: string): Promise<NodeView>;
   watchTopology(context: CallContext): AsyncIterable<TopologyUpdate>;
-  /** Every member as `joined` first, then what happens. */
+  /** Yields every member as `joined` first, then the changes. */
   watchMembers(context: CallContext): AsyncIterable<MemberEvent>;
-  /** Resolves when the other one leads. @throws INVALID_ARGUMENT (no such partition or replica), UNAVAILABLE */
+  /** Resolves when `toNodeId` leads. @throws INVALID_ARGUMENT (no such partition or replica), UNAVAILABLE */
   transferLeader(partition: number, toNodeId: string, context: CallContext): Promise<void>;
   /**
-   * Marks a member as draining; resolves when that is agreed on. The node empties by itself and is then removed.
+   * Marks a member as draining, and resolves when the cluster has agreed. The node hands over its replicas and is then
+   * removed.
    * @throws INVALID_ARGUMENT (no such member, or no active one would remain)
    */
   drain(nodeId: string, context: CallContext): Promise<void>;
-  /** Takes `draining` back while the node has not been removed. */
+  /** Cancels `drain`, unless the node has already been removed. */
   undrain(nodeId: string, context: CallContext): Promise<void>;
   /**
-   * Raises the feature level to the highest that this node's software knows, unless members are in the way. For good:
-   * older software cannot come back. @throws UNAVAILABLE
+   * Raises the feature level to the highest that this node's software knows, unless members block it. This cannot be
+   * undone: older software cannot return. @throws UNAVAILABLE
    */
   upgrade(request: UpgradeRequest, context: CallContext): Promise<UpgradeView>;
-  /** Divides a partition in two; resolves when that is agreed on, before it is done. @throws INVALID_ARGUMENT, UNAVAILABLE */
+  /**
+   * Splits a partition in two. Resolves when the cluster has agreed, before the work is done.
+   * @throws INVALID_ARGUMENT, UNAVAILABLE
+   */
   splitPartition(request: SplitRequest, context: CallContext): Promise<SplitView>;
   /**
-   * All that a partition holds, or what is new since an earlier snapshot, as of one moment after the call.
-   * @throws INVALID_ARGUMENT (no such partition, or `since` is no position of its history), UNAVAILABLE
+   * Yields a partition's contents, or the changes since an earlier snapshot, as of one moment after the call.
+   * @throws INVALID_ARGUMENT (no such partition, or `since` is not a position in its history), UNAVAILABLE
    */
   snapshot(request: SnapshotRequest, context: CallContext): AsyncIterable<SnapshotPiece>;
   /** Resolves when the move is agreed on, before it is done. @throws INVALID_ARGUMENT, UNAVAILABLE */
   movePartition(request: MoveRequest, context: CallContext): Promise<void>;
   /**
-   * Has the cluster remember a backup as its last good one.
+   * Records a backup as the cluster's last good one.
    * @throws INVALID_ARGUMENT (another cluster, or one below feature level 7), UNAVAILABLE
    */
   recordBackup(request: RecordBackupRequest, context: CallContext): Promise<void>;

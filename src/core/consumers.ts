@@ -7,7 +7,7 @@ export interface ConsumerSettings extends ConsumerFilter {
   readonly name: string;
 }
 
-/** When a process started: so long before its call, and at this time by its own clock. */
+/** When a process started: how long before its call, and at what time by its own clock. */
 export interface ProcessStart {
   readonly beganAgoMs?: number;
   readonly beganAtMs?: number;
@@ -22,33 +22,33 @@ export type ConsumerStart = ProcessStart &
   );
 
 export interface TakeRequest {
-  /** Whose partitions. */
+  /** The node whose partitions supply the events. */
   readonly nodeId: string;
   readonly consumer: ConsumerSettings;
   readonly start: ConsumerStart;
   readonly sessionId: string;
-  /** Deliveries that the process has at a time. */
+  /** The most deliveries that the process handles at once. */
   readonly capacity: number;
   readonly waitMs: number;
-  /** The highest id that has come: what an answer had that was lost comes again. */
+  /** The highest id received. Deliveries from a lost answer are sent again. */
   readonly receivedId: number;
-  /** The process ends: what it has not finished is for others at once. */
+  /** The process is ending, so its unfinished deliveries go to other processes at once. */
   readonly isLeaving: boolean;
-  /** Deliveries that are done and lead to nothing: this saves a call of `finishEvents`. */
+  /** Deliveries that are done without effects. This saves a call of `finishEvents`. */
   readonly doneIds: readonly number[];
 }
 
-/** An event for a consumer, or a call that it has asked for earlier. */
+/** An event or a due timer for a consumer. */
 export interface Delivery {
-  /** Of the session. */
+  /** Unique within the session. */
   readonly id: number;
-  /** The same at every attempt, and of no other delivery. */
+  /** Unique to the event or timer, and the same for every attempt. */
   readonly key: string;
-  /** From 1. */
+  /** Starts at 1. */
   readonly attempt: number;
-  /** Processes in a row that ended or fell silent while they had it. */
+  /** The processes in a row that ended or fell silent while handling it. */
   readonly losses: number;
-  /** What the consumer keeps for the stream, as JSON; empty: nothing. */
+  /** The consumer's state for the stream, as JSON. Empty if there is none. */
   readonly state: Uint8Array;
   readonly subject: DeliveryContent;
 }
@@ -78,10 +78,10 @@ export interface FinishedDelivery {
   readonly outcome: DeliveryDone | DeliveryFailed;
 }
 
-/** All of it is kept together, and the writes are done exactly once. */
+/** The effects of a handler. They are stored atomically, and the writes apply exactly once. */
 export interface DeliveryDone {
   readonly kind: 'done';
-  /** Undefined: as before. Empty: nothing. */
+  /** Undefined keeps the state, and empty clears it. */
   readonly state: Uint8Array | undefined;
   readonly writes: readonly WriteRequest[];
   readonly later: readonly TimerRequest[];
@@ -98,7 +98,7 @@ export const NO_EFFECTS: DeliveryDone = {
 };
 
 export interface TimerRequest {
-  /** In place of one of the name. */
+  /** Replaces any timer of the same name. */
   readonly name: string;
   readonly afterMs: number;
   /** JSON. */
@@ -113,7 +113,7 @@ export interface DeliveryFailed {
   readonly message: string;
   /** May be `UNTIL_RETRIED_MS`. */
   readonly retryAfterMs: number;
-  /** The customer's next event comes, and this one waits for an operator. */
+  /** The customer's next event is delivered, while this one waits for an operator. */
   readonly isParked: boolean;
 }
 
@@ -122,7 +122,7 @@ export interface ListConsumersRequest {
   readonly nodeId: string | undefined;
   /** Undefined: all. */
   readonly consumer: string | undefined;
-  /** Events in trouble, of each consumer. */
+  /** The most failed events to list for each consumer. */
   readonly limit: number;
   /** Count what each consumer keeps, which reads all its rows. */
   readonly withInventory?: boolean;
@@ -141,9 +141,9 @@ export interface ConsumerInventory {
 export interface ConsumerView extends ConsumerSettings {
   /** Processes that take events at the moment. */
   readonly sessions: number;
-  /** That it has not passed, or more where there are many. */
+  /** The appends that it has not processed yet. A large number may be an overestimate. */
   readonly appendsBehind: number;
-  /** Since the oldest event was recorded that is waiting for it. */
+  /** The time since the oldest unprocessed event was recorded. */
   readonly behindMs: number;
   readonly waitingCount: number;
   readonly parkedCount: number;
@@ -152,17 +152,17 @@ export interface ConsumerView extends ConsumerSettings {
   readonly inventory?: ConsumerInventory;
 }
 
-/** An event, or a timer, that a consumer could not deal with. */
+/** An event or timer whose handler has failed. */
 export interface TroubledEvent {
   readonly customerId: string;
   readonly aggregateType: string;
   readonly revision: number;
-  /** Empty: it is an event. */
+  /** The timer's name. Empty for an event. */
   readonly timer: string;
   readonly isParked: boolean;
   readonly attempts: number;
   readonly message: string;
-  /** 0: there will be none. */
+  /** 0 if no retry is scheduled. */
   readonly retryAtMs: number;
 }
 
@@ -171,20 +171,23 @@ export interface ChangeConsumerRequest {
   readonly nodeId: string | undefined;
   readonly consumer: string;
   readonly action: 'retry' | 'skip' | 'forget';
-  /** Undefined: all that it has trouble with. */
+  /** Undefined means all customers with failed events. */
   readonly customerId: string | undefined;
 }
 
 /**
- * Events shared by the processes of a consumer: a customer's in their order and one at a time, those of many customers at
- * once. All methods fail with RingfoldError.
+ * Shares events among the processes of a consumer. A customer's events go in order and one at a time, and different
+ * customers run concurrently. All methods fail with RingfoldError.
  */
 export interface EventConsumers {
   /** @throws INVALID_ARGUMENT when the filter needs a feature level that the cluster lacks */
   takeEvents(request: TakeRequest, context: CallContext): Promise<readonly Delivery[]>;
-  /** One each, in order: CANCELLED when somebody else has the delivery by now, what the model says of events that it refuses. */
+  /**
+   * Returns one result per delivery, in order: undefined for success, CANCELLED if another process has the delivery by
+   * now, or the model's error for events that it refuses.
+   */
   finishEvents(request: FinishRequest, context: CallContext): Promise<readonly (RingfoldError | undefined)[]>;
   listConsumers(request: ListConsumersRequest, context: CallContext): Promise<readonly ConsumerView[]>;
-  /** How many events were retried or skipped. */
+  /** Returns how many events were retried or skipped. */
   changeConsumer(request: ChangeConsumerRequest, context: CallContext): Promise<number>;
 }

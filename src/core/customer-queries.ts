@@ -1,19 +1,19 @@
 import type { CallContext } from './customer-store.js';
 import type { Key, KeySelection } from './model/derived.js';
 
-/** A page of what has keys. */
+/** Asks for a page of an index, a projection or the list of customers. */
 export interface KeysRequest {
   readonly keys: KeySelection;
   /** From 1 to `LIMITS.pageItemsMax`. */
   readonly limit: number;
-  /** Of the page before; empty: the first one. */
+  /** The token of the previous page. Empty for the first page. */
   readonly pageToken: string;
   /** Highest key first. */
   readonly isDescending: boolean;
 }
 
 export interface FindRequest extends KeysRequest {
-  /** Undefined: all customers, in an order of their own. */
+  /** Undefined lists all customers, in an internal order. */
   readonly index: string | undefined;
 }
 
@@ -25,7 +25,7 @@ export interface FindPage {
 
 export interface FoundCustomer {
   readonly customerId: string;
-  /** By which it was found; undefined without an index. */
+  /** The key that matched. Undefined without an index. */
   readonly key: Key | undefined;
 }
 
@@ -46,8 +46,8 @@ export interface ProjectionEntry {
 }
 
 /**
- * Questions that concern all customers: as of some moment after the call. All methods fail with RingfoldError: INVALID_ARGUMENT for
- * an index or projection that the model does not have, UNAVAILABLE while it is being built.
+ * Queries over all customers, answered as of some moment after the call. All methods fail with RingfoldError:
+ * INVALID_ARGUMENT for an index or projection that the model does not have, UNAVAILABLE while it is being built.
  */
 export interface CustomerQueries {
   find(request: FindRequest, context: CallContext): Promise<FindPage>;

@@ -1,6 +1,6 @@
 /**
- * What a node does for its callers, in the words of the domain. The gRPC services and the embedded node both
- * speak to this interface; revisions are plain numbers, data is JSON in UTF-8 bytes.
+ * The data plane in domain types, shared by the gRPC services and the embedded node. Revisions are plain numbers, and
+ * data is JSON in UTF-8 bytes.
  */
 
 /** An event as proposed: `data` and `metadata` are bytes of JSON, checked by the node. */
@@ -22,7 +22,7 @@ export interface StoredEvent {
   data: Uint8Array;
   metadata: Uint8Array;
   occurredAtMs: number;
-  /** `occurredAtMs` came with the append; otherwise it is when the node took the event. */
+  /** True if the append gave `occurredAtMs`. Otherwise that is the time when the node accepted the event. */
   isTimeGiven?: boolean;
 }
 
@@ -32,7 +32,7 @@ export interface RecordedEvent extends StoredEvent {
   revision: number;
   recordedAtMs: number;
   appendId: Uint8Array;
-  /** In exports, of the first event of a stream whose earlier ones were not retained: the state that they led to. */
+  /** In exports, on the first event of a truncated stream: the state that the dropped events led to. */
   stateBefore?: StateBefore;
   /** The account that appended it, or `consumer:NAME`. Absent: access control was off. */
   actor?: string;
@@ -44,7 +44,7 @@ export interface StateBefore {
   /** As JSON in UTF-8. */
   state: Uint8Array;
   stateVersion: number;
-  /** Of the last event before. */
+  /** The time of the last dropped event. */
   recordedAtMs: number;
 }
 
@@ -54,32 +54,33 @@ export type ExpectedRevision =
   | { kind: 'stream_exists' }
   | { kind: 'exact'; revision: number };
 
-/** Who calls, until when, and whether the caller has gone. */
+/** The caller's identity, deadline and cancellation. */
 export interface CallContext {
   principal: string;
   /** On the node's clock; Infinity for none. */
   deadlineMs: number;
   signal?: AbortSignal;
-  /** As `signal.aborted`, for who only looks: a signal costs more to make than many a call. */
+  /** Like `signal.aborted`, for code that only polls: creating a signal costs more than many calls do. */
   isCancelled?: boolean;
-  /** The caller knows the owners itself: what another node owns is refused with NOT_OWNER and not passed on. */
+  /**
+   * The caller does its own routing, so a request for another owner fails with NOT_OWNER instead of being forwarded.
+   */
   isForOwner?: boolean;
   /** Absent: the caller has room for any answer. */
   room?: AnswerRoom;
 }
 
 /**
- * The memory that a caller has for states and values. Lookups that wait for one read barrier are all answered in one turn
- * of the event loop, before a port sees the first answer, so the store itself has to ask. Both methods throw
- * RESOURCE_EXHAUSTED.
+ * A caller's memory budget for states and values. The store itself must check it, because all lookups behind one read
+ * barrier are answered in one turn, before a port sees the first answer. Both methods throw RESOURCE_EXHAUSTED.
  */
 export interface AnswerRoom {
-  /** Call it before an answer is made: the work is wasted if the caller was just refused another one. */
+  /** Call it before building an answer. That work is wasted if the caller was just refused another one. */
   check(): void;
   claim(sizeBytes: number): void;
 }
 
-/** What is appended to one stream. */
+/** The events to append to one stream. */
 export interface StreamEvents {
   aggregateType: string;
   expected: ExpectedRevision;
@@ -99,9 +100,11 @@ export interface AppendResult {
   lastRevision: number;
   sessionToken: string;
   repeated: boolean;
-  /** The stream had no events before. An older node does not tell. */
+  /** The stream had no events before. An older node does not report this. */
   beganStream?: boolean;
-  /** Events that a stage dropped; undefined for none. If that is all, `firstRevision` is `lastRevision` + 1. */
+  /**
+   * The number of events that a stage dropped, or undefined. If it dropped all, `firstRevision` is `lastRevision` + 1.
+   */
   filteredEvents?: number;
 }
 
@@ -118,14 +121,14 @@ export interface WriteRequest {
   isImported?: boolean;
 }
 
-/** Puts a value in place of whatever was there, or deletes it. */
+/** Sets or deletes a value. */
 export interface ValueChange {
   name: string;
   /** Undefined: delete. */
   value?: Uint8Array;
-  /** 0: there must be none. Undefined: whatever is there. */
+  /** 0 means that the value must not exist. Undefined means no condition. */
   expectedVersion?: number;
-  /** The value is gone after so long; 0: it stays. */
+  /** The value expires after this time. 0 means never. */
   ttlMs: number;
 }
 
@@ -137,7 +140,7 @@ export interface WriteResult {
     beganStream: boolean;
     filteredEvents?: number;
   }[];
-  /** Of every value that was put. */
+  /** The version of every value that was put. */
   valueVersion: number;
   sessionToken: string;
   repeated: boolean;
@@ -158,12 +161,12 @@ export interface CustomerValue {
   /** Empty when only names were asked for. */
   value: Uint8Array;
   version: number;
-  /** When it ends; 0: it stays. */
+  /** 0 means never. */
   expiresAtMs: number;
 }
 
 export interface GetValuesResult {
-  /** Those that are there, by name. */
+  /** The values that exist, sorted by name. */
   values: readonly CustomerValue[];
   sessionToken: string;
 }
@@ -174,7 +177,7 @@ export interface GetRequest {
   customerId: string;
   aggregateType: string;
   asOf?: { kind: 'revision'; revision: number } | { kind: 'time'; timeMs: number };
-  /** `sessionToken`: of the answer that held the state; empty when it is not known any more. */
+  /** `sessionToken` comes from the answer that held the state. It is empty if the caller did not keep it. */
   notModifiedSince?: { revision: number; stateVersion: number; sessionToken?: string };
   consistency: Consistency;
   sessionToken: string;
@@ -205,7 +208,7 @@ export interface ReadRequest {
   aggregateType: string;
   direction: 'forwards' | 'backwards';
   fromRevision?: number;
-  /** The last one to be sent, in the direction of reading. */
+  /** The last revision to send, in the direction of reading. */
   toRevision?: number;
   /** Infinity for all. */
   limit: number;
@@ -217,7 +220,7 @@ export interface ReadRequest {
 
 export interface ReadBatch {
   events: readonly RecordedEvent[];
-  /** Of the stream when the reading began; undefined when it has no events, or an older node does not tell. */
+  /** The stream's last revision when the read began. Undefined for an empty stream, and from an older node. */
   lastRevision: number | undefined;
 }
 
@@ -229,7 +232,7 @@ export interface SubscribeRequest {
   eventTypes: readonly string[];
   /** As in ReadRequest. */
   asStored?: boolean;
-  /** Tell of removed streams as well, whatever `eventTypes` says. */
+  /** Also reports removed streams, regardless of `eventTypes`. */
   removals?: boolean;
 }
 
@@ -242,7 +245,7 @@ export interface SubscribedEvent {
 
 /** A stream that was removed. */
 export interface StreamRemoval {
-  /** Empty when only the digest is known any more. */
+  /** Empty if only the digest is still known. */
   customerId: string;
   customerHash: number;
   /** 16 bytes. */
@@ -268,11 +271,11 @@ export interface SubscribedRemoval {
   cursor: Uint8Array;
 }
 
-/** One step of a subscription: what was new, where that leads to, and whether the past is done with. */
+/** One step of a subscription: the new items, the checkpoint after them, and whether it has caught up. */
 export interface SubscriptionStep {
-  /** For those who ask for them; they come before the events. */
+  /** Present only on request. They come before the events. */
   removals?: readonly SubscribedRemoval[];
-  /** Removals were asked for, and whoever serves knows of them: an older node does not. */
+  /** Removals were requested, and the serving node supports them. An older node does not. */
   tellsRemovals?: boolean;
   events: readonly SubscribedEvent[];
   checkpoint: string;
@@ -288,7 +291,7 @@ export interface RemoveRequest {
 
 export interface RemoveResult {
   removedStreams: number;
-  /** Of a whole customer. */
+  /** Values are removed only with a whole customer. */
   removedValues: number;
   sessionToken: string;
 }
@@ -296,29 +299,29 @@ export interface RemoveResult {
 export interface ExplainRequest {
   customerId: string;
   aggregateType: string;
-  /** Members and indexes from the outside in; empty: the whole state. */
+  /** Field names and indexes, the outermost first. Empty for the whole state. */
   path: readonly string[];
   /** Undefined: now. */
   atRevision?: number;
 }
 
-/** The events behind a value: folding only these gives the same one, and each of them is needed for it. */
+/** The events behind a value: folding only these gives the same value, and each of them is needed. */
 export interface Explanation {
-  /** JSON in UTF-8; empty when the state has nothing there. */
+  /** JSON in UTF-8. Empty if the state has no value at the path. */
   value: Uint8Array;
   events: readonly RecordedEvent[];
-  /** The last one that was folded in. */
+  /** The last revision that was folded. */
   revision: number;
 }
 
 export interface ExportRequest {
-  /** Only this one. */
+  /** Exports only this partition. */
   partition?: number;
-  /** Only this one, every aggregate of it. */
+  /** Exports only this customer, with all aggregates. */
   customerId?: string;
-  /** The cursor of the last piece that came; empty: from the beginning. */
+  /** The cursor of the last chunk received. Empty starts at the beginning. */
   after: Uint8Array;
-  /** Up to which hash the partition is thought to go. Whoever asks has to look again when it was split since. */
+  /** The last hash of the partition, as the caller believes. If it was split since, the caller must route again. */
   lastHash?: number;
 }
 
@@ -329,9 +332,9 @@ export interface ExportChunk {
   cursor: Uint8Array;
 }
 
-/** What is stored of a customer, or a part of that. */
+/** The stored data of a customer, or a part of it. */
 export interface CustomerHistory {
-  /** Empty when all of the customer was removed: then hash and digest name it. */
+  /** Empty if the whole customer was removed. The hash and digest then identify it. */
   customerId: string;
   customerHash: number;
   customerDigest: Uint8Array;
@@ -339,13 +342,13 @@ export interface CustomerHistory {
   removedAppends: readonly RemovedAppend[];
   /** Stream by stream, as they are stored. */
   events: readonly RecordedEvent[];
-  /** The append before the events, without which they are refused. Absent or empty: none. */
+  /** The append that must precede the events, or they are refused. Absent or empty: none. */
   afterAppendId?: Uint8Array;
   /** Absent: none. */
   values?: readonly CustomerValue[];
-  /** In snapshots: the customer was removed, with the values up to this version. Absent: it was not, as a whole. */
+  /** In snapshots: the whole customer was removed, with its values up to this version. Otherwise absent. */
   removedValueVersion?: number;
-  /** Of streams whose oldest events were not retained. Absent: none. */
+  /** For streams whose oldest events were not retained. Absent: none. */
   earlierStates?: readonly EarlierState[];
   /** They follow the customer's events. Absent: none. */
   knownAppends?: readonly KnownAppend[];
@@ -353,7 +356,7 @@ export interface CustomerHistory {
   revivesValues?: boolean;
 }
 
-/** What answers a retry of a write, where its events cannot: the write changed values, or passed stages. */
+/** Recognizes the retry of a write whose events cannot identify it, because it changed values or passed stages. */
 export interface KnownAppend {
   appendId: Uint8Array;
   requestDigest: Uint8Array;
@@ -363,10 +366,10 @@ export interface KnownAppend {
   hasNoEvents: boolean;
 }
 
-/** What the events of a stream led to that were not retained. */
+/** The state that a stream's dropped events led to. */
 export interface EarlierState {
   aggregateType: string;
-  /** Of the last one of them, like the time. */
+  /** The revision and time of the last dropped event. */
   revision: number;
   recordedAtMs: number;
   stateVersion: number;
@@ -374,7 +377,7 @@ export interface EarlierState {
   state: Uint8Array;
 }
 
-/** An append to a stream that was removed: remembered, so that a late repeat brings nothing back. */
+/** An append to a removed stream. It is remembered so that a late retry brings nothing back. */
 export interface RemovedAppend {
   appendId: Uint8Array;
   firstRevision: number;
@@ -382,19 +385,19 @@ export interface RemovedAppend {
   requestDigest: Uint8Array;
 }
 
-/** What became of a history that was restored, in events. */
+/** Counts what became of a restored history. */
 export interface RestoreResult {
-  /** Written now. */
+  /** Events written by this call. */
   events: number;
-  /** There before. */
+  /** Events that were already stored. */
   repeatedEvents: number;
-  /** Of those written: others were in their place, so that they have later revisions. */
+  /** Written events that got later revisions, because other events had taken theirs. */
   movedEvents: number;
   /** Left out, because the customer was removed here. */
   removedEvents: number;
   removals: number;
   values: number;
-  /** There was one of the name, or had been. */
+  /** Values whose name exists here, or existed before. */
   repeatedValues: number;
   /** Left out, because the customer was removed here. */
   removedValues: number;
@@ -404,11 +407,11 @@ export interface RestoreResult {
 /** All methods fail with RingfoldError and nothing else. */
 export interface CustomerStore {
   append(request: AppendRequest, context: CallContext): Promise<AppendResult>;
-  /** @throws REVISION_CONFLICT when a stream or a value is not as expected: then nothing is done */
+  /** @throws REVISION_CONFLICT when a stream or a value is not as expected; then nothing is written */
   write(request: WriteRequest, context: CallContext): Promise<WriteResult>;
-  /** As they were at one moment. Answers at once or later, as `get`. */
+  /** Reads values as of one moment. Like `get`, it may answer synchronously. */
   getValues(request: GetValuesRequest, context: CallContext): GetValuesResult | Promise<GetValuesResult>;
-  /** Answers at once when the state is cached, else later: `await` serves both. */
+  /** Answers synchronously if the state is cached, and with a promise otherwise. */
   get(request: GetRequest, context: CallContext): GetResult | Promise<GetResult>;
   /** Batches of events, each of bounded size. */
   read(request: ReadRequest, context: CallContext): AsyncIterable<ReadBatch>;
@@ -416,8 +419,8 @@ export interface CustomerStore {
   remove(request: RemoveRequest, context: CallContext): Promise<RemoveResult>;
   /** @throws FOLD_FAILED, MODEL_OUTDATED, REVISION_NOT_REACHED, REQUEST_TOO_LARGE when there are too many events */
   explain(request: ExplainRequest, context: CallContext): Promise<Explanation>;
-  /** In an order that depends on the customers alone. */
+  /** The order depends only on the customers. */
   export(request: ExportRequest, context: CallContext): AsyncIterable<ExportChunk>;
-  /** One customer's history, kept as it is. May be repeated. */
+  /** Stores one customer's history unchanged. It is safe to repeat. */
   restore(history: CustomerHistory, context: CallContext): Promise<RestoreResult>;
 }

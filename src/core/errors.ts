@@ -86,8 +86,8 @@ export class RingfoldError extends Error {
   }
 
   /**
-   * Wraps what is not one of ours as INTERNAL, keeping it as the cause. An error of another copy of this class, such as
-   * that in `ringfold-client`, keeps its code.
+   * Wraps any other error as INTERNAL, and keeps it as the cause. An error of another copy of this class, such as the
+   * one in `ringfold-client`, keeps its code.
    */
   static from(thrown: unknown): RingfoldError {
     if (thrown instanceof RingfoldError) return thrown;

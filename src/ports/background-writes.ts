@@ -1,12 +1,11 @@
 import type { RowBatch } from './storage.js';
 
-/** A way to write rows that nobody waits for an answer to: they ride in the next batch, before its entries. */
+/** Writes rows for background work. They join the next batch, ahead of its entries. */
 export interface BackgroundWrites {
   /**
-   * Calls `fill` when the next batch is made, and resolves when that is durable. `fill` sees the rows of all earlier
-   * batches, and none of the same one;
-   * it reads before it puts, so that it puts all or nothing.
-   * @throws what the batch failed with; RESOURCE_EXHAUSTED when too many are waiting
+   * Calls `fill` when the next batch is built, and resolves when that batch is durable. `fill` sees the rows of all
+   * earlier batches, but none of the same batch. It must do its reads before its puts, so that it puts all or nothing.
+   * @throws the batch's error; RESOURCE_EXHAUSTED when too many are waiting
    */
   write(fill: (batch: RowBatch) => void): Promise<void>;
 }

@@ -4,11 +4,11 @@ export interface Clock {
   nowMs(): number;
   /** Never goes back; for durations and deadlines on this node. */
   monotonicMs(): number;
-  /** CPU time that this process has used. Absent: as if it had a processor to itself. */
+  /** The CPU time that this process has used. If absent, the process is assumed to have a processor to itself. */
   cpuMs?(): number;
   /** Runs `task` once after `delayMs` unless cancelled. */
   schedule(delayMs: number, task: () => void): Cancel;
-  /** Runs `task` after what is now waiting in the event loop, so that work of one turn can be taken together. */
+  /** Runs `task` after the work that is waiting in the event loop, so that one turn's work can be batched. */
   defer(task: () => void): void;
 }
 

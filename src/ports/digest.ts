@@ -1,2 +1,2 @@
-/** SHA-256, cut to its first 16 bytes. A port because core knows no node:crypto. */
+/** The first 16 bytes of a SHA-256. It is a port because the core cannot import node:crypto. */
 export type Digest = (bytes: Uint8Array) => Uint8Array;

@@ -6,7 +6,7 @@
 export interface KeyValueStore {
   /** Opens, creating an empty store where there is none. */
   open(): Promise<void>;
-  /** Waits for a batch under way, then lets go of the files. Idempotent. */
+  /** Waits for a batch in flight, then releases the files. Idempotent. */
   close(): Promise<void>;
   /**
    * The value, or undefined. Sees every batch whose `write` has resolved, and none that has not been made durable.
@@ -19,7 +19,7 @@ export interface KeyValueStore {
   batch(): WriteBatch;
   /** Rewrites the range so that overwritten and deleted rows are gone from disk when it resolves. */
   compact(range: ByteRange): Promise<void>;
-  /** About what the range takes on disk, without what was written last. Absent where nothing is on a disk. */
+  /** The range's approximate size on disk, without the latest writes. Absent for a store without a disk. */
   sizeBytes?(range: ByteRange): Promise<number>;
 }
 
@@ -37,21 +37,21 @@ export interface Row {
 export interface ScanOptions {
   /** From the end to the start. Default false. */
   reverse?: boolean;
-  /** At most so many rows in all. Default: no limit. */
+  /** The most rows in total. Default: no limit. */
   limit?: number;
 }
 
 export interface RowScan {
   /** The next 1 to `rowsMax` rows; empty only at the end. */
   next(rowsMax: number): Promise<Row[]>;
-  /** Frees what the scan holds. Idempotent; the end of the rows does not close. */
+  /** Releases the scan, which stays open even after its last row. Idempotent. */
   close(): Promise<void>;
 }
 
 export interface WriteBatch {
   put(key: Uint8Array, value: Uint8Array): void;
   delete(key: Uint8Array): void;
-  /** Keys and values so far. */
+  /** The size of its keys and values so far. */
   readonly sizeBytes: number;
   /**
    * Applies all of the batch or nothing, and resolves when it is durable (fsync). A rejection leaves open which of
@@ -60,7 +60,7 @@ export interface WriteBatch {
   write(): Promise<void>;
 }
 
-/** What a backend throws. `reason` decides what the node does next. */
+/** The error that a backend throws. `reason` decides what the node does next. */
 export class StoreError extends Error {
   override readonly name = 'StoreError';
   readonly reason: StoreErrorReason;
@@ -72,7 +72,7 @@ export class StoreError extends Error {
 }
 
 /**
- * locked: another process has it. full: no room. outOfFiles: the process may open no more. damaged: what was read is
- * wrong. closed: not open. failed: all else.
+ * locked: another process has the store. full: no space. outOfFiles: the process may open no more files. damaged: the
+ * data read is wrong. closed: not open. failed: anything else.
  */
 export type StoreErrorReason = 'locked' | 'full' | 'outOfFiles' | 'damaged' | 'closed' | 'failed';

@@ -1,28 +1,27 @@
 /**
- * Who seems to be there: hints of a failure detector, never the truth. Nodes are known by their ids;
- * addresses may change.
- * The contract is test/conformance/membership.ts.
+ * A failure detector. Its view of which nodes are alive is a hint, and may be wrong. Nodes are known by their ids,
+ * because addresses may change. The contract is test/conformance/membership.ts.
  */
 export interface Membership {
   /** Begins to gossip. @throws ADDRESS_IN_USE, INVALID_CONFIGURATION */
   start(): Promise<void>;
   /** `host:port` of the gossip socket, with the real port. Only after `start`. */
   readonly address: string;
-  /** Datagrams since the start, for monitoring; absent where nobody counts. */
+  /** Datagrams since the start, for monitoring. Absent if they are not counted. */
   readonly traffic?: { readonly received: number; readonly dropped: number };
-  /** Tells the others something new about this node. */
+  /** Publishes a new profile of this node. */
   announce(self: GossipProfile): void;
-  /** Everybody heard of, this node not included. */
+  /** All known nodes except this one. */
   members(): readonly GossipMember[];
-  /** Calls `listener` after each change of `members()`; returns how to stop that. */
+  /** Calls `listener` after each change of `members()`. Returns a function that stops the calls. */
   follow(listener: () => void): () => void;
-  /** Contacts these besides those it knows: addresses `host:port`, names allowed. Goes on trying by itself. */
+  /** Also contacts these `host:port` addresses, which may have host names. It keeps trying by itself. */
   seek(addresses: readonly string[]): void;
-  /** Tells the others that it goes, then is silent. Idempotent. */
+  /** Announces that this node is leaving, then stops. Idempotent. */
   close(): Promise<void>;
 }
 
-/** What a node says of itself. Kept small: it travels in datagrams. */
+/** A node's description of itself. It is kept small, because it travels in datagrams. */
 export interface GossipProfile {
   readonly nodeId: string;
   /** Empty: it belongs to no cluster yet. */
@@ -33,14 +32,14 @@ export interface GossipProfile {
   readonly state: GossipState;
 }
 
-/** What a node says of its own intentions; whether it is alive is for the others to find out. */
+/** The state that a node declares. Only other nodes decide whether it is alive. */
 export type GossipState = 'joining' | 'active' | 'leaving';
 
 export interface GossipMember extends GossipProfile {
-  /** Of its gossip socket. */
+  /** The address of its gossip socket. */
   readonly gossipAddress: string;
   readonly health: GossipHealth;
 }
 
-/** suspect: did not answer of late, and has time to object. failed: considered gone. left: it said so. */
+/** suspect: has not answered lately, and can still refute that. failed: considered gone. left: announced its exit. */
 export type GossipHealth = 'alive' | 'suspect' | 'failed' | 'left';

@@ -1,7 +1,7 @@
 /**
- * Numbers about the running node, for monitoring. Handles are made once, when what they count is made; using one
- * costs a few additions. Two of the same metric and labels count together. What somebody counts already is not counted
- * again: it is asked for when a scrape comes, so that an idle node pays nothing.
+ * Metrics of the running node. A handle is created once, with the thing that it counts, and using it costs a few
+ * additions. Handles with the same metric and labels add up. A number that is already counted elsewhere is collected at
+ * each scrape instead, so an idle node pays nothing.
  */
 export interface Metrics {
   counter<Label extends string>(
@@ -17,8 +17,8 @@ export interface Metrics {
     ...labels: LabelArguments<Label>
   ): Histogram;
   /**
-   * Runs `collector` at each scrape. What it reports stands for that scrape alone, so what it stops to report is
-   * gone. A series is reported once, and either reported or kept by a handle.
+   * Runs `collector` at each scrape. Its reports count for that scrape only, so a series that it stops reporting
+   * disappears. A series is reported at most once, and never also kept by a handle.
    */
   onScrape(collector: (report: Report) => void): void;
 }
@@ -45,7 +45,7 @@ export type Report = <Label extends string>(
 
 export type MetricKind = 'counter' | 'gauge' | 'histogram';
 
-/** A metric as the product promises it: users build dashboards and alerts on it. */
+/** A metric's public contract. Users build dashboards and alerts on it. */
 export interface MetricDefinition<Kind extends MetricKind = MetricKind, Label extends string = string> {
   readonly kind: Kind;
   /** By the conventions of Prometheus: base units (seconds, bytes), the unit last, counters end in `_total`. */
@@ -54,7 +54,7 @@ export interface MetricDefinition<Kind extends MetricKind = MetricKind, Label ex
   readonly help: string;
   /** Each label, and which values it may have: a closed set, or a bounded one, like the partitions. */
   readonly labels: Readonly<Record<Label, string>>;
-  /** Upper bounds of a histogram's buckets, ascending; of others empty. */
+  /** The upper bounds of a histogram's buckets, ascending. Empty for other kinds. */
   readonly buckets: readonly number[];
 }
 

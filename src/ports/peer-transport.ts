@@ -4,18 +4,18 @@
  * The contract is test/conformance/peer-transport.ts, run against every transport.
  */
 export interface PeerTransport {
-  /** Begins to take what others send. Handlers must not throw. Resolves when others can connect. */
+  /** Starts to receive from other nodes. Handlers must not throw. Resolves when others can connect. */
   start(handlers: PeerHandlers): Promise<void>;
   /** `host:port` where others connect, with the real port. Only after `start`. */
   readonly address: string;
-  /** For monitoring; absent where nobody counts. */
+  /** For monitoring. Absent if traffic is not counted. */
   readonly traffic?: Readonly<PeerTraffic>;
-  /** Where the other nodes are, by node id. Replaces what was said before; connections are made when needed. */
+  /** Sets the addresses of the other nodes by id, replacing the earlier ones. Connections open on demand. */
   setPeers(addresses: ReadonlyMap<string, string>): void;
   /**
-   * Sends a frame when there is a connection, else makes one and may lose the frame. Frames to one node arrive in
-   * order, none twice. False when it was not even queued: unknown node, the frame is too large, or the queue to it is
-   * full. The frame is the transport's from then on: it is not copied before it is sent.
+   * Sends a frame. Without a connection it opens one, and may lose the frame. Frames to one node arrive in order, and
+   * at most once. Returns false if the frame was not even queued: the node is unknown, the frame is too large, or the
+   * queue is full. The frame is not copied, so the caller must not change it afterwards.
    */
   send(nodeId: string, frame: Uint8Array): boolean;
   /**
@@ -26,7 +26,7 @@ export interface PeerTransport {
    *   RESOURCE_EXHAUSTED when too many are under way; REQUEST_TOO_LARGE; DEADLINE_EXCEEDED; CANCELLED
    */
   call(target: PeerTarget, request: Uint8Array, options: PeerCallOptions): Promise<Uint8Array>;
-  /** As `call`, with many answers; ending the iteration cancels. The receiver's pace holds the sender back. */
+  /** Like `call`, with many answers. Ending the iteration cancels it. A slow receiver slows the sender down. */
   stream(target: PeerTarget, request: Uint8Array, options: PeerCallOptions): AsyncIterable<Uint8Array>;
   /** Connections end; calls under way fail with UNAVAILABLE. Idempotent. */
   close(): Promise<void>;
@@ -36,7 +36,7 @@ export interface PeerTransport {
 export interface PeerTraffic {
   framesSent: number;
   framesReceived: number;
-  /** There was no room for them, or the connection broke before they were sent. */
+  /** Frames that did not fit the queue, or whose connection broke before they were sent. */
   framesDropped: number;
   sentBytes: number;
   receivedBytes: number;
@@ -48,16 +48,16 @@ export interface PeerCallOptions {
   /** On the monotonic clock; Infinity for none. */
   deadlineMs: number;
   signal?: AbortSignal;
-  /** Large and patient: goes over a connection of its own, so that heartbeats do not stand in line behind it. */
+  /** A large call that is not urgent. It uses its own connection, so that heartbeats do not queue behind it. */
   isBulk?: boolean;
 }
 
 export interface PeerHandlers {
-  /** Must return at once; what it costs is paid by everybody on the connection. */
+  /** Must return at once, because it delays everything else on the connection. */
   onFrame(fromNodeId: string, frame: Uint8Array): void;
   /**
-   * The connection that a node's frames came by has ended, and there is no newer one: most likely the node's process
-   * has ended. Not at once when a connection is cut without a word.
+   * The connection that carried a node's frames has ended, and there is no newer one, so its process has probably
+   * ended. A connection that is dropped silently is noticed only later.
    */
   onDisconnected(nodeId: string): void;
   /** Errors go back to the caller as RingfoldError. */
@@ -66,12 +66,12 @@ export interface PeerHandlers {
 }
 
 export interface PeerCallContext {
-  /** As the connection was authenticated. */
+  /** The node that authenticated on the connection. */
   readonly fromNodeId: string;
   /** On the monotonic clock of the receiver. */
   readonly deadlineMs: number;
-  /** The caller has gone or changed its mind. */
+  /** Aborted when the caller cancels or disconnects. */
   readonly signal: AbortSignal;
-  /** As `signal.aborted`, for who only looks: a signal is made for those who ask for it. */
+  /** Like `signal.aborted`, for code that only polls. The signal is created on first use. */
   readonly isCancelled: boolean;
 }

@@ -6,18 +6,18 @@ export interface FoundRow extends Row {
   damaged: boolean;
 }
 
-/** A scan that tells damaged rows and goes on past them. */
+/** A scan that marks damaged rows and continues past them. */
 export interface FoundRowScan extends Omit<RowScan, 'next'> {
   /** The next 1 to `rowsMax` rows, damaged or not; empty only at the end. */
   next(rowsMax: number): Promise<FoundRow[]>;
 }
 
-/** Checked storage as a tool needs it that saves what can be saved of a damaged store. */
+/** The extra access that a tool needs to salvage a damaged store. */
 export interface RecoverableStorage extends Storage {
-  /** As `scan`, but damaged rows are told and passed. Meets the rows of the batch sequence as well. */
+  /** Like `scan`, but it marks damaged rows instead of failing. It also returns the rows of the batch sequence. */
   scanAll(range: ByteRange, options?: ScanOptions): FoundRowScan;
-  /** Acknowledged batches that are missing, or of which at least the row that gives their number is. */
+  /** Counts the acknowledged batches that are missing, or whose sequence row is. */
   missingBatches(): Promise<number>;
-  /** Forgets the missing batches, so that the store can be written to again. Waits for no other batch (asserted). */
+  /** Forgets the missing batches, so that the store accepts writes again. No batch may be in flight (asserted). */
   restartSequence(): Promise<void>;
 }

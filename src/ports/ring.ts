@@ -1,2 +1,2 @@
-/** Placement, which is pure, asks the ring: hence its words are the core's. */
+/** These types live in the core, because the pure placement code uses the ring. */
 export type { MakeRing, Ring } from '../core/cluster/ring.js';

@@ -15,9 +15,9 @@ export interface Storage {
   getSync(key: Uint8Array): Uint8Array | undefined;
   /** As KeyValueStore.scan; a damaged row fails `next`. Goes on working while `stopped`. */
   scan(range: ByteRange, options?: ScanOptions): RowScan;
-  /** So many scans have begun since the store was opened. */
+  /** The number of scans begun since the store was opened. */
   readonly scansBegun: number;
-  /** So many of the first ones have all ended. `compact` keeps what an open scan can see. */
+  /** The first scans, up to this number, have all ended. `compact` keeps the rows that an open scan can see. */
   readonly scansEnded: number;
   batch(): CountedBatch;
   /**
@@ -26,7 +26,7 @@ export interface Storage {
    */
   commit(batch: RowBatch): Promise<void>;
   compact(range: ByteRange): Promise<void>;
-  /** About what the range takes on disk, without what was written last. 0 where nothing is on a disk. */
+  /** The range's approximate size on disk, without the latest writes. 0 for a store without a disk. */
   sizeBytes(range: ByteRange): Promise<number>;
   close(): Promise<void>;
 }

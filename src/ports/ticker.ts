@@ -1,8 +1,8 @@
 import type { Cancel, Clock } from './clock.js';
 
 /**
- * Calls `onTick` at a steady pace, at most once a turn of the event loop: after a stall no time is made up for, and
- * what other nodes have sent meanwhile is looked at first, so that nobody campaigns because this node was busy.
+ * Calls `onTick` at a steady pace, at most once per turn of the event loop. Ticks missed in a stall are not made up,
+ * and messages that arrived meanwhile are handled first. So no replica campaigns only because this node was busy.
  */
 export class Ticker {
   private readonly clock: Clock;
@@ -29,7 +29,7 @@ export class Ticker {
 
   private schedule(): void {
     this.cancel = this.clock.schedule(this.intervalMs, () => {
-      // Timers come before sockets in a turn; what is deferred comes after them.
+      // Timers run before socket reads in a turn, and deferred tasks run after them.
       this.clock.defer(() => {
         if (this.isStopped) return;
         this.onTick();

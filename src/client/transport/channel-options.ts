@@ -16,7 +16,7 @@ export const CHANNEL_OPTIONS: ChannelOptions = {
   'grpc.max_reconnect_backoff_ms': RECONNECT_BACKOFF_MS_MAX,
   // By default a name is looked up every 30 s at most; a node may come back with another address at once.
   'grpc.dns_min_time_between_resolutions_ms': RECONNECT_BACKOFF_MS_MAX,
-  // A node that vanished without a word is noticed while a subscription waits for it.
+  // Keepalives reveal a node that vanished silently while a subscription waits for it.
   'grpc.keepalive_time_ms': KEEPALIVE_TIME_MS,
   'grpc.keepalive_timeout_ms': KEEPALIVE_TIMEOUT_MS,
   'grpc.client_idle_timeout_ms': IDLE_MS_MAX,

@@ -83,7 +83,7 @@ export class ClusterConnections implements Pauses {
 
   /** Returns the owner of the customer's partition, or a node that forwards to it. */
   routeTo(customerId: string): Route {
-    this.beginOrGoOn();
+    this.markActive();
     const owner = this.discovers ? this.table.ownerAddress(customerId) : undefined;
     if (owner === undefined) return { connection: this.likely(), isPassedOn: true };
     const connection = this.pool.connected(owner);
@@ -94,7 +94,7 @@ export class ClusterConnections implements Pauses {
 
   /** Returns the nodes with a replica of the customer's partition, in turn. */
   routeToReplica(customerId: string): Route {
-    this.beginOrGoOn();
+    this.markActive();
     const replicas = this.discovers ? this.replicasOf(customerId) : [];
     if (replicas.length === 0) return this.routeTo(customerId);
     this.turn++;
@@ -108,7 +108,7 @@ export class ClusterConnections implements Pauses {
 
   /** Returns a node that is likely to answer, for a call that any node can serve. */
   any(isAnother = false): Connection {
-    this.beginOrGoOn();
+    this.markActive();
     return this.likely(isAnother);
   }
 
@@ -117,7 +117,7 @@ export class ClusterConnections implements Pauses {
    * @throws UNAUTHENTICATED
    */
   followNodes(): readonly string[] {
-    this.beginOrGoOn();
+    this.markActive();
     this.watch.start();
     if (this.table.nodeIds.length === 0 && this.watch.refusal !== undefined) throw this.watch.refusal;
     return this.table.nodeIds;
@@ -125,7 +125,7 @@ export class ClusterConnections implements Pauses {
 
   /** Returns a connection to this node, or to another one that forwards calls. */
   connectionTo(nodeId: string): Connection {
-    this.beginOrGoOn();
+    this.markActive();
     const address = this.discovers ? this.table.addressOf(nodeId) : undefined;
     if (address === undefined) return this.likely();
     const connection = this.pool.connected(address);
@@ -135,7 +135,7 @@ export class ClusterConnections implements Pauses {
 
   /** Keeps the client active without a call, so that cached states stay watched. */
   markUsed(): void {
-    this.beginOrGoOn();
+    this.markActive();
   }
 
   /** Returns the route to try at once. Undefined: wait before the next attempt. */
@@ -167,7 +167,7 @@ export class ClusterConnections implements Pauses {
   async checkConnection(customerId: string, bounds: CallBounds): Promise<void> {
     const { connection } = this.routeTo(customerId);
     try {
-      await connection.greet(bounds, customerId);
+      await connection.checkHealth(bounds, customerId);
     } catch (thrown) {
       const error = RingfoldError.from(thrown);
       this.recordFailure(connection, error);
@@ -207,7 +207,7 @@ export class ClusterConnections implements Pauses {
     return false;
   }
 
-  private beginOrGoOn(): void {
+  private markActive(): void {
     this.isUsed = true;
     if (this.ticker !== undefined) return;
     this.usedAtMs = performance.now();

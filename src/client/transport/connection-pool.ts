@@ -92,7 +92,7 @@ export class ConnectionPool {
     const another = this.open(address);
     this.doubted.set(connection, another);
     // A node with slow answers still answers this at once.
-    connection.greet({ deadlineAtMs: performance.now() + DOUBTED_AGAIN_MS }).catch(() => undefined);
+    connection.checkHealth({ deadlineAtMs: performance.now() + DOUBTED_AGAIN_MS }).catch(() => undefined);
     const isConnected = await Promise.race([another.connect(), pause(REPLACEMENT_MS_MAX)]);
     if (isConnected) await pause(LIFE_SIGN_MS_MAX);
     if (isConnected && this.has(connection) && connection.isDeadFor(SILENCE_DOUBTED_MS)) {

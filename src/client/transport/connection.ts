@@ -88,7 +88,7 @@ export class Connection implements Pauses {
     this.callClient = this.client;
   }
 
-  /** Calls leave at once. */
+  /** Whether calls can be sent at once. */
   get isConnected(): boolean {
     return this.client.getChannel().getConnectivityState(false) === connectivityState.READY;
   }
@@ -109,8 +109,8 @@ export class Connection implements Pauses {
     return state === connectivityState.READY;
   }
 
-  /** Resolves when the node says anything over this connection. @throws RingfoldError */
-  async greet(bounds: CallBounds, customerId?: string): Promise<void> {
+  /** Resolves when the node answers anything over this connection. @throws RingfoldError */
+  async checkHealth(bounds: CallBounds, customerId?: string): Promise<void> {
     try {
       await this.unary(HEALTH_CHECK, Buffer.alloc(0), bounds, customerId);
     } catch (thrown) {
@@ -230,7 +230,7 @@ export class Connection implements Pauses {
     const end = () => {
       this.probedAtMs = undefined;
     };
-    this.greet({ deadlineAtMs: nowMs + PROBE_DEADLINE_MS }).then(end, end);
+    this.checkHealth({ deadlineAtMs: nowMs + PROBE_DEADLINE_MS }).then(end, end);
   }
 
   /** Whether a health check has been unanswered for this long. */

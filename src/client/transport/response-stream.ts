@@ -9,7 +9,7 @@ import { WakeUp } from '../../lib/wake-up.js';
 export class ResponseStream<Response> implements AsyncIterable<Response> {
   private readonly call: ClientReadableStream<Response>;
   private readonly failureOf: (failure: StatusObject) => RingfoldError;
-  private readonly news = new WakeUp();
+  private readonly wakeUp = new WakeUp();
   private outcome: StatusObject | undefined;
 
   constructor(
@@ -21,11 +21,11 @@ export class ResponseStream<Response> implements AsyncIterable<Response> {
     this.failureOf = failureOf;
     // The status reports the same error, but without a listener Node.js would throw it.
     call.on('error', () => {});
-    call.on('readable', () => this.news.ring());
+    call.on('readable', () => this.wakeUp.ring());
     call.on('status', (outcome) => {
       this.outcome = outcome;
       release(outcome.code);
-      this.news.ring();
+      this.wakeUp.ring();
     });
   }
 
@@ -37,10 +37,10 @@ export class ResponseStream<Response> implements AsyncIterable<Response> {
   async *[Symbol.asyncIterator](): AsyncGenerator<Response, void, undefined> {
     try {
       for (;;) {
-        this.news.reset();
+        this.wakeUp.reset();
         const response: Response | null = this.call.read();
         if (response !== null) yield response;
-        else if (this.outcome === undefined) await this.news.rung();
+        else if (this.outcome === undefined) await this.wakeUp.rung();
         else if (this.outcome.code === status.OK) return;
         else throw this.failureOf(this.outcome);
       }

@@ -69,7 +69,7 @@ function tokenFromWire({ hash, validMs }: ringfold.v1.INewToken): NewToken {
   return { hash: hash ?? '', validMs: validMs ?? 0 };
 }
 
-/** The message has the domain's members, so this serves both ways. */
+/** The message and the domain type have the same fields, so this converts both ways. */
 function copyOfRights(rights: Rights | ringfold.v1.IRights) {
   return {
     ...rightLists((right) => rights[right] ?? []),

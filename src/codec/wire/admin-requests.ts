@@ -11,7 +11,7 @@ export interface NodeRequest {
   nodeId: string;
 }
 
-/** Of the asked node when it has no id. */
+/** Without an id, the node describes itself. */
 export interface DescribeNodeRequest {
   nodeId?: string;
 }
@@ -107,7 +107,7 @@ function moveRequestToWire(request: MoveRequest): ringfold.v1.IMovePartitionRequ
   return request;
 }
 
-/** Whether there is such a partition, the node knows. @throws INVALID_ARGUMENT */
+/** Checks only the range. The node checks that the partition exists. @throws INVALID_ARGUMENT */
 export function checkPartition(partition: number): void {
   if (partition >= LIMITS.partitionCountMax) {
     throw new RingfoldError(
@@ -117,7 +117,7 @@ export function checkPartition(partition: number): void {
   }
 }
 
-/** Whether there is such a node, the cluster knows. @throws INVALID_ARGUMENT */
+/** Checks only the size. The cluster checks that the node exists. @throws INVALID_ARGUMENT */
 function checkNodeId(nodeId: string): void {
   const sizeBytes = Buffer.byteLength(nodeId);
   if (sizeBytes > 0 && sizeBytes <= CLUSTER_LIMITS.nodeIdBytesMax) return;

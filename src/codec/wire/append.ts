@@ -9,7 +9,7 @@ import { aggregateTypeOrDefault, checkItemCount, checkSpace } from './checks.js'
 import { proposedEventFromWire, proposedEventToWire } from './event.js';
 import { expectedRevisionFromWire, expectedRevisionToWire } from './expected-revision.js';
 
-/** @throws INVALID_ARGUMENT, REQUEST_TOO_LARGE. Whether data is JSON that fits the model, the node finds out. */
+/** The node checks later that the data is JSON and fits the model. @throws INVALID_ARGUMENT, REQUEST_TOO_LARGE */
 function appendRequestFromWire(message: ringfold.v1.AppendRequest): AppendRequest {
   checkSpace(message.space);
   checkCustomerId(message.customerId);

@@ -19,8 +19,8 @@ interface ResultMessage<Ok> {
 const ITEM_TAG = (1 << 3) | 2;
 
 /**
- * A batch request is nothing but its items one after the other, so requests that are encoded already (because they
- * had to be measured) are put together without encoding them again.
+ * A batch request is only a sequence of its items. They were already encoded to be measured, so they are joined without
+ * encoding them again.
  */
 export function batchOfEncoded(requests: readonly Uint8Array[]): Uint8Array {
   const writer = Writer.create();
@@ -28,7 +28,7 @@ export function batchOfEncoded(requests: readonly Uint8Array[]): Uint8Array {
   return writer.finish();
 }
 
-/** What an encoded request adds to a batch. */
+/** The bytes that an encoded request adds to a batch. */
 export function sizeInBatchBytes(request: Uint8Array): number {
   let lengthBytes = 1;
   for (let rest = request.length; rest >= 128; rest = Math.floor(rest / 128)) lengthBytes++;

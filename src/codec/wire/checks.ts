@@ -11,7 +11,7 @@ export function aggregateTypeOrDefault(aggregateType: string): string {
   return aggregateType;
 }
 
-/** Tenants are in the protocol from the first day, but not in the product yet. */
+/** The protocol reserves `space` for tenants, which the product does not have yet. */
 export function checkSpace(space: string): void {
   if (space !== '') {
     throw new RingfoldError('INVALID_ARGUMENT', 'spaces are not supported yet: leave `space` empty');

@@ -1,18 +1,22 @@
+import type { MemberStatus } from '../../core/cluster/record.js';
 import type {
   ClusterView,
   MemberEvent,
+  MemberHealth,
   MemberList,
+  MemberView,
   PartitionList,
+  PartitionView,
+  ReplicaView,
   TopologyUpdate,
   UpgradeView,
 } from '../../core/cluster-admin.js';
 import { RingfoldError } from '../../core/errors.js';
+import type { ReplicaRole } from '../../core/raft/types.js';
 import { ringfold } from '../generated/messages.js';
 import { coding } from '../method.js';
 import { EMPTY, upgradeRequestFromWire, upgradeRequestToWire } from './admin-requests.js';
 import { enumCoding } from './enum-coding.js';
-import { memberFromWire, memberToWire } from './member.js';
-import { partitionFromWire, partitionToWire } from './partition-table.js';
 import { recordedBackupFromWire } from './recorded-backup.js';
 
 const { Kind } = ringfold.v1.WatchMembersResponse;
@@ -22,6 +26,26 @@ const eventKinds = enumCoding<MemberEvent['kind']>('kind of member event', {
   left: Kind.KIND_LEFT,
   failed: Kind.KIND_FAILED,
   rejoined: Kind.KIND_REJOINED,
+});
+
+const statuses = enumCoding<MemberStatus>('member status', {
+  active: ringfold.v1.MemberStatus.MEMBER_STATUS_ACTIVE,
+  draining: ringfold.v1.MemberStatus.MEMBER_STATUS_DRAINING,
+  dead: ringfold.v1.MemberStatus.MEMBER_STATUS_DEAD,
+  removed: ringfold.v1.MemberStatus.MEMBER_STATUS_REMOVED,
+});
+
+const healths = enumCoding<MemberHealth>('member health', {
+  unknown: ringfold.v1.MemberHealth.MEMBER_HEALTH_UNKNOWN,
+  alive: ringfold.v1.MemberHealth.MEMBER_HEALTH_ALIVE,
+  suspect: ringfold.v1.MemberHealth.MEMBER_HEALTH_SUSPECT,
+  failed: ringfold.v1.MemberHealth.MEMBER_HEALTH_FAILED,
+  left: ringfold.v1.MemberHealth.MEMBER_HEALTH_LEFT,
+});
+
+const roles = enumCoding<ReplicaRole>('replica role', {
+  voter: ringfold.v1.ReplicaRole.REPLICA_ROLE_VOTER,
+  learner: ringfold.v1.ReplicaRole.REPLICA_ROLE_LEARNER,
 });
 
 type Heading = Omit<ClusterView, 'members' | 'partitions' | 'featureLevel' | 'lastBackup'>;
@@ -85,9 +109,59 @@ function upgradeViewFromWire(message: ringfold.v1.UpgradeResponse): UpgradeView 
   return { featureLevel, featureLevelMax, inTheWay: inTheWay.map(memberFromWire) };
 }
 
-/** Without what else is in there: a whole cluster view is a member list and a partition list too. */
+/** Picks only these fields, because the argument may be a whole cluster view. */
 function headingOf({ clusterId, nodeId, version, replicationFactor }: Heading): Heading {
   return { clusterId, nodeId, version, replicationFactor };
+}
+
+function memberToWire(member: MemberView): ringfold.v1.IMember {
+  const { nodeId, addresses, zone, leaders, replicas, featureLevelMax } = member;
+  const { client, control, peer } = addresses;
+  return {
+    ...{ nodeId, zone, leaders, replicas, featureLevelMax },
+    addresses: { client, control, peer },
+    status: statuses.toWire(member.status),
+    health: healths.toWire(member.health),
+  };
+}
+
+/** @throws INTERNAL for a status or a health of a newer protocol */
+function memberFromWire(message: ringfold.v1.Member): MemberView {
+  const { nodeId, zone, leaders, replicas, featureLevelMax } = message;
+  const { client = '', control = '', peer = '' } = message.addresses ?? {};
+  return {
+    ...{ nodeId, zone, leaders, replicas, featureLevelMax },
+    addresses: { client, control, peer },
+    status: statuses.fromWire(message.status),
+    health: healths.fromWire(message.health),
+  };
+}
+
+function partitionToWire(view: PartitionView): ringfold.v1.IPartition {
+  const { partition, start, end, leaderNodeId, term, configurationIndex } = view;
+  return {
+    ...{ partition, start, end, leaderNodeId, term, configurationIndex },
+    replicas: view.replicas.map(replicaToWire),
+    placement: [...view.placement],
+  };
+}
+
+/** @throws INTERNAL for a role of a newer protocol */
+function partitionFromWire(message: ringfold.v1.Partition): PartitionView {
+  const { partition, start, end, leaderNodeId, term, configurationIndex, placement } = message;
+  return {
+    ...{ partition, start, end, term, configurationIndex, placement },
+    leaderNodeId: leaderNodeId ?? undefined,
+    replicas: message.replicas.map(replicaFromWire),
+  };
+}
+
+function replicaToWire({ nodeId, replicaId, role }: ReplicaView): ringfold.v1.IPartitionReplica {
+  return { nodeId, replicaId, role: roles.toWire(role) };
+}
+
+function replicaFromWire({ nodeId, replicaId, role }: ringfold.v1.PartitionReplica): ReplicaView {
+  return { nodeId, replicaId, role: roles.fromWire(role) };
 }
 
 export const listMembersCodec = {

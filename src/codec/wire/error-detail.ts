@@ -8,7 +8,7 @@ import { ringfold } from '../generated/messages.js';
 export const MESSAGE_BYTES_MAX = 1_200;
 const DETAILS_BYTES_MAX = 1_600;
 
-/** What a caller may see of an error: code, message and details, cut to bounded size. */
+/** The parts of an error that a caller may see: code, message and details, truncated to a bounded size. */
 export function errorToWire(error: RingfoldError): ringfold.v1.IErrorDetail {
   return {
     code: error.code,
@@ -19,7 +19,7 @@ export function errorToWire(error: RingfoldError): ringfold.v1.IErrorDetail {
   };
 }
 
-/** As text, in their order, as far as there is room. */
+/** Converts the details to text, in order, until the space runs out. */
 function detailsToWire(details: ErrorDetails): Record<string, string> {
   const texts: Record<string, string> = {};
   let leftBytes = DETAILS_BYTES_MAX;
@@ -33,9 +33,7 @@ function detailsToWire(details: ErrorDetails): Record<string, string> {
   return texts;
 }
 
-/**
- * @param codeOfStatus what a code unknown here is taken for: one of a newer node, known by its gRPC status only
- */
+/** @param codeOfStatus the fallback for a newer node's unknown code, derived from its gRPC status */
 export function errorFromWire(message: ringfold.v1.ErrorDetail, codeOfStatus?: ErrorCode): RingfoldError {
   const { code, retryAfterMs, details } = message;
   if (isErrorCode(code)) return new RingfoldError(code, message.message, { retryAfterMs, details });
@@ -50,7 +48,7 @@ export function encodeError(error: RingfoldError): Buffer {
   return ringfold.v1.ErrorDetail.encode(errorToWire(error)).finish() as Buffer;
 }
 
-/** Undefined for bytes that are no error detail. */
+/** Returns undefined for invalid bytes. */
 export function decodeError(bytes: Uint8Array, codeOfStatus: ErrorCode): RingfoldError | undefined {
   try {
     return errorFromWire(ringfold.v1.ErrorDetail.decode(bytes), codeOfStatus);
@@ -62,12 +60,12 @@ export function decodeError(bytes: Uint8Array, codeOfStatus: ErrorCode): Ringfol
 const ELLIPSIS = '…';
 const ELLIPSIS_BYTES = Buffer.byteLength(ELLIPSIS);
 
-/** Also well-formed: gRPC cannot send half a surrogate pair as a status message. */
+/** Also makes the text well-formed, because gRPC cannot send half a surrogate pair in a status message. */
 export function truncateToBytes(text: string, bytesMax: number): string {
   const wellFormed = text.toWellFormed();
   const bytes = Buffer.from(wellFormed);
   if (bytes.length <= bytesMax) return wellFormed;
-  const cut = bytes.subarray(0, bytesMax - ELLIPSIS_BYTES).toString();
-  // The cut may have left part of a character.
-  return `${cut.replace(/\ufffd+$/, '')}${ELLIPSIS}`;
+  const truncated = bytes.subarray(0, bytesMax - ELLIPSIS_BYTES).toString();
+  // Truncation may have left part of a character.
+  return `${truncated.replace(/\ufffd+$/, '')}${ELLIPSIS}`;
 }

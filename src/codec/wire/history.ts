@@ -1,4 +1,4 @@
-/** What Export gives and Restore takes. */
+/** The messages of Export and Restore. */
 
 import { auditOf } from '../../core/access/actor.js';
 import type {
@@ -77,7 +77,7 @@ function historyToWire(history: CustomerHistory): ringfold.v1.ICustomerHistory {
   };
 }
 
-/** Whether there can be such a history, the node finds out. */
+/** The node checks later that the history is valid. */
 function historyFromWire(message: ringfold.v1.CustomerHistory): CustomerHistory {
   return {
     customerId: message.customerId,

@@ -9,7 +9,7 @@ import { checkSpace } from './checks.js';
 import { recordedEventFromWire, recordedEventToWire } from './event.js';
 import { removalFromWire, removalToWire } from './history.js';
 
-/** @throws INVALID_ARGUMENT. Whether the checkpoint fits the cluster, the node finds out. */
+/** The node checks later that the checkpoint fits the cluster. @throws INVALID_ARGUMENT */
 function subscribeRequestFromWire(message: ringfold.v1.SubscribeRequest): SubscribeRequest {
   checkSpace(message.space);
   const { partitions, aggregateTypes, eventTypes, asStored, removals } = message;

@@ -14,7 +14,7 @@ import { consistencyFromWire, consistencyToWire } from './consistency.js';
 import { proposedEventFromWire, proposedEventToWire } from './event.js';
 import { expectedRevisionFromWire, expectedRevisionToWire } from './expected-revision.js';
 
-/** @throws INVALID_ARGUMENT. Whether it can be done, the node finds out. */
+/** The node checks the contents later. @throws INVALID_ARGUMENT */
 export function writeRequestFromWire(message: ringfold.v1.WriteRequest): WriteRequest {
   checkSpace(message.space);
   checkCustomerId(message.customerId);

@@ -30,7 +30,7 @@ export type AccessChange =
 /** A change as the cluster's log holds it. */
 export interface AccessCommand {
   readonly change: AccessChange;
-  /** The principal who asks. Empty: whoever started a node with `--unlock`. */
+  /** The principal that makes the change. Empty for a caller of a node started with `--unlock`. */
   readonly by: string;
   readonly atMs: number;
 }

@@ -1,6 +1,6 @@
 /** Who may do what (docs/reference/access.md). */
 
-/** In a list of names: every one, present and future. */
+/** In a list of names, it stands for all names, present and future. */
 export const ALL = '*';
 
 export const ACCESS_LIMITS = {
@@ -77,6 +77,6 @@ export interface Account {
   readonly rights: Rights;
   /** Oldest first. */
   readonly tokens: readonly StoredToken[];
-  /** Of the client certificates that stand for the account; empty: none does. */
+  /** The common name of the client certificates that authenticate as the account. Empty for none. */
   readonly commonName: string;
 }

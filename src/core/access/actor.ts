@@ -1,12 +1,12 @@
 import type { RemovalAudit } from '../customer-store.js';
 import { ANONYMOUS } from './gate.js';
 
-/** Entries also name `anonymous`, or nobody. Readers are not told of those. */
+/** An entry's principal may also be `anonymous` or empty. Readers are not shown those. */
 export function isActor(principal: string): boolean {
   return principal !== '' && principal !== ANONYMOUS;
 }
 
-/** The `audit` member for a copy of a removal, in any of its forms. */
+/** Copies the `audit` field of a removal, from any of its forms. */
 export function auditOf({ audit }: { audit?: { actor?: string | null; atMs?: number | null } | null }): {
   audit?: RemovalAudit;
 } {

@@ -22,7 +22,7 @@ type Change<Kind> = Extract<AccessChange, { kind: Kind }>;
 const DURATION_MS_MAX = 36_525 * 86_400_000;
 
 /**
- * The accounts after a change. Every member decides this alike, when it applies the cluster's log.
+ * Returns the accounts after a change. Every member computes the same result when it applies the cluster's log.
  * @throws PERMISSION_DENIED, INVALID_ARGUMENT
  */
 export function changedAccounts(accounts: readonly Account[], command: AccessCommand): readonly Account[] {

@@ -29,7 +29,7 @@ export function derivedFailure(
 }
 
 /** Describes the event that a function was called for. */
-export function eventContext(event: ProjectedEvent): Omit<CalledFor, 'member'> {
+export function eventContext(event: ProjectedEvent): Omit<CalledFor, 'functionName'> {
   const { customerId, revision, type } = event;
   return {
     target: `revision ${revision} of customer '${customerId}', event '${type}'`,

@@ -10,7 +10,7 @@ import type { EncodedKeyRange, Key, KeySelection } from './derived.js';
  *
  *     number   10, then the IEEE 754 double: its sign bit flipped, or all bits of a negative one
  *     text     20, then UTF-8 with 00 as 01 01 and 01 as 01 02, then 00
- *     list     30, then its members, then 00
+ *     list     30, then its items, then 00
  */
 const NUMBER = 0x10;
 const TEXT = 0x20;

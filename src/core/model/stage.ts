@@ -2,6 +2,7 @@ import { deepFreeze } from '../../lib/deep-freeze.js';
 import { RingfoldError } from '../errors.js';
 import { LIMITS } from '../limits.js';
 import { type JsonValue, toJson } from './json.js';
+import { isJsonObject } from './json-value.js';
 
 /** An event before it is stored: frozen, upcast to its newest version, and not yet checked against its schema. */
 export interface IncomingEvent {
@@ -140,10 +141,6 @@ export function enriched(stage: EnrichStage, event: IncomingEvent, returned: unk
   const merged = <Part>(own: Part, more: unknown) => (more === undefined ? own : { ...own, ...more });
   const { data, metadata } = added;
   return deepFreeze({ ...event, data: merged(event.data, data), metadata: merged(event.metadata, metadata) });
-}
-
-export function isJsonObject(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 function callNow(stage: Stage, event: IncomingEvent, call: () => unknown): unknown {

@@ -2,14 +2,9 @@ import type { ProposedEvent, WriteRequest } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
 import { toJson } from '../../core/model/json.js';
+import { isJsonObject } from '../../core/model/json-value.js';
 import type { Model } from '../../core/model/model.js';
-import {
-  type IncomingEvent,
-  isJsonObject,
-  type Stage,
-  stagesFor,
-  withoutSecrets,
-} from '../../core/model/stage.js';
+import { type IncomingEvent, type Stage, stagesFor, withoutSecrets } from '../../core/model/stage.js';
 import { CORRECTED_TO_FIELD, checkEventType } from '../../core/names.js';
 import { asBuffer, utf8Bytes } from '../../lib/bytes.js';
 import { deepFreeze } from '../../lib/deep-freeze.js';
