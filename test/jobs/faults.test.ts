@@ -88,6 +88,7 @@ describe.each(Object.keys(JOBS) as JobName[])('the job %s', (job) => {
   for (const jobCase of cases) {
     for (const fault of FAULTS) {
       if (fault.name === 'a split' && jobCase.withoutSplit !== undefined) continue;
+      if (fault.at === 'reads' && jobCase.withoutReads !== undefined) continue;
       it(`${jobCase.work} despite ${fault.name} at each of its ${fault.at}`, async () => {
         const clean = await Trial.prepare(job, jobCase, fault.nodes);
         expect(await clean.cluster.run(isDone(clean, jobCase)), 'the case leaves work to do').toBe(false);

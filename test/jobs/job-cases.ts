@@ -6,7 +6,9 @@ import type { JobName } from '../../src/partition/jobs.js';
 import { LEAVING, placeOrders, STAYING, tracesOf } from '../scenarios/support/customers.js';
 import { anyCall } from '../support/open-node.js';
 import { anAppend, anEvent, aWrite, eventsOf, stateOf, valuesOf } from '../support/store-requests.js';
+import { CONSUMING } from './consumer-case.js';
 import type { JobCase, Trial } from './trial.js';
+import { BUILDING_VIEWS, SWEEPING_TOTALS } from './view-cases.js';
 
 const ERASED = STAYING[2]!;
 const HIGHEST = LEAVING.slice(1).toSorted(
@@ -108,6 +110,9 @@ export const JOB_CASES: Partial<Record<JobName, readonly JobCase[]>> = {
         (await eventsOf(node.node.store, LEAVING[1]!)).length === 1,
     },
   ],
+  views: [BUILDING_VIEWS],
+  expirySweep: [SWEEPING_TOTALS],
+  consumer: [CONSUMING],
 };
 
 async function forEach({ customers }: Trial, act: (customerId: string) => Promise<unknown>): Promise<void> {

@@ -24,6 +24,8 @@ export interface JobCase {
   isDone(trial: Trial): Promise<boolean> | boolean;
   /** Why a split cannot happen while the job is held, if so. */
   withoutSplit?: string;
+  /** Why the job makes no reads of its own, if so. */
+  withoutReads?: string;
 }
 
 /** One run of a case on a cluster of its own. It counts the job's steps on one node, and can stop it at any of them. */
