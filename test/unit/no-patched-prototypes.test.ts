@@ -9,18 +9,6 @@ const WORDS = ['prototype', 'getPrototypeOf', 'setPrototypeOf'];
 /** It makes the errors of an old release's client instances of today's error class, and changes no class of ours. */
 const EXEMPT = 'support/releases.ts';
 
-/** These files still patch a prototype. The list may only shrink. */
-const TO_BE_MENDED: readonly string[] = [
-  'cluster/slow-searches.test.ts',
-  'e2e/grpc-consumers.test.ts',
-  'e2e/imported-events.test.ts',
-  'e2e/restored-consumers.test.ts',
-  'sim/patch-method.ts',
-  'support/consumed-node.ts',
-  'unit/consumer-timer-order.test.ts',
-  'unit/consumers.test.ts',
-];
-
 /** Returns the lines that reach for a prototype, other than to make an object of it. */
 function linesWithPrototypes(source: string): number[] {
   if (!WORDS.some((word) => source.includes(word))) return [];
@@ -34,7 +22,7 @@ function linesWithPrototypes(source: string): number[] {
 it('no test patches a prototype', () => {
   const places = readdirSync(TEST_DIRECTORY, { recursive: true, encoding: 'utf8' })
     .map((path) => path.split(sep).join('/'))
-    .filter((path) => /\.(ts|m?js)$/.test(path) && path !== EXEMPT && !TO_BE_MENDED.includes(path))
+    .filter((path) => /\.(ts|m?js)$/.test(path) && path !== EXEMPT)
     .flatMap((path) => {
       const source = readFileSync(join(TEST_DIRECTORY, path), 'utf8');
       return linesWithPrototypes(source).map((line) => `test/${path}:${line}`);
