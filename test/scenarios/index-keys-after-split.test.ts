@@ -42,6 +42,8 @@ test('index keys that reach the log just after a split do not outlive their cust
       tracesOf(EMAIL, leader, slot).join() === 'entry' &&
       !tracesOf(CUSTOMER, leader, slot).includes('customer'),
   );
+  // The other replicas finish their clearing too.
+  await cluster.pass(ERASE_WITHIN_MS);
   keys.end();
   await cluster.run(search);
   await cluster.settle();
