@@ -13,12 +13,10 @@ import { PartitionConsumers } from './consumers/partition-consumers.js';
 import { type CopyEnvironment, PartitionCopy } from './copy.js';
 import { Eraser } from './erasure/eraser.js';
 import { ErasureJob, type ErasureRounds } from './erasure/erasure-job.js';
-import { type EncodeCursor, Feed } from './feed/feed.js';
-import type { FeedFilter } from './feed/feed-step.js';
 import { Feeds } from './feed/feeds.js';
 import { Histories } from './history/histories.js';
 import type { JobRunner } from './jobs.js';
-import { CustomerReads, type PlacedRead } from './read/customer-reads.js';
+import { CustomerReads } from './read/customer-reads.js';
 import type { FoldCache } from './read/fold-cache.js';
 import { FoldedStatesJob } from './read/folded-states-job.js';
 import { Interests } from './read/interests.js';
@@ -38,8 +36,6 @@ import { ViewsJob } from './views/views-job.js';
 import { CustomerWrites } from './write/customer-writes.js';
 import type { Outcome } from './write/outcome.js';
 import { PartitionStateMachine } from './write/state-machine.js';
-
-export type { PlacedRead };
 
 /** What all partitions of a node share. */
 export interface PartitionEnvironment extends CopyEnvironment, ViewEnvironment, RetentionEnvironment {
@@ -194,22 +190,21 @@ export class Partition {
     return this.backupRestore.take(step, context);
   }
 
-  // ---- short cuts to the parts
+  // ---- for services that follow the partition's log
 
+  /** @throws STORAGE_DAMAGED, UNAVAILABLE when this copy must not be read */
   checkServing(): void {
     this.copy.checkServing();
   }
 
+  /** As `PartitionCopy.report`. */
   reportDamage(thrown: unknown): RingfoldError {
     return this.copy.report(thrown);
   }
 
+  /** Requests that it has served. */
   get operations(): number {
     return this.copy.operations;
-  }
-
-  get isRetired(): boolean {
-    return this.copy.isRetired;
   }
 
   get appliedIndex(): number {
@@ -220,57 +215,22 @@ export class Partition {
     return this.copy.log.marks;
   }
 
+  /** As `PartitionCopy.readIndex`. */
   readIndex(): Promise<number> {
     return this.copy.readIndex();
   }
 
-  readIndexNow(): number | Promise<number> {
-    return this.scope().readIndex();
-  }
-
+  /** @throws UNAVAILABLE when the entry takes too long to reach this copy */
   async whenApplied(index: number): Promise<void> {
     await this.copy.log.whenApplied(index);
   }
 
+  /** As `PartitionCopy.followEntries`. */
   follow(listener: () => void): Cancel {
     return this.copy.followEntries(listener);
   }
 
-  feed(filter: FeedFilter, cursor: Cursor, encode?: EncodeCursor): Feed {
-    return encode
-      ? new Feed(this.scope(), this.environment.model, filter, cursor, encode)
-      : this.feeds.open(filter, cursor);
-  }
-
   encodeCursor(cursor: Cursor): Uint8Array {
     return this.feeds.encodeCursor(cursor);
-  }
-
-  getValues(...call: Parameters<CustomerReads['values']>) {
-    return this.reads.values(...call);
-  }
-
-  get(...call: Parameters<CustomerReads['get']>) {
-    return this.reads.get(...call);
-  }
-
-  read(...call: Parameters<CustomerReads['read']>) {
-    return this.reads.read(...call);
-  }
-
-  explain(...call: Parameters<CustomerReads['explain']>) {
-    return this.reads.explain(...call);
-  }
-
-  export(...call: Parameters<Histories['export']>) {
-    return this.histories.export(...call);
-  }
-
-  snapshot(...call: Parameters<Histories['snapshot']>) {
-    return this.histories.snapshot(...call);
-  }
-
-  restore(...call: Parameters<Histories['restore']>) {
-    return this.histories.restore(...call);
   }
 }

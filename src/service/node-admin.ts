@@ -258,7 +258,9 @@ export class NodeAdmin implements ClusterAdmin {
     }
     this.openSnapshots++;
     try {
-      for await (const chunk of this.options.partitions.partition(request.partition).snapshot(request)) {
+      for await (const chunk of this.options.partitions
+        .partition(request.partition)
+        .histories.snapshot(request)) {
         checkStillWanted(context, this.options.clock, this.options.stopping);
         yield chunk;
       }

@@ -155,7 +155,7 @@ export class NodeCustomerStore implements CustomerStore {
       customerId === undefined
         ? this.options.directory.partition(number)
         : this.partitions.placeOf(customerId).partition;
-    for await (const chunk of partition.export(request)) {
+    for await (const chunk of partition.histories.export(request)) {
       this.checkWanted(context);
       yield chunk;
     }
@@ -169,7 +169,7 @@ export class NodeCustomerStore implements CustomerStore {
     const appendIds = history.removedAppends.length + (history.knownAppends?.length ?? 0);
     const sizeBytes = this.reserve(eventsSizeBytes(history.events) + appendIds * REMOVED_APPEND_BYTES);
     try {
-      return await partition.restore(withNewestStates(history, this.options.model), context);
+      return await partition.histories.restore(withNewestStates(history, this.options.model), context);
     } finally {
       this.appendBytes -= sizeBytes;
     }

@@ -175,11 +175,11 @@ export class RingfoldSimNode implements SimNode {
       let whole: StreamTags | undefined;
       while (whole === undefined)
         whole = await this.withTruncated(
-          await tagsOf(partition.read(readOf(key, 'eventual'), hash)),
-          async (asOf) => await partition.get({ ...request, asOf }, hash),
+          await tagsOf(partition.reads.read(readOf(key, 'eventual'), hash)),
+          async (asOf) => await partition.reads.get({ ...request, asOf }, hash),
         );
       const { tags, removedLength } = whole;
-      const state = await partition.get(request, hash);
+      const state = await partition.reads.get(request, hash);
       const removed = state.status === 'removed' ? state.revision + 1 : removedLength;
       streams.set(key, [...Array<string>(removed).fill(REMOVED), ...tags]);
     }

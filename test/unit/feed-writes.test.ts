@@ -22,7 +22,7 @@ async function withWrites(count: number) {
   const writes = Array.from({ length: count }, (_, at) => aWrite(`c${at}`, [], { streams: STREAMS }));
   await Promise.all(writes.map((write) => node.store.write(write, anyCall)));
   const eventsAfter = async (cursor: Cursor, removals = false) => {
-    const feed = partition.feed({ ...ALL, removals }, cursor);
+    const feed = partition.feeds.open({ ...ALL, removals }, cursor);
     const all = [];
     while (feed.isBehind) all.push(...(await feed.step()).events);
     return all.map(({ event, cursor: after }) => ({

@@ -112,7 +112,7 @@ describe('a split on a disk that fails', { timeout: TIMEOUT_MS }, () => {
     // The next replica would find the first copy on disk.
     const second = node.partitions[0]!;
     await stopReplica('new-2');
-    await waitUntil(() => second.isRetired, 'the replica is opened anew', REOPENED_WITHIN_MS);
+    await waitUntil(() => second.copy.isRetired, 'the replica is opened anew', REOPENED_WITHIN_MS);
     endSecondCopy();
     await splitDone();
     expect(orderIdsOf(await eventsOf(node.store, LEAVING))).toEqual(['first', 'acknowledged']);

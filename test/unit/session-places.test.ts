@@ -6,7 +6,7 @@ import { equalKeyRanges, type KeyRange } from '../../src/core/key-range.js';
 import { builtInModel } from '../../src/core/model/built-in-model.js';
 import { PartitionMap } from '../../src/core/partition-map.js';
 import { Semaphore } from '../../src/lib/semaphore.js';
-import type { PlacedRead } from '../../src/partition/partition.js';
+import type { PlacedRead } from '../../src/partition/read/customer-reads.js';
 import { NodeCustomerStore } from '../../src/service/node-customer-store.js';
 import { ManualClock } from '../support/manual-clock.js';
 import { anyCall, silentLogger } from '../support/open-node.js';

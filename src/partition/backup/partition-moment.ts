@@ -40,7 +40,7 @@ export class PartitionMoment {
     this.counters = { ...restoration, versionsUntil };
     this.marks = new HistoryMarks(partition.marks.all.filter(({ firstIndex }) => firstIndex <= index));
     const isQuietAfter = (from: number) =>
-      partition.appliedIndex >= index && partition.machine.tail.countAfter(from) === 0;
+      partition.appliedIndex >= index && partition.copy.tail.countAfter(from) === 0;
     this.checkpoints = new CheckpointsMoment({
       storage,
       keys,

@@ -17,7 +17,7 @@ import type { RowBatch } from '../../ports/storage.js';
 import type { PartitionCopy } from '../copy.js';
 import { applyRemove } from '../erasure/apply-remove.js';
 import type { ErasureJob } from '../erasure/erasure-job.js';
-import type { Tail, TailCommit, TailRemoval } from '../feed/tail.js';
+import type { TailCommit, TailRemoval } from '../feed/tail.js';
 import { applyRestore } from '../history/apply-restore.js';
 import type { SlotFoldCache } from '../read/fold-cache.js';
 import type { Interests } from '../read/interests.js';
@@ -91,10 +91,6 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
 
   get appendIdsUntilMs(): number | undefined {
     return this.copy.customers.appendIdsUntilMs;
-  }
-
-  get tail(): Tail {
-    return this.copy.tail;
   }
 
   /** Starts from the rows on disk, which reach to `appliedIndex`. */

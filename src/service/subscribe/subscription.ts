@@ -166,7 +166,7 @@ function feedOf(
     removals: request.removals,
     asStored: request.asStored,
   };
-  const feed = partition.feed(filter, cursor);
+  const feed = partition.feeds.open(filter, cursor);
   return { partition, feed, caughtUpIndex, encodedCursor: feed.encodedCursor };
 }
 
