@@ -4,6 +4,7 @@ COPY package.json package-lock.json ./
 # No package needs its scripts: native parts come compiled.
 RUN npm ci --ignore-scripts
 COPY tsconfig.json tsconfig.build.json ./
+COPY proto proto
 COPY scripts scripts
 COPY src src
 COPY console console

@@ -1,4 +1,5 @@
-// Builds dist, the package's code. With --sim and --bench it also builds those programs, one file for each source file.
+// Generates the codec from proto/, and builds dist, the package's code.
+// With --sim and --bench it also builds those programs, one file for each source file.
 // With --if-needed it first installs missing dependencies, and skips what is up to date.
 // This file must load before anything is installed, so it imports packages only when it builds.
 import { createHash } from 'node:crypto';
@@ -17,10 +18,15 @@ import { withBuildLock } from './build-lock.mjs';
 import { installMissing } from './install.mjs';
 import { runTool } from './run-tool.mjs';
 
-const SHARED_INPUTS = ['package.json', 'package-lock.json', 'tsconfig.json', 'scripts', 'src'];
+const CODEC = 'src/codec/generated';
+const TOOLS = ['package.json', 'package-lock.json', 'scripts'];
+const SOURCES = ['tsconfig.json', 'src'];
 const isOnlyIfNeeded = process.argv.includes('--if-needed');
 
-const targets = [{ directory: 'dist', inputs: ['tsconfig.build.json', 'console'], build: buildPackage }];
+const targets = [
+  { directory: CODEC, inputs: ['proto'], build: buildCodec },
+  { directory: 'dist', inputs: [...SOURCES, 'tsconfig.build.json', 'console'], build: buildPackage },
+];
 if (process.argv.includes('--sim')) targets.push(programTarget('sim', ['test/sim', 'test/support']));
 if (process.argv.includes('--bench')) targets.push(programTarget('bench', ['bench']));
 
@@ -28,8 +34,10 @@ await withBuildLock(async () => {
   if (isOnlyIfNeeded) installMissing();
   for (const { directory, inputs, build } of targets) {
     const stamp = join(directory, '.inputs');
-    const digest = digestOf([...SHARED_INPUTS, ...inputs]);
-    if (isOnlyIfNeeded && existsSync(stamp) && readFileSync(stamp, 'utf8') === digest) continue;
+    const digest = digestOf([...TOOLS, ...inputs]);
+    const isCurrent = existsSync(stamp) && readFileSync(stamp, 'utf8') === digest;
+    // The codec takes seconds and rarely changes, so every build keeps a current one.
+    if (isCurrent && (isOnlyIfNeeded || directory === CODEC)) continue;
     if (isOnlyIfNeeded) console.error(`Building ${directory}`);
     rmSync(stamp, { force: true });
     await build();
@@ -39,6 +47,11 @@ await withBuildLock(async () => {
   console.error(`error: the build failed: ${error.message}`);
   process.exit(1);
 });
+
+async function buildCodec() {
+  const { generateCodec } = await import('./generate-codec.mjs');
+  generateCodec(CODEC);
+}
 
 async function buildPackage() {
   const { bundle } = await import('./bundle.mjs');
@@ -54,11 +67,11 @@ function programTarget(name, inputs) {
   const build = () => {
     runTool('tsc', ['-p', project]);
     // The generated codec is JavaScript already.
-    cpSync('src/codec/generated', `${directory}/src/codec/generated`, { recursive: true });
+    cpSync(CODEC, join(directory, CODEC), { recursive: true });
     // The version is read from it.
     copyFileSync('package.json', `${directory}/package.json`);
   };
-  return { directory, inputs: [project, ...inputs], build };
+  return { directory, inputs: [...SOURCES, project, ...inputs], build };
 }
 
 /** Hashes names and contents. Modification times would miss a file that was moved, or unpacked from an archive. */

@@ -1,5 +1,4 @@
-// What a change must pass besides the tests: types, lint and format, generated code and docs up to date.
-// (Import rules are checked by test/unit/import-rules.test.ts.)
+// What a change must pass besides the tests: types, lint and format, generated files up to date, import rules.
 import { spawnSync } from 'node:child_process';
 import { toolScript } from './run-tool.mjs';
 
@@ -7,8 +6,6 @@ const steps = [
   ['types', [toolScript('tsc'), '-p', 'tsconfig.json']],
   ['types of the console', [toolScript('tsc'), '-p', 'console']],
   ['lint and format', [toolScript('biome'), 'check', '--error-on-warnings', '.']],
-  ['generated code', ['scripts/generate-codec.mjs', '--check']],
-  ['generated descriptors', ['scripts/generate-descriptors.mjs', '--check']],
   ['generated Python', ['scripts/generate-python.mjs', '--check']],
   ['generated docs', ['scripts/generate-docs.mjs', '--check']],
   ['import rules', [toolScript('vitest'), 'run', 'test/unit/import-rules.test.ts']],

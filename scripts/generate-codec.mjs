@@ -1,48 +1,42 @@
-// Generates src/codec/generated from proto/. With --check: fails when what is checked in is stale.
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+// Generates src/codec/generated from the .proto files. The build calls this, and git ignores the result.
+import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { join, posix } from 'node:path';
+import descriptor from 'protobufjs/ext/descriptor/index.js';
+import { describeProtos } from './describe-protos.mjs';
 import { runTool } from './run-tool.mjs';
 
-// Sorted, so that what is generated does not depend on the order in which a file system lists them.
-const protos = readdirSync('proto', { recursive: true })
-  .filter((path) => path.endsWith('.proto'))
-  .map((path) => join('proto', path))
-  .sort();
-const target = 'src/codec/generated';
-const check = process.argv.includes('--check');
-const into = check ? mkdtempSync(join(tmpdir(), 'ringfold-codec-')) : target;
+/** The services that reflection lists: an import root and a directory in it. */
+const REFLECTED = [
+  ['proto', 'ringfold/v1'],
+  ['node_modules/grpc-health-check/proto', 'health/v1'],
+  ['node_modules/@grpc/reflection/build/proto', 'grpc/reflection'],
+];
 
-runTool('pbjs', [
-  '-t',
-  'static-module',
-  '-w',
-  'es6',
-  '--dependency',
-  '../protobuf-runtime.js',
-  '--force-number',
-  '--null-semantics',
-  '--no-create',
-  '--no-verify',
-  '--no-convert',
-  '--no-delimited',
-  '--no-typeurl',
-  '--no-service',
-  '-p',
-  'proto',
-  ...protos,
-  '-o',
-  join(into, 'messages.js'),
-]);
-runTool('pbts', ['-o', join(into, 'messages.d.ts'), join(into, 'messages.js')]);
+const PBJS_FLAGS = [
+  ...['--target', 'static-module', '--wrap', 'es6', '--dependency', '../protobuf-runtime.js'],
+  ...['--force-number', '--null-semantics', '--path', 'proto'],
+  ...['--no-create', '--no-verify', '--no-convert', '--no-delimited', '--no-typeurl', '--no-service'],
+];
 
-if (check) {
-  const stale = ['messages.js', 'messages.d.ts'].filter(
-    (file) => readFileSync(join(into, file), 'utf8') !== readFileSync(join(target, file), 'utf8'),
-  );
-  rmSync(into, { recursive: true });
-  if (stale.length > 0) {
-    console.error(`${stale.join(', ')} in ${target} do not match proto/. Run: npm run generate`);
-    process.exit(1);
-  }
+export function generateCodec(target) {
+  mkdirSync(target, { recursive: true });
+  const messages = join(target, 'messages.js');
+  runTool('pbjs', [...PBJS_FLAGS, ...protosIn('.', 'proto'), '--out', messages]);
+  runTool('pbts', ['--out', join(target, 'messages.d.ts'), messages]);
+
+  const files = REFLECTED.flatMap(([root, path]) => describeProtos(root, protosIn(root, path)));
+  const lines = files.map((file) => {
+    const bytes = Buffer.from(descriptor.FileDescriptorProto.encode(file).finish());
+    return `  // ${file.name}\n  '${bytes.toString('base64')}',\n`;
+  });
+  writeFileSync(join(target, 'descriptors.js'), `export const fileDescriptors = [\n${lines.join('')}];\n`);
+  writeFileSync(join(target, 'descriptors.d.ts'), 'export const fileDescriptors: readonly string[];\n');
+}
+
+/** Sorted, so that the result does not depend on the order in which a file system lists them. */
+function protosIn(root, directory) {
+  return readdirSync(join(root, directory), { recursive: true })
+    .filter((name) => name.endsWith('.proto'))
+    .map((name) => posix.join(directory, name.replaceAll('\\', '/')))
+    .sort();
 }
