@@ -2,8 +2,9 @@ import { resolve } from 'node:path';
 import type { Client } from '../../client/types.js';
 import { RingfoldError } from '../../core/errors.js';
 import { printable } from '../../lib/printable.js';
-import { openInput } from '../input/input-source.js';
+import { type InputSource, openInput } from '../input/input-source.js';
 import { EXIT, type ExitCode } from '../terminal/exit-codes.js';
+import { startProgress } from '../terminal/progress.js';
 import type { Session } from '../terminal/session.js';
 import { AppendSender } from './append-sender.js';
 import { AppendWriter } from './append-writer.js';
@@ -12,8 +13,7 @@ import type { ImportFormat, MappingOptions, OnChange, OnOverlap, OnRemoved } fro
 import { FileNotes } from './file-notes.js';
 import { ImportAudience } from './import-audience.js';
 import { failureError, foreseenStopError, stopError } from './import-errors.js';
-import { showImportProgress } from './import-progress.js';
-import { summaryJson, summaryText, writeReports } from './import-summary.js';
+import { progressNote, summaryJson, summaryText, writeReports } from './import-summary.js';
 import { ImportTally } from './import-tally.js';
 import { warningsOf } from './import-warnings.js';
 import { EvidenceFinder } from './people/evidence.js';
@@ -23,6 +23,8 @@ import { RefusedFile, refusedPathFor } from './refused-file.js';
 import { type ImportParts, runImport } from './run-import.js';
 import { LeftOutOrders } from './sales/left-out-orders.js';
 import { TimeOrder } from './time-order.js';
+
+const PROGRESS_INTERVAL_MS = 200;
 
 /** As the command line gives them. */
 export interface ImportCommandOptions extends MappingOptions {
@@ -115,7 +117,7 @@ async function openPreview(tally: ImportTally) {
   const [{ DryRun }, { ImportPreview }, { previewJson, previewLines }] = await Promise.all([
     import('./dry-run/dry-run.js'),
     import('./import-preview.js'),
-    import('./preview-summary.js'),
+    import('./import-summary.js'),
   ]);
   const events = new ImportPreview();
   return {
@@ -159,4 +161,38 @@ async function targetOf(
     onRemoved,
   );
   return { target, leftOutOrders: new LeftOutOrders(store, callOptions, writer.streams, tally.remarks) };
+}
+
+/**
+ * Shows how far an import is, from its start. The bytes read do not say that: tables are read far ahead, and
+ * thousands of events wait for the node.
+ * @returns the function that stops it
+ */
+function showImportProgress(
+  session: Session,
+  source: InputSource,
+  notes: FileNotes,
+  tally: ImportTally,
+): () => void {
+  const progress = startProgress(session, 'import', source.sizeBytes);
+  const timer = setInterval(() => {
+    if (tally.account.rowsRead === 0) {
+      progress.update(0, `reading, ${(source.bytesRead() / 2 ** 20).toFixed(1)} MiB so far`);
+      return;
+    }
+    const share = Math.min(tally.lines / Math.max(notes.linesRead, 1), 1);
+    progress.update(source.bytesRead() * share * answeredShare(tally), progressNote(tally));
+  }, PROGRESS_INTERVAL_MS);
+  return () => {
+    clearInterval(timer);
+    progress.stop();
+  };
+}
+
+function answeredShare(tally: ImportTally): number {
+  const { doneEvents, filteredEvents, correctedEvents, changedEvents, removedEvents, skippedEvents, failed } =
+    tally;
+  const answered =
+    doneEvents + filteredEvents + correctedEvents + changedEvents + removedEvents + skippedEvents + failed;
+  return Math.min((answered + 1) / (tally.account.eventsRead + 1), 1);
 }

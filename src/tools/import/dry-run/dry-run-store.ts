@@ -13,14 +13,21 @@ import type {
 import type { ExpectedRevision } from '../../../core/customer-store.js';
 import { RingfoldError } from '../../../core/errors.js';
 import { expectationFailure } from '../../../core/stream/expected-revision.js';
+import { utf8Text } from '../../../lib/bytes.js';
 import { groupBy } from '../../../lib/group-by.js';
+import { uuidText } from '../../../lib/uuid.js';
 import type { ImportStore } from '../import-store.js';
 import { EventCache } from '../known/event-cache.js';
+import { isSame } from '../known/event-difference.js';
 import { question } from '../known/impossible-revision.js';
 import { streamOf } from '../known/removed-streams.js';
-import { asRecorded, StoredStreams } from '../known/stored-streams.js';
+import { asRecorded, type StoredStream, StoredStreams } from '../known/stored-streams.js';
 import { OccurrenceCounter } from '../occurrence-counter.js';
-import { foreseeRestore } from './foresee-restore.js';
+
+const NOTHING = {
+  ...{ events: 0, repeatedEvents: 0, movedEvents: 0, removedEvents: 0, removals: 0 },
+  ...{ values: 0, repeatedValues: 0, removedValues: 0, sessionToken: '' },
+};
 
 /** @limit import Memory for the events that `--dry-run` would write. The reported counts can be too high. */
 const PLANNED_BYTES_MAX = 128 * 1024 * 1024;
@@ -177,4 +184,38 @@ function expectedOf({ expected = 'any' }: AppendItem): ExpectedRevision {
 function answer(events: readonly RecordedEvent[], repeated: boolean, beganStream: boolean): AppendOutcome {
   const [firstRevision, lastRevision] = [events[0]!.revision, events.at(-1)!.revision];
   return { ok: true, firstRevision, lastRevision, sessionToken: '', repeated, beganStream };
+}
+
+/** What a node would answer to lines of an export, each of which has the events of at most one append. */
+async function foreseeRestore(
+  streams: StoredStreams,
+  histories: readonly CustomerHistory[],
+): Promise<RestoreOutcome[]> {
+  const names = histories.map(({ customerId, events: [first] }) =>
+    first === undefined ? undefined : { customerId, aggregate: first.aggregateType },
+  );
+  const stored = await streams.readIfAllowed(names.filter((name) => name !== undefined));
+  return histories.map((history, at) => {
+    const stream = names[at] && stored?.get(names[at]);
+    return stream === undefined ? { ...NOTHING, events: history.events.length } : outcomeOf(history, stream);
+  });
+}
+
+function outcomeOf({ events }: CustomerHistory, stream: StoredStream): RestoreOutcome {
+  const { appendId, revision } = events[0]!;
+  const id = uuidText(appendId);
+  const known = stream.events.filter((event) => event.appendId === id);
+  if (known.length === 0) {
+    const firstKept = stream.events[0]?.revision ?? (stream.revision ?? -1n) + 1n;
+    return { ...NOTHING, [revision < firstKept ? 'removedEvents' : 'events']: events.length };
+  }
+  const isEqual = events.every(({ type, version, data, occurredAtMs }, at) => {
+    const other = known[at];
+    if (other?.type !== type || other.occurredAt.getTime() !== occurredAtMs) return false;
+    // Reads return the newest version of an event.
+    return other.version !== version || isSame(other.data, JSON.parse(utf8Text(data)));
+  });
+  if (isEqual && known.length === events.length) return { ...NOTHING, repeatedEvents: events.length };
+  const message = `revision ${revision} is stored with other content under the same append id: it was changed after it was exported`;
+  return new RingfoldError('APPEND_ID_REUSED', message);
 }

@@ -1,9 +1,11 @@
 import type { NewEvent } from '../../../client/types.js';
+import { normalEmail, normalPhone } from '../../../core/model/normal-forms.js';
 import { shorten } from '../../../lib/shorten.js';
 import type { AppendIds } from '../append-ids.js';
 import { BadLine, type ImportedAppend } from '../imported-append.js';
 import { isList, listAppend } from '../lists/read-list-row.js';
-import { readPerson } from '../people/read-person.js';
+import type { Person } from '../people/person.js';
+import { PHONE_DIGITS_MIN } from '../people/phone-numbers.js';
 import type { UnplacedOrder } from '../read-lines.js';
 import { HUBSPOT, WOOCOMMERCE } from '../sales/sources.js';
 import { codeOf, EMAIL } from './cells.js';
@@ -11,7 +13,7 @@ import { COLUMN_IN_KEY } from './column-roles.js';
 import { type KeyedEvent, keyPart } from './keyed-event.js';
 import type { MappedRecord } from './mapped-record.js';
 import type { MappedEvent } from './mapping.js';
-import type { NamedMapping } from './ready/index.js';
+import { type NamedMapping, READY_MAPPING_NAMES } from './ready/index.js';
 import { evaluateAll, holds, type Scope } from './values.js';
 
 /** What an event needs on the wire besides its data, generously. */
@@ -159,4 +161,28 @@ function formerDataOf(event: MappedEvent, scope: Scope): unknown {
     if (thrown instanceof BadLine) return undefined;
     throw thrown;
   }
+}
+
+/** Only the ready mappings have known names for these columns. */
+function readPerson(record: MappedRecord, named: NamedMapping, customerId: string, source: string): Person {
+  const vendor = READY_MAPPING_NAMES.includes(named.name) ? named.name.split('-')[0] : undefined;
+  const cell = (column: string) => (vendor === undefined ? '' : record.text(column));
+  const writtenPhone = cell('phone');
+  const phone = normalPhone(writtenPhone);
+  const number = vendor === undefined || cell('customerNumber') === '' ? '' : record.code('customerNumber');
+  return {
+    email: normalEmail(EMAIL.exec(cell('email') || customerId)?.[0] ?? ''),
+    // Colleagues share a number and differ in the extension, which the index drops.
+    phone: phone.length >= PHONE_DIGITS_MIN && !/[\p{L}#]/u.test(writtenPhone) ? phone : '',
+    writtenPhone,
+    name:
+      `${cell('firstName')} ${cell('lastName')}`.trim() ||
+      cell('billingName') ||
+      (named.name.endsWith('-customers') ? cell('name') : ''),
+    // WooCommerce gives all guests the number 0.
+    number: number === '0' ? '' : number,
+    vendor,
+    source,
+    isIdChosen: vendor === undefined || named.isIdChosen === true,
+  };
 }

@@ -1,7 +1,11 @@
 import { setImmediate } from 'node:timers/promises';
 import { RingfoldError } from '../../../core/errors.js';
 import type { Line } from '../../input/line-reader.js';
+import type { DateOrder, DecimalSign } from '../choices.js';
 import { lookAhead } from '../look-ahead.js';
+import { decimalSignOf } from '../mapping/amounts.js';
+import { amountColumnsOf, dateColumnsOf } from '../mapping/column-roles.js';
+import { dateOrderOf } from '../mapping/dates.js';
 import type { Spelling } from '../mapping/mapped-record.js';
 import type { NamedMapping } from '../mapping/ready/index.js';
 import { plainWord } from '../mapping/words.js';
@@ -9,8 +13,8 @@ import type { ReadLines } from '../read-lines.js';
 import { mapRows, type TableChunk } from '../rows/map-rows.js';
 import type { MapperOptions, RowFormat } from '../rows/record-mapper.js';
 import type { Row } from '../rows/row-gatherer.js';
+import type { Columns } from './columns.js';
 import { type Layout, layoutOf } from './layout.js';
-import { SpellingOfFile } from './spelling.js';
 import { TableRecords } from './table-records.js';
 
 /**
@@ -124,4 +128,27 @@ function problemOf({ cells, problem }: Row, columnCount: number): string | undef
     return 'it seems to hold totals and no record: delete it';
   if (problem !== undefined || cells.slice(columnCount).every((cell) => cell === '')) return problem;
   return `it has ${cells.length} cells under ${columnCount} names of columns; a value with a separator in it needs quotes`;
+}
+
+/** What the whole file tells of dates and numbers that one cell leaves open. */
+class SpellingOfFile {
+  order: DateOrder | undefined;
+  decimal: DecimalSign | undefined;
+  readonly #dateColumns: readonly number[];
+  readonly #amountColumns: readonly number[];
+
+  constructor(chosen: NamedMapping, columns: Columns) {
+    this.#amountColumns = amountColumnsOf(chosen).flatMap((name) => columns.placesOf(name));
+    this.#dateColumns = dateColumnsOf(chosen).flatMap((name) => columns.placesOf(name));
+  }
+
+  /** @returns whether there is nothing more to learn */
+  learn(cells: readonly string[]): boolean {
+    for (const place of this.#dateColumns) {
+      const order = dateOrderOf(cells[place] ?? '');
+      if (order !== undefined && order !== 'either') this.order ??= order;
+    }
+    for (const place of this.#amountColumns) this.decimal ??= decimalSignOf(cells[place] ?? '');
+    return this.order !== undefined && this.decimal !== undefined;
+  }
 }
