@@ -1,7 +1,7 @@
 /**
- * Histories as lines of JSON. A line of an event has the members that `ringfold events --json` shows, in their order; a
- * removed customer, of whom only a digest is left, has lines of its own, and so has each value. The append ids of
- * value writes and of staged appends follow a customer's events.
+ * Histories as JSON lines. An event's line has the fields of `ringfold events --json`, in the same order. Values have
+ * their own lines, and so do removed customers, who leave only a digest. The append ids of value writes and staged
+ * appends follow the customer's events.
  */
 import { z } from 'zod';
 import type { CustomerHistory } from '../../client/types.js';
@@ -16,12 +16,12 @@ import type {
 import { customerHash } from '../../core/hash.js';
 import { asBuffer, hexText, NO_BYTES, utf8Bytes, utf8Text } from '../../lib/bytes.js';
 import { uuidBytes, uuidText } from '../../lib/uuid.js';
-import { jsonMembers } from './json-fields.js';
+import { jsonFields } from './json-fields.js';
 
-/** So many fit into a request, with what a line says besides. */
+/** This many fit into one request, together with the rest of the line. */
 const APPENDS_PER_LINE_MAX = 1000;
 
-/** Each piece of a history in lines of its own, its removals first. */
+/** Writes each part of a history on its own lines, removals first. */
 export function* linesOf(history: CustomerHistory): Generator<string> {
   const { removals, removedAppends, events, customerId, values = [], knownAppends = [] } = history;
   for (let at = 0; at === 0 || at < removedAppends.length; at += APPENDS_PER_LINE_MAX) {
@@ -35,7 +35,7 @@ export function* linesOf(history: CustomerHistory): Generator<string> {
     yield appendsLine(history, knownAppends.slice(at, at + APPENDS_PER_LINE_MAX));
 }
 
-/** As text of JSON where it is that, as nearly all are. */
+/** Writes the value as JSON if it is JSON, and as base64 otherwise. */
 function valueLine(customerId: string, { name, value, version, expiresAtMs }: CustomerValue): string {
   const text = utf8Text(value);
   const content = isJson(text)
@@ -55,13 +55,13 @@ function isJson(text: string): boolean {
   }
 }
 
-/** Data and metadata are copied as they are stored: no number is rounded on the way. */
+/** Copies data and metadata as they are stored, so no number is rounded. */
 function eventLine(event: RecordedEvent): string {
   const { customerId, aggregateType, revision, type, version, data, metadata } = event;
   const { occurredAtMs, recordedAtMs, appendId, isTimeGiven, stateBefore, actor } = event;
   const by = actor === undefined ? '' : `,"actor":${JSON.stringify(actor)}`;
   const mark = event.isImported ? ',"imported":true' : '';
-  // Of any other event the two times say it.
+  // For all other events, `isTimeGiven` follows from the two times.
   const isStamped = !isTimeGiven && occurredAtMs !== recordedAtMs;
   return [
     `{"customerId":${JSON.stringify(customerId)},"aggregate":${JSON.stringify(aggregateType)}`,
@@ -115,13 +115,13 @@ function textOf(timeMs: number): string {
   return new Date(timeMs).toISOString();
 }
 
-/** Without the spaces and line ends that JSON may have between its parts; numbers and texts stay as written. */
+/** Removes white space between JSON tokens. Numbers and strings stay as written. */
 function compact(json: string): string {
   if (!/\s/.test(json)) return json;
   return json.replaceAll(/"[^"\\]*(?:\\.[^"\\]*)*"|\s+/g, (part) => (part.startsWith('"') ? part : ''));
 }
 
-/** As `toISOString` writes it, for any year. */
+/** A time as `toISOString` writes it, in any year. */
 const time = z.string().transform((text, context) => {
   const timeMs = Date.parse(text);
   if (!Number.isNaN(timeMs) && textOf(timeMs) === text) return timeMs;
@@ -129,7 +129,7 @@ const time = z.string().transform((text, context) => {
   return z.NEVER;
 });
 const revision = z.int().min(0);
-/** A line with one that is too high is still a line of an export, and is refused as such. */
+/** Has no upper bound: a line with too high a version is still an export line, and is refused as one. */
 const version = z.number().min(0).refine(Number.isInteger);
 const hex = z.hex().transform((text) => Buffer.from(text, 'hex'));
 const uuid = z.string().transform((text, context) => {
@@ -183,26 +183,26 @@ const VALUE = z.strictObject({
   base64: z.base64().optional(),
 });
 
-/** Events that follow may be added. */
+/** The events of the following lines can be added to it. */
 type ParsedHistory = CustomerHistory & { events: RecordedEvent[] };
 
 /**
- * The event, value, removal or append ids that a line of an export holds.
- * @returns undefined for any other line, of events that are to be appended for instance
+ * Parses the event, value, removal or append ids in an export line.
+ * @returns undefined for any other line, such as a new event to append
  */
 export function parseHistoryLine(text: string): ParsedHistory | undefined {
-  const members = jsonMembers(text);
-  if (members?.has('removed')) return parseRemoval(text);
-  if (members?.size === 1 && members.has('value')) return parseValue(members.get('value')!);
-  if (members?.size === 1 && members.has('appends')) return parseAppends(members);
-  if (members === undefined || !members.has('recordedAt') || !members.has('appendId')) return undefined;
-  const data = members.get('data');
-  const metadata = members.get('metadata') ?? '{}';
-  members.delete('data');
-  members.delete('metadata');
-  const state = members.get('stateBefore');
-  members.delete('stateBefore');
-  const parsed = EVENT.safeParse(valuesOf(members));
+  const fields = jsonFields(text);
+  if (fields?.has('removed')) return parseRemoval(text);
+  if (fields?.size === 1 && fields.has('value')) return parseValue(fields.get('value')!);
+  if (fields?.size === 1 && fields.has('appends')) return parseAppends(fields);
+  if (fields === undefined || !fields.has('recordedAt') || !fields.has('appendId')) return undefined;
+  const data = fields.get('data');
+  const metadata = fields.get('metadata') ?? '{}';
+  fields.delete('data');
+  fields.delete('metadata');
+  const state = fields.get('stateBefore');
+  fields.delete('stateBefore');
+  const parsed = EVENT.safeParse(valuesOf(fields));
   const stateBefore = state === undefined ? undefined : parseState(state);
   if (data === undefined || !parsed.success || (state !== undefined && stateBefore === undefined))
     return undefined;
@@ -225,28 +225,28 @@ export function parseHistoryLine(text: string): ParsedHistory | undefined {
 }
 
 function parseState(text: string): StateBefore | undefined {
-  const members = jsonMembers(text);
-  const state = members?.get('state');
-  members?.delete('state');
-  const parsed = STATE_BEFORE.safeParse(members && valuesOf(members));
+  const fields = jsonFields(text);
+  const state = fields?.get('state');
+  fields?.delete('state');
+  const parsed = STATE_BEFORE.safeParse(fields && valuesOf(fields));
   if (state === undefined || !parsed.success) return undefined;
   const { stateVersion, recordedAt: recordedAtMs } = parsed.data;
   return { state: utf8Bytes(state), stateVersion, recordedAtMs };
 }
 
-function valuesOf(members: ReadonlyMap<string, string>): Record<string, unknown> | undefined {
+function valuesOf(fields: ReadonlyMap<string, string>): Record<string, unknown> | undefined {
   try {
-    return Object.fromEntries([...members].map(([name, written]) => [name, JSON.parse(written)]));
+    return Object.fromEntries([...fields].map(([name, written]) => [name, JSON.parse(written)]));
   } catch {
     return undefined;
   }
 }
 
 function parseValue(text: string): ParsedHistory | undefined {
-  const members = jsonMembers(text);
-  const json = members?.get('json');
-  members?.delete('json');
-  const parsed = VALUE.safeParse(members && valuesOf(members));
+  const fields = jsonFields(text);
+  const json = fields?.get('json');
+  fields?.delete('json');
+  const parsed = VALUE.safeParse(fields && valuesOf(fields));
   if (!parsed.success || (json === undefined) === (parsed.data.base64 === undefined)) return undefined;
   const { customerId, name, version, expiresAt: expiresAtMs = 0, base64 = '' } = parsed.data;
   const value = json === undefined ? Buffer.from(base64, 'base64') : utf8Bytes(json);
@@ -256,8 +256,8 @@ function parseValue(text: string): ParsedHistory | undefined {
   };
 }
 
-function parseAppends(members: ReadonlyMap<string, string>): ParsedHistory | undefined {
-  const parsed = APPENDS.safeParse(valuesOf(members));
+function parseAppends(fields: ReadonlyMap<string, string>): ParsedHistory | undefined {
+  const parsed = APPENDS.safeParse(valuesOf(fields));
   if (!parsed.success) return undefined;
   const { customerId, hash, digest, ids } = parsed.data.appends;
   return {

@@ -3,26 +3,26 @@ const BACKSLASH = 0x5c;
 const COMMA = 0x2c;
 
 /**
- * The members of a JSON object as they are written: what is passed on is not parsed, so that no number is rounded. It is
- * for whoever takes them to find out whether they are JSON.
+ * Splits a JSON object into its fields without parsing their values, so no number is rounded. The caller must check
+ * that the values are valid JSON.
  *
- * @returns undefined when the text is no object, or has a member twice
+ * @returns undefined if the text is not an object, or repeats a field
  */
-export function jsonMembers(text: string): Map<string, string> | undefined {
+export function jsonFields(text: string): Map<string, string> | undefined {
   const inside = text.trim();
   if (!inside.startsWith('{') || !inside.endsWith('}')) return undefined;
-  const members = new Map<string, string>();
+  const fields = new Map<string, string>();
   const end = inside.length - 1;
   for (let at = 1; at < end; ) {
     const colon = inside.indexOf(':', endOfString(inside, inside.indexOf('"', at)));
     if (colon === -1) return undefined;
     const next = endOfValue(inside, colon + 1, end);
     const name = nameOf(inside.slice(at, colon));
-    if (name === undefined || members.has(name)) return undefined;
-    members.set(name, inside.slice(colon + 1, next).trim());
+    if (name === undefined || fields.has(name)) return undefined;
+    fields.set(name, inside.slice(colon + 1, next).trim());
     at = next + 1;
   }
-  return members;
+  return fields;
 }
 
 function nameOf(written: string): string | undefined {
@@ -34,7 +34,7 @@ function nameOf(written: string): string | undefined {
   }
 }
 
-/** Of the comma after the value, or of the object's end. */
+/** Returns the position of the comma after the value, or of the object's end. */
 function endOfValue(text: string, start: number, end: number): number {
   let depth = 0;
   for (let at = start; at < end; at++) {
@@ -47,7 +47,7 @@ function endOfValue(text: string, start: number, end: number): number {
   return end;
 }
 
-/** After the closing quote. */
+/** Returns the position after the closing quote. */
 function endOfString(text: string, quote: number): number {
   if (quote === -1) return text.length;
   for (let at = text.indexOf('"', quote + 1); at !== -1; at = text.indexOf('"', at + 1)) {

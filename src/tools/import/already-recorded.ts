@@ -4,9 +4,9 @@ import type { ImportStore } from './import-store.js';
 import type { ImportedAppend } from './imported-append.js';
 
 /**
- * Those of which the store has exactly these events of an export. The node cannot tell by the append id alone: it
- * compares what was sent, and the first time the client may have left out the version and the time that the export
- * names. Lines of a customer stand together in an export: what follows one another is read at once.
+ * Finds the exported appends whose events are already stored exactly. The append id is not enough: the node compares
+ * requests, and the original request may have omitted the version and time that the export states. An export keeps a
+ * customer's lines together, so consecutive appends are checked with one read.
  */
 export async function alreadyRecorded<Append extends ImportedAppend>(
   client: ImportStore,
@@ -26,7 +26,7 @@ export async function alreadyRecorded<Append extends ImportedAppend>(
   return found;
 }
 
-/** Each of appends to one stream, each but the first beginning where the one before it ends. */
+/** Groups appends into runs that have one stream and consecutive revisions. */
 function runsOf<Append extends ImportedAppend>(appends: readonly Append[]): Append[][] {
   const runs: Append[][] = [];
   for (const append of appends) {

@@ -1,17 +1,17 @@
 import { LIMITS } from '../../core/limits.js';
 import type { NumberedAppend } from './imported-append.js';
 
-/** Of lines; the data of an append is smaller by far. */
+/** Counts the bytes of the lines, which are far larger than the append's data. */
 const GROUP_BYTES_MAX = 4 * LIMITS.requestBytesMax;
 
 /**
- * Puts the lines of an export together again: events of one append stand in consecutive lines with the same append
- * id and consecutive revisions. Split up, only the first of them would be accepted under that id.
+ * Joins export lines into their original appends: consecutive lines with the same append id and consecutive revisions.
+ * If they were sent separately, the node would accept only the first under that id.
  */
 export class AppendGrouper {
   #waiting: NumberedAppend | undefined;
 
-  /** Takes the next append of the file and returns what is complete by that. */
+  /** Takes the next append of the file, and returns the appends that are now complete. */
   add(append: NumberedAppend): NumberedAppend[] {
     if (this.#waiting !== undefined && continues(this.#waiting, append)) {
       this.#waiting.events.push(...append.events);
@@ -26,7 +26,7 @@ export class AppendGrouper {
     return complete;
   }
 
-  /** What was still waiting for more. */
+  /** Returns the append that was waiting for more lines. */
   end(): NumberedAppend[] {
     const complete = this.#waiting === undefined ? [] : [this.#waiting];
     this.#waiting = undefined;
@@ -41,7 +41,7 @@ function continues(before: NumberedAppend, append: NumberedAppend): boolean {
     append.appendId === before.appendId &&
     append.customerId === before.customerId &&
     append.aggregate === before.aggregate &&
-    // No append was ever larger: this bounds memory against a file that says otherwise.
+    // No real append is larger. This bounds memory if a file claims otherwise.
     before.events.length < LIMITS.eventsPerAppendMax &&
     before.sizeBytes < GROUP_BYTES_MAX
   );

@@ -4,19 +4,19 @@ import { OccurrenceCounter } from './occurrence-counter.js';
 
 export interface DerivedId {
   appendId: string;
-  /** How many equal contents the file had so far, this one included. */
+  /** How often this content has occurred in the file, including this time. */
   occurrence: number;
 }
 
 /**
- * Gives lines without an append id one that follows from what they say and from how many equal lines came before:
- * the same file imported again asks for the same appends, and the node answers that it has them. Equal lines of
- * one file stay different appends, since two equal purchases are two purchases.
+ * Derives an append id for a line that has none, from its content and the number of equal lines before it. A second
+ * import of the file then sends the same appends, and the node reports them as repeats. Equal lines in one file stay
+ * different appends, because two equal purchases are two purchases.
  *
  * content digest = SHA-256("ringfold import" ‖ 0 ‖ source ‖ 0 ‖ content)
  * append id      = UUID version 8 from SHA-256(content digest ‖ occurrence as 4 bytes, big-endian)
  *
- * A line with a business key gets one that follows from the key alone:
+ * A line with a business key gets an id derived from the key alone:
  *
  * append id      = UUID version 8 from SHA-256("ringfold key" ‖ 0 ‖ source ‖ 0 ‖ aggregate ‖ 0 ‖ key)
  */
@@ -24,7 +24,7 @@ export class AppendIds {
   readonly source: string;
   readonly #occurrences = new OccurrenceCounter();
 
-  /** @param source keeps equal lines of different files apart; the empty text for none */
+  /** @param source keeps equal lines of different files apart; may be empty */
   constructor(source: string) {
     this.source = source;
   }
@@ -52,7 +52,7 @@ export function followingId(
   return uuidOfText(`ringfold ${purpose}\0${appendId}\0${number}`);
 }
 
-/** Whether an import derived the id. Clients make ids of other UUID versions. */
+/** Whether an import derived the id. Clients use other UUID versions. */
 export function isDerivedId(appendId: string): boolean {
   return appendId[14] === '8';
 }
@@ -61,7 +61,7 @@ function uuidOfText(text: string): string {
   return uuidOf(createHash('sha256').update(text).digest());
 }
 
-/** RFC 9562 version 8: all bits are the application's own but for version and variant. */
+/** RFC 9562 version 8: the application defines all bits except the version and variant. */
 function uuidOf(digest: Buffer): string {
   digest[6] = (digest[6]! & 0x0f) | 0x80;
   digest[8] = (digest[8]! & 0x3f) | 0x80;

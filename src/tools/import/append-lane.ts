@@ -2,33 +2,32 @@ import type { NumberedAppend } from './imported-append.js';
 
 const BATCH_APPENDS_MAX = 500;
 const BATCH_BYTES_MAX = 512 * 1024;
-/** Twice a batch: one can be filled while the other is under way. */
+/** Two batches, so that one can be filled while the other is in flight. */
 const WAITING_APPENDS_MAX = 2 * BATCH_APPENDS_MAX;
 const WAITING_BYTES_MAX = 2 * BATCH_BYTES_MAX;
 
-/** Sends a batch and takes note of what became of each append. Rejects when going on is pointless. */
+/** Sends a batch and records the outcome of each append. Rejects if the import cannot continue. */
 export type SendBatch = (batch: readonly NumberedAppend[]) => Promise<void>;
 
 /**
- * Sends appends in batches, one batch after the other, so that they are written in the order they came in, retries
- * included. As soon as a batch is answered the next one leaves with what has come together since: the batches are
- * small when the node is fast and large when it is busy.
+ * Sends appends one batch at a time, so they are written in order even with retries. Each batch takes what arrived
+ * while the previous one was in flight, so batches are small when the node is fast and large when it is busy.
  */
 export class AppendLane {
   readonly #send: SendBatch;
   #waiting: NumberedAppend[] = [];
   #waitingBytes = 0;
   #endLine = Number.POSITIVE_INFINITY;
-  /** All batches until nothing is waiting; undefined while nothing is. Stays rejected once one has failed. */
+  /** Resolves when the queue is empty. Undefined while the lane is idle. Stays rejected once a batch has failed. */
   #sending: Promise<void> | undefined;
-  /** The batch under way. */
+  /** The batch in flight. */
   #answered: Promise<void> = Promise.resolve();
 
   constructor(send: SendBatch) {
     this.#send = send;
   }
 
-  /** Waits while the lane is full. @throws what a batch failed with */
+  /** Waits while the lane is full. @throws the error of a failed batch */
   async add(append: NumberedAppend): Promise<void> {
     while (this.#waiting.length >= WAITING_APPENDS_MAX || this.#waitingBytes >= WAITING_BYTES_MAX) {
       await this.#answered;
@@ -37,7 +36,7 @@ export class AppendLane {
     this.#waiting.push(append);
     this.#waitingBytes += append.sizeBytes;
     this.#sending ??= this.#sendAll();
-    // A failure is met by the next `add` that has to wait, or by `end`.
+    // A failure is thrown by the next `add` that has to wait, or by `end`.
     this.#sending.catch(() => undefined);
   }
 
@@ -46,7 +45,7 @@ export class AppendLane {
     await this.#sending;
   }
 
-  /** Sends nothing from this line on, waiting or still to come. */
+  /** Drops all waiting and future appends from this line on. */
   endBefore(lineNumber: number): void {
     this.#endLine = Math.min(this.#endLine, lineNumber);
     this.#waiting = this.#waiting.filter((append) => append.lineNumber < lineNumber);
@@ -62,7 +61,7 @@ export class AppendLane {
   }
 
   async #sendBatch(): Promise<void> {
-    // What comes in this turn of the event loop, like the lines of one piece of a file, leaves together.
+    // Appends from one turn of the event loop, such as the lines of one chunk, share a batch.
     await new Promise(setImmediate);
     const batch = this.#takeBatch();
     if (batch.length > 0) await this.#send(batch);

@@ -7,18 +7,18 @@ import type { ImportTally } from './import-tally.js';
 import type { NumberedAppend } from './imported-append.js';
 import type { ImportTarget } from './run-import.js';
 
-/** So many batches are under way at a time. */
+/** The number of batches in flight at a time. */
 const LANE_COUNT = 8;
 
-/** Errors that no other line would escape. Retryable ones are among them: the client has retried long enough. */
+/** Errors that every other line would get too. Retryable errors also count: the client has retried long enough. */
 const FATAL_CODES: readonly ErrorCode[] = ['CANCELLED', 'CLOSED', 'STORAGE_FAILED'];
 
-/** Sends the appends of a file, several batches at a time, and counts what became of them. */
+/** Sends the appends of a file, several batches at a time, and counts their outcomes. */
 export class AppendSender implements ImportTarget {
   readonly #writer: AppendWriter;
   readonly #tally: ImportTally;
   readonly #onWritten: ((append: NumberedAppend) => void) | undefined;
-  /** All of a customer's appends go through one lane: that keeps their order. */
+  /** All appends of a customer go through one lane, which keeps their order. */
   readonly #lanes: readonly AppendLane[];
 
   constructor(writer: AppendWriter, tally: ImportTally, onWritten?: (append: NumberedAppend) => void) {
@@ -28,20 +28,26 @@ export class AppendSender implements ImportTarget {
     this.#lanes = Array.from({ length: LANE_COUNT }, () => new AppendLane((batch) => this.#send(batch)));
   }
 
-  /** Waits while too much is under way. Ignores what comes after a line that stops the import. @throws when going on is pointless */
+  /**
+   * Waits while too much is in flight. Ignores appends after a line that stops the import.
+   * @throws if the import cannot continue
+   */
   async add(append: NumberedAppend): Promise<void> {
-    // Of a removed customer the id is not known any more.
+    // A removed customer has a hash but may have no id.
     const hash = append.stored?.customerHash ?? customerHash('', append.customerId);
     await this.#lanes[hash % LANE_COUNT]!.add(append);
   }
 
-  /** Resolves when all of the file is answered, and what had to wait for its end is done. @throws what made some of it fail */
+  /**
+   * Waits for all answers, then writes the corrections that waited for the end of the file.
+   * @throws the error of a failed batch
+   */
   async end(): Promise<void> {
     await this.settle();
     if (this.#tally.stoppedAt === undefined) this.#count(await this.#writer.end());
   }
 
-  /** Resolves when everything under way is answered. @throws what made some of it fail */
+  /** Waits until all batches in flight are answered. @throws the error of a failed batch */
   async settle(): Promise<void> {
     const ends = await Promise.allSettled(this.#lanes.map((lane) => lane.end()));
     for (const end of ends) if (end.status === 'rejected') throw end.reason;

@@ -19,10 +19,10 @@ import { StoredAppends } from './stored-appends.js';
 import { explained } from './values/explain-refusal.js';
 import { ValueMender } from './values/value-mender.js';
 
-/** How often an append is compared again because another writer was faster. */
+/** How often an append is compared, at most, if other writers keep changing its stream. */
 const COMPARISONS_MAX = 20;
 
-/** Writes appends, and finds out about those that the store has had already. */
+/** Writes appends, and decides what to do with the ones that the store already knows. */
 export class AppendWriter {
   readonly streams: StoredStreams;
   readonly #client: ImportStore;
@@ -33,7 +33,7 @@ export class AppendWriter {
   readonly #removedStreams: RemovedStreams;
   readonly #changedLines: ChangedLines;
   readonly #storedAppends: StoredAppends;
-  /** Each gets what the ones before it left to be sent. */
+  /** Each comparison gets the appends that the previous one left to send. */
   readonly #comparisons: readonly Comparison[];
 
   constructor(client: ImportStore, callOptions: CallOptions, policy: WritePolicy, tally: ImportTally) {
@@ -115,7 +115,7 @@ export class AppendWriter {
       if (countFiltered(append, outcome)) fates.set(append, 'filtered');
       else if (outcome.ok && !outcome.repeated) {
         this.streams.recordWritten(append, outcome);
-        // Only a stream that was removed begins anew after its first revision.
+        // Only a removed stream can begin again at a revision above 0.
         const isRevived = outcome.beganStream && outcome.firstRevision > 0n;
         fates.set(append, isRevived && this.#policy.onRemoved !== 'restore' ? 'revived' : 'written');
       } else if (outcome.ok) known.set(append, outcome.firstRevision);
@@ -133,12 +133,12 @@ export class AppendWriter {
     return fates;
   }
 
-  /** Corrects what waits for the end of the file. */
+  /** Writes the corrections that waited for the end of the file. */
   async end(): Promise<Fates> {
     return await this.#changedLines.correctAll();
   }
 
-  /** Takes lines of an export out of those that are compared by their name. */
+  /** Compares export lines with the stored events, and removes them from `reused`, which is compared by name. */
   async #compareExported(reused: Map<NumberedAppend, RingfoldError>, fates: Fates): Promise<void> {
     const exported = [...reused.keys()].filter(({ exportedRevision }) => exportedRevision !== undefined);
     for (const append of exported) reused.delete(append);
@@ -159,8 +159,8 @@ export class AppendWriter {
   }
 
   /**
-   * Finds out which of the removed events were restored since, under the next id that follows from theirs, and restores
-   * the others if that is wanted.
+   * Checks which removed events were restored later, under an id derived from the original one. Restores the others if
+   * the policy asks for it.
    */
   async #followRemoved(removed: readonly NumberedAppend[], fates: Fates): Promise<void> {
     const isToRestore = this.#policy.onRemoved === 'restore';
@@ -188,7 +188,7 @@ export class AppendWriter {
   }
 }
 
-/** Notes how many events the model's filters dropped, and returns whether that is all of them. */
+/** Records how many events the model's filters dropped, and returns whether they dropped all. */
 function countFiltered(append: NumberedAppend, outcome: AppendOutcome): boolean {
   if (!outcome.ok || outcome.filteredEvents === undefined) return false;
   append.filteredEvents = outcome.filteredEvents;

@@ -56,7 +56,7 @@ function appendOf(row: CdnowRow, appendIds: AppendIds): ImportedAppend {
   const ids = sampleId === undefined ? masterId : `${masterId} ${sampleId}`;
   const content = `cdnow ${ids} ${day} ${itemCount} ${totalCents}`;
   const { appendId, occurrence } = appendIds.next(content);
-  // All of the row is in the order's id, so that it does not depend on other rows but equal ones.
+  // The order id contains the whole row, so only equal rows can affect it.
   const orderId = `cdnow-${customer}-${day}-${itemCount}-${totalCents}-${occurrence}`;
   return {
     customerId: `cdnow-${customer}`,
@@ -75,7 +75,7 @@ function appendOf(row: CdnowRow, appendIds: AppendIds): ImportedAppend {
   };
 }
 
-/** What a row becomes on the wire, generously. */
+/** A generous estimate of a row's size on the wire. */
 const EVENT_BYTES = 300;
 
 function isoDay(day: string): string {
@@ -92,8 +92,8 @@ function isDay(day: string): boolean {
 }
 
 /**
- * An amount like `29.33` in minor units, 2933, by its digits: no floating point comes near it.
- * @returns undefined when it is no amount with exactly two decimals, or too large to count exactly
+ * Converts an amount like `29.33` to minor units, 2933, without floating-point arithmetic.
+ * @returns undefined unless the amount has exactly two decimals and fits a safe integer
  */
 export function parseMinorUnits(text: string): number | undefined {
   const match = /^(\d{1,14})\.(\d{2})$/.exec(text);

@@ -4,7 +4,7 @@ export const IMPORT_FORMATS = ['jsonl', 'json', 'csv', 'xlsx', 'cdnow'] as const
 export type ImportFormat = (typeof IMPORT_FORMATS)[number];
 
 export const ON_CHANGE = ['fail', 'skip', 'correct'] as const;
-/** What to do with a line that names a recorded event and says something else than it. */
+/** What to do with a line that names a recorded event but has different content. */
 export type OnChange = (typeof ON_CHANGE)[number];
 
 export const ON_REMOVED = ['skip', 'restore'] as const;
@@ -16,22 +16,22 @@ export const ON_OVERLAP = ['fail', 'merge', 'keep'] as const;
 export type OnOverlap = (typeof ON_OVERLAP)[number];
 
 export const DATE_ORDERS = ['day-first', 'month-first'] as const;
-/** Of dates like 03/04/2025. */
+/** How to read dates like 03/04/2025. */
 export type DateOrder = (typeof DATE_ORDERS)[number];
 
 export const DECIMAL_SIGNS = ['point', 'comma'] as const;
-/** Before the decimals: 1,049.00 has a point, 1.049,00 a comma. */
+/** The sign before the decimals: 1,049.00 has a point, 1.049,00 a comma. */
 export type DecimalSign = (typeof DECIMAL_SIGNS)[number];
 
-/** What a user says of files that are no events of ours; all of it may be left out. */
+/** Options for files that contain records of another system rather than events. */
 export interface MappingOptions {
-  /** The name of a ready one, or the path of a file. */
+  /** The name of a ready mapping, or the path of a mapping file. */
   mapping?: string;
   dates?: DateOrder;
   decimal?: DecimalSign;
   timeZone?: TimeZone;
   currency?: string;
-  /** The column that tells the customer. */
+  /** The column that identifies the customer. */
   customerId?: string;
   /** Whether the rows after a bad line are needed. */
   keepGoing?: boolean;

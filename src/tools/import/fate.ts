@@ -2,8 +2,10 @@ import type { RingfoldError } from '../../core/errors.js';
 import type { NumberedAppend } from './imported-append.js';
 
 /**
- * What became of an append. `revived`: it is written, and a customer who had been removed is there again. `changed`: the
- * store keeps another version of it. `waiting`: it is corrected when the file has been read.
+ * The outcome of an append.
+ * - `revived`: it was written, and brought back a removed customer.
+ * - `changed`: the store keeps another version of it.
+ * - `waiting`: it is corrected after the whole file has been read.
  */
 export type Fate =
   | 'written'

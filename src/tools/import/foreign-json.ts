@@ -17,8 +17,8 @@ const EVENT_FIELDS: ReadonlySet<string> = new Set([
 ]);
 
 /**
- * Says what a JSON object looks like if it was never meant as an event.
- * @returns undefined for an event, also for one with mistakes
+ * Describes a JSON object that was never meant as an event.
+ * @returns undefined for an event, even one with mistakes
  */
 export function foreignJsonReason(record: object): string | undefined {
   const fields = Object.keys(record);

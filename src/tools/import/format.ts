@@ -4,7 +4,7 @@ import { RECORD_SEPARATOR, withoutLastCommas } from './json-record.js';
 /** A code fence or a comment, as in JSON that was copied from a chat or a README. */
 const PREAMBLE = /^\s*(?:(?:```|\/\/)[^\r\n"[{]*[\r\n]\s*)?/;
 
-/** What a file is by its cleaned beginning, or else by its name; a table may be anything else. */
+/** Guesses the format from the file's cleaned beginning, then from its name. The default is CSV. */
 export function guessFormat(fileName: string, text: string): ImportFormat {
   const [first = '', second] = text
     .split(/\r\n?|\n/)
@@ -16,12 +16,12 @@ export function guessFormat(fileName: string, text: string): ImportFormat {
   return 'csv';
 }
 
-/** Without a byte-order mark, a preamble and the record separators of RFC 7464. */
+/** Removes a byte-order mark, a preamble and the record separators of RFC 7464. */
 export function cleaned(beginning: string): string {
   return beginning.replaceAll(RECORD_SEPARATOR, '').replace(PREAMBLE, '');
 }
 
-/** An object over several lines: its first line is no JSON, and the next one begins no other object. */
+/** Detects an object that spans lines: the first line is not JSON, and the second does not start another object. */
 function isSpread(first: string, second: string | undefined): boolean {
   if (second === undefined || /^\s*\{\s*"/.test(second)) return false;
   try {

@@ -6,16 +6,16 @@ import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { IMPOSSIBLE_REVISION } from '../../core/stream/expected-revision.js';
 import type { ImportStore } from './import-store.js';
 
-/** The list waits for every node, and a hanging one must not stop the import. */
+/** Listing consumers waits for every node, and a hanging node must not stop the import. */
 const LIST_DEADLINE_MS = 5000;
 
 interface Cluster {
   readonly marksImports: boolean;
-  /** The consumers that were not named yet. */
+  /** The consumers that have not been announced yet. */
   readonly unnamed: Set<ConsumerStatus>;
 }
 
-/** Marks an import's appends as imported, and names each consumer before the first event for it is written. */
+/** Marks an import's appends as imported, and announces each consumer before the first event for it is written. */
 export class ImportAudience {
   /** The consumers that get events of the import. */
   readonly consumers: string[] = [];
@@ -27,7 +27,7 @@ export class ImportAudience {
     this.#notify = notify;
   }
 
-  /** Lines of an export are restored with the marks that they have, so that a copy equals its original. */
+  /** Export lines are restored with their existing marks, so that a copy equals its original. */
   around(store: ImportStore, client: Client, callOptions: CallOptions): ImportStore {
     let cluster: Promise<Cluster> | undefined;
     const announce = async (events: readonly FilteredEvent[]) => {
@@ -66,10 +66,10 @@ export class ImportAudience {
       if (event === undefined) continue;
       unnamed.delete(consumer);
       this.consumers.push(name);
-      const text = noteOf(name, event, marksImports);
+      const text = announcementOf(name, event, marksImports);
       this.#notified = this.#notified.then(() => this.#notify(text));
     }
-    // Other batches are under way at the same time, and must wait for the note as well.
+    // Other batches in flight must wait for the announcement too.
     await this.#notified;
   }
 
@@ -98,14 +98,18 @@ export class ImportAudience {
   }
 }
 
-function noteOf(consumer: string, { type, isImported }: FilteredEvent, marksImports: boolean): string {
+function announcementOf(
+  consumer: string,
+  { type, isImported }: FilteredEvent,
+  marksImports: boolean,
+): string {
   if (!isImported)
     return `The consumer ${consumer} can get events of this export, such as ${type}: they keep their marks, and these were not imported.`;
   const remedy = marksImports ? ' To leave them out, run it with `imported: false`.' : '';
   return `The consumer ${consumer} will get the new events of this import, such as ${type}.${remedy}`;
 }
 
-/** An append that expects an impossible revision only asks a question. */
+/** Skips appends that expect an impossible revision, because they write nothing. */
 function eventsOf(items: readonly AppendItem[]): FilteredEvent[] {
   return items.flatMap(({ aggregate: aggregateType = 'customer', events, expected }) => {
     const all: readonly NewEvent[] = Array.isArray(events) ? events : [events];

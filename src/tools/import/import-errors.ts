@@ -28,7 +28,7 @@ export function foreseenStopError({ lineNumber, error }: BadLineReport, fileName
   return new RingfoldError(error.code, message, { details, cause: error });
 }
 
-/** The import could not go on, whatever the lines say. */
+/** The import failed for a reason other than a bad line. */
 export function failureError(
   failure: unknown,
   fileName: string,
@@ -37,7 +37,7 @@ export function failureError(
 ): RingfoldError {
   if (stopped.aborted) return new RingfoldError('CANCELLED', `the import of ${fileName} was interrupted`);
   const { code, message, details, retryAfterMs } = RingfoldError.from(fileError(fileName, failure));
-  // Before its first line the file itself is wrong.
+  // A failure before the first line means that the file itself is wrong.
   const advice =
     tally.lines === 0 ? '' : `\nThe import of ${fileName} is not complete. To continue, ${AGAIN}`;
   return new RingfoldError(code, `${message}${advice}`, { details, retryAfterMs, cause: failure });

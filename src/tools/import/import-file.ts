@@ -13,7 +13,14 @@ import type { ImportFormat, MappingOptions, OnChange, OnOverlap, OnRemoved } fro
 import { FileNotes } from './file-notes.js';
 import { ImportAudience } from './import-audience.js';
 import { failureError, foreseenStopError, stopError } from './import-errors.js';
-import { progressNote, summaryJson, summaryText, writeReports } from './import-summary.js';
+import {
+  previewJson,
+  previewLines,
+  progressNote,
+  summaryJson,
+  summaryText,
+  writeReports,
+} from './import-summary.js';
 import { ImportTally } from './import-tally.js';
 import { warningsOf } from './import-warnings.js';
 import { EvidenceFinder } from './people/evidence.js';
@@ -26,7 +33,7 @@ import { TimeOrder } from './time-order.js';
 
 const PROGRESS_INTERVAL_MS = 200;
 
-/** As the command line gives them. */
+/** The options of `ringfold import`. */
 export interface ImportCommandOptions extends MappingOptions {
   format?: ImportFormat;
   encoding?: string;
@@ -41,7 +48,7 @@ export interface ImportCommandOptions extends MappingOptions {
 
 type Target = Pick<ImportParts, 'target' | 'leftOutOrders'>;
 
-/** What `ringfold import` does. */
+/** Runs `ringfold import`. */
 export async function importFile(
   session: Session,
   options: ImportCommandOptions,
@@ -87,7 +94,7 @@ export async function importFile(
     isRemovalExpected: options.onRemoved !== undefined,
   });
   warnings.push(...audience.warnings, ...(preview?.dryRun.warnings ?? []));
-  // As a whole: there is nothing to sum up.
+  // If the whole file was refused, there is nothing to summarise.
   const isRefused = failure !== undefined && tally.lines === 0 && !session.stopped.aborted;
   if (session.settings.json) {
     const summary = { ...summaryJson(source.name, tally, warnings), ...preview?.json() };
@@ -112,12 +119,11 @@ export async function importFile(
   return isIncomplete ? EXIT.failed : EXIT.ok;
 }
 
-/** Loaded only when it is asked for. */
+/** Loads the code for a dry run only when it is needed. */
 async function openPreview(tally: ImportTally) {
-  const [{ DryRun }, { ImportPreview }, { previewJson, previewLines }] = await Promise.all([
+  const [{ DryRun }, { ImportPreview }] = await Promise.all([
     import('./dry-run/dry-run.js'),
     import('./import-preview.js'),
-    import('./import-summary.js'),
   ]);
   const events = new ImportPreview();
   return {
@@ -128,7 +134,7 @@ async function openPreview(tally: ImportTally) {
   };
 }
 
-/** Where bad lines go: beside the file, unless the user names another place. */
+/** Bad lines are saved beside the file, unless the user names another path. */
 function refusedFile(options: ImportCommandOptions, file: string, notes: FileNotes): RefusedFile | undefined {
   if (options.dryRun === true) return undefined;
   const beside = options.keepGoing === true && file !== '-' ? refusedPathFor(file) : undefined;
@@ -164,9 +170,9 @@ async function targetOf(
 }
 
 /**
- * Shows how far an import is, from its start. The bytes read do not say that: tables are read far ahead, and
- * thousands of events wait for the node.
- * @returns the function that stops it
+ * Shows the progress of an import. The bytes read would overstate it: tables are read far ahead, and thousands of
+ * events wait for the node.
+ * @returns a function that stops the display
  */
 function showImportProgress(
   session: Session,

@@ -18,10 +18,10 @@ export interface PreviewedEvent {
 /** Counts the events that a dry run would have written, and keeps the first of them. */
 export class ImportPreview {
   customers = 0;
-  /** In the order of the file. */
+  /** In file order. */
   readonly #first: { lineNumber: number; event: PreviewedEvent }[] = [];
   readonly #counts = new Map<string, number>();
-  /** By type of event and currency, in its minor unit. */
+  /** By event type and currency, in minor units. */
   readonly #sums = new Map<string, number>();
   readonly #seen = new OccurrenceCounter();
 

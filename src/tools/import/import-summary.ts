@@ -5,14 +5,14 @@ import type { Session } from '../terminal/session.js';
 import type { ImportPreview } from './import-preview.js';
 import type { ImportTally } from './import-tally.js';
 
-/** Beside the progress bar. */
+/** The text beside the progress bar. */
 export function progressNote(tally: ImportTally): string {
   const events = counted(tally.doneEvents, 'event');
   const failed = tally.failed > 0 ? `  ${tally.failed} failed` : '';
   return `${events}  ${rate(tally)}${failed}`;
 }
 
-/** @param unit what was counted as lines */
+/** @param unit the word for what `tally.lines` counts */
 export function summaryText(tally: ImportTally, unit: string, colours: Colors): string {
   const { lines, events, repeatedEvents, correctedEvents, changedEvents, removedEvents, failed, seconds } =
     tally;
@@ -54,7 +54,7 @@ export function summaryJson(fileName: string, tally: ImportTally, warnings: read
   };
 }
 
-/** The lines that an import skipped: why, and how they begin. */
+/** Prints the reason and the beginning of each bad line. */
 export async function writeReports(session: Session, fileName: string, tally: ImportTally): Promise<void> {
   const { reports, failed } = tally;
   const { notes, settings } = session;

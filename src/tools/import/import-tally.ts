@@ -11,8 +11,8 @@ export interface BadLineReport {
   lineNumber: number;
   error: RingfoldError;
   text: string;
-  /** There is only the beginning of its text, or bytes that are none. */
-  isCut?: boolean;
+  /** The text is only the beginning of the line, or could not be decoded. */
+  isPartial?: boolean;
   record?: SourceRecord;
 }
 
@@ -20,8 +20,8 @@ const REPORTS_MAX = 20;
 const CUSTOMERS_LISTED_MAX = 5;
 const TEXT_SHOWN_MAX = 80;
 
-/** Customers to tell of: the first few, and whether there are more. */
-export class ListedCustomers {
+/** Customers to report: the first few, and whether there are more. */
+class ListedCustomers {
   readonly #names = new Set<string>();
   #hasMore = false;
 
@@ -39,46 +39,46 @@ export class ListedCustomers {
   }
 }
 
-/** What an import has come to so far. */
+/** The running counts of an import. */
 export class ImportTally {
   lines = 0;
   readonly account = new FileAccount();
   readonly remarks = new Remarks();
-  /** Not written for a reason that one of the remarks gives. */
+  /** Not written, for a reason that one of the remarks gives. */
   skippedEvents = 0;
   /** Written by this import. */
   events = 0;
   /** In the store before this import. */
   repeatedEvents = 0;
-  /** Given by an earlier row of the file too, and stored once. */
+  /** Repeats of an earlier row of the file. They are stored once. */
   repeatsInFile = 0;
   /** Dropped by a filter of the model. */
   filteredEvents = 0;
-  /** Written to bring recorded events in line with lines that have changed. */
+  /** Written to correct recorded events whose lines have changed. */
   correctedEvents = 0;
   /** Recorded in another version, which was kept. */
   changedEvents = 0;
-  /** Of customers who were removed since their events were imported. */
+  /** Events of customers who were removed after an earlier import. */
   removedEvents = 0;
   readonly removedCustomers = new ListedCustomers();
-  /** Removed before this import, and there again: it had events of theirs that the store had never seen. */
+  /** Removed customers that this import brought back, because it had new events for them. */
   readonly revivedCustomers = new ListedCustomers();
   failed = 0;
-  /** The first of the failed lines. */
+  /** The first few failed lines. */
   readonly reports: BadLineReport[] = [];
-  /** The bad line at which the import stops: the first one of the file. */
+  /** The line that stops the import: the first bad line of the file. */
   stoppedAt: BadLineReport | undefined;
-  /** The first bad line of the file, also if the import goes on. */
+  /** The first bad line of the file, even if the import continues. */
   firstFailure: BadLineReport | undefined;
-  /** Events whose values were put into the form that the model has. */
+  /** Events whose values were converted to fit the model. */
   mendedEvents = 0;
-  /** The first of them. */
+  /** The first append with converted values. */
   mended: NumberedAppend | undefined;
   readonly #keepGoing: boolean;
   readonly #refused: RefusedFile | undefined;
   readonly #startedAtMs = performance.now();
 
-  /** @param refused where bad lines go in full */
+  /** @param refused receives the full text of bad lines */
   constructor(keepGoing: boolean, refused?: RefusedFile) {
     this.#keepGoing = keepGoing;
     this.#refused = refused;
@@ -104,20 +104,20 @@ export class ImportTally {
     if (fate === 'revived') this.revivedCustomers.add(customerId);
   }
 
-  /** Counts an append that is deliberately not written, instead of `add`. */
+  /** Counts an append that is deliberately not written. Call it instead of `add`. */
   skip(remark: Remark, append: NumberedAppend): void {
     this.skippedEvents += append.events.length;
     this.remarks.add(remark, append, append.events);
   }
 
-  /** @returns whether the import goes on */
+  /** @returns whether the import continues */
   fail(report: BadLineReport): boolean {
     if (this.account.refuse(report.record)) this.failed++;
     const shown = { ...report, text: shorten(report.text, TEXT_SHOWN_MAX) };
     if (report.lineNumber < (this.firstFailure?.lineNumber ?? Number.POSITIVE_INFINITY))
       this.firstFailure = shown;
     if (this.#keepGoing) {
-      if (report.isCut !== true) this.#refused?.add(report.text, report.record);
+      if (report.isPartial !== true) this.#refused?.add(report.text, report.record);
       if (this.reports.length < REPORTS_MAX) this.reports.push(shown);
     } else this.stoppedAt = this.firstFailure;
     return this.#keepGoing;

@@ -13,13 +13,13 @@ interface Imported {
   notes: FileNotes;
   times: TimeOrder;
   refused: RefusedFile | undefined;
-  /** Why the refused lines could not be kept. */
+  /** Why the refused lines could not be saved. */
   refusedFailure: RingfoldError | undefined;
   /** The user has said what to do with events of removed customers. */
   isRemovalExpected: boolean;
 }
 
-/** What the user should know of an import besides its counts: each one says what was done, and how to have it otherwise. */
+/** Returns the warnings of an import. Each says what was done and how to change it. */
 export function warningsOf({
   reconciliation: { account, remarks },
   tally,

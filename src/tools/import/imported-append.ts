@@ -3,50 +3,50 @@ import type { RecordedEvent } from '../../core/customer-store.js';
 import type { ListRow } from './lists/list-row.js';
 import type { Person } from './people/person.js';
 
-/** An append as a line (or several lines of an export) asks for it. */
+/** The append that one line, or several export lines, ask for. */
 export interface ImportedAppend extends AppendItem {
   aggregate: string;
   appendId: string;
   events: NewEvent[];
   /**
-   * Whether the append id names the event whatever it says: it was given, or follows from a business key. Otherwise it
-   * follows from all that the line says, so another content has another id.
+   * Whether the append id identifies the event regardless of its content: the id was given, or derived from a business
+   * key. Otherwise it is derived from the whole line, so different content has a different id.
    */
   isNamed: boolean;
-  /** Of a line with a business key: the id it would have without one, under which an earlier import may have written it. */
+  /** For a line with a business key, the id that it would have without one. An earlier import may have used that id. */
   contentAppendId?: string;
-  /** Of its first event, in lines of an export. */
+  /** For export lines, the revision of the first event. */
   exportedRevision?: number;
-  /** All that a line of an export says, to be stored as it was. */
+  /** The full content of an export line, to be restored unchanged. */
   stored?: CustomerHistory & { events: RecordedEvent[] };
   /** Set if this is a whole row of a customer list. Only its difference from the store is sent. */
   row?: ListRow;
   /** Set if a mapping made the append. Its customer may then be stored under another id. */
   person?: Person;
-  /** The data that earlier versions made of the same record and mapping; undefined if they could not read it. */
+  /** Returns the data that earlier versions made from the same record and mapping, or undefined if they could not. */
   formerData?: () => unknown;
-  /** The types of all events that its record has given. */
+  /** The types of all events that its record produced. */
   recordTypes?: readonly string[];
-  /** For the size of batches; an estimate. */
+  /** An estimate, used to size batches. */
   sizeBytes: number;
 }
 
-/** The rows of a table that gave one or more appends. All of those appends share one such object. */
+/** The rows of a table that produced one or more appends. Those appends share this object. */
 export interface SourceRecord {
   readonly rowCount: number;
 }
 
-/** With its place in the file. */
+/** An append with its position in the file. */
 export interface NumberedAppend extends ImportedAppend {
-  /** Of its first line, from 1. */
+  /** The number of its first line, starting at 1. */
   lineNumber: number;
-  /** Its lines, to show and keep them when the node refuses it. */
+  /** Its lines, which are shown and saved if the node refuses it. */
   text: string;
   /** Undefined when the append is a row of its own. */
   record?: SourceRecord;
-  /** An earlier row of the file gave an event with the same key. */
+  /** An earlier row of the file produced an event with the same key. */
   isRepeatInFile?: boolean;
-  /** What was changed to put its values into the form that the model has; undefined when nothing was. */
+  /** Describes how its values were converted to fit the model. Undefined if they were not. */
   mending?: string;
   /** How many of its events the model's filters dropped. */
   filteredEvents?: number;
@@ -57,7 +57,7 @@ export interface NumberedAppend extends ImportedAppend {
 /** @throws BadLine */
 export type LineParser = (text: string) => ImportedAppend;
 
-/** A line that says nothing that could be imported. */
+/** A line that cannot be imported. */
 export class BadLine extends Error {
   override readonly name = 'BadLine';
 }

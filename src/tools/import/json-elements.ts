@@ -2,7 +2,7 @@ import { BoundedLine, type Line } from '../input/bounded-line.js';
 import type { LineDecoder } from '../input/line-decoder.js';
 import { type Envelope, RECORD_FIELDS } from './json-envelope.js';
 
-/** `"orders":` before an array; names of members that hold records are short. */
+/** Bounds a field name such as `"orders":` before an array. Fields that hold records have short names. */
 const NAME_BYTES_MAX = 100;
 
 const [QUOTE, BACKSLASH, COMMA, NEWLINE, RETURN] = [0x22, 0x5c, 0x2c, 0x0a, 0x0d];
@@ -12,31 +12,31 @@ const [TRUE, FALSE] = [0x74, 0x66];
 const BLANKS: ReadonlySet<number> = new Set([0x20, 0x09, NEWLINE, RETURN, 0x1e, 0xef, 0xbb, 0xbf]);
 
 /**
- * Cuts JSON into its records, with bounded memory: the elements of an array, those of the array that a member of an
- * object holds, or objects that follow one another. Each record is like a line, with the number of the line it begins in.
+ * Splits JSON into records, with bounded memory. The records are the elements of an array, the elements of an array
+ * inside an object, or consecutive objects. Each is returned as a `Line` with the number of its first line.
  */
 export class JsonElements implements AsyncIterable<Line[]> {
-  /** The last envelope says `"has_more": true`, as a page of Stripe's API does that is not the last. */
+  /** The last envelope says `"has_more": true`, as all but the last page from Stripe's API do. */
   hasMore = false;
-  /** Lists of records beside the one that is read. */
+  /** Lists of records other than the one that is read. */
   readonly otherLists = new Set<string>();
   readonly #input: AsyncIterable<Uint8Array>;
   readonly #envelope: Envelope | undefined;
   #lineNumber = 1;
   #isAfterReturn = false;
   #depth = 0;
-  /** Of the elements: inside of one array, or of an array inside of an object. */
+  /** The nesting depth of the elements: inside one array, or in an array inside an object. */
   #elementDepth = 0;
   /** The line on which the open envelope begins, until its list is found. */
   #listlessLine: number | undefined;
   #isInString = false;
   #isEscaped = false;
-  /** The last string outside of elements: perhaps the name of the member that comes next. */
+  /** The last string outside the elements, which may be the name of the next field. */
   #name: number[] = [];
   readonly #bytes: BoundedLine;
   #element: { lineNumber: number; isLoose: boolean } | undefined;
 
-  /** @param envelope undefined when the records are not inside of an object */
+  /** @param envelope undefined if the records are not inside an object */
   constructor(
     input: AsyncIterable<Uint8Array>,
     elementBytesMax: number,
@@ -63,7 +63,7 @@ export class JsonElements implements AsyncIterable<Line[]> {
 
   #elementsOf(chunk: Uint8Array): Line[] {
     const elements: Line[] = [];
-    /** Where the part of an element begins that is in this piece. */
+    /** Where the current element's bytes begin in this chunk. */
     let start = 0;
     for (let at = 0; at < chunk.length; at++) {
       const byte = chunk[at]!;
@@ -104,7 +104,7 @@ export class JsonElements implements AsyncIterable<Line[]> {
   #isElementStart(byte: number): boolean {
     if (this.#depth !== this.#elementDepth || byte === COMMA || BLANKS.has(byte)) return false;
     if (this.#depth > 0) return byte !== CLOSE_ARRAY;
-    // What begins the file is an element itself, unless the elements are inside of it.
+    // A top-level value is itself an element, unless it contains the elements.
     return byte !== OPEN_ARRAY && this.#envelope === undefined;
   }
 
@@ -130,7 +130,7 @@ export class JsonElements implements AsyncIterable<Line[]> {
     return false;
   }
 
-  /** Enters an object or array that is no record. */
+  /** Enters an object or array that is not a record. */
   #enter(byte: number): void {
     if (this.#envelope === undefined) {
       if (byte === OPEN_ARRAY && this.#depth === 1) this.#elementDepth = 1;

@@ -1,14 +1,14 @@
-import { jsonMembers } from '../histories/json-fields.js';
+import { jsonFields } from '../histories/json-fields.js';
 import type { Line } from '../input/line-reader.js';
 
-/** The array that holds the records of an API's answer: `orders` at depth 1 in `{"orders":[…]}`. */
+/** The array that holds the records of an API response: `orders` at depth 1 in `{"orders":[…]}`. */
 export interface Envelope {
   readonly field: string;
   /** The number of objects around the array. */
   readonly depth: number;
 }
 
-/** Names that also lists inside of a record have. They count only in the outermost object. */
+/** Lists inside a record can have these names too, so they count only in the outermost object. */
 const GENERAL_FIELDS = ['data', 'results', 'result', 'records', 'items', 'value', 'batch'];
 export const RECORD_FIELDS = [
   ...['orders', 'customers', 'contacts', 'deals', 'payments', 'charges', 'transactions'],
@@ -18,16 +18,16 @@ export const RECORD_FIELDS = [
 const RECORD_MARK =
   /^(?:id|type|key|number|email|appendId|(?:order|customer|user|invoice)[_ -]?(?:id|no|number|email))$/i;
 const SINGLE_RECORD = /^\s*\{\s*"(?:order|customer|contact|deal|payment|charge|node|cursor)"\s*:/;
-/** A string that the text cuts off ends with it, so that no quote is tried twice. */
+/** An unterminated string runs to the end of the text, so no quote is scanned twice. */
 const TOKEN = /"([^"\\]*(?:\\.[^"\\]*)*)"?(\s*:)?|[{}[\]]/gs;
 
 /**
- * Finds the array of records, if the text begins like the answer of an API.
- * @param recordFields that only a record has
+ * Finds the array of records, if the text begins like an API response.
+ * @param recordFields fields that only a record has
  */
 export function envelopeOf(beginning: string, recordFields: readonly string[]): Envelope | undefined {
   if (!beginning.startsWith('{')) return undefined;
-  /** The fields that hold the open objects and arrays; undefined for one that cannot be around records. */
+  /** The field names of the open objects and arrays. Undefined marks one that cannot contain records. */
   const path: (string | undefined)[] = [];
   let field = '';
   let found: Envelope | undefined;
@@ -39,7 +39,7 @@ export function envelopeOf(beginning: string, recordFields: readonly string[]): 
       field = name;
       if (path.length === 1 && recordFields.includes(name)) return undefined;
       if (!isInEnvelope || !RECORD_MARK.test(name)) continue;
-      // Some answers name their own type after the records.
+      // Some responses state their own type after the records.
       if (path.length === 1 && (found === undefined || name !== 'type')) return undefined;
       if (path.length > 1) path[path.length - 1] = undefined;
     } else if (token === '}' || token === ']') {
@@ -58,11 +58,11 @@ export function envelopeOf(beginning: string, recordFields: readonly string[]): 
   return found;
 }
 
-/** Takes the record out of `{"order":{…}}`. @param recordFields that only a record has */
+/** Takes the record out of `{"order":{…}}`. @param recordFields fields that only a record has */
 export function unwrapped(line: Line, recordFields: readonly string[]): Line {
   const fields =
-    line.problem === undefined && SINGLE_RECORD.test(line.text) ? jsonMembers(line.text) : undefined;
-  // GraphQL puts it beside each `node`.
+    line.problem === undefined && SINGLE_RECORD.test(line.text) ? jsonFields(line.text) : undefined;
+  // GraphQL puts a cursor beside each `node`.
   fields?.delete('cursor');
   if (fields?.size !== 1) return line;
   const [name, text] = [...fields][0]!;

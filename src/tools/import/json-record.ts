@@ -1,14 +1,14 @@
 import { InexactJsonError, parseExactJson } from '../../lib/exact-json.js';
 import { BadLine } from './imported-append.js';
 
-/** A string, which stays as it is, or a comma that nothing follows. */
+/** Matches a string, which is kept, or a trailing comma. */
 const STRING_OR_LOOSE_COMMA = /("[^"\\]*(?:\\.[^"\\]*)*"?)|,(?=\s*[}\]])/g;
 const STRING_OR_NUMBER = /"[^"\\]*(?:\\.[^"\\]*)*"?|-?\d[\d.eE+-]*/g;
 const LONG_INTEGER = /\d{16}/;
-/** RFC 7464 puts it before each text. */
+/** RFC 7464 puts this before each JSON text. */
 export const RECORD_SEPARATOR = '\u001e';
 
-/** The object that a line of JSON holds. Commas after the last member, and after the object, are passed over. */
+/** Parses the object in a line of JSON. Ignores commas after the last field and after the object. */
 export function parseRecord(text: string): object {
   const value = parse(text);
   if (typeof value !== 'object' || value === null || Array.isArray(value)) {
@@ -17,7 +17,7 @@ export function parseRecord(text: string): object {
   return value;
 }
 
-/** Ids of shops may be too long for a number. As texts they keep their digits. */
+/** Shop ids may be too long for a number. As strings they keep all their digits. */
 export function withLongIntegersQuoted(json: string): string {
   if (!LONG_INTEGER.test(json)) return json;
   return json.replace(STRING_OR_NUMBER, (token) =>
@@ -31,7 +31,7 @@ export function withoutLastCommas(text: string): string {
   return text.slice(0, end);
 }
 
-/** A record of several lines as one line, which a file of refused records needs. */
+/** Joins the lines of a record, because the file of refused records has one record per line. */
 export function onOneLine(text: string): string {
   return /[\r\n]/.test(text)
     ? text

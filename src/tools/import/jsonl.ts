@@ -47,7 +47,7 @@ const APPEND_LINE = z.strictObject({
   ...APPEND_SHAPE,
   events: z.array(EVENT_INPUT).min(1, 'there are none'),
 });
-/** One event; with the keys that `export` writes. */
+/** One event. Also accepts the fields that `export` writes. */
 const EVENT_LINE = z.strictObject({
   ...APPEND_SHAPE,
   ...EVENT_INPUT_SHAPE,
@@ -65,9 +65,9 @@ export function jsonlParser(appendIds: AppendIds, dates: DateRules = {}): LinePa
     const value = parseRecord(text);
     const line = 'events' in value ? fromAppendLine(value, dates) : fromEventLine(value, dates);
     const { appendId, isNamed, contentAppendId } = identityOf(line, value, appendIds);
-    // A character has at most three bytes.
+    // A UTF-16 unit takes at most three bytes.
     if (text.length * 3 > LIMITS.requestBytesMax) checkSize(line.events);
-    // Written out, because objects of one fixed shape are made faster than by spreading others.
+    // The fields are listed because an object of fixed shape is built faster than one with a spread.
     return {
       customerId: line.customerId,
       aggregate: line.aggregate,
@@ -133,7 +133,7 @@ function fromEventLine(value: object, dates: DateRules): Unidentified {
     imported: ___,
     ...event
   } = line;
-  // Without an append id it is no line of an export, whatever it says about revisions.
+  // Without an append id this is not an export line, even if it has a revision.
   const exportedRevision = appendId === undefined ? undefined : revision;
   return { customerId, aggregate, appendId, key, expected, events: [newEventOf(event)], exportedRevision };
 }
@@ -143,7 +143,7 @@ function checked<Schema extends z.ZodType>(
   value: object,
   dates: DateRules,
 ): z.output<Schema> {
-  // With a time zone, days begin at its midnight.
+  // With a time zone, a day begins at midnight in that zone, so the line must be converted first.
   if (dates.zone === undefined) {
     const result = schema.safeParse(value);
     if (result.success) return result.data;
@@ -158,18 +158,18 @@ function contentOf(value: object): string {
   try {
     return canonicalJson(value);
   } catch {
-    // The stack is the bound.
+    // The stack has overflowed.
     throw new BadLine('it is nested too deeply');
   }
 }
 
-/** What names an order's events, in lines of events and in tables alike: the same order is found however it comes. */
+/** The keys of an order's events. Event lines and tables share them, so an order is recognised in either format. */
 const ORDER_KEYS: Readonly<Record<string, (orderId: string) => string>> = {
   'order-placed': (orderId) => `order-${orderId}`,
   'order-cancelled': (orderId) => `cancellation-${orderId}`,
 };
 
-/** The key that an event of the built-in customer has by itself; undefined for most: two equal notes are two notes. */
+/** Returns the natural key of a built-in customer event. Most events have none: two equal notes are two notes. */
 function ownKeyOf({ aggregate, events }: Pick<ImportedAppend, 'aggregate' | 'events'>): string | undefined {
   const [event] = events;
   if (aggregate !== 'customer' || events.length !== 1 || event === undefined) return undefined;

@@ -2,11 +2,11 @@ import type { Line } from '../input/line-reader.js';
 
 export interface Seen {
   readonly seen: readonly Line[];
-  /** What follows them. */
+  /** The lines after `seen`. */
   readonly rest: AsyncIterable<readonly Line[]>;
 }
 
-/** The first lines of a file, until they are enough or the file ends. */
+/** Reads the first lines of a file, until `isEnough` returns true or the file ends. */
 export async function lookAhead(
   chunks: AsyncIterable<readonly Line[]>,
   isEnough: (newest: readonly Line[]) => boolean,
@@ -17,13 +17,13 @@ export async function lookAhead(
     const { done, value } = await iterator.next();
     if (done === true) break;
     for (const line of value) seen.push(line);
-    // The rest of a line that is too long may have any size, and is not waited for.
+    // Do not wait for the end of an overlong line, which may have any size.
     if (isEnough(value) || value.some(({ isTooLong }) => isTooLong)) break;
   }
   return { seen, rest: { [Symbol.asyncIterator]: () => iterator } };
 }
 
-/** Everything once more, from the first line on. */
+/** Yields all lines again, from the first one. */
 export async function* allOf({ seen, rest }: Seen): AsyncGenerator<readonly Line[]> {
   yield seen;
   yield* rest;

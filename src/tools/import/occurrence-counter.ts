@@ -8,13 +8,13 @@ import { assert } from '../../lib/assert.js';
 const CONTENTS_MAX = 100_000_000;
 const SEGMENT_COUNT = 256;
 const SLOTS_INITIAL = 16;
-/** Words of a slot: 64 bits of the digest, and how often it was seen (0: the slot is free). */
+/** A slot holds 64 bits of the digest and a count. A count of 0 marks a free slot. */
 const SLOT_WORDS = 3;
 
 /**
- * Counts how often each content was seen, by its digest. It keeps about 20 bytes for each one outside of
- * JavaScript's heap, so that files of many million lines can be counted. Two contents whose digests agree in 72
- * bits would be counted together; their append ids would still differ.
+ * Counts how often each digest was seen. Each takes about 20 bytes outside the JavaScript heap, so files with many
+ * millions of lines fit. Two contents whose digests agree in 72 bits would be counted together, but their append ids
+ * would still differ.
  */
 export class OccurrenceCounter {
   readonly #segments = Array.from({ length: SEGMENT_COUNT }, () => new Segment());
@@ -26,9 +26,9 @@ export class OccurrenceCounter {
   }
 
   /**
-   * @param digest at least 9 bytes that are spread evenly
-   * @returns 1 for the first time
-   * @throws RESOURCE_EXHAUSTED beyond the bound
+   * @param digest at least 9 evenly distributed bytes
+   * @returns 1 the first time
+   * @throws REQUEST_TOO_LARGE beyond the limit
    */
   next(digest: Uint8Array): number {
     assert(digest.length >= 9, 'a digest has at least 9 bytes');
@@ -44,7 +44,7 @@ export class OccurrenceCounter {
   }
 }
 
-/** A hash table with open addressing. Each segment grows by itself, so that growing never needs much at a time. */
+/** A hash table with open addressing. Segments grow separately, so growing needs little extra memory at a time. */
 class Segment {
   #words = new Uint32Array(SLOTS_INITIAL * SLOT_WORDS);
   #used = 0;

@@ -3,17 +3,17 @@ import { shorten } from '../../lib/shorten.js';
 import { BadLine } from './imported-append.js';
 import { DateError, type DateRules, parseDate } from './mapping/dates.js';
 
-type Members = Readonly<Record<string, unknown>>;
+type Fields = Readonly<Record<string, unknown>>;
 
 const SHOWN_MAX = 60;
 
 /**
- * A line whose values are of another kind than they should be, and have one meaning all the same: a customer id that is a
- * number, an empty time, or one as people write it.
- * @throws BadLine for a time that has several meanings
+ * Converts values that have the wrong type but a clear meaning: a numeric customer id, an empty time, or a time as
+ * people write it.
+ * @throws BadLine for an ambiguous time
  */
 export function plainLine(value: object, dates: DateRules): object {
-  const { customerId, events, ...line } = withTime(value as Members, dates, '');
+  const { customerId, events, ...line } = withTime(value as Fields, dates, '');
   const plainEvents = Array.isArray(events)
     ? events.map((event, at) => (isObject(event) ? withTime(event, dates, `events.${at}.`) : event))
     : events;
@@ -26,7 +26,7 @@ export function plainLine(value: object, dates: DateRules): object {
   };
 }
 
-function withTime(event: Members, dates: DateRules, path: string): Members {
+function withTime(event: Fields, dates: DateRules, path: string): Fields {
   const { occurredAt, ...others } = event;
   if (occurredAt === undefined || occurredAt === null || occurredAt === '') return others;
   if (typeof occurredAt !== 'string' && typeof occurredAt !== 'number') return event;
@@ -40,9 +40,9 @@ function withTime(event: Members, dates: DateRules, path: string): Members {
 }
 
 /**
- * The line with its times as `2026-01-31T10:15:00Z`, so that the same instant in another zone makes the same content.
- * The line itself when they are written so, or there are none.
- * @param events that were read from it
+ * Returns the line with its times written like `2026-01-31T10:15:00Z`, so the same instant gives the same content in
+ * any zone. Returns the same object if nothing needs to change.
+ * @param events the events that were read from the line
  */
 export function withPlainTimes(value: object, events: readonly NewEvent[]): object {
   const line = value as { occurredAt?: unknown; events?: readonly { occurredAt?: unknown }[] };
@@ -57,6 +57,6 @@ function withPlainTime<Line extends { occurredAt?: unknown }>(line: Line, { occu
   return plain === line.occurredAt ? line : { ...line, occurredAt: plain };
 }
 
-function isObject(value: unknown): value is Members {
+function isObject(value: unknown): value is Fields {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }

@@ -1,6 +1,6 @@
 import { RingfoldError } from '../../core/errors.js';
 import { utf8Text } from '../../lib/bytes.js';
-import { decompressed, isZip, lookAt } from '../input/decompressed.js';
+import { decompressed, isZip, peek } from '../input/decompressed.js';
 import { LineDecoder } from '../input/line-decoder.js';
 import { type Line, LineReader } from '../input/line-reader.js';
 import { checkEncoding, utf8Input } from '../input/utf8-input.js';
@@ -20,9 +20,9 @@ import { type ReadLines, readLines } from './read-lines.js';
 import type { WorkbookOptions } from './workbook/read-workbook.js';
 
 export interface FileOptions extends WorkbookOptions {
-  /** Undefined: guessed. */
+  /** Guessed if undefined. */
   format?: ImportFormat;
-  /** Like `windows-1251`. Undefined: recognised. */
+  /** A name like `windows-1251`. Detected if undefined. */
   encoding?: string;
 }
 
@@ -31,10 +31,10 @@ export interface FileOptions extends WorkbookOptions {
  * @limit import Size of a line or JSON record. The line is refused.
  */
 const LINE_BYTES_MAX = 6 * 1024 * 1024;
-/** Enough to tell what a file is. */
+/** Enough to detect a file's format. */
 const BEGINNING_BYTES = 64 * 1024;
 
-/** Reads a file as a stream, with bounded memory. @throws INVALID_ARGUMENT when it cannot be told what it is */
+/** Reads a file as a stream, with bounded memory. @throws INVALID_ARGUMENT if its format is not recognised */
 export async function* readFile(options: FileOptions, notes: FileNotes): AsyncGenerator<ReadLines> {
   const { fileName, encoding, mapping } = options;
   if (encoding !== undefined) checkEncoding(encoding);
@@ -42,7 +42,7 @@ export async function* readFile(options: FileOptions, notes: FileNotes): AsyncGe
     mapping === undefined
       ? undefined
       : await (await import('./mapping/load-mapping.js')).loadMapping(mapping);
-  const { beginning, all: input } = await lookAt(decompressed(options.input, fileName), BEGINNING_BYTES);
+  const { beginning, all: input } = await peek(decompressed(options.input, fileName), BEGINNING_BYTES);
   if (isZip(beginning)) {
     const { readWorkbook } = await import('./workbook/read-workbook.js');
     yield* await readWorkbook({ ...options, input, named }, notes);
@@ -57,7 +57,7 @@ export async function* readFile(options: FileOptions, notes: FileNotes): AsyncGe
 async function* readText(options: FileOptions, notes: FileNotes): AsyncGenerator<ReadLines> {
   const { input, fileName, encoding } = options;
   const decoder = new LineDecoder(encoding !== undefined);
-  const { beginning, all } = await lookAt(utf8Input(input, fileName, encoding), BEGINNING_BYTES);
+  const { beginning, all } = await peek(utf8Input(input, fileName, encoding), BEGINNING_BYTES);
   const sample = cleaned(utf8Text(beginning.subarray(0, BEGINNING_BYTES)));
   const recordFields = await recordFieldsOf(options);
   const envelope = envelopeOf(sample, recordFields);
@@ -66,7 +66,7 @@ async function* readText(options: FileOptions, notes: FileNotes): AsyncGenerator
     format === 'json'
       ? new JsonElements(all, LINE_BYTES_MAX, decoder, envelope)
       : new LineReader(all, LINE_BYTES_MAX, decoder);
-  async function* noted(): AsyncGenerator<Line[]> {
+  async function* recorded(): AsyncGenerator<Line[]> {
     for await (const some of lines) {
       notes.legacyLine = decoder.legacyLine;
       notes.linesRead = some.at(-1)?.number ?? notes.linesRead;
@@ -78,10 +78,10 @@ async function* readText(options: FileOptions, notes: FileNotes): AsyncGenerator
     notes.hasMorePages = lines.hasMore;
     notes.otherLists = [...lines.otherLists];
   }
-  yield* await linesOf(noted(), format, options, notes);
+  yield* await linesOf(recorded(), format, options, notes);
 }
 
-/** What reads files that are no events is loaded only for them. */
+/** The code for mapped files is loaded only when it is needed. */
 async function linesOf(
   lines: AsyncIterable<Line[]>,
   format: ImportFormat,
@@ -96,7 +96,7 @@ async function linesOf(
   }
   const seen = await lookAhead(lines, (newest) => newest.some(isRecord));
   const first = seen.seen.find(isRecord)?.text;
-  if (options.mapping !== undefined || (first !== undefined && !OWN_MEMBERS.test(first))) {
+  if (options.mapping !== undefined || (first !== undefined && !OWN_FIELD.test(first))) {
     const { readMappedRecords } = await import('./read-mapped.js');
     const mapped = await readMappedRecords(seen, first ?? '', options, appendIds, notes);
     if (mapped !== undefined) return mapped;
@@ -109,7 +109,10 @@ function isRecord({ text }: Line): boolean {
   return text.trim() !== '' && !text.startsWith('```');
 }
 
-/** The fields in which a mapping of the user finds the customer: an object that has one is a record, not an envelope. */
+/**
+ * Returns the fields in which the user's mapping finds the customer. An object with one of them is a record, not an
+ * envelope.
+ */
 async function recordFieldsOf({ named, customerId }: FileOptions): Promise<string[]> {
   if (named === undefined) return [];
   const { READY_MAPPING_NAMES } = await import('./mapping/ready/index.js');
@@ -138,5 +141,5 @@ function refuseForeignJson(lines: readonly Line[], fileName: string): void {
     );
 }
 
-/** Only events have it under this name. */
-const OWN_MEMBERS = /"customerId"\s*:/;
+/** Only Ringfold's own event lines have this field. */
+const OWN_FIELD = /"customerId"\s*:/;

@@ -11,25 +11,25 @@ export class RefusedLine {
   readonly error: RingfoldError;
   readonly record: SourceRecord;
 
-  /** There is only the beginning of its text, or bytes that are none. */
-  readonly isCut: boolean;
+  /** The text is only the beginning of the line, or could not be decoded. */
+  readonly isPartial: boolean;
 
-  constructor(lineNumber: number, text: string, reason: string, isCut = false, rowCount = 1) {
+  constructor(lineNumber: number, text: string, reason: string, isPartial = false, rowCount = 1) {
     this.record = { rowCount };
     this.lineNumber = lineNumber;
     this.text = text;
-    this.isCut = isCut;
+    this.isPartial = isPartial;
     this.error = new RingfoldError('INVALID_ARGUMENT', reason);
   }
 }
 
-/** A record that is in order but gives no event. It is counted and reported, and stops nothing. */
+/** A valid record that produces no event. It is counted and reported, and does not stop the import. */
 export class LeftOut {
   readonly lineNumber: number;
   /** Reads well after "3 rows", like `without a customer`. */
   readonly reason: string;
   readonly rowCount: number;
-  /** The events that it would have given, for their sums of money. */
+  /** The events that it would have produced, used to sum their money. */
   readonly events: readonly MoneyEvent[];
   readonly order: UnplacedOrder | undefined;
 
@@ -48,7 +48,7 @@ export class LeftOut {
   }
 }
 
-/** The order that a record would have given with another status. */
+/** The order that a record would have produced with another status. */
 export interface UnplacedOrder {
   readonly orderId: string;
   readonly appendId: string;
@@ -57,14 +57,14 @@ export interface UnplacedOrder {
 
 export type ReadItem = NumberedAppend | RefusedLine | LeftOut;
 
-/** What a piece of a file holds, in its order. */
+/** The items in one chunk of a file, in file order. */
 export interface ReadLines {
   readonly items: readonly ReadItem[];
-  /** Of the file, up to the end of this piece. */
+  /** The number of lines from the start of the file to the end of this chunk. */
   readonly lineCount: number;
 }
 
-/** Reads a format of which each line stands for itself. */
+/** Reads a format in which each line is independent. */
 export async function* readLines(
   chunks: AsyncIterable<readonly Line[]>,
   parse: LineParser,
@@ -75,7 +75,7 @@ export async function* readLines(
     const items: (NumberedAppend | RefusedLine)[] = [];
     for (const line of lines) {
       lineCount = line.number;
-      // Copied from a chat or a README, records stand between ``` and ```.
+      // Records copied from a chat or a README may be inside a code fence.
       if (line.text.startsWith('```') && (isFenced || items.length === 0)) isFenced = true;
       else if (line.problem !== undefined || line.text.trim() !== '') items.push(readLine(parse, line));
     }

@@ -13,7 +13,7 @@ import type { ReadLines } from './read-lines.js';
 import { columnsOfRecords, mappingOf, readRecords } from './read-records.js';
 import { readTable } from './table/read-table.js';
 
-/** The records in which the customer's field is looked for. */
+/** How many records are searched for the customer's field. */
 const FIRST_RECORDS = 1000;
 
 export interface MappedOptions extends MappingOptions {
@@ -40,7 +40,7 @@ export async function readMappedTable(
   });
 }
 
-/** Undefined when the first record is none that a mapping knows. @throws INVALID_ARGUMENT */
+/** Returns undefined if no mapping recognises the first record. @throws INVALID_ARGUMENT */
 export async function readMappedRecords(
   seen: Seen,
   first: string,
@@ -99,7 +99,10 @@ function spellingOf({ name, mapping }: NamedMapping, options: MappingOptions, no
   return { order: dates, decimal, currency, zone };
 }
 
-/** The time zone of a mapping, which takes note when it is needed. @throws INVALID_ARGUMENT when there is none */
+/**
+ * Returns a mapping's time zone, which records in `notes` that it was used.
+ * @throws INVALID_ARGUMENT if the zone does not exist
+ */
 function zoneOf(mapping: string, name: string | undefined, notes: FileNotes): TimeZone | undefined {
   if (name === undefined) return undefined;
   const zone = timeZone(name);
@@ -107,7 +110,7 @@ function zoneOf(mapping: string, name: string | undefined, notes: FileNotes): Ti
     const message = `${mapping}: there is no time zone ${name}; there are Europe/Berlin, UTC, +02:00 and others`;
     throw new RingfoldError('INVALID_ARGUMENT', message);
   }
-  // A mapping of the user's own says it; a ready one takes it for granted.
+  // A user's own mapping states its zone. A ready mapping only assumes one, which is worth a warning.
   if (!READY_MAPPING_NAMES.includes(mapping)) return zone;
   return {
     name,

@@ -8,7 +8,7 @@ import { mapRows, type TableChunk } from './rows/map-rows.js';
 import type { MapperOptions, RowFormat } from './rows/record-mapper.js';
 import { Columns } from './table/columns.js';
 
-/** Reads JSON objects that are no events, such as a shop's API returns, through a mapping. */
+/** Reads JSON objects that are not events, such as a shop's API returns, through a mapping. */
 export function readRecords(
   chunks: AsyncIterable<readonly Line[]>,
   options: MapperOptions,
@@ -25,7 +25,7 @@ export function readRecords(
   return mapRows(rowsOf(chunks), format, options);
 }
 
-/** The columns that the first records of a file have between them. Broken records have none. */
+/** Returns all columns that occur in these records. Broken records are ignored. */
 export function columnsOfRecords(texts: readonly string[], chosen: NamedMapping): Columns {
   const objects = texts.flatMap((text) => {
     try {
@@ -38,7 +38,7 @@ export function columnsOfRecords(texts: readonly string[], chosen: NamedMapping)
   return new Columns(jsonTableOf(objects).names, chosen.mapping);
 }
 
-/** The mapping that knows the fields of a record; undefined when none does. */
+/** Returns the mapping that recognises the fields of a record, if there is one. */
 export function mappingOf(text: string, mappings: readonly NamedMapping[]): NamedMapping | undefined {
   return mappings.find((named) => isRecognised(named, columnsOfRecords([text], named)));
 }
@@ -59,7 +59,7 @@ async function* rowsOf(chunks: AsyncIterable<readonly Line[]>): AsyncGenerator<T
         text: onOneLine(text),
         cells: [],
         problem,
-        isCut: problem !== undefined,
+        isPartial: problem !== undefined,
       }));
     yield { rows, lineCount };
   }

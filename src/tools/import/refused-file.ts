@@ -13,23 +13,23 @@ const EXTENSIONS: ReadonlyMap<string, string> = new Map([
   ['.xlsm', '.csv'],
 ]);
 
-/** Keeps the lines that were refused, to be corrected there and imported again. */
+/** Saves refused lines to a file, where the user can correct them and import them again. */
 export class RefusedFile {
   readonly path: string;
   lineCount = 0;
   readonly #notes: FileNotes;
   readonly #written = new WeakSet<SourceRecord>();
   #file: Promise<AtomicFile> | undefined;
-  /** All that was added, in its order. */
+  /** The chain of writes, in the order of `add`. */
   #writing: Promise<void> = Promise.resolve();
 
-  /** @param notes tell the header of a table, which the file begins with */
+  /** @param notes supplies a table's header, which is written first */
   constructor(path: string, notes: FileNotes) {
     this.path = path;
     this.#notes = notes;
   }
 
-  /** One row may be several events, each of them refused: it is written once. */
+  /** Writes a record only once, even if several of its events are refused. */
   add(text: string, record: SourceRecord = { rowCount: 1 }): void {
     if (this.#written.has(record)) return;
     this.#written.add(record);
@@ -42,11 +42,11 @@ export class RefusedFile {
       const lines = isFirst && header !== undefined ? `${header}\n${text}\n` : `${text}\n`;
       if (!stream.write(lines)) await once(stream, 'drain');
     });
-    // Told at the end.
+    // `end` throws the error.
     this.#writing.catch(() => undefined);
   }
 
-  /** Gives the file its name, if there is anything in it. @throws INVALID_ARGUMENT when it cannot be written */
+  /** Gives the file its final name, unless it is empty. @throws INVALID_ARGUMENT if it cannot be written */
   async end(): Promise<void> {
     try {
       await this.#writing;
@@ -58,7 +58,10 @@ export class RefusedFile {
   }
 }
 
-/** `orders.refused.csv` for `orders.csv`, with a number where that is taken: somebody may be correcting it. */
+/**
+ * Returns `orders.refused.csv` for `orders.csv`. Adds a number if that file exists, because somebody may be correcting
+ * it.
+ */
 export function refusedPathFor(path: string): string {
   const plain = path.replace(/\.gz$/i, '');
   const extension = extname(plain);

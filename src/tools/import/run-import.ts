@@ -8,13 +8,13 @@ import { LeftOut, RefusedLine } from './read-lines.js';
 import type { LeftOutOrders } from './sales/left-out-orders.js';
 import type { TimeOrder } from './time-order.js';
 
-/** Where the appends of a file go: to a node, or into a preview. */
+/** Receives the appends of a file. */
 export interface ImportTarget {
-  /** Waits while too much is under way. @throws when going on is pointless */
+  /** Waits while too much is in flight. @throws if the import cannot continue */
   add(append: NumberedAppend): Promise<void>;
-  /** Resolves when everything under way is done. */
+  /** Resolves when everything in flight is done. */
   settle(): Promise<void>;
-  /** Resolves when all of the file is done. */
+  /** Resolves when the whole file is done. */
   end(): Promise<void>;
 }
 
@@ -27,9 +27,9 @@ export interface ImportParts {
 }
 
 /**
- * Imports a file as a stream, with bounded memory. When it stops at a bad line, everything before that line has
- * been acknowledged.
- * @returns what ended it early, besides a bad line; that is `tally.stoppedAt`
+ * Imports a file as a stream, with bounded memory. If it stops at a bad line, everything before that line has been
+ * acknowledged.
+ * @returns the failure that ended it early, if any; a bad line is in `tally.stoppedAt` instead
  */
 export async function runImport(options: FileOptions, parts: ImportParts): Promise<{ failure?: unknown }> {
   const { target } = parts;
@@ -39,13 +39,13 @@ export async function runImport(options: FileOptions, parts: ImportParts): Promi
     await parts.leftOutOrders.flush();
     return {};
   } catch (failure) {
-    // What is under way may still be acknowledged, and counts.
+    // Appends in flight may still be acknowledged, and must be counted.
     await target.settle().catch(() => undefined);
     return { failure };
   }
 }
 
-/** The appends of the file in its order, up to the first bad line unless it is to go on. */
+/** Yields the appends in file order. Stops at the first bad line, unless the import keeps going. */
 async function* appendsOf(options: FileOptions, parts: ImportParts): AsyncGenerator<NumberedAppend> {
   const { tally, notes, times } = parts;
   const grouper = new AppendGrouper();
@@ -69,7 +69,7 @@ async function* appendsOf(options: FileOptions, parts: ImportParts): AsyncGenera
     }
     if (tally.stoppedAt !== undefined) break;
     tally.lines = lineCount;
-    // Rows that are already in memory would keep signals and progress waiting.
+    // Yield to the event loop, or rows that are already in memory would delay signals and progress.
     await setImmediate(undefined, { signal: options.stopped });
   }
   const stoppedAt = tally.stoppedAt?.lineNumber ?? Number.POSITIVE_INFINITY;

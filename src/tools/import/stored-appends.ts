@@ -10,7 +10,7 @@ import type { Fate, Fates } from './fate.js';
 import type { ImportStore } from './import-store.js';
 import { BadLine, type ImportedAppend, type NumberedAppend } from './imported-append.js';
 
-/** What a line of an export says; undefined for any other line. @throws BadLine */
+/** Parses an export line. Returns undefined for any other line. @throws BadLine */
 export function storedAppend(text: string): ImportedAppend | undefined {
   const stored = parseHistoryLine(text);
   if (stored === undefined) return undefined;
@@ -41,7 +41,7 @@ function checkVersions({ values = [], knownAppends = [] }: CustomerHistory): voi
     );
 }
 
-/** For a cluster that cannot store it as it was yet, or where it is to be appended anew. */
+/** Used if the cluster cannot restore histories yet, or if the event is to be appended again. */
 function newEventOf({ type, version, data, metadata, occurredAtMs }: RecordedEvent): NewEvent {
   return {
     ...{ type, version, data: JSON.parse(utf8Text(data)), occurredAt: new Date(occurredAtMs) },
@@ -49,11 +49,11 @@ function newEventOf({ type, version, data, metadata, occurredAtMs }: RecordedEve
   };
 }
 
-/** Stores lines of an export as they were, wherever the cluster can. */
+/** Restores export lines unchanged, if the cluster can. */
 export class StoredAppends {
   readonly #client: ImportStore;
   readonly #callOptions: CallOptions;
-  /** Told by the first answer. */
+  /** Becomes false once an answer shows that the cluster cannot restore histories. */
   #isUnderstood = true;
 
   constructor(client: ImportStore, callOptions: CallOptions) {
@@ -61,7 +61,7 @@ export class StoredAppends {
     this.#callOptions = callOptions;
   }
 
-  /** What became of those that were stored, or refused. The others are left to be appended. */
+  /** Returns the outcomes of the lines that were restored or refused. The caller appends the others. */
   async restore(batch: readonly NumberedAppend[]): Promise<Fates> {
     const fates: Fates = new Map();
     const stored = batch.filter((append) => append.stored !== undefined);
@@ -74,7 +74,7 @@ export class StoredAppends {
       : [];
     for (const [at, append] of stored.entries()) {
       const outcome = outcomes[at];
-      // A value cannot be appended instead, nor an event that follows others which only a state tells of.
+      // There is no fallback to an append for a value, or for an event whose predecessors survive only as a state.
       const { values, events } = append.stored!;
       const isLone = values !== undefined || events.some(({ stateBefore }) => stateBefore !== undefined);
       if (outcome === undefined || (isTooNew(outcome) && !isLone)) this.#isUnderstood = false;
@@ -84,7 +84,7 @@ export class StoredAppends {
   }
 }
 
-/** The cluster cannot restore histories at all: `ringfold upgrade` was not run yet. */
+/** The cluster cannot restore histories at all, because `ringfold upgrade` has not been run yet. */
 function isTooNew(outcome: RestoreOutcome): boolean {
   return (
     outcome instanceof RingfoldError &&

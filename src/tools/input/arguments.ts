@@ -16,7 +16,7 @@ export function parseDeadline(text: string): number {
   return deadlineMs;
 }
 
-/** The longest that a timer of JavaScript can count. */
+/** The longest delay of a JavaScript timer. */
 const TIMER_MS_MAX = 2 ** 31 - 1;
 
 export function parseCount(text: string): number {

@@ -2,13 +2,13 @@ import { utf8Text } from '../../lib/bytes.js';
 import type { LineDecoder } from './line-decoder.js';
 
 export interface Line {
-  /** From 1. */
+  /** Starts at 1. */
   number: number;
-  /** Without its end. Bytes that are no text are replaced. */
+  /** Without the line end. Invalid bytes are replaced. */
   text: string;
   /** Why the text cannot be used. */
   problem?: string;
-  /** The text is only the beginning. */
+  /** If true, `text` is only the beginning of the line. */
   isTooLong?: boolean;
   /** False for a last line without a line end: it may be incomplete. */
   terminated: boolean;
@@ -32,7 +32,7 @@ export class BoundedLine {
     return this.#sizeBytes === 0;
   }
 
-  /** @param lines gets the refused line when this part makes it too long */
+  /** @param lines receives the refused line if this part makes it too long */
   add(part: Uint8Array, number: number, lines: Line[]): void {
     if (part.length === 0 || this.#sizeBytes > this.#bytesMax) return;
     this.#parts.push(part);
@@ -43,7 +43,7 @@ export class BoundedLine {
     lines.push({ number, text, problem, isTooLong: true, terminated: true });
   }
 
-  /** @param lines gets the line, unless it was refused before */
+  /** @param lines receives the line, unless it was already refused */
   end(number: number, terminated: boolean, lines: Line[]): void {
     if (this.#sizeBytes <= this.#bytesMax) {
       const bytes = this.#parts.length === 1 ? this.#parts[0]! : Buffer.concat(this.#parts);

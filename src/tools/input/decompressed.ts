@@ -12,7 +12,7 @@ const ZIP = [0x50, 0x4b, 0x03, 0x04];
 const GZIP = [0x1f, 0x8b];
 const SIGNATURE_BYTES_MAX = 8;
 
-/** Files of other kinds, by their first bytes. */
+/** Unsupported file types, recognised by their first bytes. */
 const OTHERS: readonly Magic[] = [
   {
     bytes: [0xd0, 0xcf, 0x11, 0xe0],
@@ -25,14 +25,14 @@ const OTHERS: readonly Magic[] = [
 ];
 
 /**
- * The bytes of a file, unpacked when they are gzip, whatever the file is called.
- * @throws INVALID_ARGUMENT for other kinds of files that are no text, and for gzip that is damaged
+ * Yields the bytes of a file, and unpacks gzip regardless of the file's name.
+ * @throws INVALID_ARGUMENT for other known binary formats, and for damaged gzip
  */
 export async function* decompressed(
   input: AsyncIterable<Uint8Array>,
   name: string,
 ): AsyncGenerator<Uint8Array> {
-  const { beginning, all } = await lookAt(input, SIGNATURE_BYTES_MAX);
+  const { beginning, all } = await peek(input, SIGNATURE_BYTES_MAX);
   const other = OTHERS.find(({ bytes }) => startsWith(beginning, bytes));
   if (other !== undefined) throw new RingfoldError('INVALID_ARGUMENT', `${name}: ${other.advice}`);
   if (startsWith(beginning, GZIP)) yield* gunzipped(all, name);
@@ -43,8 +43,8 @@ export function isZip(beginning: Uint8Array): boolean {
   return startsWith(beginning, ZIP);
 }
 
-/** The first bytes of an input, as far as it has them, and all of it once more. */
-export async function lookAt(
+/** Reads the first bytes of an input without consuming them: `all` still yields the whole input. */
+export async function peek(
   input: AsyncIterable<Uint8Array>,
   sizeBytes: number,
 ): Promise<{ beginning: Uint8Array; all: AsyncIterable<Uint8Array> }> {

@@ -3,12 +3,12 @@ import type { NewEvent } from '../../client/types.js';
 import { MomentError, parseMoment } from '../../lib/moment.js';
 import { similarName } from '../../lib/similar-name.js';
 
-/** Keys of an event as people write it down, in `append --events` and in the lines of `import`. */
+/** The fields of an event as users write it, in `append --events` and in the lines of `import`. */
 export const EVENT_INPUT_SHAPE = {
   type: z.string().min(1, 'it is empty'),
   data: z.unknown().refine((data) => data !== undefined, 'it is missing'),
   version: z.int().min(1).optional(),
-  // Not z.record: it would copy, and metadata is kept exactly as it is.
+  // z.record would copy the metadata, which must be kept exactly as it is.
   metadata: z.custom<Record<string, unknown>>(isJsonObject, 'it should be a JSON object').optional(),
   occurredAt: z.string().transform(momentOf).optional(),
 };
@@ -30,7 +30,7 @@ function isJsonObject(value: unknown): boolean {
   return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
-/** Leaves out what is not there, so that the same event is the same request whichever way it was written. */
+/** Omits absent fields, so that the same event gives the same request however it was written. */
 export function newEventOf({ type, data, version, metadata, occurredAt }: EventInput): NewEvent {
   const hasMetadata = metadata !== undefined && Object.keys(metadata).length > 0;
   return {
@@ -42,7 +42,7 @@ export function newEventOf({ type, data, version, metadata, occurredAt }: EventI
   };
 }
 
-/** The first thing wrong, as `path: reason`. */
+/** Describes the first problem as `path: reason`. */
 export function firstIssue(error: z.ZodError): string {
   const issue = error.issues[0];
   if (issue === undefined) return 'it is not valid';

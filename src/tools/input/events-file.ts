@@ -8,8 +8,8 @@ import { readAll } from './stdin.js';
 import { readTextFile } from './text-file.js';
 
 /**
- * The events of one append, one JSON object a line.
- * @param path of the file; `-` for the standard input
+ * Reads the events of one append, one JSON object per line.
+ * @param path the file, or `-` for the standard input
  * @throws INVALID_ARGUMENT and INVALID_EVENT naming the line, REQUEST_TOO_LARGE
  */
 export async function readEventsFile(path: string, stdin: InputStream): Promise<NewEvent[]> {

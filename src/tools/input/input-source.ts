@@ -5,21 +5,21 @@ import { RingfoldError } from '../../core/errors.js';
 import type { InputStream } from '../terminal/terminal.js';
 import { fileError } from './text-file.js';
 
-/** Bytes to read from the beginning to the end. */
+/** A stream of bytes that is read once, from start to end. */
 export interface InputSource {
   /** For messages. */
   name: string;
   input: AsyncIterable<Uint8Array>;
-  /** How many bytes of it were read; before it was unpacked. */
+  /** The bytes read so far, counted before decompression. */
   bytesRead(): number;
-  /** Undefined when nobody knows, as with a pipe. */
+  /** Undefined if the size is unknown, as with a pipe. */
   sizeBytes?: number;
 }
 
 const CHUNK_BYTES = 256 * 1024;
 
 /**
- * Opens a file, or the standard input for `-`. Reading it ends when the command is told to stop.
+ * Opens a file, or the standard input for `-`. Reading ends when `stopped` is aborted.
  * @throws INVALID_ARGUMENT when it cannot be read
  */
 export async function openInput(
@@ -32,7 +32,7 @@ export async function openInput(
   }
   const sizeBytes = await sizeOf(path);
   const input = createReadStream(path, { highWaterMark: CHUNK_BYTES, signal: stopped });
-  // It is opened at once, but read later; until then nobody else listens.
+  // The file is opened now but read later. Until then, an error would have no listener.
   input.on('error', () => undefined);
   return { name: path, ...counted(input), sizeBytes };
 }

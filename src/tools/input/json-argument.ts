@@ -7,7 +7,8 @@ import { readAll } from './stdin.js';
 import { readTextFile } from './text-file.js';
 
 /**
- * Refuses what Node.js has put in the place of bytes that are not UTF-8: Jörg and Järg, typed in Latin-1, would be one.
+ * Refuses the replacement character that Node.js puts in place of invalid UTF-8. Otherwise Jörg and Järg, typed in
+ * Latin-1, would be the same name.
  * @throws INVALID_ARGUMENT
  */
 export function checkArgumentText(argument: string, name: string): void {
@@ -17,9 +18,10 @@ export function checkArgumentText(argument: string, name: string): void {
 }
 
 /**
- * JSON from the command line: the text itself, `@file`, or `-` for the standard input.
- * @param name of the argument, for errors
- * @throws INVALID_ARGUMENT, REQUEST_TOO_LARGE, INVALID_EVENT for what would be lost, as a digit of a long number
+ * Reads JSON from the command line: the text itself, `@file`, or `-` for the standard input.
+ * @param name names the argument in errors
+ * @throws INVALID_ARGUMENT, REQUEST_TOO_LARGE, INVALID_EVENT if parsing would lose data, such as digits of a long
+ * number
  */
 export async function readJsonArgument(argument: string, name: string, stdin: InputStream): Promise<unknown> {
   if (argument === '-') return parseJson(await readAll(stdin, LIMITS.requestBytesMax), `${name} from stdin`);

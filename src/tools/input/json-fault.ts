@@ -1,12 +1,12 @@
 /** Where a text stops being JSON, and why. */
 export interface JsonFault {
-  /** From 1. */
+  /** Starts at 1. */
   readonly line: number;
   readonly column: number;
   readonly reason: string;
 }
 
-/** The next token after spaces. A string ends within its line; anything unknown is a token of one character. */
+/** Matches the next token after white space. A string ends within its line. An unknown character is a token. */
 const TOKEN = /[ \t\r\n]*("[^"\\\n]*(?:\\.[^"\\\n]*)*"|[-+.\w]+|.|$)/sy;
 
 type Expected = 'a value' | 'a name in double quotes' | 'a colon' | 'a comma or a closing bracket';

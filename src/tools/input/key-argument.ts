@@ -30,10 +30,10 @@ export function addListOptions(command: Command): Command {
 }
 
 /**
- * What the words may mean: keys are texts as a rule, but those of some definitions are numbers, which words do not tell.
- * A list is written as JSON.
+ * Returns each possible meaning of the arguments. Most keys are strings, but some definitions use numbers, and a
+ * command line does not distinguish the two. A list is written as JSON.
  *
- * @throws INVALID_ARGUMENT for a key and a range at once
+ * @throws INVALID_ARGUMENT if both a key and a range are given
  */
 export function keysMeant(
   key: string | undefined,
@@ -52,7 +52,7 @@ export function keysMeant(
   const words = [key, from, to].filter((word) => word !== undefined);
   const areNumbers = prefix === undefined && words.length > 0 && words.every(isNumber);
   if (!areNumbers) return [read(textOrList)];
-  // All texts come after all numbers, so a range of numbers ends before the first text.
+  // Strings sort after numbers, so a range of numbers ends before the first string.
   return [
     read(textOrList),
     key === undefined && to === undefined ? { from: Number(from), to: '' } : read(Number),
@@ -63,7 +63,7 @@ function isNumber(word: string): boolean {
   return word.trim() !== '' && Number.isFinite(Number(word)) && !isRounded(word);
 }
 
-/** A long id must not find the number next to it. */
+/** A long id must not be rounded and then match a neighbouring number. */
 function isRounded(word: string): boolean {
   return /^-?[1-9]\d*$/.test(word) && !isExactNumber(word);
 }

@@ -2,29 +2,29 @@ import { isUtf8 } from 'node:buffer';
 import iconv from 'iconv-lite';
 import { asBuffer, utf8Text } from '../../lib/bytes.js';
 
-/** Text, or why the bytes are none. */
+/** The text, or the reason why the bytes cannot be decoded. */
 export type Decoded = { text: string; problem?: undefined } | { text?: undefined; problem: string };
 
 const ADVICE = 'save the file as UTF-8, or name its --encoding';
-/** `Ã` before a sign, which is what letters with accents look like when UTF-8 is read as Windows-1252. */
+/** `Ã` before a symbol: this is how accented letters look when UTF-8 is read as Windows-1252. */
 const UTF8_LETTER = /\xc3[\x80-\xbf]/;
 /** Bytes that Windows-1252 leaves undefined. */
 const UNDEFINED = /[\x81\x8d\x8f\x90\x9d]/;
-/** So many letters with accents in a row are a word of another alphabet. */
+/** This many accented letters in a row are probably a word in another alphabet. */
 const FOREIGN_WORD = /[\xc0-\xff]{5}/;
 const GERMAN_LETTERS = /^[äöüßÄÖÜ]+$/;
 
 /**
- * Decodes a file line by line: as UTF-8, or as Windows-1252 from the first letter on that is no UTF-8. Up to there both
- * are the same. A file in both, or in neither, is not guessed at.
+ * Decodes a file line by line as UTF-8, and switches to Windows-1252 at the first invalid byte if all earlier lines
+ * were ASCII. Lines that mix the two encodings, or fit neither, are refused.
  */
 export class LineDecoder {
-  /** Where the first line in Windows-1252 stands; undefined while there is none. */
+  /** The number of the first line in Windows-1252, if there is one. */
   legacyLine: number | undefined;
   readonly #isStrict: boolean;
   #utf8Line: number | undefined;
 
-  /** @param isStrict refuses what is no UTF-8 */
+  /** @param isStrict whether to refuse everything but UTF-8 */
   constructor(isStrict: boolean) {
     this.#isStrict = isStrict;
   }
@@ -32,7 +32,7 @@ export class LineDecoder {
   decode(bytes: Uint8Array, lineNumber: number): Decoded {
     if (isUtf8(bytes)) {
       const text = utf8Text(bytes);
-      // Letters beyond ASCII have more bytes than UTF-16 units.
+      // Text outside ASCII has more bytes than UTF-16 units.
       if (text.length === bytes.length) return { text };
       if (this.legacyLine === undefined) {
         this.#utf8Line ??= lineNumber;

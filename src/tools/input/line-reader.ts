@@ -7,12 +7,12 @@ const NEWLINE = 0x0a;
 const CARRIAGE_RETURN = 0x0d;
 const BYTE_ORDER_MARK = '\ufeff';
 
-/** Cuts a stream of bytes into lines, with bounded memory. Line ends are LF, CRLF or CR. */
+/** Splits a stream of bytes into lines, with bounded memory. Line ends are LF, CRLF or CR. */
 export class LineReader implements AsyncIterable<Line[]> {
   readonly #input: AsyncIterable<Uint8Array>;
   readonly #line: BoundedLine;
   #number = 1;
-  /** The last piece ended in a CR, so an LF at the beginning of the next one belongs to it. */
+  /** The last chunk ended in a CR, so an LF at the start of the next chunk belongs to the same line end. */
   #isAfterReturn = false;
 
   constructor(input: AsyncIterable<Uint8Array>, lineBytesMax: number, decoder = new LineDecoder(false)) {
@@ -20,7 +20,7 @@ export class LineReader implements AsyncIterable<Line[]> {
     this.#line = new BoundedLine(lineBytesMax, decoder);
   }
 
-  /** The lines that each piece of the input completes. */
+  /** Yields the lines that each chunk completes. */
   async *[Symbol.asyncIterator](): AsyncGenerator<Line[]> {
     for await (const chunk of this.#input) if (chunk.length > 0) yield this.#linesOf(chunk);
     if (this.#line.isEmpty) return;

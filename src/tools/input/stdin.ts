@@ -1,7 +1,10 @@
 import { RingfoldError } from '../../core/errors.js';
 import type { InputStream } from '../terminal/terminal.js';
 
-/** All of the input as text, up to a bound. @throws REQUEST_TOO_LARGE, INVALID_ARGUMENT when it is not UTF-8 */
+/**
+ * Reads the whole input as text.
+ * @throws REQUEST_TOO_LARGE, INVALID_ARGUMENT if it is not UTF-8
+ */
 export async function readAll(
   stream: InputStream,
   sizeBytesMax: number,

@@ -3,7 +3,10 @@ import { RingfoldError } from '../../core/errors.js';
 import { systemFailureOf } from '../../lib/system-failure.js';
 import { readAll } from './stdin.js';
 
-/** A whole file as text, up to a bound. @throws INVALID_ARGUMENT when it cannot be read, REQUEST_TOO_LARGE */
+/**
+ * Reads a whole file as text.
+ * @throws REQUEST_TOO_LARGE, INVALID_ARGUMENT if it cannot be read
+ */
 export async function readTextFile(path: string, sizeBytesMax: number): Promise<string> {
   try {
     return await readAll(createReadStream(path), sizeBytesMax, path);
@@ -12,7 +15,7 @@ export async function readTextFile(path: string, sizeBytesMax: number): Promise<
   }
 }
 
-/** What the file system says about a path, as an error a user can act on; errors of our own stay as they are. */
+/** Turns a file system error into one that a user can act on. Other errors are returned unchanged. */
 export function fileError(path: string, thrown: unknown): unknown {
   const code = (thrown as NodeJS.ErrnoException | undefined)?.code;
   if (thrown instanceof RingfoldError || typeof code !== 'string') return thrown;
@@ -28,7 +31,7 @@ export function fileError(path: string, thrown: unknown): unknown {
 const REASONS: Readonly<Record<string, string>> = {
   ENOENT: 'there is no such file',
   EACCES: 'no permission',
-  // Of `mkdir`, which accepts a directory that is there.
+  // Comes from `mkdir`, which accepts an existing directory but not a file.
   EEXIST: 'it is a file, not a directory',
   EISDIR: 'it is a directory',
   ENOTDIR: 'a part of the path is not a directory',

@@ -1,23 +1,23 @@
 import iconv from 'iconv-lite';
 import { RingfoldError } from '../../core/errors.js';
 import { asBuffer } from '../../lib/bytes.js';
-import { lookAt } from './decompressed.js';
+import { peek } from './decompressed.js';
 
 const SAMPLE_BYTES = 512;
-/** What stands for bytes that are no letter. */
+/** The decoder puts this in place of invalid bytes. */
 const REPLACEMENT = '\ufffd';
 
 /**
- * Text in UTF-16, or in the encoding that was named, as UTF-8. Everything else stays as it is.
- * @param encoding its name, like `windows-1251`; undefined to recognise UTF-16
- * @throws INVALID_ARGUMENT when there is no such encoding, or the text is not in it
+ * Converts UTF-16, or the named encoding, to UTF-8. Other input passes through unchanged.
+ * @param encoding a name like `windows-1251`, or undefined to detect UTF-16
+ * @throws INVALID_ARGUMENT if the encoding is unknown, or the text is not valid in it
  */
 export async function* utf8Input(
   input: AsyncIterable<Uint8Array>,
   name: string,
   encoding: string | undefined,
 ): AsyncGenerator<Uint8Array> {
-  const { beginning, all } = await lookAt(input, SAMPLE_BYTES);
+  const { beginning, all } = await peek(input, SAMPLE_BYTES);
   const used = encoding ?? utf16Of(beginning);
   if (used === undefined || isUtf8Name(used)) {
     yield* all;
@@ -44,7 +44,7 @@ function isUtf8Name(encoding: string): boolean {
   return /^utf-?8$/i.test(encoding);
 }
 
-/** By the byte-order mark, or because every other byte of the first letters is zero, as only in UTF-16. */
+/** Detects UTF-16 by its byte-order mark, or by zeros in every other byte. */
 function utf16Of(beginning: Uint8Array): string | undefined {
   if (beginning[0] === 0xff && beginning[1] === 0xfe) return 'utf-16le';
   if (beginning[0] === 0xfe && beginning[1] === 0xff) return 'utf-16be';

@@ -34,13 +34,13 @@ const PLANNED_BYTES_MAX = 128 * 1024 * 1024;
 
 /** An event that the import would have written. */
 interface PlannedEvent extends RecordedEvent {
-  /** Tells a repeat of its append from another append with the same id. */
+  /** Distinguishes a repeat of its append from another append with the same id. */
   readonly digest: string;
 }
 
-/** A stream of the node, before the import. */
+/** The end of a stream on the node, before the import. */
 interface Head {
-  /** The last revision, also of a removed stream; -1 if it never had one. */
+  /** The last revision, even if the stream was removed. -1 if it never had one. */
   readonly revision: bigint;
   readonly isLive: boolean;
 }
@@ -50,7 +50,7 @@ interface Head {
  * and its append ids, but stores none, because each expects a revision that no stream has.
  */
 export class DryRunStore implements ImportStore {
-  /** Whether a stream came again after its planned events had been dropped from memory. */
+  /** Whether a stream appeared again after its planned events were dropped from memory. */
   hasForgotten = false;
   readonly find: ImportStore['find'];
   readonly subscribe: ImportStore['subscribe'];
@@ -153,7 +153,7 @@ export class DryRunStore implements ImportStore {
     return answer(events, false, !isLive);
   }
 
-  /** @returns the last revisions of the removed streams. An account that may only append learns of none. */
+  /** @returns the last revisions of the removed streams; none for an account that may only append */
   async #removedAmong(items: readonly AppendItem[], options?: CallOptions): Promise<Map<string, bigint>> {
     const removed = new Map<string, bigint>();
     for (const [aggregate, some] of groupBy(items, (item) => item.aggregate)) {
@@ -186,7 +186,7 @@ function answer(events: readonly RecordedEvent[], repeated: boolean, beganStream
   return { ok: true, firstRevision, lastRevision, sessionToken: '', repeated, beganStream };
 }
 
-/** What a node would answer to lines of an export, each of which has the events of at most one append. */
+/** Predicts a node's answers to export lines. Each history has the events of at most one append. */
 async function foreseeRestore(
   streams: StoredStreams,
   histories: readonly CustomerHistory[],

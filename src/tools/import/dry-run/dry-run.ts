@@ -24,7 +24,7 @@ const NO_NODE_CODES: readonly ErrorCode[] = ['UNAVAILABLE', 'DEADLINE_EXCEEDED',
 
 /** Gives an import a store that writes nothing. */
 export class DryRun {
-  /** Why no node is asked. The file is then judged as if the store were empty. */
+  /** Why no node is used. The file is then checked as if the store were empty. */
   #withoutNode: RingfoldError | undefined;
   #store: DryRunStore | undefined;
 
@@ -63,7 +63,7 @@ export class DryRun {
   }
 }
 
-/** @throws why there is no node to ask. An account that may not read can still ask about appends. */
+/** @throws if no node is usable. An account without the right to read can still check appends. */
 async function probe(client: Client, options: CallOptions): Promise<void> {
   try {
     const [lookup] = await client.getMany(['dry-run'], options);

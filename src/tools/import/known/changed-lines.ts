@@ -11,7 +11,7 @@ import { changeOf, type Statement, withoutItems } from './event-difference.js';
 import { RecordedStatements } from './recorded-statements.js';
 
 const AT_ONCE_MAX = 64;
-/** Then they are corrected before the file has been read. */
+/** With more than this waiting, corrections are written before the end of the file. */
 const WAITING_MAX = 50_000;
 
 const MISREAD_STAYS: Remark = {
@@ -23,8 +23,8 @@ const MISREAD_STAYS: Remark = {
 };
 
 /**
- * Compares lines whose name is known with what was recorded under it. Corrections wait until the file has been read:
- * where a file has several versions of an event, the last one counts.
+ * Compares named lines with the events recorded under their names. Corrections wait for the end of the file, because
+ * the last version of an event in the file wins.
  */
 export class ChangedLines {
   readonly #recorded: RecordedStatements;
@@ -39,8 +39,8 @@ export class ChangedLines {
   }
 
   /**
-   * @param known with the first revision of what was recorded
-   * @param reused those whose first version is not what the file says now
+   * @param known the known appends, with the first revision of their recorded events
+   * @param reused the appends whose first recorded version differs from the file
    */
   async compare(
     known: ReadonlyMap<NumberedAppend, bigint>,
@@ -62,7 +62,7 @@ export class ChangedLines {
       const { statements } = await this.#recorded.read(append, firstRevision);
       return { append, firstRevision, statements };
     });
-    // In the order of the file, since the last version counts.
+    // Keep the order of the file, because the last version wins.
     for (const { append, firstRevision, statements } of recorded.sort(byLine)) {
       fates.set(append, this.#judge(append, firstRevision, statements));
     }
@@ -126,7 +126,7 @@ export function changedError(difference: string): RingfoldError {
   );
 }
 
-/** The line has not changed: an earlier version of Ringfold has read it differently. */
+/** Whether the line is unchanged, but an earlier version of Ringfold read it differently. */
 function wasMisread(stored: readonly Statement[], { events, formerData }: NumberedAppend): boolean {
   const data = formerData?.();
   if (data === undefined) return false;
@@ -134,7 +134,7 @@ function wasMisread(stored: readonly Statement[], { events, formerData }: Number
   return changeOf(stored, former) === undefined && changeOf(events, former) !== undefined;
 }
 
-/** Only the built-in customer's events tell what a difference means. */
+/** Corrections exist only for the built-in customer, because only there the meaning of a difference is known. */
 function correctionsOf(
   before: readonly Statement[],
   { aggregate, events }: NumberedAppend,
@@ -145,7 +145,7 @@ function correctionsOf(
     if (changeOf([before[at]!], [event]) === undefined) continue;
     const correcting = correctingEvents(before[at]!, event);
     if (correcting === undefined || correcting.length === 0) return undefined;
-    // Without a time: a correction is news, whenever the event itself happened.
+    // A correction has no time of its own: it happens now, whenever the original event happened.
     corrections.push(...correcting);
   }
   return corrections;

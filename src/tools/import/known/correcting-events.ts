@@ -3,9 +3,9 @@ import type { Address, CustomerEventData, Money } from '../../../core/model/cust
 import { isSame, type Statement } from './event-difference.js';
 
 /**
- * Events of the built-in customer that bring a state from what was recorded to what a file says now: the difference of
- * an amount, the new value of a fact.
- * @returns undefined when no event can say it
+ * Returns the built-in customer events that turn the recorded version into the file's version, such as the difference
+ * of an amount or the new value of a field.
+ * @returns undefined if no event can express the change
  */
 export function correctingEvents(before: Statement, now: Statement): NewEvent[] | undefined {
   if (before.type !== now.type) return undefined;
@@ -61,7 +61,7 @@ function correctPayment(
   }));
 }
 
-/** More was refunded: that is a further refund. Less may come from an older export, so it corrects nothing. */
+/** A higher amount is a further refund. A lower amount may come from an older export, so it corrects nothing. */
 function correctRefund(
   before: CustomerEventData<'paymentRefunded'>,
   now: CustomerEventData<'paymentRefunded'>,
@@ -80,7 +80,7 @@ function correctPoints(more: string, less: string): Correction {
   };
 }
 
-/** A currency that was wrong is taken back whole. */
+/** An amount in the wrong currency is reversed in full. */
 function amountDifferences(before: Money, now: Money, isNeeded: boolean): Money[] {
   if (before.currency !== now.currency) {
     return [
@@ -96,8 +96,8 @@ function correctProfile(
   before: CustomerEventData<'registered'>,
   now: CustomerEventData<'registered'>,
 ): NewEvent[] | undefined {
-  // A name or an e-mail address can be replaced, not taken away.
-  const isLost = (member: 'name' | 'email') => before[member] !== undefined && now[member] === undefined;
+  // A name or an e-mail address can be replaced, but not removed.
+  const isLost = (field: 'name' | 'email') => before[field] !== undefined && now[field] === undefined;
   if (isLost('name') || isLost('email')) return undefined;
   const changes: [string, Record<string, string | Address | null | undefined>][] = [
     ['name-changed', { name: now.name }],
@@ -107,7 +107,7 @@ function correctProfile(
   ];
   const was: Readonly<Record<string, unknown>> = before;
   return changes.flatMap(([type, data]) => {
-    const [[member, value]] = Object.entries(data) as [[string, unknown]];
-    return isSame(was[member] ?? null, value ?? null) ? [] : [{ type, data }];
+    const [[field, value]] = Object.entries(data) as [[string, unknown]];
+    return isSame(was[field] ?? null, value ?? null) ? [] : [{ type, data }];
   });
 }

@@ -8,8 +8,8 @@ import { streamOf } from './removed-streams.js';
 const STREAMS_REMEMBERED_MAX = 100_000;
 
 /**
- * Finds lines with a business key that an import has written under the id of their content, before they had a key.
- * Only customers that are older than this import can have such events.
+ * Finds lines with a business key that an earlier import wrote under their content id, before they had a key. Only
+ * customers that existed before this import can have such events.
  */
 export class EarlierImports {
   readonly #client: ImportStore;
@@ -22,7 +22,7 @@ export class EarlierImports {
     this.#callOptions = callOptions;
   }
 
-  /** Those that are known by their content, with their first revision. */
+  /** Returns the appends that are known under their content id, with their first revision. */
   async among<Append extends ImportedAppend>(batch: readonly Append[]): Promise<Map<Append, bigint>> {
     const found = new Map<Append, bigint>();
     const keyed = batch.filter(({ contentAppendId }) => contentAppendId !== undefined);
@@ -33,7 +33,7 @@ export class EarlierImports {
     const questions = candidates.map((append) => question(append, append.contentAppendId!));
     const outcomes = await this.#client.appendMany(questions, this.#callOptions);
     for (const [at, outcome] of outcomes.entries()) {
-      // What the node refuses for another reason, it refuses once more when the line itself is sent.
+      // Other errors can be ignored here: they occur again when the line itself is sent.
       if (!outcome.ok && !['REVISION_CONFLICT', 'APPEND_ID_REUSED'].includes(outcome.error.code)) continue;
       const firstRevision = firstRevisionOf(outcome);
       if (firstRevision !== undefined) found.set(candidates[at]!, firstRevision);

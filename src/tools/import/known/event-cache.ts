@@ -1,7 +1,7 @@
 import { LRUCache } from 'lru-cache';
 import type { RecordedEvent } from '../../../client/types.js';
 
-/** What an event or a stream takes in memory besides its data, roughly. */
+/** Roughly the memory that an event or a stream takes besides its data. */
 const OVERHEAD_BYTES = 400;
 
 /** Keeps the events of the most recently used streams, up to an estimated size. */

@@ -1,7 +1,7 @@
 import { shorten } from '../../../lib/shorten.js';
 import { canonicalJson } from '../canonical-json.js';
 
-/** What an event says; when it happened and its metadata are not part of it. */
+/** The content of an event, without its time and metadata. */
 export interface Statement {
   readonly type: string;
   readonly data: unknown;
@@ -11,8 +11,8 @@ const SHOWN_MAX = 60;
 const DIFFERENCES_SHOWN_MAX = 3;
 
 /**
- * How events with one name differ, for people: `total.amountMinor: 100 became 200`.
- * @returns undefined when they say the same
+ * Describes how two versions of an append differ, as in `total.amountMinor: 100 became 200`.
+ * @returns undefined if they are equal
  */
 export function differenceOf(before: readonly Statement[], now: readonly Statement[]): string | undefined {
   if (before.length !== now.length) return `it had ${before.length} events and has ${now.length}`;
@@ -22,7 +22,7 @@ export function differenceOf(before: readonly Statement[], now: readonly Stateme
   return `${differences.slice(0, DIFFERENCES_SHOWN_MAX).join('; ')}${more > 0 ? `; and ${more} more` : ''}`;
 }
 
-/** As `differenceOf`, for a line that was imported before. An order without items says nothing about the stored ones. */
+/** Like `differenceOf`, for a line that was imported before. If an order has no items, the stored items are ignored. */
 export function changeOf(before: readonly Statement[], now: readonly Statement[]): string | undefined {
   const lacksItems = (at: number) =>
     now[at]?.type === 'order-placed' && Object(now[at].data).items === undefined;
@@ -40,13 +40,13 @@ export function withoutItems<Event extends Statement>(event: Event): Event {
 
 function eventDifferences(before: Statement, now: Statement): string[] {
   if (before.type !== now.type) return [`type: ${before.type} became ${now.type}`];
-  return [...memberDifferences('', before.data, now.data)];
+  return [...fieldDifferences('', before.data, now.data)];
 }
 
-function* memberDifferences(path: string, before: unknown, now: unknown): Generator<string> {
+function* fieldDifferences(path: string, before: unknown, now: unknown): Generator<string> {
   if (isObject(before) && isObject(now)) {
     for (const name of new Set([...Object.keys(before), ...Object.keys(now)])) {
-      yield* memberDifferences(path === '' ? name : `${path}.${name}`, before[name], now[name]);
+      yield* fieldDifferences(path === '' ? name : `${path}.${name}`, before[name], now[name]);
     }
   } else if (path === 'items' && Array.isArray(now) && !isSame(before, now)) {
     yield 'it has other items';

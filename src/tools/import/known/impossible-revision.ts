@@ -2,8 +2,8 @@ import type { AppendItem, AppendOutcome } from '../../../client/types.js';
 import { IMPOSSIBLE_REVISION } from '../../../core/stream/expected-revision.js';
 
 /**
- * An append that asks whether its id is known and writes nothing either way: a node looks at the append id first and
- * at the expected revision after that.
+ * Builds an append that asks whether an append id is known, and never writes. This works because a node checks the
+ * append id before the expected revision.
  */
 export function question({ customerId, aggregate, events }: AppendItem, appendId: string): AppendItem {
   return { customerId, aggregate, appendId, events, expected: IMPOSSIBLE_REVISION };
@@ -14,7 +14,7 @@ export function isKnownIn(outcome: AppendOutcome): boolean {
   return outcome.ok || outcome.error.code === 'APPEND_ID_REUSED';
 }
 
-/** Where the events of a known append id begin; undefined when the id is not known. @throws any other refusal */
+/** Returns the first revision of a known append id, or undefined if the id is unknown. @throws any other refusal */
 export function firstRevisionOf(outcome: AppendOutcome): bigint | undefined {
   if (outcome.ok) return outcome.firstRevision;
   const { code, details } = outcome.error;

@@ -7,9 +7,9 @@ import type { ImportedAppend } from '../imported-append.js';
 import { type Statement, withoutItems } from './event-difference.js';
 import { firstRevisionOf, question } from './impossible-revision.js';
 
-/** What the store knows of a named append. */
+/** The stored version of a named append. */
 export interface Recorded {
-  /** What its events say by now, corrections included. */
+  /** The content of its events, including corrections. */
   readonly statements: readonly Statement[];
   readonly corrections: number;
 }
@@ -20,7 +20,7 @@ export interface Recorded {
  */
 const CORRECTIONS_MAX = 1000;
 
-/** Reads and corrects what earlier imports wrote under the names that lines of a file repeat. */
+/** Reads and corrects the events that earlier imports wrote under the names that a file uses again. */
 export class RecordedStatements {
   readonly #client: ImportStore;
   readonly #callOptions: CallOptions;
@@ -30,7 +30,7 @@ export class RecordedStatements {
     this.#callOptions = callOptions;
   }
 
-  /** @param firstRevision of the events that were written first */
+  /** @param firstRevision where the original events begin */
   async read(append: ImportedAppend, firstRevision: bigint): Promise<Recorded> {
     let last: bigint | undefined;
     let corrections = 0;
@@ -45,7 +45,7 @@ export class RecordedStatements {
     return { statements: (corrected as Statement[] | undefined) ?? events, corrections };
   }
 
-  /** Which of these, whose first version is what the file says, were corrected since. */
+  /** Returns the appends that were corrected after their first version, which matches the file, was stored. */
   async correctedAmong<Append extends ImportedAppend>(appends: readonly Append[]): Promise<Set<Append>> {
     if (appends.length === 0) return new Set();
     const questions = appends.map((append) => question(append, correctionId(append, 1)));
@@ -53,13 +53,13 @@ export class RecordedStatements {
     return new Set(appends.filter((_, at) => firstRevisionOf(outcomes[at]!) !== undefined));
   }
 
-  /** Appends what leads from the recorded version to the one of the file. */
+  /** Appends the events that turn the recorded version into the file's version. */
   async correct(
     append: ImportedAppend,
     { corrections }: Recorded,
     events: readonly NewEvent[],
   ): Promise<void> {
-    // Items are in an event of their own, and twice they may not fit into a request.
+    // The items have their own event, and a second copy might not fit into the request.
     const correctedTo = append.events.map(({ type, data }) => withoutItems({ type, data }));
     const { customerId, aggregate } = append;
     const item: AppendItem = {

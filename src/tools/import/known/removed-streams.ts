@@ -6,14 +6,11 @@ import { recentEntries } from '../recent-entries.js';
 const STREAMS_REMEMBERED_MAX = 100_000;
 const READS_AT_ONCE_MAX = 64;
 
-/**
- * Tells events that are in the store from events that were removed from it: append ids outlive removals, so the node
- * answers for both that it has had them.
- */
+/** Distinguishes stored events from removed ones. Append ids outlive a removal, so the node reports both as repeats. */
 export class RemovedStreams {
   readonly #client: ImportStore;
   readonly #callOptions: CallOptions;
-  /** The first revision that a stream still has; -1 when it has none. */
+  /** The first remaining revision of each stream, or -1 if it has no events. */
   readonly #firstRevisions = recentEntries<bigint>(STREAMS_REMEMBERED_MAX);
 
   constructor(client: ImportStore, callOptions: CallOptions) {
@@ -32,7 +29,7 @@ export class RemovedStreams {
     return gone;
   }
 
-  /** Call it when events were added to a stream that had none. */
+  /** Call this after adding events to a stream that had none. */
   forget(append: ImportedAppend): void {
     this.#firstRevisions.delete(streamOf(append));
   }

@@ -4,10 +4,10 @@ import { BATCH_DEADLINE_MS } from '../batch-deadline.js';
 import type { ImportStore } from '../import-store.js';
 
 /**
- * Reads the stored events of these types of all customers, for facts that no index has.
- * @param take returns whether to go on
- * @returns false if `take` has stopped it, or the account may not read the feed
- * @throws DEADLINE_EXCEEDED if the feed stands still
+ * Reads all customers' stored events of these types, for facts that no index has.
+ * @param take returns whether to continue
+ * @returns false if `take` stopped the read, or the account may not read the feed
+ * @throws DEADLINE_EXCEEDED if the feed stalls
  */
 export async function readStoredFeed(
   store: Pick<ImportStore, 'subscribe'>,
@@ -16,7 +16,7 @@ export async function readStoredFeed(
   take: (event: RecordedEvent) => boolean,
 ): Promise<boolean> {
   const feed = store.subscribe({ from: 'beginning', aggregates: ['customer'], eventTypes, signal });
-  // A feed waits for a lost node for ever. A long feed may take longer than the deadline, as long as it moves on.
+  // A feed waits for a lost node for ever. A long feed may exceed the deadline as long as it makes progress.
   let checkpoint = feed.checkpoint;
   let hasStalled = false;
   const watch = setInterval(() => {

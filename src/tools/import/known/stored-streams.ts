@@ -13,9 +13,9 @@ export type StreamName = Pick<ImportedAppend, 'customerId' | 'aggregate'>;
 
 export interface StoredStream {
   readonly status: 'found' | 'not_found' | 'removed';
-  /** The last revision; undefined if there has never been one. */
+  /** The last revision. Undefined if the stream never had one. */
   readonly revision: bigint | undefined;
-  /** Undefined unless it was found. Its shape is that of the node's model, and it may be masked. */
+  /** Undefined unless the stream was found. The node's model decides its shape, and it may be masked. */
   readonly state: unknown;
   /** Oldest first. Retention may have dropped the oldest, and their data may be masked. */
   readonly events: readonly RecordedEvent[];
@@ -32,7 +32,10 @@ export class StoredStreams {
     this.#callOptions = callOptions;
   }
 
-  /** @returns the stream of each name, as it is now. @throws what a lookup or a read fails with */
+  /**
+   * @returns the current stream for each name
+   * @throws the error of a failed lookup or read
+   */
   async read<Name extends StreamName>(names: readonly Name[]): Promise<Map<Name, StoredStream>> {
     const streams = new Map<string, StoredStream>();
     for (const [aggregate, some] of groupBy(names, (name) => name.aggregate)) {
@@ -50,7 +53,7 @@ export class StoredStreams {
     return new Map(names.map((name) => [name, streams.get(streamOf(name))!]));
   }
 
-  /** As `read`, but undefined for an account that may only append. */
+  /** Like `read`, but returns undefined for an account that may only append. */
   async readIfAllowed<Name extends StreamName>(
     names: readonly Name[],
   ): Promise<Map<Name, StoredStream> | undefined> {
@@ -62,7 +65,7 @@ export class StoredStreams {
     }
   }
 
-  /** Saves reading back what this import has written. */
+  /** Caches the events that this import wrote, so they need not be read back. */
   recordWritten(append: ImportedAppend, { firstRevision, filteredEvents }: AppendResult): void {
     const stream = streamOf(append);
     const known = this.#events.get(stream);
@@ -90,7 +93,7 @@ export class StoredStreams {
     return { status: 'found', revision, state, events };
   }
 
-  /** The client gives a read up after a short silence. An import waits for a busy node as long as for its appends. */
+  /** The client abandons a read after a short silence. An import retries until the deadline that its appends have. */
   async #readRest(
     { customerId, aggregate }: StreamName,
     events: RecordedEvent[],
@@ -111,7 +114,7 @@ export class StoredStreams {
   }
 }
 
-/** The events of an append as a node records them now. */
+/** Returns the events of an append as a node would record them now. */
 export function asRecorded(item: AppendItem, firstRevision: bigint): RecordedEvent[] {
   const { customerId, aggregate = 'customer', appendId = '' } = item;
   const recordedAt = new Date();

@@ -15,21 +15,21 @@ import type { RowDifference } from './row-difference.js';
 export const GIVEN = 'consent-given';
 export const WITHDRAWN = 'consent-withdrawn';
 
-/** The events about one purpose. */
+/** Returns the consent events for one purpose. */
 export function consentEvents(events: readonly RecordedEvent[], purpose: unknown): RecordedEvent[] {
   return events.filter(
     (event) => (event.type === GIVEN || event.type === WITHDRAWN) && fieldOf(event, 'purpose') === purpose,
   );
 }
 
-/** The event that decides a fact: the newest by its time, as the built-in folds see it. */
+/** Returns the event that decides a fact: the newest by time, as in the built-in folds. */
 export function deciding(events: readonly RecordedEvent[]): RecordedEvent | undefined {
   let newest: RecordedEvent | undefined;
   for (const event of events) if (!isOutdated(asFolded(event), newest?.occurredAt.getTime())) newest = event;
   return newest;
 }
 
-/** Compares the consents of a row with the stored ones. Where the order in time is unknown, no wins. */
+/** Compares the consents of a row with the stored ones. If their order in time is unknown, a refusal wins. */
 export function compareConsents(
   events: readonly NewEvent[],
   { refusals }: ListRow,
@@ -87,7 +87,7 @@ class StoredConsent {
     else added.push(event);
   }
 
-  /** Only the exports of one list have an order, that of their imports. Between two lists, no wins. */
+  /** Exports of the same list are ordered by their imports. Different lists have no order, so a refusal wins. */
   #giveFirst(event: NewEvent): void {
     const { added, skipped, remarks } = this.#difference;
     const refusals = this.#history.events.filter(({ metadata }) =>
@@ -99,7 +99,9 @@ class StoredConsent {
     else skipped.push([REFUSAL_STANDS, event]);
   }
 
-  /** The row says that the customer has opted out. That is stored even if no consent is, to hold against other lists. */
+  /**
+   * The row says that the customer opted out. This is stored even without a consent, so it holds against other lists.
+   */
   withdraw(event: NewEvent): void {
     const { added, changes, repeated, remarks } = this.#difference;
     const last = this.#deciding;
@@ -116,7 +118,7 @@ class StoredConsent {
     if (isOlder ? isUndatedYes(last) : isNew) remarks.push(CONSENT_WITHDRAWN);
   }
 
-  /** The row does not say yes. That ends a consent, but does not keep the customer from giving one later. */
+  /** The row does not say yes. This ends a consent, but the customer can give a new one later. */
   refuse(answer: 'no' | 'blank'): void {
     const last = this.#deciding;
     if (last?.type !== GIVEN) return;
@@ -139,7 +141,7 @@ class StoredConsent {
   }
 }
 
-/** Older versions gave the yes of a row without a date the time of the import. */
+/** Older versions stored an undated consent with the time of the import. */
 function isUndatedYes(event: RecordedEvent): boolean {
   return event.type === GIVEN && !event.isTimeGiven && isFromTable(event);
 }

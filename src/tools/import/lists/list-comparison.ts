@@ -25,7 +25,7 @@ export class ListComparison implements Comparison {
   readonly #store: ImportStore;
   readonly #callOptions: CallOptions;
   readonly #policy: WritePolicy;
-  /** A row is compared again if another writer was faster. */
+  /** Prevents double counting, because a row is compared again if another writer was faster. */
   readonly #counted = new WeakSet<NumberedAppend>();
   readonly #occurrences = new OccurrenceCounter();
 
@@ -63,7 +63,9 @@ export class ListComparison implements Comparison {
     return decisions;
   }
 
-  /** Finds the rows whose customers were in a list before their removal. What is new in them must not bring them back. */
+  /**
+   * Finds rows whose customers were in a list before their removal. New data in such a row must not bring them back.
+   */
   async #importedBefore(removed: readonly NumberedAppend[]): Promise<NumberedAppend[]> {
     const rows = removed.filter(({ events }) => events.length > 0);
     if (rows.length === 0 || this.#policy.onRemoved === 'restore') return [];
@@ -72,7 +74,7 @@ export class ListComparison implements Comparison {
     return rows.filter((_, at) => isKnownIn(outcomes[at]!));
   }
 
-  /** Two rows of one customer each have their own past. Otherwise every import would undo one with the other. */
+  /** Two rows of one customer get separate histories. Otherwise each import would undo one row with the other. */
   #markRepeat({ customerId, row }: NumberedAppend): void {
     const name = JSON.stringify([customerId, row!.metadata.customerNumber]);
     const occurrence = this.#occurrences.next(createHash('sha256').update(name).digest());
@@ -101,8 +103,8 @@ export class ListComparison implements Comparison {
   }
 
   /**
-   * An event is stored under its key while that is free, so that the node still knows it after a removal. The others
-   * form one append, which is only right for the revision that it was computed from.
+   * An event is stored under its key if that is free, so the node still knows it after a removal. The other events form
+   * one append, which is valid only for the revision that it was computed from.
    */
   #appendsFor(
     original: NumberedAppend,
@@ -126,7 +128,7 @@ export class ListComparison implements Comparison {
     const others: NewEvent[] = [];
     for (const event of added) {
       const appendId = row.appendIds[append.events.indexOf(event)]!;
-      // An opt-out without a date must hold against every yes that is stored later with a past date.
+      // An undated opt-out must override every consent that is stored later with a past date.
       const dated = marked(
         event.type === WITHDRAWN ? event : { ...event, occurredAt: event.occurredAt ?? since },
       );

@@ -39,7 +39,7 @@ export function isAboutProfile({ type }: { type: string }): boolean {
   return PROFILE_TYPES.includes(type);
 }
 
-/** Whether an event came from the row of a file, and not from a program. */
+/** Whether an event came from a row of a file rather than from a program. */
 export function isFromTable({ metadata, appendId }: RecordedEvent): boolean {
   return isDerivedId(appendId) && (LIST_FIELD in metadata || 'source' in metadata);
 }
@@ -71,7 +71,7 @@ function isFirstRelease(event: RecordedEvent, row: ListRow): boolean {
   );
 }
 
-/** Corrections by older versions have no metadata of the list, but say what they corrected. */
+/** Corrections by older versions lack the list's metadata, but record what they corrected. */
 function isAboutRow({ metadata }: RecordedEvent): boolean {
   const [corrected] = [metadata[CORRECTED_TO_FIELD]].flat();
   return ['registered', 'note-added'].includes(Object(corrected).type);

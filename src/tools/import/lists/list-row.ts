@@ -2,7 +2,7 @@ import type { RecordedEvent } from '../../../client/types.js';
 
 /** The metadata field by which later imports recognise the events of a list. */
 export const LIST_FIELD = 'list';
-/** The metadata field of a registration with the purposes to which its row said no. No event says that. */
+/** The metadata field of a registration that lists the purposes its row refused. No event type records a refusal. */
 export const REFUSED_FIELD = 'refused';
 
 export interface ListName {
@@ -10,7 +10,7 @@ export interface ListName {
   readonly name: string;
   /** The value of `--source`. */
   readonly source?: string;
-  /** From 2 on, if the file has the same customer several times. Set when the row is compared. */
+  /** 2 or more if the customer occurred earlier in the file. Set when the row is compared. */
   repeat?: number;
 }
 
@@ -19,11 +19,11 @@ export interface ListRow {
   readonly list: ListName;
   /** The metadata of the mapping, without `list`. */
   readonly metadata: Readonly<Record<string, unknown>>;
-  /** For each event of the row, the append id that follows from its key. */
+  /** For each event of the row, the append id derived from its key. */
   readonly appendIds: readonly string[];
-  /** Purposes without a yes: the cell says something else (`no`), or it is empty (`blank`). */
+  /** Purposes without consent: the cell has something other than a yes (`no`), or is empty (`blank`). */
   readonly refusals: ReadonlyMap<string, 'no' | 'blank'>;
-  /** Parts of the profile whose columns are in the file and are empty. */
+  /** Parts of the profile whose columns exist but are empty. */
   readonly blanks: readonly ('phone' | 'address')[];
   /** Whether the row names all tags that the list gives the customer. */
   readonly hasAllTags: boolean;

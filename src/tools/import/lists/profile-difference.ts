@@ -18,7 +18,7 @@ export interface ComparedRow {
   readonly onChange: OnChange;
 }
 
-/** Finds what has changed in the profile since the list was last imported. Values that it repeats change nothing. */
+/** Finds the profile changes since the list was last imported. Repeated values change nothing. */
 export function compareProfile(compared: ComparedRow, difference: RowDifference): void {
   const { events, row, history, onChange } = compared;
   const registration = events.find(({ type }) => type === 'registered');
@@ -49,7 +49,7 @@ export function compareProfile(compared: ComparedRow, difference: RowDifference)
   if (!isChanged) difference.repeated.push(registration);
 }
 
-/** A shop's list has the customer's current address. Its orders have the address of their time. */
+/** A shop's customer list has the current email address, while its orders have the address used at the time. */
 function emailChange(registration: NewEvent, { row, history }: ComparedRow): NewEvent[] {
   const email = fieldOf(registration, 'email');
   const stored = deciding(
@@ -98,7 +98,7 @@ export function compareTags(
   }
 }
 
-/** A note is added once. No event takes one back. */
+/** A note is added once. No event can remove one. */
 export function compareNotes({ events, history, onChange }: ComparedRow, difference: RowDifference): void {
   const isNote = ({ type }: { type: string }) => type === 'note-added';
   for (const event of events.filter(isNote)) {

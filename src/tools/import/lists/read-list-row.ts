@@ -11,7 +11,7 @@ import type { ListRow } from './list-row.js';
 const LIST_TYPES = ['registered', 'consent-given', 'consent-withdrawn', 'tagged', 'note-added'];
 const REGISTRATION_FIELDS = ['name', 'email', 'phone', 'address', 'channel'];
 
-/** Whether a mapping describes customers as they are now, and not a series of things that happened. */
+/** Whether a mapping describes the current state of customers rather than a series of events. */
 export function isList({ aggregate, events }: Mapping): boolean {
   const fits = ({ type, data }: MappedEvent) =>
     type === 'registered'
@@ -22,7 +22,7 @@ export function isList({ aggregate, events }: Mapping): boolean {
   return aggregate === 'customer' && events.every(fits) && events.some(occursOnce);
 }
 
-/** Makes one append of all that a row says, so that the row is compared with the store as a whole. */
+/** Combines a row's events into one append, so that the row is compared with the store as a whole. */
 export function listAppend(
   record: MappedRecord,
   { name, mapping }: NamedMapping,
@@ -80,7 +80,7 @@ function refusalsOf(record: MappedRecord, { events }: Mapping): ListRow['refusal
 }
 
 function isBlank(record: MappedRecord, value: unknown): boolean {
-  // A country or a city alone, as reports have them, is no address that could be missing.
+  // Reports often have only a country or a city. Without a street column, the address does not count as blank.
   const columns = columnsIn(value);
   const needed = columnsIn(Object(value).members?.street ?? value);
   return needed.some(isIn(record)) && columns.every((column) => record.text(column) === '');

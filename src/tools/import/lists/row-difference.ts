@@ -3,7 +3,7 @@ import type { Remark } from '../reconciliation/remarks.js';
 
 /** How a row of a list differs from the stored events of its customer. */
 export interface RowDifference {
-  /** Events of the row that the list states for the first time. They keep their time, so newer facts stay. */
+  /** Events that the list states for the first time. They keep their time, so they do not override newer facts. */
   readonly added: NewEvent[];
   /** What has changed since the list was last imported. These events replace what is stored. */
   readonly changes: NewEvent[];

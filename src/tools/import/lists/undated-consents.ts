@@ -40,7 +40,7 @@ export class UndatedConsents implements Comparison {
   }
 }
 
-/** A line with an expected revision says itself what it follows. */
+/** A line with an expected revision states its own place in the stream, so it needs no check. */
 function isUndatedConsent({ aggregate, events, expected, row }: NumberedAppend): boolean {
   const [event] = events;
   return (

@@ -12,30 +12,30 @@ interface Digits {
   fraction: string;
 }
 
-/** Signs between groups of three digits, besides the point and the comma. */
+/** Thousands separators other than the point and the comma. */
 const GROUPING = /[\s'’_]/g;
-/** A minus sign or a bracket may stand outside of the currency: `-$5.00`, `(5.00 €)`. */
+/** A minus sign or a bracket may be outside the currency sign: `-$5.00`, `(5.00 €)`. */
 const CURRENCY_SIGNS =
   /(?<=^[-+(]?)(?:\p{Currency_Symbol}|[A-Z]{2,3}\$?|kr\.?(?= )|kr|Fr\.?|zł|Kč)+\s*|\s*(?:\p{Currency_Symbol}|[A-Z]{3}|kr\.?|Fr\.?|zł|Kč)+(?=\)?$)/gu;
-/** Where these signs stand before an amount, a comma separates thousands. */
+/** After these currency signs, a comma separates thousands. */
 const COMMA_FOR_THOUSANDS = /^[-+(]?[$£¥₹][\d ]+,/;
 /** No amount is longer, and the patterns here are slow on long texts. */
 const AMOUNT_LENGTH_MAX = 64;
 
-/** `10,-` and `10.--` are ten, and not less than nothing. */
+/** `10,-` and `10.--` mean ten. The dash is not a minus sign. */
 const NO_CENTS = /(?<=\d)[.,][-–—]{1,2}$/;
 
 const NUMBER = /^([-+]?|\()(\d[\d.,]*|[.,]\d+)(?:E([-+]?\d{1,2}))?(\)|-)?$/i;
 
 const signs = new Map<string, string>();
 
-/** The currency whose code stands beside an amount: `CHF` of `10.00 CHF`. */
+/** Returns the currency code beside an amount: `CHF` for `10.00 CHF`. */
 export function currencyIn(text: string): string | undefined {
   const code = /(?<!\p{L})[A-Z]{3}(?!\p{L})/u.exec(text.normalize('NFKC'))?.[0];
   return code === undefined || decimalsOf(code) === undefined ? undefined : code;
 }
 
-/** Whether an amount has the code or the sign of another currency. A `$` is that of every dollar. */
+/** Whether an amount has the code or the sign of another currency. `$` matches every dollar. */
 export function isOfOtherCurrency(text: string, currency: string): boolean {
   const code = currencyIn(text);
   if (code !== undefined) return code !== currency;
@@ -55,9 +55,9 @@ function signOf(currency: string): string {
 }
 
 /**
- * An amount as people and shops write it, as a plain decimal with all its digits, such as `-1049.005`.
- * @param decimals of the currency
- * @param sign of decimals in this file; undefined when it is not settled
+ * Converts an amount as people and shops write it to a plain decimal with all its digits, such as `-1049.005`.
+ * @param decimals the currency's number of decimals
+ * @param sign the file's decimal sign, if it is known
  * @throws AmountError
  */
 export function parseDecimal(text: string, decimals: number, sign: DecimalSign | undefined): string {
@@ -65,16 +65,16 @@ export function parseDecimal(text: string, decimals: number, sign: DecimalSign |
   return `${isNegative ? '-' : ''}${whole || '0'}.${fraction || '0'}`;
 }
 
-/** Which sign a number has before its decimals; undefined when it may be either, or there is none. */
+/** Returns a number's decimal sign, or undefined if it is ambiguous or absent. */
 export function decimalSignOf(text: string): DecimalSign | undefined {
-  // Text such as `n.a.` shows nothing.
+  // The point in a text such as `n.a.` is no evidence.
   const number = NUMBER.exec(plainNumber(text))?.[2] ?? '';
   const signs = number.replace(/[^.,]/g, '');
   const last = signs.at(-1);
   if (last === undefined) return undefined;
   const lastSign = last === '.' ? 'point' : 'comma';
   if (new Set(signs).size === 2) return lastSign;
-  // 1.049.000 has groups, and so no decimals with this sign.
+  // A repeated sign, as in 1.049.000, separates thousands. The other sign is then the decimal sign.
   if (signs.length > 1) return lastSign === 'point' ? 'comma' : 'point';
   const [before = '', after = ''] = number.split(/[.,]/);
   const mayBeGroups = after.length === 3 && /^[1-9]\d{0,2}$/.test(before);
@@ -126,7 +126,7 @@ function shifted({ isNegative, whole, fraction }: Digits, places: number): Digit
   return { isNegative, whole: digits.slice(0, places), fraction: digits.slice(places) + fraction };
 }
 
-/** Without apostrophes of spreadsheets, signs of currencies, and spaces. Full-width digits become plain ones. */
+/** Removes spreadsheet apostrophes, currency signs and spaces, and converts full-width digits. */
 function plainNumber(text: string): string {
   if (text.length > AMOUNT_LENGTH_MAX) return '';
   const number = text.normalize('NFKC').replace('−', '-').trim().replace(CURRENCY_SIGNS, '');

@@ -1,6 +1,6 @@
 /** The lookbehind keeps the search linear on a long cell. */
 export const EMAIL = /(?<![^\s<>(),;:"])[^\s<>(),;:"]+@[^\s<>(),;:"]+/;
-/** Spreadsheets put it before what should stay text, and shops before zips and phone numbers. */
+/** Spreadsheets put an apostrophe before values that should stay text. Shops do so for zips and phone numbers. */
 const TEXT_MARK = /^'(?=[-+=@\d])/;
 const TEXT_FORMULA = /^="(.*)"$/;
 /** Large numbers as spreadsheets show them. */
@@ -11,7 +11,7 @@ const NEEDS_CLEANING = /^'|[^ -~]/;
 /** Its message follows the cell's text: `"maybe" is neither yes nor no`. */
 export class CellError extends Error {}
 
-/** Composed letters, whichever system the file comes from, and no-break spaces as plain ones. */
+/** Returns a cell's text with composed letters (NFC) and with plain spaces in place of no-break spaces. */
 export function textOf(cell: string): string {
   if (!NEEDS_CLEANING.test(cell)) return cell.trim();
   return cell
@@ -21,7 +21,7 @@ export function textOf(cell: string): string {
     .trim();
 }
 
-/** An id, a zip or a phone number, without what spreadsheets do to numbers. @throws CellError */
+/** Reads an id, a zip or a phone number, and undoes a spreadsheet's number formatting. @throws CellError */
 export function codeOf(text: string): string {
   const plain = (TEXT_FORMULA.exec(text)?.[1] ?? text)
     .replace(/^'/, '')
@@ -33,7 +33,7 @@ export function codeOf(text: string): string {
   if (parts === null) return plain;
   const [, first, digits = '', exponent] = parts as unknown as [string, string, ...string[]];
   const { length } = digits.replace(/0+$/, '');
-  // 6.01E+02 is 601, but 6.01E+12 may have been any of ten thousand million ids.
+  // 6.01E+02 is 601, but 6.01E+12 may have been any of ten billion ids.
   if (Number(exponent) > digits.length || length > Number(exponent)) {
     throw new CellError(
       'lost its last digits in a spreadsheet: export the file again and import it without opening it there',

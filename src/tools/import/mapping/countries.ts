@@ -9,7 +9,7 @@ const OTHER_NAMES: Readonly<Record<string, string>> = {
 
 let codes: Map<string, string> | undefined;
 
-/** The ISO 3166-1 code of a country's code or name. @returns undefined when it is neither */
+/** Returns the ISO 3166-1 code for a country's code or name, or undefined if the text is neither. */
 export function countryCode(text: string): string | undefined {
   codes ??= codesByName();
   const word = plainWord(text);
@@ -23,9 +23,9 @@ function codesByName(): Map<string, string> {
     (language) => new Intl.DisplayNames(language, { type: 'region', fallback: 'none' }),
   );
   for (const code of letters.flatMap((first) => letters.map((second) => first + second))) {
-    // These stand for no country: unknown, outlying places, and pseudo-regions for tests.
+    // These are not countries: unknown and outlying regions, unions, and pseudo-regions for tests.
     if (['ZZ', 'QO', 'XA', 'XB', 'EU', 'EZ', 'UN'].includes(code)) continue;
-    // East Germany is a region with a name, too, and stands for Germany.
+    // Skip obsolete codes. East Germany, for example, has a name but is an alias of Germany.
     if (Intl.getCanonicalLocales(`und-${code}`)[0] !== `und-${code}`) continue;
     for (const name of names) {
       const text = name.of(code);

@@ -4,9 +4,9 @@ import type { DateOrder } from '../choices.js';
 import { plainWord } from './words.js';
 
 export interface DateRules {
-  /** Of dates like 03/04/2025; undefined when it is not known. */
+  /** How to read dates like 03/04/2025. Undefined if it is not known. */
   readonly order?: DateOrder;
-  /** Of times that name none. */
+  /** The zone for times that do not name one. */
   readonly zone?: TimeZone;
 }
 
@@ -28,7 +28,7 @@ const DATE_LENGTH_MAX = 100;
 /** Seconds since 1970 from 2001 to 2286, and milliseconds for the same years. */
 const EPOCH = /^\d{10}(?:\d{3})?(?:\.\d+)?$/;
 
-/** A time as people, shops and spreadsheets write it. @throws DateError */
+/** Parses a time as people, shops and spreadsheets write it. @throws DateError */
 export function parseDate(text: string, rules: DateRules): Date {
   const plain = text.normalize('NFKC').trim();
   if (plain.length > DATE_LENGTH_MAX) throw new DateError('is too long for a date');
@@ -47,7 +47,9 @@ export function parseDate(text: string, rules: DateRules): Date {
   }
 }
 
-/** What a date tells of the order that its file has; undefined when it may be either, or names the month or year first. */
+/**
+ * Returns the order of day and month that a date proves, `either` if it is ambiguous, or undefined for other formats.
+ */
 export function dateOrderOf(text: string): DateOrder | 'either' | undefined {
   const parts = SLASHED.exec(text.normalize('NFKC').trim());
   if (parts === null) return undefined;
@@ -58,7 +60,9 @@ export function dateOrderOf(text: string): DateOrder | 'either' | undefined {
   return second > 12 && first <= 12 ? 'month-first' : 'either';
 }
 
-/** The day as `YYYY-MM-DD` and what follows it; undefined for texts that the parser of moments reads itself. */
+/**
+ * Returns the day as `YYYY-MM-DD` and the rest of the text. The day is absent if `parseMoment` reads the text itself.
+ */
 function dayOf(text: string, { order }: DateRules): { day?: string; rest: string } {
   const found = (pattern: RegExp) => pattern.exec(text);
   let parts = found(YEAR_FIRST);
@@ -89,7 +93,7 @@ function inOrder(
   return dated(text, parts, year, month, day);
 }
 
-/** `2025-03-04 4:29 PM` has a time that moments lack. */
+/** `parseMoment` cannot read the time in `2025-03-04 4:29 PM`. */
 function yearFirst(text: string): { day?: string; rest: string } {
   const parts = /^(\d{4}-\d{2}-\d{2})(?=[\s,T]+\d{1,2}:)/i.exec(text);
   return parts === null ? { rest: '' } : { day: parts[1], rest: text.slice(parts[0].length) };

@@ -2,7 +2,7 @@ import type { NewEvent } from '../../../client/types.js';
 import { BadLine, type ImportedAppend } from '../imported-append.js';
 import type { MappedRecord } from './mapped-record.js';
 
-/** An event with the key that makes it the same event in every import. */
+/** An event with the key that identifies it across imports. */
 export interface KeyedEvent extends NewEvent {
   readonly key: string;
   readonly formerData?: ImportedAppend['formerData'];

@@ -13,8 +13,8 @@ const MAPPING_BYTES_MAX = 1024 * 1024;
 const MAPPING_DEPTH_MAX = 64;
 
 /**
- * Returns a ready mapping, or reads the one in a file.
- * @param nameOrPath of `--mapping`
+ * Returns a ready mapping, or reads one from a file.
+ * @param nameOrPath the value of `--mapping`
  * @throws INVALID_ARGUMENT
  */
 export async function loadMapping(nameOrPath: string): Promise<NamedMapping> {
@@ -31,7 +31,7 @@ export async function loadMapping(nameOrPath: string): Promise<NamedMapping> {
   const result = MAPPING.safeParse(parseJson(await readTextFile(nameOrPath, MAPPING_BYTES_MAX), nameOrPath));
   if (!result.success)
     throw new RingfoldError('INVALID_ARGUMENT', `${nameOrPath}: ${firstIssue(result.error)}`);
-  // It needs every column that it names, or a misspelt name would leave its data out in silence.
+  // Require every column that the mapping names. Otherwise a misspelt name would silently drop data.
   return { name: nameOrPath, mapping: result.data, needs: columnsOf(result.data) };
 }
 

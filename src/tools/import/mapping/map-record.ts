@@ -16,11 +16,11 @@ import type { MappedEvent } from './mapping.js';
 import { type NamedMapping, READY_MAPPING_NAMES } from './ready/index.js';
 import { evaluateAll, holds, type Scope } from './values.js';
 
-/** What an event needs on the wire besides its data, generously. */
+/** A generous estimate of an event's size on the wire, without its data. */
 const EVENT_BYTES = 300;
 const SHOWN_MAX = 30;
 const ORDER_ID_LENGTH_MAX = 256;
-/** By the name of the mapping. A Shopify order never goes back to not being one. */
+/** By mapping name. Shopify is absent because its orders never return to an unplaced status. */
 const SOURCES_WITH_UNPLACED_ORDERS = new Map([
   ['woocommerce-orders', WOOCOMMERCE],
   ['hubspot-deals', HUBSPOT],
@@ -28,10 +28,10 @@ const SOURCES_WITH_UNPLACED_ORDERS = new Map([
 
 export type MappedAppends =
   | { readonly appends: readonly ImportedAppend[] }
-  /** The reason reads well after "3 rows". The record would have given these events. */
+  /** `leftOut` is a reason that reads well after "3 rows". `events` are what the record would have produced. */
   | { readonly leftOut: string; readonly events: readonly NewEvent[]; readonly order?: UnplacedOrder };
 
-/** The events of a record, each an append with a key of its own. @throws BadLine */
+/** Returns the events of a record, each as an append with its own key. @throws BadLine */
 export function mapRecord(scope: Scope, chosen: NamedMapping, appendIds: AppendIds): MappedAppends {
   const { record } = scope;
   const { mapping, sales } = chosen;
@@ -45,7 +45,7 @@ export function mapRecord(scope: Scope, chosen: NamedMapping, appendIds: AppendI
   const customerId = customerIdOf(record, chosen);
   if (customerId === '') return { leftOut: 'without a customer', events: readableEventsOf(scope, chosen) };
   const keyed = eventsOf(scope, chosen);
-  // A row of a list may say no to everything.
+  // A list row without events still counts, because it may refuse every consent.
   const isRowOfList = sales === undefined && isList(mapping);
   if (keyed.length === 0 && !isRowOfList) return withoutEvents(reasonForNoEvent(scope, mapping.events));
   const { aggregate } = mapping;
@@ -85,14 +85,14 @@ function unplacedOrder(
   return { orderId, source, appendId: ids.ofKey('customer', `order-${orderId}`) };
 }
 
-/** The empty text for a record without a customer. @throws BadLine */
+/** Returns an empty string for a record without a customer. @throws BadLine */
 function customerIdOf(record: MappedRecord, { mapping, sales }: NamedMapping): string {
   const remedy = 'a record belongs to one customer';
   const customerId = record.agreed(mapping.customerId, (text) => addressOrCode(codeOf(text)), remedy) ?? '';
   return customerId === sales?.guestId ? '' : customerId;
 }
 
-/** An address may stand beside a name, and as it was typed: once `Ann.Lee@…`, once `ann.lee@…`. */
+/** An email address may appear beside a name, and in any case: `Ann.Lee@…` or `ann.lee@…`. */
 function addressOrCode(code: string): string {
   return EMAIL.exec(code)?.[0].toLowerCase() ?? code;
 }
@@ -112,7 +112,7 @@ function eventsOf(scope: Scope, { mapping, sales }: NamedMapping): KeyedEvent[] 
   });
 }
 
-/** A record without a customer stops nothing, even if it cannot be read. */
+/** A record without a customer never stops the import, even if it cannot be read. */
 function readableEventsOf(scope: Scope, chosen: NamedMapping): KeyedEvent[] {
   try {
     return eventsOf(scope, chosen);

@@ -10,39 +10,39 @@ import { AmountError, currencyIn, isOfOtherCurrency, parseDecimal } from './amou
 import { CellError, codeOf, textOf } from './cells.js';
 import { DateError, parseDate } from './dates.js';
 
-/** How the file writes what can be written in several ways. */
+/** How the file writes dates, numbers and currencies. */
 export interface Spelling {
   readonly order?: DateOrder;
   readonly decimal?: DecimalSign;
   readonly zone?: TimeZone;
-  /** Of amounts beside which none stands. */
+  /** The currency for amounts that do not name one. */
   readonly currency?: string;
 }
 
-/** The rows of a record under their columns. */
+/** The rows of a record, with their columns. */
 export interface RecordTable {
   readonly columns: Columns;
   readonly rows: readonly (readonly string[])[];
-  /** For JSON: the values from which the cells were made, at the same places. */
+  /** For JSON, the values that the cells were made from, at the same positions. */
   readonly values?: readonly (readonly unknown[])[];
 }
 
-/** The texts that the rows of a record have in one column, without the empty ones. */
+/** The non-empty texts that a record's rows have in one column. */
 export interface Cells {
   /** As the file spells it. */
   readonly column: string;
   readonly texts: readonly [string, ...string[]];
 }
 
-/** A cell cannot be read, whatever other rows its record has. */
+/** A cell cannot be read, regardless of the other rows of its record. */
 export class BadCell extends BadLine {}
 
 const SHOWN_MAX = 60;
-/** `Created (UTC)` and `date_paid_gmt` name their time zone, whatever the options say. */
+/** `Created (UTC)` and `date_paid_gmt` name their time zone, which overrides the options. */
 const UTC_COLUMN = /\b(?:UTC|GMT)\b|_(?:gmt|utc)$/;
 /** Signs that shops use for one currency only. */
 const CURRENCY_BY_SIGN: Readonly<Record<string, string>> = { '€': 'EUR', '£': 'GBP', '₹': 'INR' };
-/** With so many decimals, a sign before three digits is not taken for a separator of thousands. */
+/** With this many decimals, a sign before three digits is not assumed to separate thousands. */
 const DECIMALS_OF_NUMBERS = 6;
 
 /** Nearly all numbers look like this, and need none of the slower work of `parseDecimal`. */
@@ -51,7 +51,7 @@ const PLAIN_NUMBER = /^-?\d{1,15}(?:\.\d\d?)?$/;
 /** A record of a file: one row, or several that belong together. Its methods throw BadLine. */
 export class MappedRecord {
   readonly spelling: Spelling;
-  /** What the user should know about how it was read. */
+  /** Remarks for the user about how the record was read. */
   readonly remarks: Remark[];
   readonly #table: RecordTable;
   /** The whole record, if this is one of its rows. */
@@ -103,12 +103,12 @@ export class MappedRecord {
     return undefined;
   }
 
-  /** The first text of the first of these columns that has any; the empty text for none. */
+  /** Returns the first text of the first of these columns that has any, or an empty string. */
   text(names: Names): string {
     return this.cells(names)?.texts[0] ?? '';
   }
 
-  /** The value as a JSON record has it. Undefined for null, and in a table. */
+  /** The original value in a JSON record. Undefined for null, and in a table. */
   json(names: Names): unknown {
     const { values } = this.#table;
     if (values === undefined) return undefined;
@@ -119,12 +119,12 @@ export class MappedRecord {
     return undefined;
   }
 
-  /** An id, a zip or a phone number: digits that are no number. */
+  /** Reads an id, a zip or a phone number, whose digits must stay text. */
   code(names: Names): string {
     return this.first(names, codeOf) ?? '';
   }
 
-  /** The earliest time of the rows: an invoice may take a minute to type. */
+  /** Returns the earliest time of the rows. They can differ, because an invoice may take a minute to type. */
   date(names: Names): Date | undefined {
     const cells = this.cells(names);
     if (cells === undefined) return undefined;
@@ -145,7 +145,7 @@ export class MappedRecord {
     return cells?.texts.map((text) => parsed(cells, text, parse)) ?? [];
   }
 
-  /** A value of the record as a whole, which its rows repeat or leave out. @param remedy for rows that differ */
+  /** Reads a value that all rows repeat or leave empty. @param remedy the advice to give if the rows differ */
   agreed<Result>(names: Names, parse: (text: string) => Result, remedy = 'correct them'): Result | undefined {
     const cells = this.cells(names);
     if (cells === undefined) return undefined;
@@ -165,7 +165,7 @@ export class MappedRecord {
     return sumOf(this.each(names, (text) => this.parseNumber(text, 0)));
   }
 
-  /** The currency of an amount: that of a column, the code beside the amount, or that of the file. */
+  /** The currency of an amount, taken from a column, the code beside the amount, or the file. */
   currency(amounts: Names, currencies: Names = []): string | undefined {
     const named = (record: MappedRecord) => record.agreed(currencies, (text) => text.toUpperCase());
     const stated = named(this) ?? (this.#whole && named(this.#whole));
@@ -180,14 +180,17 @@ export class MappedRecord {
     });
   }
 
-  /** An exact amount in the major unit of its currency. For the `parse` of other methods. */
+  /** Parses an exact amount in the currency's major unit. Use it within the `parse` argument of other methods. */
   parseAmount(text: string, currency: string): Big {
     if (isOfOtherCurrency(text, currency))
       throw new CellError(`is not in ${currency}: write the code of its currency beside it, like 10.00 USD`);
     return this.parseNumber(text, decimalsOf(currency));
   }
 
-  /** An exact number. For the `parse` of other methods. @param decimals that such numbers usually have */
+  /**
+   * Parses an exact number. Use it within the `parse` argument of other methods.
+   * @param decimals how many decimals such numbers usually have
+   */
   parseNumber(text: string, decimals = DECIMALS_OF_NUMBERS): Big {
     const { decimal } = this.spelling;
     const isPlain = decimal !== 'comma' && PLAIN_NUMBER.test(text);
@@ -195,7 +198,7 @@ export class MappedRecord {
   }
 }
 
-/** @returns undefined for no numbers */
+/** @returns undefined for an empty list */
 export function sumOf(numbers: readonly Big[]): Big | undefined {
   return numbers.length === 0 ? undefined : numbers.reduce((sum, number) => sum.plus(number));
 }

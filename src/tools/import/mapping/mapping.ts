@@ -2,12 +2,12 @@ import { z } from 'zod';
 import { DATE_ORDERS, DECIMAL_SIGNS } from '../choices.js';
 
 const name = z.string().min(1, 'it is empty');
-/** A column, or several of which the first that has a value counts. */
+/** A column, or a list of columns of which the first with a value is used. */
 const columns = z.union([name, z.array(name).min(1)], {
   error: 'it should be the name of a column, or a list of them',
 });
 
-export const CELL_KINDS = [
+const CELL_KINDS = [
   'text',
   'code',
   'email',
@@ -34,19 +34,19 @@ const amount = z
   .strictObject({
     amount: columns,
     currency: columns.optional(),
-    /** Whether each row has an amount to add, or the rows repeat one. Default: what the file shows. */
+    /** Whether each row has an amount to add, or the rows repeat one. By default this is inferred from the file. */
     per: z.enum(['row', 'record']).optional(),
     /** The amount is a price, and this is its quantity. The products of the rows are added. */
     times: columns.optional(),
     negate: z.boolean().optional(),
-    /** Half up to the minor unit, after the rows are added. */
+    /** Rounds half up to the minor unit, after the rows are added. */
     round: z.boolean().optional(),
   })
   .refine(({ per, times }) => per !== 'record' || times === undefined, '"times" needs an amount per row');
 export type AmountValue = z.output<typeof amount>;
 export type Per = NonNullable<AmountValue['per']>;
 
-/** Where a member of an event's data comes from. What is empty in the file is left out. */
+/** The source of a field in an event's data. Values that are empty in the file are omitted. */
 export type Value =
   | string
   | { column: string | string[]; as?: CellKind }
@@ -82,9 +82,9 @@ const value: z.ZodType<Value> = z.lazy(() =>
 
 const event = z.strictObject({
   type: name,
-  /** What makes it the same event whatever else changes: `order-{number}` has the value of the column `number`. */
+  /** Identifies the event even if its data changes. `order-{number}` includes the value of the column `number`. */
   key: name,
-  /** When it happened. Without it, or when the cell is empty: when it is recorded. */
+  /** When the event happened. If this is absent or the cell is empty, the time of recording is used. */
   time: columns.optional(),
   /** All of them must hold. */
   when: z.array(condition).optional(),
@@ -96,17 +96,17 @@ const event = z.strictObject({
 export const MAPPING = z.strictObject({
   /** Names for columns, each with the headers that it has in different files. */
   columns: z.record(z.string(), columns).default({}),
-  /** Who the events belong to. */
+  /** The customer that the events belong to. */
   customerId: columns,
   aggregate: name.default('customer'),
-  /** Rows with the same value here are one record, wherever they stand. A row without one continues the row above. */
+  /** Rows with the same value here form one record, wherever they are. A row without one continues the row above. */
   rowsOf: columns.optional(),
   dates: z.enum(DATE_ORDERS).optional(),
-  /** Of numbers: `1,049.00` has a point, `1.049,00` a comma. */
+  /** The decimal sign: `1,049.00` has a point, `1.049,00` a comma. */
   decimal: z.enum(DECIMAL_SIGNS).optional(),
-  /** Of times that name none. */
+  /** The zone for times that do not name one. */
   timeZone: name.optional(),
-  /** Of amounts beside which none stands. */
+  /** The currency for amounts that do not name one. */
   currency: name.optional(),
   metadata: z.record(z.string(), value).default({}),
   events: z.array(event).min(1, 'there are none'),

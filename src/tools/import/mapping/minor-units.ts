@@ -3,10 +3,10 @@ import type { Money } from '../../../core/model/customer-events.js';
 import { decimalsOf } from '../../../lib/money.js';
 import { CellError } from './cells.js';
 
-/** A third of a cent has no end, and shops write such prices with the noise of floating point. */
+/** A third of a cent has endless digits, and shops write such prices with floating-point noise. */
 const FRACTION_DIGITS_MAX = 4;
 
-/** An amount of the major unit as money. @throws CellError if it is no whole number of minor units */
+/** Converts an amount in the major unit to money. @throws CellError if it is not a whole number of minor units */
 export function moneyOf(amount: Big, currency: string): Money {
   const minor = minorOf(amount, currency);
   if (!minor.eq(minor.round()))

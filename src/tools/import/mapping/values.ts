@@ -21,14 +21,17 @@ export interface Scope {
   readonly item?: string;
   /** The record is one row of a `list`. */
   readonly isInList?: boolean;
-  /** Read as earlier versions did, which took an amount from the first row and dropped objects. */
+  /** Reads as earlier versions did: they took an amount from the first row and dropped objects. */
   readonly isFormer?: boolean;
 }
 
 const PER_REMEDY =
   'in the mapping, give this amount "per": "row" to add it up, or "per": "record" if the rows repeat one amount';
 
-/** @returns undefined when the file has nothing for it @throws BadLine */
+/**
+ * @returns undefined if the file has no data for the value
+ * @throws BadLine
+ */
 export function evaluate(value: Value, scope: Scope): unknown {
   const { record } = scope;
   if (typeof value === 'string') return cellValue(scope, value);
@@ -54,7 +57,7 @@ export function evaluate(value: Value, scope: Scope): unknown {
   return isWhole && Object.keys(fields).length > 0 ? fields : undefined;
 }
 
-/** An object of those values that the file has something for. @throws BadLine */
+/** Returns an object of the values that the file has data for. @throws BadLine */
 export function evaluateAll(values: Readonly<Record<string, Value>>, scope: Scope): Record<string, unknown> {
   const fields: Record<string, unknown> = {};
   for (const name in values) {
@@ -72,7 +75,7 @@ export function holds(condition: Condition, { record, perOf }: Scope): boolean {
     const test = (number: Big) =>
       'above' in condition ? number.gt(condition.above) : number.lt(condition.below);
     if (cells === undefined) return test(new Big(0));
-    // Only the sign matters for a comparison with zero, so it need not be known what 1.049 means.
+    // Only the sign matters in a comparison with zero, so an ambiguous number like 1.049 is acceptable.
     const decimals = Object.values(condition).includes(0) ? 0 : undefined;
     const parse = (text: string) => record.parseNumber(text, decimals);
     if (perOf?.(cells.column) === 'row') return test(sumOf(record.each(condition.column, parse))!);

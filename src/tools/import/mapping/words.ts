@@ -1,4 +1,4 @@
-/** A name without case, accents, spaces and signs: `Order ID` and `order_id` are the same. */
+/** Normalises a name by dropping case, accents, spaces and punctuation: `Order ID` and `order_id` are the same. */
 export function plainWord(text: string): string {
   return text
     .normalize('NFKD')
@@ -8,7 +8,7 @@ export function plainWord(text: string): string {
     .replace(/[^\p{Letter}\p{Number}]/gu, '');
 }
 
-/** A word for programs, such as `shopify-payments`; the empty text when nothing is left. */
+/** Turns text into a label such as `shopify-payments`. The result may be empty. */
 export function labelOf(text: string): string {
   return text
     .normalize('NFKD')

@@ -15,9 +15,9 @@ const NUMBERS_MAX = 2_000_000;
 /** The stored customers by their number in the shop. No index has these numbers, so they are read from the feed. */
 export interface CustomerNumbers {
   readonly customerIds: ReadonlyMap<string, string>;
-  /** A second customer with the number, as earlier versions made one for a new email address. */
+  /** A second customer with the same number. Earlier versions created one when the email address changed. */
   readonly doubles: ReadonlyMap<string, string>;
-  /** False if the account may not read the feed, or there are too many. */
+  /** False if the account may not read the feed, or there are too many numbers. */
   readonly isComplete: boolean;
 }
 
@@ -37,14 +37,14 @@ export async function readCustomerNumbers(
     if (typeof number !== 'string' || metadata.source !== vendor || !isOfSource(event, ids)) return true;
     const other = customerIds.get(number) ?? customerId;
     if (other !== customerId) doubles.set(number, type === 'registered' ? other : customerId);
-    // A list is the better witness: an order may be billed to somebody else.
+    // Prefer a customer list, because an order may be billed to somebody else.
     if (type === 'registered' || !customerIds.has(number)) customerIds.set(number, customerId);
     return customerIds.size <= NUMBERS_MAX;
   });
   return { customerIds, doubles, isComplete };
 }
 
-/** Whether orders without an email address have made this customer, with the person's number as the id. */
+/** Whether this customer was created by orders without an email address, with the person's number as its id. */
 export function isNamedByNumber({ customerId, events }: KnownCustomer, { vendor, source }: Person): boolean {
   const ids = new AppendIds(source);
   return events.some(

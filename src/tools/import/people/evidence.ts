@@ -148,12 +148,12 @@ function idOf({ appends }: PersonRecord): string {
   return appends[0]!.customerId;
 }
 
-/** The node refuses a line with any other id when it is sent, and says why. */
+/** Other ids are not looked up. The node refuses their lines when they are sent, and says why. */
 function isCustomerId(text: string): boolean {
   return text !== '' && Buffer.byteLength(text) <= LIMITS.customerIdBytesMax && !/\p{Cc}/u.test(text);
 }
 
-/** Empty where the record's own customer settles the question. */
+/** A key is empty if the record's own customer makes its lookup unnecessary. */
 function keysToLookUp(record: PersonRecord, own: KnownCustomer | undefined) {
   const { email, phone, number } = record.person;
   const order = orderOf(record);

@@ -1,15 +1,15 @@
 import type { CallOptions, Client } from '../../../client/types.js';
 import { RingfoldError } from '../../../core/errors.js';
 
-/** Reading so many entries in pages costs about as much as looking up one key. */
+/** Reading this many entries in pages costs about as much as looking up one key. */
 const ENTRIES_PER_KEY = 50;
 const ENTRIES_MAX = 500_000;
 const LOOKUPS_AT_ONCE_MAX = 64;
 const CUSTOMERS_PER_KEY_MAX = 20;
 
 /**
- * Finds the customers of many keys of an index. It reads on through the whole index in proportion to the keys that it is
- * asked for, so a small file costs little on a large store, and a large file needs no call per row.
+ * Finds the customers for many keys of an index. It also scans the index, in proportion to the number of keys
+ * requested. A small file thus costs little on a large store, and a large file needs no call per row.
  */
 export class IndexLookup {
   /** Why the index cannot be read: the model lacks it, or the account lacks the right. */

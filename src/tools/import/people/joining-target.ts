@@ -9,7 +9,7 @@ import type { ImportTarget } from '../run-import.js';
 import { type EvidenceFinder, NO_EVIDENCE, type PersonRecord } from './evidence.js';
 import { PersonResolver } from './person-resolver.js';
 
-/** So many records are resolved together. An order proves whose the other orders among them are. */
+/** This many records are resolved together, because one stored order can identify the customer of the others. */
 const WINDOW_RECORDS_MAX = 2000;
 const WINDOW_BYTES_MAX = 8 * 1024 * 1024;
 
@@ -29,7 +29,7 @@ export class JoiningTarget implements ImportTarget {
   #waiting: PersonRecord[] = [];
   #waitingBytes = 0;
 
-  /** @param finder undefined without a node: then only the file itself is evidence */
+  /** @param finder undefined without a node, in which case the file is the only evidence */
   constructor(
     target: ImportTarget,
     tally: ImportTally,

@@ -64,7 +64,7 @@ export function hasName({ names }: KnownCustomer, { name }: Person): boolean {
   return names.map(wordsOf).some((others) => isWithin(words, others) || isWithin(others, words));
 }
 
-/** A missing name contradicts none. */
+/** Like `hasName`, but also true if either name is missing. */
 export function mayHaveName(customer: KnownCustomer, person: Person): boolean {
   return person.name === '' || customer.names.length === 0 || hasName(customer, person);
 }

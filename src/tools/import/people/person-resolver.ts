@@ -11,7 +11,7 @@ import type { Person } from './person.js';
 import { phoneEnding } from './phone-numbers.js';
 
 const REMEMBERED_MAX = 200_000;
-/** Their customer numbers are unique among all shops. Those of the others begin at 1 in each. */
+/** These vendors' customer numbers are unique across shops. With other vendors, each shop starts at 1. */
 const VENDORS_WITH_UNIQUE_NUMBERS = ['shopify', 'stripe'];
 const QUARTER_HOUR_MS = 15 * 60_000;
 const ZONE_DIFFERENCE_MS_MAX = 14 * 60 * 60_000;
@@ -63,7 +63,7 @@ export class PersonResolver {
 
   /** @returns for each record the customer id, or why none can be chosen */
   resolve(records: readonly PersonRecord[], evidence: readonly Evidence[]): (string | RingfoldError)[] {
-    // Stored orders come first: they also prove whose the newer orders above them are.
+    // Check stored orders first, because they also identify the customer of newer orders earlier in the file.
     const byOrder = records.map((record, at) => this.#holderOfOrder(record, evidence[at]!));
     return records.map((record, at) => {
       const { customerId, lineNumber } = record.appends[0]!;
@@ -77,7 +77,7 @@ export class PersonResolver {
     });
   }
 
-  /** The record keeps its own id, but that may join two persons or split one. */
+  /** Warns if keeping the record's own id may join two persons or split one. */
   #reportDoubts(record: PersonRecord, { own, byOrder, byPhone, doubles }: Evidence): void {
     if (own === 'removed') return;
     const { person } = record;
@@ -203,7 +203,10 @@ export class PersonResolver {
   }
 }
 
-/** A customer id that an order without an email address has given. Customer numbers have only digits. */
+/**
+ * Matches a phone number that became the customer id of an order without an email address. Customer numbers have only
+ * digits.
+ */
 const PHONE = /^[+(0][\d ()./-]+$/;
 
 function ownerOfEmail(person: Person, stored: readonly KnownCustomer[]): string | RingfoldError | undefined {
@@ -234,18 +237,18 @@ function sharesPhone(customer: KnownCustomer, person: Person): boolean {
   );
 }
 
-/** Two addresses with one phone number may be a couple. */
+/** Two email addresses with one phone number may belong to a couple. */
 function ownsPhone(customer: KnownCustomer, person: Person): boolean {
   return mayHaveName(customer, person) && (person.email === '' || !customer.hasEmail);
 }
 
-/** Orders with one email address are often billed to several names. A phone number or another customer number says more. */
+/** One email address is often billed under several names, so only a phone number or another customer number counts. */
 function isOtherAccount({ numbers }: KnownCustomer, { person, appends }: PersonRecord): boolean {
   if (person.number === '') return person.email === '' && person.phone !== '' && !person.isIdChosen;
   return appends[0]!.row !== undefined && numbers.length > 0 && !numbers.includes(person.number);
 }
 
-/** The append id includes `--source`. Without that option, the time tells the orders of two shops apart. */
+/** The append id includes `--source`. Without that option, the time distinguishes the orders of two shops. */
 function hasOrder({ events }: KnownCustomer, { appendId, events: [order] }: NumberedAppend): boolean {
   const stored = events.find((event) => event.appendId === appendId);
   if (stored === undefined || order === undefined) return false;

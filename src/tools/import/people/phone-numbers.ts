@@ -9,7 +9,10 @@ export function phoneEnding(text: string): string {
   return normalPhone(text).slice(-PHONE_DIGITS_MIN);
 }
 
-/** Whether two numbers in normal form differ at most in that one lacks the country code, or the `+` that a spreadsheet drops. */
+/**
+ * Whether two normalised numbers are equal, except that one may lack the country code or the `+` that spreadsheets
+ * drop.
+ */
 export function mayBeSamePhone(one: string, other: string): boolean {
   if (one.startsWith('+') && other.startsWith('+')) return one === other;
   const [short, long] = [one, other]

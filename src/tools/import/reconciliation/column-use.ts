@@ -1,6 +1,6 @@
 import { shorten } from '../../../lib/shorten.js';
 
-/** JSON records can bring any number of names. */
+/** JSON records can have any number of field names. */
 const COLUMNS_MAX = 10_000;
 const EXAMPLES_MAX = 3;
 const EXAMPLE_LENGTH_MAX = 20;
@@ -12,7 +12,7 @@ const TOPICS = [
   /status|statut|\bestado\b|\bcancel|\bvoid|storn/,
   /amount|total|price|discount|revenue|spent|\b(?:fees?|tax|taxes|vat|costs?|tip)\b|betrag|summe|preis|rabatt|montant|\bprix\b|importe\b|precio/,
 ];
-/** Values that show a column of money, whatever its name is. */
+/** Values like these mark a column of money, whatever its name is. */
 const AMOUNT = /^[-\p{Sc} ]*\d[\d.,' ]*[.,]\d{2}[\p{Sc} ]*$/u;
 const DOTTED_DATE = /^\d\d?\.\d\d?\.\d\d$/;
 const NO_VALUE = /^(?:[\s0.,\p{Sc}-]*|\[\]|\{\})$/u;
@@ -33,7 +33,7 @@ export class ColumnUse {
     if (this.#used.size < COLUMNS_MAX) this.#used.add(name);
   }
 
-  /** Takes one row of the file. */
+  /** Records the values in one row of the file. */
   see(names: readonly string[], cells: readonly string[]): void {
     for (let at = 0; at < cells.length && at < names.length; at++) {
       const cell = cells[at]!;

@@ -27,7 +27,7 @@ export class FileAccount {
   rowsBad = 0;
   eventsRead = 0;
   readonly leftOut = new Map<string, LeftOutRows>();
-  /** The same whether the store has these events already or not. */
+  /** Includes the events that the store already has. */
   readonly sums = new MoneySums();
   readonly #balances = new OrderBalances();
   readonly #keys = new OccurrenceCounter();
@@ -78,8 +78,8 @@ export class FileAccount {
   }
 
   /**
-   * Marks rows that were read as bad: once, however many of their events are refused.
-   * @returns false if they were marked already
+   * Counts a record's rows as bad, once, however many of its events are refused.
+   * @returns false if they were already counted
    */
   refuse(record: SourceRecord = { rowCount: 1 }): boolean {
     if (this.#refused.has(record)) return false;
@@ -89,7 +89,7 @@ export class FileAccount {
     return true;
   }
 
-  /** What cannot be true of the file's money. Call it when the file has ended. */
+  /** Returns warnings about sums that cannot be right. Call it at the end of the file. */
   impossibilities(): string[] {
     const inTotal = this.sums.byCurrency
       .filter(([, { paid, refunded }]) => refunded > paid)

@@ -53,7 +53,7 @@ export class OrderBalances {
     balance[kind] = (balance[kind] ?? 0) + amountMinor;
   }
 
-  /** Call it when the file has ended. */
+  /** Call this at the end of the file. */
   warnings(): string[] {
     this.#check();
     return [...this.#broken].map(([{ more, than, advice }, { count, first }]) => {
@@ -75,7 +75,7 @@ export class OrderBalances {
   }
 
   #breaks(balance: Balance, { more, than }: Rule): boolean {
-    // A file of payments has no orders. A refund alone may belong to a payment that was checked and forgotten.
+    // A file of payments has no orders. A lone refund may belong to a payment that was checked and dropped earlier.
     const isComparable =
       balance[than] !== undefined ||
       (than === 'paid' && (balance.placed !== undefined || !this.#hasForgotten));

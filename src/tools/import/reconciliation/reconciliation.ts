@@ -1,4 +1,4 @@
-/** The account that ends an import, for people and for programs. */
+/** The report at the end of an import, as text and as JSON. */
 import { moneyText } from '../../../lib/money.js';
 import { printable } from '../../../lib/printable.js';
 import { shorten } from '../../../lib/shorten.js';
@@ -79,7 +79,7 @@ function rowsText(account: FileAccount): string {
   return `${numberText(rowsRead)} read = ${numberText(rowsUsed)} used + ${numberText(rowsLeftOut(account))} left out${bad}`;
 }
 
-/** Zeros too: that nothing was paid is worth seeing. */
+/** Includes zeros, because the user should see that nothing was paid. */
 function allSumTexts(currency: string, sums: Sums): string[] {
   return MONEY_KINDS.filter((kind) => kind !== 'cancelled' || sums[kind] !== 0n).map(
     (kind) => `${kind} ${moneyText(sums[kind], currency)}`,

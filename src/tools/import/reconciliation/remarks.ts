@@ -1,11 +1,11 @@
 import type { NumberedAppend } from '../imported-append.js';
 import { type MoneyEvent, MoneySums } from './money-sums.js';
 
-/** Something that the comparison with the store found, for the user to know. */
+/** A finding of the import that is reported to the user. */
 export interface Remark {
-  /** Names it in JSON output, like `withdrawal-stands`. */
+  /** Its name in JSON output, such as `withdrawal-stands`. */
   readonly code: string;
-  /** Full sentences: what was done, and how to change that. The place and the sums of money are added to them. */
+  /** Says in full sentences what was done and how to change it. The line number and sums of money are appended. */
   text(count: number): string;
 }
 
@@ -21,7 +21,7 @@ export interface CountedRemark {
 export class Remarks {
   readonly #byCode = new Map<string, CountedRemark>();
 
-  /** @param events whose money the remark is about */
+  /** @param events the events whose money the remark is about */
   add(
     remark: Remark,
     { lineNumber, customerId }: Pick<NumberedAppend, 'lineNumber' | 'customerId'>,

@@ -8,7 +8,7 @@ const LINE_HEADER = /line|item|\brow|position|extended|zeile|ligne/i;
 const RECORD_HEADER = /order|invoice|grand|bestell|rechnung|commande|facture/i;
 const QUANTITY_HEADER = /quantit|qty|units|menge|anzahl|cantidad|aantal/i;
 const PRICE_HEADER = /price|cost|rate|preis|prix|precio|prezzo|prijs/i;
-/** So many records with equal rows, and none with unequal rows, are no coincidence. */
+/** This many records with equal rows, and none with unequal rows, are not a coincidence. */
 const CONVINCING_RECORDS = 3;
 
 interface Evidence {
@@ -22,7 +22,7 @@ interface Evidence {
   independent: number;
 }
 
-/** Finds out from a whole file whether a column has the amounts of lines, or a total that the rows repeat. */
+/** Infers from a whole file whether a column holds the amounts of lines, or a total that the rows repeat. */
 export class AmountEvidence {
   readonly #amounts: readonly Names[];
   readonly #byColumn = new Map<string, Evidence>();
@@ -36,7 +36,7 @@ export class AmountEvidence {
       try {
         this.#weigh(record, names);
       } catch (thrown) {
-        // The record is refused when its turn comes.
+        // The record is refused later, when it is mapped.
         if (!(thrown instanceof BadLine)) throw thrown;
       }
     }

@@ -6,7 +6,7 @@ export interface JsonTable {
   readonly names: readonly string[];
   /** Sparse: a row has only the cells of its own object. */
   readonly rows: readonly (readonly string[])[];
-  /** The values from which the cells were made, and the objects and lists, which have no text. */
+  /** The values that the cells were made from. Also holds objects and lists, which have no text. */
   readonly values: readonly (readonly unknown[])[];
 }
 
@@ -18,8 +18,8 @@ interface Field {
 }
 
 /**
- * JSON objects as a table. The fields of inner objects stand in columns like `customer.id`. Each object of a list,
- * such as an order's items, starts a row of its own, below the rows that the previous object needs.
+ * Turns JSON objects into a table. Fields of nested objects get columns like `customer.id`. Each object in a list, such
+ * as an order's items, starts a new row below the rows of the previous object.
  */
 export function jsonTableOf(objects: readonly object[]): JsonTable {
   const fields: Field[] = [];

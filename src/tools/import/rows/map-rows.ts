@@ -9,12 +9,12 @@ import { type MapperOptions, RecordMapper, type RowFormat } from './record-mappe
 import { type GatheredRecord, type Row, RowGatherer } from './row-gatherer.js';
 import { runSplitter } from './split-runs.js';
 
-/** After so many gathered rows, signals and the answers of the node get their turn. */
+/** After this many gathered rows, the event loop gets a turn to handle signals and the node's answers. */
 const ROWS_PER_CHUNK = 1000;
 
 export interface TableChunk {
   readonly rows: readonly Row[];
-  /** The lines of the file up to the end of this piece. */
+  /** The number of lines from the start of the file to the end of this chunk. */
   readonly lineCount: number;
 }
 
@@ -26,7 +26,7 @@ export async function* mapRows(
 ): AsyncGenerator<ReadLines> {
   const mapper = new RecordMapper(format, options);
   const { mapping, sales } = options.chosen;
-  // An order from the API of a shop is complete.
+  // An order from a shop's API is one complete object, so it needs no gathering.
   if (mapping.rowsOf !== undefined && !(format.isJson && sales !== undefined)) {
     yield* mapGathered(chunks, mapping.rowsOf, mapper, options);
     return;
@@ -48,8 +48,8 @@ async function* mapGathered(
   try {
     for await (const chunk of chunks) {
       for (const row of chunk.rows) {
-        // The rest of such a line may be endless, and the records before it may have rows after it.
-        if (row.isCut && options.keepGoing !== true)
+        // The rest of such a line may be endless, and earlier records may have more rows after it.
+        if (row.isPartial && options.keepGoing !== true)
           throw new RingfoldError('INVALID_ARGUMENT', `line ${row.lineNumber}: ${row.problem}`);
         const name = nameOf(row, rowsOf, mapper);
         if (gatherer.isFullFor(name)) {
@@ -62,7 +62,7 @@ async function* mapGathered(
       lineCount = chunk.lineCount;
       let refusal: ReadItem | undefined;
       if (mayRefuseEarly) {
-        // A wrong option shows in the first record, and nothing before that record has to be imported.
+        // A wrong option shows in the first record. No earlier record needs importing, so it can be refused at once.
         const { rows, isClosed } = gatherer.beginning;
         refusal = rows.length === 0 ? undefined : mapper.certainRefusalOf(rows);
         mayRefuseEarly = !isClosed && rows.length < ROWS_PER_CHUNK;
@@ -98,7 +98,7 @@ async function* mapRecords(
   const evidence = new AmountEvidence(open.map(({ amount }) => amount));
   for (const records of open.length === 0 ? [] : chunksOf(gatherer)) {
     for (const { rows } of records) if (rows.length > 1) evidence.add(mapper.recordOf(rows));
-    // The import can stop between pieces.
+    // The import can stop between chunks.
     yield { items: [], lineCount: 0 };
   }
   for (const records of chunksOf(gatherer)) {

@@ -25,7 +25,7 @@ export interface MapperOptions {
   readonly spelling: Spelling;
   readonly appendIds: AppendIds;
   readonly notes: FileNotes;
-  /** Whether the import goes on after a bad line. */
+  /** Whether the import continues after a bad line. */
   readonly keepGoing?: boolean;
 }
 
@@ -75,7 +75,7 @@ export class RecordMapper {
     }
   }
 
-  /** Refuses a part of a record if no other rows could make it right. */
+  /** Refuses an incomplete record if no further rows could make it valid. */
   certainRefusalOf(rows: readonly Row[]): RefusedLine | undefined {
     const refusal = this.#refusalOf({ rows, rowCount: rows.length });
     try {
@@ -105,7 +105,7 @@ export class RecordMapper {
 
   #account({ columns, rows, values }: RecordTable): void {
     const use = this.#options.notes.columns;
-    // The rows of JSON are sparse, and there may be as many of them as columns.
+    // JSON rows are sparse and may be as numerous as the columns, so they are merged into one.
     for (const cells of values === undefined
       ? rows
       : [Object.assign([], ...rows.slice(0, ROWS_OF_RECORD_MAX))])
@@ -114,7 +114,7 @@ export class RecordMapper {
     this.#marked = columns;
     const places = this.#usedColumns.flatMap((name) => columns.placesOf(name));
     const used = places.map((place) => columns.names[place]!);
-    // An object that is kept whole uses its fields.
+    // If an object is kept whole, its fields count as used.
     const kept = this.#options.chosen.sales === undefined && values !== undefined ? used : [];
     const inner = columns.names.filter((name) => kept.some((outer) => name.startsWith(`${outer}.`)));
     const numbered = columns.names.filter((name) => this.#options.chosen.sales?.numberedColumns?.test(name));
@@ -131,12 +131,12 @@ export class RecordMapper {
     const faulty = rows.find((row) => this.#format.problemOf(row) !== undefined);
     if (faulty === undefined) return undefined;
     const place = faulty === first ? '' : `line ${faulty.lineNumber} belongs to it: `;
-    const isCut = rows.some((row) => row.isCut);
+    const isPartial = rows.some((row) => row.isPartial);
     return new RefusedLine(
       first.lineNumber,
       textOf(rows),
       `${place}${this.#format.problemOf(faulty)}`,
-      isCut,
+      isPartial,
       rowCount,
     );
   }

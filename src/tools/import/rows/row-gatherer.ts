@@ -11,15 +11,15 @@ const GATHERED_RECORDS_MAX = 2_000_000;
 
 /** A row of a table, or a JSON object. */
 export interface Row {
-  /** Its first line, from 1. */
+  /** The number of its first line, starting at 1. */
   readonly lineNumber: number;
-  /** As it stands in the file. */
+  /** The text as it appears in the file. */
   readonly text: string;
   readonly cells: readonly string[];
   /** Why it cannot be used. */
   readonly problem?: string;
-  /** Its text is only the beginning, or no text. */
-  readonly isCut?: boolean;
+  /** The text is only the beginning of the row, or could not be decoded. */
+  readonly isPartial?: boolean;
 }
 
 /** Adjacent rows with the same name. */
@@ -31,7 +31,7 @@ export interface GatheredRecord {
   readonly rowCount: number;
 }
 
-/** Sorts the runs of one name into records, as lists of their indexes. The first list starts with 0. */
+/** Groups the runs of one name into records, as lists of their indexes. The first list starts with 0. */
 export type Splitter = (runs: readonly Run[]) => number[][];
 
 type SpooledRow = [
@@ -39,10 +39,10 @@ type SpooledRow = [
   text: string,
   cells: readonly string[],
   problem?: string,
-  isCut?: boolean,
+  isPartial?: boolean,
 ];
 
-/** Brings together the rows that have the same name, wherever they stand. Only the names stay in memory. */
+/** Groups the rows that have the same name, wherever they are in the file. Only the names stay in memory. */
 export class RowGatherer {
   readonly #split: Splitter;
   readonly #recordsMax: number;
@@ -68,8 +68,8 @@ export class RowGatherer {
   }
 
   /**
-   * Whether a row of this name needs a new gatherer, after the records of this one have been read.
-   * @throws INVALID_ARGUMENT if that would tear records apart
+   * Whether a row with this name needs a new gatherer, after this one's records have been read.
+   * @throws INVALID_ARGUMENT if that could split a record
    */
   isFullFor(name: string): boolean {
     const isNew = name !== '' && name !== this.#open?.name && !this.#firstRunByName.has(name);
@@ -79,7 +79,7 @@ export class RowGatherer {
     throw new RingfoldError('INVALID_ARGUMENT', message);
   }
 
-  /** @param name the empty text for a row that continues the one above */
+  /** @param name empty for a row that continues the one above */
   add(row: Row, name: string): void {
     if (name !== '' && name !== this.#open?.name) this.#endRun();
     this.#open ??= { name, rows: [], rowCount: 0 };
@@ -88,12 +88,12 @@ export class RowGatherer {
 
   #run(number: number): Run {
     const spooled = JSON.parse(this.#spool.read(number)) as SpooledRow[];
-    return spooled.map(([lineNumber, text, cells, problem, isCut]) => ({
+    return spooled.map(([lineNumber, text, cells, problem, isPartial]) => ({
       lineNumber,
       text,
       cells,
       problem,
-      isCut,
+      isPartial,
     }));
   }
 
@@ -133,15 +133,15 @@ export class RowGatherer {
     this.#spool.add(JSON.stringify(rows.map(spooledRow)));
     this.#rowCounts.push(rowCount);
     this.#continues.push(first !== undefined);
-    // A copy, because a slice would keep the whole piece of the file alive.
+    // Copy the name, because a slice would keep the whole chunk of the file in memory.
     if (first === undefined) this.#firstRunByName.set(Buffer.from(name).toString(), number);
     else if (this.#runsByFirst.has(first)) this.#runsByFirst.get(first)!.push(number);
     else this.#runsByFirst.set(first, [first, number]);
   }
 }
 
-function spooledRow({ lineNumber, text, cells, problem, isCut }: Row): SpooledRow {
+function spooledRow({ lineNumber, text, cells, problem, isPartial }: Row): SpooledRow {
   return problem === undefined
     ? [lineNumber, text, cells]
-    : [lineNumber, text, cells, problem, isCut ?? false];
+    : [lineNumber, text, cells, problem, isPartial ?? false];
 }

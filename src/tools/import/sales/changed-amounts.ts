@@ -14,7 +14,9 @@ export function isComparable({ report, amount }: MoneyLine): boolean {
   return isKnownSource(report.source) && amount.currency === report.amount.currency;
 }
 
-/** Judges a line that has another amount than its stored report. Undefined: the file's amount counts from now on. */
+/**
+ * Decides on a line whose amount differs from its stored report. Returns undefined if the file's amount is accepted.
+ */
 export function refusalOfAmount(
   line: MoneyLine,
   stored: Versions,
@@ -24,7 +26,7 @@ export function refusalOfAmount(
   const { append, report, amount } = line;
   const isRefund = report.type === 'payment-refunded';
   const isRunningSum = isComparable(line) && (isRefund || isShop(report.source));
-  // Exports give what has been paid and refunded so far, so a higher amount is more money and no change.
+  // Exports state the total paid and refunded so far, so a higher amount is more money rather than a change.
   const hasGrown = isRunningSum && amount.amountMinor > report.amount.amountMinor;
   if (onChange !== 'skip' && (hasGrown || isMisread)) return undefined;
   const isOlderRefund = isRunningSum && isRefund && !hasGrown;
@@ -38,8 +40,9 @@ export function refusalOfAmount(
 }
 
 /**
- * Earlier versions read the cents of Stripe's API as whole units, and took a Shopify order that was paid in part as paid.
- * @param events of the customer
+ * Earlier versions read the cents of Stripe's API as whole units, and treated a partly paid Shopify order as fully
+ * paid.
+ * @param events the customer's stored events
  */
 export function wasMisread(
   line: MoneyLine,

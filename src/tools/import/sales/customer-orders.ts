@@ -15,7 +15,7 @@ import {
 } from './sales-remarks.js';
 import { isKnownSource, sourceOf } from './sources.js';
 
-/** The fields of `order-placed` and `order-cancelled`. A model of the user's own may lack any of them. */
+/** The fields of `order-placed` and `order-cancelled`. A user's own model may lack any of them. */
 interface Order {
   readonly orderId?: string;
   readonly itemCount?: number;
@@ -38,7 +38,7 @@ export class CustomerOrders {
   constructor(context: SalesContext, versions: EventVersions, events: readonly RecordedEvent[]) {
     this.#context = context;
     this.#versions = versions;
-    for (const event of events) this.#note(event);
+    for (const event of events) this.#record(event);
   }
 
   async placed(append: NumberedAppend): Promise<Decision> {
@@ -68,7 +68,7 @@ export class CustomerOrders {
       (!says(last) || areSame(orderOf(first).items, now.items));
     if (isEarlierVersion && this.#context.onChange !== 'correct') return 'repeated';
     this.#context.changing.add(append);
-    // A model may have transformed the stored data. The node still recognises a line that is sent as it was.
+    // A model may have transformed the stored data. The node still recognises a line that is sent unchanged.
     if (!isKnown && statements.length === 1 && hasSameSums(last, now)) return passedOn(append, stored);
     const replacesItems =
       now.items !== undefined &&
@@ -80,12 +80,12 @@ export class CustomerOrders {
   cancelled(append: NumberedAppend): Decision {
     const stored = this.#versions.find(append);
     if (stored === undefined) return [this.#versions.add(append)];
-    // The comparison of the order reports another item count.
+    // A different item count is reported when the order itself is compared.
     const isKnown = isSame(orderOf(stored.appends[0]![0]!).total, orderOf(append.events[0]!).total);
     return isKnown ? 'repeated' : passedOn(append, stored);
   }
 
-  /** An older export lacks them too, so the import takes back neither a cancellation nor a payment. */
+  /** Reports a stored cancellation or payment that the file lacks. Neither is undone, because the file may be older. */
   #reportMissing(append: NumberedAppend): void {
     const { recordTypes, events } = append;
     if (recordTypes === undefined) return;
@@ -98,7 +98,7 @@ export class CustomerOrders {
       remarks.add(PAYMENT_STAYS, append, [payment]);
   }
 
-  /** The last version of a file counts, so it must withdraw a correction that an earlier line has asked for. */
+  /** The last version in a file wins, so it must withdraw a correction that an earlier line asked for. */
   #unchanged(append: NumberedAppend, stored: Versions): Decision {
     return this.#context.changing.has(append) ? passedOn(itemsLeftOut(append), stored) : 'repeated';
   }
@@ -108,7 +108,7 @@ export class CustomerOrders {
     const recount = await this.#recount(append, last);
     const events = [...recount, ...(await this.#itemize(append))];
     if (events.length === 0) return this.#unchanged(append, stored);
-    for (const event of events) this.#note(event);
+    for (const event of events) this.#record(event);
     const data = bare(recount.length === 0 ? last : orderOf(append.events[0]!));
     const completion = this.#versions.correct(append, stored, { type: 'order-placed', data }, events);
     return [recount.length === 0 ? completion : { ...completion, writtenAs: 'corrected' }];
@@ -118,7 +118,7 @@ export class CustomerOrders {
     const { orderId, total, itemCount: now } = orderOf(append.events[0]!);
     const itemCount = Number(now) - Number(last.itemCount);
     if (!itemCount || total === undefined) return [];
-    // More items would be placed than cancelled, and the order would seem to be open in part.
+    // A recount would leave more items placed than cancelled, so the order would seem partly open.
     if (this.#cancellations.get(orderId)?.itemCount === last.itemCount) {
       this.#context.remarks.add(ITEM_COUNT_STAYS, append);
       return [];
@@ -137,7 +137,7 @@ export class CustomerOrders {
     return support === 'yes' ? [{ type: 'order-itemized', data: { orderId, items } }] : [];
   }
 
-  #note(event: NewEvent): void {
+  #record(event: NewEvent): void {
     const order = orderOf(event);
     if (event.type === 'order-itemized') this.#addedItems.set(order.orderId, order.items);
     else if (event.type === 'order-cancelled') this.#cancellations.set(order.orderId, order);

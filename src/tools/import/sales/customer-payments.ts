@@ -27,7 +27,7 @@ import {
 } from './sales-remarks.js';
 import { STRIPE, sourceOf } from './sources.js';
 
-/** It bounds the metadata of an event. Later imports report the further similar payments again. */
+/** Bounds the metadata of an event. Later imports report any further similar payments again. */
 const SEPARATE_FROM_MAX = 100;
 
 /**
@@ -42,7 +42,7 @@ export class CustomerPayments {
   readonly #events: readonly RecordedEvent[];
   readonly #ledger: MoneyLedger;
 
-  /** @param appends all that it is going to decide */
+  /** @param appends all appends that will be passed to `decide` */
   constructor(
     context: SalesContext,
     versions: EventVersions,
@@ -55,7 +55,9 @@ export class CustomerPayments {
     this.#ledger = new MoneyLedger(versions, eventsThatMatter(versions, events, appends));
   }
 
-  /** Payments come before their refunds, and proofs before guesses, so that no guess takes the partner of a proof. */
+  /**
+   * Payments come before their refunds, and proven matches before guesses, so no guess takes a proven match's partner.
+   */
   inOrderOfDecision(appends: readonly NumberedAppend[]): NumberedAppend[] {
     const rank = (append: NumberedAppend) => {
       const report = reportOf(append.appendId, append.events[0]!);
@@ -83,7 +85,7 @@ export class CustomerPayments {
     return await this.#known({ append, report, amount: fresh.amount, stored }, stored);
   }
 
-  /** Takes back what the line has added to this customer, because it belongs to another one. */
+  /** Reverses what the line added to this customer, because it belongs to another one. */
   async withdraw(append: NumberedAppend): Promise<Decision> {
     const stored = this.#versions.find(append);
     const report = stored && this.#ledger.get(stored.appendId);

@@ -7,7 +7,7 @@ import type { ModelProbe } from './model-probe.js';
 import { type MoneyLine, type MoneyReport, nounOf, SAME_AS } from './money-report.js';
 import { hasOtherTime } from './sales-context.js';
 
-/** More money is a payment or a refund like the line's own. Less money, or none, is a correction. */
+/** A positive difference becomes a payment or refund like the line's own. Zero or less becomes a correction. */
 export function differenceEvent(
   { append, report, stored }: MoneyLine,
   amount: Money,
@@ -18,7 +18,7 @@ export function differenceEvent(
     ...event.metadata,
     ...(partners.length > 0 && { [SAME_AS]: partners.map(({ id }) => id) }),
   };
-  // The file has no time for a second payment or refund if it repeats that of the first.
+  // If the file repeats the time of the first payment or refund, the time of the second one is unknown.
   const isTimeNew = stored?.appends.flat().every((earlier) => hasOtherTime(earlier, event)) ?? true;
   const occurredAt = isTimeNew && amount.amountMinor >= 0 ? event.occurredAt : undefined;
   if (amount.amountMinor > 0)
@@ -36,7 +36,7 @@ export function differenceEvent(
   };
 }
 
-/** Undefined if the cluster takes the corrections among the events. */
+/** Returns an error if the cluster cannot store the corrections among the events. */
 export async function refusalByCluster(
   append: NumberedAppend,
   events: readonly NewEvent[],

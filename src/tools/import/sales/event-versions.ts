@@ -9,14 +9,14 @@ import { asRecorded } from '../known/stored-streams.js';
 /** A customer who was removed and imported again more often than this is compared by append ids alone. */
 const RESTORATIONS_MAX = 10;
 
-/** An imported event and its corrections. Each correction is an append whose id follows from that of the event. */
+/** An imported event and its corrections. Each correction is an append whose id is derived from the event's id. */
 export interface Versions {
   readonly appendId: string;
   /** The events of the first append, then those of each correction. */
   readonly appends: readonly (readonly RecordedEvent[])[];
 }
 
-/** The events of a stream by their appends, with what the current batch is about to add. */
+/** A stream's events grouped by append, including the appends that the current batch will add. */
 export class EventVersions {
   readonly #byAppendId: Map<string, RecordedEvent[]>;
   readonly #wasRemoved: boolean;
@@ -50,7 +50,7 @@ export class EventVersions {
     return append;
   }
 
-  /** Adds the next correction of a stored event, which brings it to what `statement` says. */
+  /** Adds the next correction of a stored event, which changes it to `statement`. */
   correct(
     append: NumberedAppend,
     { appendId, appends }: Versions,
@@ -70,7 +70,7 @@ export function correctionId(appendId: string, number: number): string {
   return followingId(appendId, 'correction', number);
 }
 
-/** An event that stands for a line of a file, but has other data, keeps the line's data in its metadata. */
+/** Keeps a line's data in the metadata of an event that represents the line but has other data. */
 export function quoting(event: NewEvent, { type, data }: Statement): NewEvent {
   return { ...event, metadata: { ...event.metadata, [CORRECTED_TO_FIELD]: [{ type, data }] } };
 }
@@ -83,7 +83,7 @@ export function statementsOf({ appends }: Versions): Statement[] {
   });
 }
 
-/** A masked account sees no metadata, so it cannot tell what a correction stands for. */
+/** A masked account sees no metadata, so it cannot see which line a correction represents. */
 export function areMasked({ appends }: Versions): boolean {
   const { type, metadata } = appends.at(-1)![0]!;
   return (appends.length > 1 || type === 'payment-corrected') && metadata[CORRECTED_TO_FIELD] === undefined;

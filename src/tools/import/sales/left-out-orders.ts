@@ -10,7 +10,10 @@ import { sourceOf } from './sources.js';
 
 const BATCH_ORDERS_MAX = 500;
 
-/** Reports stored orders that the file has as failed, deleted or lost. They may be paid yet, so it cancels none. */
+/**
+ * Reports stored orders that the file lists as failed, deleted or lost. It cancels none, because they may still be
+ * paid.
+ */
 export class LeftOutOrders {
   readonly #orders: IndexLookup;
   readonly #streams: StoredStreams;

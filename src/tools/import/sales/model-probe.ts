@@ -4,7 +4,7 @@ import type { ImportStore } from '../import-store.js';
 import type { NumberedAppend } from '../imported-append.js';
 import { question } from '../known/impossible-revision.js';
 
-/** Whether the cluster stores an event, or what keeps it from that: its feature level or its model. */
+/** Whether the cluster can store an event, or what prevents it: the feature level or the model. */
 export type Support = 'yes' | 'level' | 'model';
 
 const amount = { amountMinor: 1, currency: 'EUR' };
@@ -19,7 +19,7 @@ const SAMPLES = {
 
 export type SampleType = keyof typeof SAMPLES;
 
-/** Finds out which events the cluster takes, with appends that write nothing. */
+/** Finds out which events the cluster accepts, using appends that write nothing. */
 export class ModelProbe {
   readonly #store: ImportStore;
   readonly #callOptions: CallOptions;
@@ -30,7 +30,7 @@ export class ModelProbe {
     this.#callOptions = callOptions;
   }
 
-  /** Asks once per import, in the name of `append`. The sample of `order-placed` has items. */
+  /** Asks once per import, with the customer and id of `append`. The sample of `order-placed` has items. */
   async supports(type: SampleType, append: NumberedAppend): Promise<Support> {
     const known = this.#answers.get(type);
     if (known !== undefined) return known;

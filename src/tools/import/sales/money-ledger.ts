@@ -12,7 +12,7 @@ const MONEY_EVENTS: ReadonlySet<string> = new Set([
   'payment-corrected',
 ]);
 
-/** Reports of other sources that are not yet known to be about the same money as a given one. */
+/** Reports from other sources that may be about the same money as a given report, and are not yet in its group. */
 export interface Overlap {
   readonly proven: readonly MoneyReport[];
   /** Empty if there is a proof. The likeliest comes first. */
@@ -22,7 +22,7 @@ export interface Overlap {
 /** All reports of payments and refunds of one customer. Reports about the same money form a group, which counts once. */
 export class MoneyLedger {
   readonly #byId = new Map<string, MoneyReport>();
-  /** By source, order number, reference and amount. It keeps the search short for a customer with many payments. */
+  /** By source, order number, reference and amount. This keeps searches short for a customer with many payments. */
   readonly #byKey = new Map<string, Set<MoneyReport>>();
   readonly #sources = new Set<string>();
   readonly #groups = new Map<MoneyReport, ReadonlySet<MoneyReport>>();
@@ -48,7 +48,7 @@ export class MoneyLedger {
     return this.#byId.get(id);
   }
 
-  /** Call it again when the amount or the evidence of a report has changed. */
+  /** Call this again when a report's amount or evidence has changed. */
   add(report: MoneyReport): void {
     this.#byId.set(report.id, report);
     this.#sources.add(report.source);
@@ -88,7 +88,10 @@ export class MoneyLedger {
     return { proven, similar };
   }
 
-  /** Two shops may have the same order number. A charge has paid one of the orders: by its reference, or the nearest in time. */
+  /**
+   * Two shops may use the same order number, but a charge pays only one order: the one with its reference, or else the
+   * nearest in time.
+   */
   #ofOneShop(report: MoneyReport, others: readonly MoneyReport[]): MoneyReport[] {
     const shopOf = (one: MoneyReport) =>
       [...this.groupWith(one)].find(({ source }) => isShop(source))?.source;
@@ -122,7 +125,10 @@ export class MoneyLedger {
     return { proven, possible };
   }
 
-  /** The payment that a refund returns. Earlier versions stored no references, so there may be several candidates. */
+  /**
+   * Returns the payment that a refund belongs to. Earlier versions stored no references, so there may be several
+   * candidates.
+   */
   #paymentsOf(refund: MoneyReport): MoneyReport[] {
     if (refund.type !== 'payment-refunded') return [];
     const payments = this.#related(refund, 'payment-received');
@@ -136,7 +142,7 @@ export class MoneyLedger {
     const covering = payments.filter(
       (payment) => covers(payment.amount, amount) && (payment.atMs ?? 0) <= atMs,
     );
-    // A refund without a time of its own has that of its payment.
+    // A refund without its own time has the time of its payment.
     const simultaneous = covering.filter((payment) => payment.atMs === atMs);
     return simultaneous.length > 0 ? simultaneous : covering;
   }
@@ -157,8 +163,9 @@ export class MoneyLedger {
 }
 
 /**
- * What a group lacks in the customer's sums; negative if it counts too much. The source that reports most is right: it has
- * the newer export, or it knows of a second charge or a gift card. Reports in another currency add nothing.
+ * Returns what a group lacks in the customer's sums, which is negative if it counts too much. The source that reports
+ * the most is right: it has the newer export, or knows of a second charge or a gift card. Reports in another currency
+ * add nothing.
  */
 export function shortfallOf(group: ReadonlySet<MoneyReport>): Money[] {
   const reports = [...group];

@@ -6,9 +6,9 @@ import type { Statement } from '../known/event-difference.js';
 import { statementsOf, type Versions } from './event-versions.js';
 import { sourceOf } from './sources.js';
 
-/** In the metadata of an event: the append ids of other sources' reports of the same money. */
+/** The metadata field with the append ids of other sources' reports of the same money. */
 export const SAME_AS = 'sameAs';
-/** In the metadata of an event: the append ids of similar reports that the user has called other money. */
+/** The metadata field with the append ids of similar reports that the user has declared to be different money. */
 export const SEPARATE_FROM = 'separateFrom';
 
 /** What one source says about one payment, or about all refunds of one payment. */
@@ -21,7 +21,7 @@ export interface MoneyReport {
   amount: Money;
   /** What its events add to the customer's sums, in minor units by currency. */
   readonly counted: Map<string, number>;
-  /** Undefined if no file has given one. */
+  /** Undefined if no file has given a time. */
   atMs: number | undefined;
   readonly orderId: string | undefined;
   readonly method: string | undefined;
@@ -33,7 +33,7 @@ export interface MoneyReport {
   readonly separateFrom: Set<string>;
 }
 
-/** A line of the file with its report, which is the stored one if there is one. */
+/** A line of the file with its report: the stored report if one exists. */
 export interface MoneyLine {
   readonly append: NumberedAppend;
   readonly report: MoneyReport;
@@ -47,7 +47,7 @@ const ORDER_IN_TEXT =
 /** Stripe's descriptions have at most 1,000 characters. */
 const DESCRIPTION_LENGTH_MAX = 1000;
 
-/** Undefined unless the event is a payment or a refund in the form of the built-in customer. Nothing is counted yet. */
+/** Returns a report in which nothing is counted yet, or undefined unless the event is a built-in payment or refund. */
 export function reportOf(id: string, event: NewEvent, statement: Statement = event): MoneyReport | undefined {
   const { type } = statement;
   const amount = amountOf(statement);

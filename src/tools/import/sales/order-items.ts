@@ -27,14 +27,14 @@ export async function unstorableItems(
   const unstorable = new Map<NumberedAppend, Remark>();
   const orders = appends.filter((append) => itemsOf(append) !== undefined);
   if (orders.length === 0) return unstorable;
-  // The author of an event can split it. The user of a shop's export cannot.
+  // Only table rows are checked: the author of an event can split it, but the user of a shop's export cannot.
   for (const order of orders)
     if (order.record !== undefined && areTooMany(itemsOf(order))) unstorable.set(order, TOO_MANY_ITEMS);
   const support = await probe.supports('order-placed', orders[0]!);
   if (support === 'yes') return unstorable;
-  // Items of another form are mistakes, or meant for a model of the user's own: the node judges them.
+  // Items in another form are mistakes, or are meant for a user's own model. The node decides.
   const valid = orders.filter((order) => !unstorable.has(order) && areBuiltInItems(itemsOf(order)));
-  // A model that refuses the sample may still take these items.
+  // A model that refuses the sample may still accept these items.
   const answers = support === 'level' ? valid.map(() => support) : await probe.ask(valid);
   for (const [at, answer] of answers.entries())
     if (answer !== 'yes') unstorable.set(valid[at]!, ITEMS_LEFT_OUT[answer]);

@@ -12,7 +12,7 @@ import { PAYMENTS_NOT_SEARCHED } from './sales-remarks.js';
 import { isShop, STRIPE } from './sources.js';
 import { StreamSales } from './stream-sales.js';
 
-/** A charge or a refund that stands under another customer than the one whose money it is. */
+/** A charge or refund that is filed under a customer other than the one who owns the money. */
 export interface Stray {
   /** A line of the file, or a stored report in the form of one. */
   readonly append: NumberedAppend;
@@ -71,7 +71,7 @@ export class OrderOwners {
     return [...(await this.#amongCharges(charges, streams)), ...(await this.#inStore(payments, streams))];
   }
 
-  /** The charges and refunds of the file that are another customer's. */
+  /** Finds the file's charges and refunds that belong to another customer. */
   async #amongCharges(lines: readonly Line[], streams: StoredStreams): Promise<Stray[]> {
     const byOrder = await this.#orders.find(lines.flatMap(({ report }) => keysOf(report)));
     const candidates = candidatesOf(lines, (report) => [
@@ -81,11 +81,11 @@ export class OrderOwners {
     const others = groupBy([...(await streams.read(candidates))], ([{ append }]) => append);
     return lines.flatMap(({ append, report, stream }) => {
       const own = others.get(append) ?? [];
-      // In a mapping of the user's own, a key may be unique only within its customer.
+      // In a user's own mapping, a key may be unique only within its customer.
       const isNew = append.person?.vendor === STRIPE && !StreamSales.of(stream).hasReport(report.id);
       const [owner] =
         own.find(([, other]) => StreamSales.of(other).provesBuyerOf(report)) ??
-        // Two exports of the provider may name different addresses for one charge.
+        // Two exports of the provider may name different email addresses for one charge.
         own.find(([, other]) => isNew && StreamSales.of(other).hasReport(report.id)) ??
         [];
       const [reference = report.id] = report.references;
@@ -96,7 +96,7 @@ export class OrderOwners {
     });
   }
 
-  /** The stored charges and refunds of other customers that belong to the shop's payments. */
+  /** Finds other customers' stored charges and refunds that belong to the shop's payments. */
   async #inStore(payments: readonly Line[], streams: StoredStreams): Promise<Stray[]> {
     const candidates = candidatesOf(payments, (report) => this.#payments.customersOf(report));
     const strays: Stray[] = [];

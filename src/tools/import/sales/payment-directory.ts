@@ -10,11 +10,11 @@ import { isShop, STRIPE } from './sources.js';
  */
 const PAYMENT_IDS_MAX = 2_000_000;
 const CUSTOMERS_PER_ID_MAX = 20;
-/** A shorter reference may be a counter or a placeholder, which strangers share. */
+/** A shorter reference may be a counter or a placeholder that unrelated customers share. */
 const REFERENCE_LENGTH_MIN = 10;
 const STRIPE_ID = /^(?:ch|pi|py)_/;
 
-/** The customers of stored payments by their references and order numbers. It reads them once, when first asked. */
+/** Finds the customers of stored payments by reference and order number. It reads the payments once, on first use. */
 export class PaymentDirectory {
   readonly #store: ImportStore;
   readonly #callOptions: CallOptions;
@@ -26,7 +26,7 @@ export class PaymentDirectory {
     this.#callOptions = callOptions;
   }
 
-  /** Resolves to false if some payments are missing in it. */
+  /** Resolves to false if some payments could not be loaded. */
   read(): Promise<boolean> {
     this.#reading ??= readStoredFeed(this.#store, this.#callOptions, ['payment-received'], (event) => {
       const report = reportOf(event.appendId, event);
@@ -62,7 +62,7 @@ function orderKeys({ orderNumbers }: MoneyReport): string[] {
   return [...orderNumbers].map((number) => `order ${number}`);
 }
 
-/** The references that prove something even between two customers. */
+/** The references that are unique enough to prove a match between two customers. */
 export function uniqueReferencesOf({ references }: MoneyReport): string[] {
   return [...references].filter(
     (reference) => reference.length >= REFERENCE_LENGTH_MIN || STRIPE_ID.test(reference),

@@ -5,7 +5,7 @@ import type { NumberedAppend, SourceRecord } from '../imported-append.js';
 import { isKnownIn, question } from '../known/impossible-revision.js';
 import type { StoredStream } from '../known/stored-streams.js';
 
-/** Keeps the new payment or refund of an order that was removed with its customer from bringing that customer back. */
+/** Prevents a new payment or refund for a removed customer's order from bringing that customer back. */
 export class RemovedOrders {
   readonly #store: ImportStore;
   readonly #callOptions: CallOptions;

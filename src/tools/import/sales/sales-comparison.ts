@@ -25,7 +25,7 @@ export class SalesComparison implements Comparison {
   readonly #owners: OrderOwners;
   readonly #removed: RemovedOrders;
   #mayRead = true;
-  #hasLookedForGuests = false;
+  #hasCheckedGuests = false;
 
   constructor(
     store: ImportStore,
@@ -114,13 +114,13 @@ export class SalesComparison implements Comparison {
     if (stored === undefined) {
       this.#mayRead = false;
       this.#context.remarks.add(NOT_COMPARED, sales[0]!);
-    } else await this.#lookForGuests(sales[0]!, streams);
+    } else await this.#checkGuests(sales[0]!, streams);
     return stored ?? new Map();
   }
 
-  async #lookForGuests(sale: NumberedAppend, streams: StoredStreams): Promise<void> {
-    if (this.#hasLookedForGuests || sourceOf(sale.events[0]!) !== WOOCOMMERCE) return;
-    this.#hasLookedForGuests = true;
+  async #checkGuests(sale: NumberedAppend, streams: StoredStreams): Promise<void> {
+    if (this.#hasCheckedGuests || sourceOf(sale.events[0]!) !== WOOCOMMERCE) return;
+    this.#hasCheckedGuests = true;
     const { events } = (await streams.read([GUESTS])).get(GUESTS)!;
     const orders = events.filter((event) => event.type === 'order-placed' && sourceOf(event) === WOOCOMMERCE);
     if (orders.length > 0) this.#context.remarks.add(GUESTS_AS_CUSTOMER, { ...sale, ...GUESTS }, orders);
@@ -134,7 +134,7 @@ function combined(withdrawal: Decision, addition: Decision): Decision {
   return typeof addition === 'string' ? withdrawal : [...withdrawal, ...addition];
 }
 
-/** Events that a program has written out are what they say. Only their items need a look at the store. */
+/** Events that a program wrote are taken as they are. They are compared with the store only if they have items. */
 function isSale(append: NumberedAppend): boolean {
   const { aggregate, events, exportedRevision, expected } = append;
   if (aggregate !== 'customer' || events.length !== 1 || exportedRevision !== undefined) return false;

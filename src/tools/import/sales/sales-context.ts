@@ -17,11 +17,11 @@ export interface SalesContext {
   readonly probe: ModelProbe;
   readonly remarks: Remarks;
   readonly changing: ChangingOrders;
-  /** The rows whose payment waits for `--on-overlap`, each with that refusal. Their refunds wait too. */
+  /** The rows whose payment waits for `--on-overlap`, each with its refusal. Their refunds wait too. */
   readonly undecided: WeakMap<SourceRecord, RingfoldError>;
 }
 
-/** The orders that the file has changed. It takes any append that has an `orderId`. */
+/** The orders that the file has changed. The methods accept any append that has an `orderId`. */
 export class ChangingOrders {
   readonly #names = new Set<string>();
 

@@ -68,7 +68,7 @@ export const TIME_STAYS: Remark = {
     'If the file is from another shop with the same order numbers, name that shop with --source.',
 };
 
-/** WooCommerce gives all guests the customer number 0, which earlier versions took for a customer. */
+/** WooCommerce gives all guests the customer number 0, which earlier versions treated as a real customer. */
 export const GUESTS_AS_CUSTOMER: Remark = {
   code: 'guests-as-customer',
   text: () =>

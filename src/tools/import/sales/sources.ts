@@ -6,7 +6,7 @@ export const WOOCOMMERCE = 'woocommerce';
 export const STRIPE = 'stripe';
 export const HUBSPOT = 'hubspot';
 
-/** The empty text for an event that names none. */
+/** Returns an empty string for an event without a source. */
 export function sourceOf({ metadata }: Pick<NewEvent, 'metadata'>): string {
   return typeof metadata?.source === 'string' ? metadata.source : '';
 }

@@ -39,14 +39,17 @@ export class StreamSales {
     return this.#find('order', charge.orderNumbers).length > 0 || this.#hasReferenceOf(charge);
   }
 
-  /** The number of an order alone is no proof here: one account with the provider may serve several shops. */
+  /** An order number alone is no proof here, because one account with the provider may serve several shops. */
   provesBuyerOf(charge: MoneyReport): boolean {
     const isLinked = this.#find('stripe', charge.references).length > 0;
     const orders = this.#find('order', charge.orderNumbers);
     return this.#hasReferenceOf(charge) || orders.some((order) => isLinked || isPaidBy(order, charge));
   }
 
-  /** The charges and their refunds that this customer has for another customer's payment, as the file last gave them. */
+  /**
+   * Returns this customer's charges and refunds that belong to another customer's payment, with their last reported
+   * amounts.
+   */
   straysOf(payment: MoneyReport, buyer: StreamSales): { appendId: string; event: NewEvent }[] {
     const byReference = this.#find('stripe', uniqueReferencesOf(payment));
     const charges = [...byReference, ...this.#find('charge', payment.orderNumbers)].filter((event) => {
@@ -61,7 +64,7 @@ export class StreamSales {
       const statements = statementsOf(this.#versions.of(appendId));
       const last = statements.findLast((statement) => amountOf(statement)?.amountMinor);
       if (CORRECTED_TO_FIELD in metadata || last === undefined) return [];
-      // An import may have ended after it took the money from here, and before the buyer got it.
+      // An import may have stopped after it took the money from this customer but before the buyer got it.
       if (last !== statements.at(-1) && buyer.hasReport(appendId)) return [];
       return [{ appendId, event: { type, data: last.data, metadata, ...(isTimeGiven && { occurredAt }) } }];
     });

@@ -1,7 +1,7 @@
 import type { Mapping } from '../mapping/mapping.js';
 import { plainWord } from '../mapping/words.js';
 
-/** A column, or several of which the first that has a value counts. */
+/** A column, or a list of columns of which the first with a value is used. */
 export type Names = string | readonly string[];
 
 /** Finds the cells of a row by the names that a mapping has for columns. */
@@ -20,7 +20,7 @@ export class Columns {
     }
   }
 
-  /** The places of a column that a mapping names, or of the headers that this name stands for. */
+  /** Returns the positions of the named column, or of all headers for which the name is an alias. */
   placesOf(name: string): readonly number[] {
     let places = this.#found.get(name);
     if (places === undefined) {
@@ -31,7 +31,7 @@ export class Columns {
     return places;
   }
 
-  /** @param names of which one is enough */
+  /** @param names alternatives, of which one is enough */
   has(names: Names): boolean {
     return [names].flat().some((name) => this.placesOf(name).length > 0);
   }
@@ -40,7 +40,7 @@ export class Columns {
 const HEADERS_REMEMBERED_MAX = 10_000;
 const headerWords = new Map<string, string>();
 
-/** Every JSON record brings its own columns, and mostly the same ones. */
+/** Cached, because each JSON record has its own columns and they are mostly the same. */
 function headerWord(header: string): string {
   let word = headerWords.get(header);
   if (word === undefined) {

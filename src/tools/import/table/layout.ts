@@ -6,25 +6,25 @@ import { Columns } from './columns.js';
 import { type TableRecord, TableRecords } from './table-records.js';
 
 const SEPARATORS = [',', ';', '\t', '|'] as const;
-/** Titles, dates and filters may stand above the names of the columns. */
+/** Titles, dates and filters may come before the header. */
 const LINES_ABOVE_MAX = 50;
 /** @limit import Columns of a table. The file is refused. */
 const COLUMNS_MAX = 16_384;
 /** Excel reads this line and takes the separator from it. */
 const SEPARATOR_LINE = /^"?sep=(.)"?$/i;
 
-/** How a table is built, and what it holds. */
+/** The structure of a table, and the mapping that reads it. */
 export interface Layout {
   readonly separator: string;
-  /** The last line of the names of the columns; rows begin behind it. */
+  /** The last line of the header. The rows begin after it. */
   readonly headerLine: number;
   readonly columns: Columns;
   readonly chosen: NamedMapping;
 }
 
 /**
- * Finds the names of the columns and the separator between them, by looking for those that a mapping knows.
- * @param mappings in the order of preference
+ * Finds the header and the separator, by searching for column names that a mapping knows.
+ * @param mappings in order of preference
  * @throws INVALID_ARGUMENT that shows the columns
  */
 export function layoutOf(
@@ -33,8 +33,10 @@ export function layoutOf(
   fileName: string,
 ): Layout {
   const beginning = lines.slice(0, LINES_ABOVE_MAX);
-  const told = SEPARATOR_LINE.exec(beginning.find(({ text }) => text.trim() !== '')?.text.trim() ?? '')?.[1];
-  const tables = (told === undefined ? SEPARATORS : [told]).map((separator) => {
+  const stated = SEPARATOR_LINE.exec(
+    beginning.find(({ text }) => text.trim() !== '')?.text.trim() ?? '',
+  )?.[1];
+  const tables = (stated === undefined ? SEPARATORS : [stated]).map((separator) => {
     const records = new TableRecords(separator);
     return { separator, records: [...records.add(beginning), ...records.end()] };
   });
@@ -88,7 +90,7 @@ function unknownTable(
     const columns = new Columns(header, mapping);
     return needs.filter((name) => !columns.has(name));
   };
-  // With --customer-id a table is known but for a slip in that name.
+  // Find a mapping that would fit except for a misspelt --customer-id.
   const meant = mappings.find((named) => {
     const missing = missingFor(named);
     return missing.length === 1 && missing[0] === named.mapping.customerId;

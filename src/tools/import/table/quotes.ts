@@ -1,16 +1,16 @@
 /** How a line of a table uses quotes. */
 export interface QuoteScan {
-  /** The line ends inside of a quoted cell. */
+  /** The line ends inside a quoted cell. */
   isOpen: boolean;
-  /** Separators outside of quotes. */
+  /** The number of separators outside quotes. */
   separators: number;
   /** Quotes in a quoted cell that are not doubled and do not end it. RFC 4180 allows none. */
   strayQuotes: number;
 }
 
 /**
- * A quote counts only at the beginning of a cell and before its end, so `5" pipe` has none.
- * @param wasOpen the line begins inside of a quoted cell
+ * A quote counts only at the start or end of a cell, so the one in `5" pipe` is plain text.
+ * @param wasOpen whether the line begins inside a quoted cell
  * @param onSpaces called with the range of spaces before or after a quoted cell
  */
 export function scanQuotes(

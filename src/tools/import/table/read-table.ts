@@ -24,17 +24,17 @@ import { TableRecords } from './table-records.js';
 const SAMPLE_LENGTH = 16 * 1024 * 1024;
 /** Each line costs memory, however short it is. */
 const SAMPLE_LINES_MAX = 400_000;
-/** After so many lines of the sample, signals and the progress bar get their turn. */
+/** After this many lines of the sample, the event loop gets a turn to handle signals and the progress bar. */
 const LINES_PER_CHUNK = 2000;
 
 export interface TableOptions extends Omit<MapperOptions, 'chosen' | 'spelling'> {
   readonly fileName: string;
   readonly mappings: readonly NamedMapping[];
-  /** What the user and the mapping say, which counts more than what the file tells. */
+  /** The formats that the user and the mapping state. They take precedence over the ones inferred from the file. */
   spellingOf(chosen: NamedMapping): Spelling;
 }
 
-/** Reads a table: each record, of one row or several, becomes the events that a mapping makes of it. */
+/** Reads a table, and maps each record of one or more rows to events. */
 export async function* readTable(
   chunks: AsyncIterable<readonly Line[]>,
   options: TableOptions,
@@ -91,7 +91,7 @@ async function* rowsOf(
   yield { rows: records.end(), lineCount };
 }
 
-/** With the line that tells the separator, if there is one. */
+/** Includes the `sep=` line, if there is one. */
 function headerOf(sample: readonly Line[], { headerLine, separator }: Layout): string {
   const lines = sample.filter(({ number }) => number <= headerLine).map(({ text }) => text);
   const [first = ''] = lines;
@@ -109,19 +109,19 @@ async function spellingFor(
   const learnt = new SpellingOfFile(layout.chosen, layout.columns);
   for await (const { rows } of rowsOf(layout, sample)) {
     if (rows.some(({ cells, problem }) => problem === undefined && learnt.learn(cells))) break;
-    // A table that is broken throughout shows nothing, and its refusal should not wait.
+    // A table that is broken throughout reveals no formats, and should be refused without delay.
     if (rows.length > LINES_PER_CHUNK / 2 && rows.every(({ problem }) => problem !== undefined)) break;
   }
-  const told = options.spellingOf(layout.chosen);
-  return { ...told, order: told.order ?? learnt.order, decimal: told.decimal ?? learnt.decimal };
+  const stated = options.spellingOf(layout.chosen);
+  return { ...stated, order: stated.order ?? learnt.order, decimal: stated.decimal ?? learnt.decimal };
 }
 
-/** What spreadsheets and reports write before the sums below a table. */
+/** Labels that spreadsheets and reports put before the sums below a table. */
 const TOTALS: ReadonlySet<string> = new Set(
   'total totals grandtotal subtotal sum summe gesamt gesamtsumme totale somme'.split(' '),
 );
 
-/** Cells that are missing at the end are empty; extra cells stand under no name. */
+/** Missing cells at the end count as empty. Extra cells have no column, so they must be empty. */
 function problemOf({ cells, problem }: Row, columnCount: number): string | undefined {
   const first = cells.find(Boolean) ?? '';
   if (/^\D{3,20}$/.test(first) && TOTALS.has(plainWord(first)))
@@ -130,7 +130,7 @@ function problemOf({ cells, problem }: Row, columnCount: number): string | undef
   return `it has ${cells.length} cells under ${columnCount} names of columns; a value with a separator in it needs quotes`;
 }
 
-/** What the whole file tells of dates and numbers that one cell leaves open. */
+/** Infers from the whole file how to read dates and numbers that are ambiguous in a single cell. */
 class SpellingOfFile {
   order: DateOrder | undefined;
   decimal: DecimalSign | undefined;

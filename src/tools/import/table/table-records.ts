@@ -2,18 +2,18 @@ import Papa from 'papaparse';
 import type { Line } from '../../input/line-reader.js';
 import { type QuoteScan, scanQuotes, withoutSpacesAroundQuotes } from './quotes.js';
 
-/** A row of a table; its cells may have line breaks in them. */
+/** A row of a table. Its cells may contain line breaks. */
 export interface TableRecord {
-  /** The number of its first line, from 1. */
+  /** The number of its first line, starting at 1. */
   readonly lineNumber: number;
   readonly lastLineNumber: number;
   readonly cells: readonly string[];
-  /** As it stands in the file. */
+  /** The text as it appears in the file. */
   readonly text: string;
   /** Why it cannot be used. */
   readonly problem?: string;
-  /** Its text is only the beginning, or no text. */
-  readonly isCut?: boolean;
+  /** The text is only the beginning of the row, or could not be decoded. */
+  readonly isPartial?: boolean;
 }
 
 /**
@@ -78,7 +78,7 @@ export class TableRecords {
   }
 
   #begin(line: Line, records: TableRecord[]): void {
-    // A table that was copied from a chat or a README stands between code fences.
+    // A table copied from a chat or a README may be inside a code fence.
     if (CODE_FENCE.test(line.text)) return;
     const mayOpen = line.text.includes('"') && !line.isTooLong;
     const scan = mayOpen ? scanQuotes(line.text, this.#separator, false) : undefined;
@@ -156,7 +156,7 @@ export class TableRecords {
     const problem = unreadable?.problem ?? ownProblem;
     if (problem === undefined && cells.every((cell) => cell === '')) return;
     const [lineNumber, lastLineNumber] = [lines[0]!.number, lines.at(-1)!.number];
-    records.push({ lineNumber, lastLineNumber, cells, text, problem, isCut: unreadable !== undefined });
+    records.push({ lineNumber, lastLineNumber, cells, text, problem, isPartial: unreadable !== undefined });
   }
 }
 

@@ -18,15 +18,15 @@ const REMEDIES: Readonly<Record<string, string>> = {
   phone: 'correct it, or leave it out',
 };
 
-/** Adds the value to what the node says of it, and what to do about it. */
+/** Adds the refused value and a remedy to the node's error. */
 export function explained(error: RingfoldError, { events }: NumberedAppend): RingfoldError {
   const path = error.details.path;
   if (error.code !== 'INVALID_EVENT' || typeof path !== 'string' || path === '') return error;
-  const members = path.split(/[.[\]"]+/).filter(Boolean);
+  const steps = path.split(/[.[\]"]+/).filter(Boolean);
   const event = events.find(({ type }) => type === error.details.eventType);
-  const value = valueAt(event?.data, members);
-  const remedy = REMEDIES[members.at(-1) ?? ''];
-  // The node says itself that a value is missing.
+  const value = valueAt(event?.data, steps);
+  const remedy = REMEDIES[steps.at(-1) ?? ''];
+  // The node's message already says when a value is missing.
   const shown = value === undefined ? [] : [`it is ${shorten(JSON.stringify(value), SHOWN_MAX)}`];
   const parts = [...shown, ...(remedy === undefined ? [] : [remedy])];
   if (parts.length === 0) return error;

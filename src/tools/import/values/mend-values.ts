@@ -11,13 +11,13 @@ const SCHEMAS: ReadonlyMap<string, z.ZodType> = new Map(
 );
 const LABELS: ReadonlySet<string> = new Set(['method', 'purpose', 'channel']);
 const COUNTS: ReadonlySet<string> = new Set(['amountMinor', 'itemCount', 'points', 'quantity']);
-/** Each round mends all that it finds; what one has left out, the next may miss. */
+/** Each round mends all reported problems, but dropping a field can cause a new one in the next round. */
 const ROUNDS_MAX = 5;
 
 /**
- * Data of the built-in customer's events as people write it, in the form that the model has: `usd` as `USD`, `"2"` as 2,
- * a member that is empty as none.
- * @returns undefined when there is nothing to mend, or no single meaning
+ * Converts the data of a built-in customer event to the form that the model needs: `usd` becomes `USD`, `"2"` becomes
+ * 2, and an empty field is dropped.
+ * @returns undefined if there is nothing to mend, or the meaning is unclear
  */
 export function mendedData(type: string, data: unknown): unknown {
   const schema = SCHEMAS.get(type);
@@ -37,7 +37,7 @@ export function mendedData(type: string, data: unknown): unknown {
   return undefined;
 }
 
-/** Whether an event's data may need mending: far quicker than to check it against the model. */
+/** Whether an event's data may need mending. This is far quicker than validating it against the model. */
 export function looksOdd(data: unknown): boolean {
   if (Array.isArray(data)) return data.some(looksOdd);
   if (!isObject(data)) return false;
@@ -58,7 +58,7 @@ function isOdd(name: string, value: unknown): boolean {
   return LABELS.has(name) && !/^[a-z0-9][a-z0-9._:-]*$/.test(value);
 }
 
-/** Undefined: the member is left out. The value itself: there is nothing better. */
+/** Returns undefined to drop the field, or the same value if it cannot be mended. */
 function mendedValue(name: string, value: unknown): unknown {
   if (value === null || value === '') return undefined;
   if (COUNTS.has(name))
@@ -73,16 +73,16 @@ function mendedValue(name: string, value: unknown): unknown {
 
 export function valueAt(value: unknown, path: readonly PropertyKey[]): unknown {
   let found = value;
-  for (const member of path) found = typeof found === 'object' ? Object(found)[member] : undefined;
+  for (const field of path) found = typeof found === 'object' ? Object(found)[field] : undefined;
   return found;
 }
 
-function replaced(value: unknown, [member, ...rest]: readonly PropertyKey[], better: unknown): unknown {
-  if (member === undefined) return better;
-  if (Array.isArray(value)) return value.with(Number(member), replaced(value[Number(member)], rest, better));
-  const { [String(member)]: old, ...others } = value as Record<string, unknown>;
+function replaced(value: unknown, [field, ...rest]: readonly PropertyKey[], better: unknown): unknown {
+  if (field === undefined) return better;
+  if (Array.isArray(value)) return value.with(Number(field), replaced(value[Number(field)], rest, better));
+  const { [String(field)]: old, ...others } = value as Record<string, unknown>;
   const changed = replaced(old, rest, better);
-  return changed === undefined ? others : { ...(value as object), [String(member)]: changed };
+  return changed === undefined ? others : { ...(value as object), [String(field)]: changed };
 }
 
 function isObject(value: unknown): value is Record<string, unknown> {

@@ -6,13 +6,13 @@ import { question } from '../known/impossible-revision.js';
 import { looksOdd, mendedData } from './mend-values.js';
 
 /**
- * Mends values of the built-in customer's events, if the node has this model: one of a user's own may mean what the file
- * says. Whether it does is asked once for each type of event, with an append that writes nothing.
+ * Mends the values of built-in customer events, but only if the node refuses them: a user's own model may accept the
+ * file's values as they are. The node is asked once per event type, with an append that writes nothing.
  */
 export class ValueMender {
   readonly #client: ImportStore;
   readonly #callOptions: CallOptions;
-  /** By type of event: whether the node refuses what would be mended. */
+  /** By event type: whether the node refuses the unmended data. */
   readonly #isRefused = new Map<string, boolean>();
 
   constructor(client: ImportStore, callOptions: CallOptions) {

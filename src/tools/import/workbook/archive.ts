@@ -4,14 +4,14 @@ import { asBuffer } from '../../../lib/bytes.js';
 
 /** @limit import Size of an Excel workbook, packed or unpacked. The file is refused. Save the sheet as CSV. */
 const WORKBOOK_BYTES_MAX = 256 * 1024 * 1024;
-/** Real workbooks unpack to less than 50 times their size; a zip bomb to a thousand times. */
+/** Real workbooks unpack to less than 50 times their size, and a zip bomb to a thousand times. */
 const UNPACKED_FACTOR_MAX = 100;
 const UNPACKED_BYTES_ALWAYS_ALLOWED = 16 * 1024 * 1024;
 const WORKBOOK_PART = 'xl/workbook.xml';
 const NEEDED_PART = /^xl\/(?!pivot|drawings|charts|theme|externalLinks|calcChain).*\.xml(?:\.rels)?$/;
 const SAVE_AS = 'save it as .xlsx or CSV';
 
-/** Other zip files, by a part that they have. */
+/** Other kinds of zip file, each recognised by a typical part. */
 const OTHER_KINDS: readonly (readonly [part: RegExp, advice: string])[] = [
   [/^content\.xml$/, `it is an OpenDocument file (.ods): ${SAVE_AS}`],
   [/^Index(?:\.zip$|\/.*\.iwa$)/, 'it is a file of Apple Numbers: export it as Excel or CSV'],
@@ -27,7 +27,7 @@ export async function workbookParts(
   const bytes = await readBounded(input, fileName);
   const names: string[] = [];
   let unpackedBytes = 0;
-  // The list comes first, so that nothing is unpacked in vain. No part unpacks to more than its listed size.
+  // List the parts first, so that nothing is unpacked needlessly. No part unpacks to more than its listed size.
   unzip(bytes, fileName, (name, sizeBytes) => {
     names.push(name);
     if (NEEDED_PART.test(name)) unpackedBytes += sizeBytes;

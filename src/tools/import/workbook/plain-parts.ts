@@ -23,7 +23,7 @@ const ROW_OR_CELL =
   /<((?:\w+:)?)(?:row(\s[^<>]*|\/)?>|c(\s[^<>]*|\/)?>(\s*<(?:\w+:)?f\b[^<>]*>(?:[^<]*<\/(?:\w+:)?f>)?)?(?:\s*<(?:\w+:)?v(?:\s[^<>/]*)?>([^<]*)<\/(?:\w+:)?v>)?)/g;
 const ATTRIBUTES = { r: /\sr=["'](\w+)/, s: /\ss=["'](\d+)/, t: /\st=["'](\w+)/ };
 
-/** @throws INVALID_ARGUMENT for sheets that are cut off or too large */
+/** @throws INVALID_ARGUMENT for sheets that are truncated or too large */
 export async function plainParts(
   parts: ReadonlyMap<string, Buffer>,
   fileName: string,
@@ -51,7 +51,7 @@ export async function plainParts(
     cellCount += sheet.cellCount;
     plain[name] = Buffer.concat(slices);
   }
-  // LibreOffice writes the word.
+  // LibreOffice writes `true`, but the library expects `1`.
   const workbook = parts.get('xl/workbook.xml')!.toString('latin1');
   plain['xl/workbook.xml'] = Buffer.from(workbook.replace(/date1904=["']true["']/, 'date1904="1"'), 'latin1');
   return plain;
@@ -104,7 +104,10 @@ class PlainSheet {
   }
 }
 
-/** For each cell style the digits that it shows: a zip code in the format `00000` is stored without its zeros. */
+/**
+ * Returns the number of digits that each cell style shows. A zip code in the format `00000` is stored without its
+ * leading zeros.
+ */
 function digitWidthsOf(styles: string): number[] {
   const formats = new Map<string | undefined, number>();
   const idOf = (tag: string) => /\snumFmtId="(\d+)"/.exec(tag)?.[1];

@@ -14,7 +14,7 @@ import { workbookError } from './archive.js';
 import { NOT_CALCULATED } from './plain-parts.js';
 import { type Cell, readSheets, type Sheet } from './sheets.js';
 
-/** Spreadsheets calculate with so many digits; further ones are noise of binary fractions. */
+/** Spreadsheets calculate with this many digits. Further digits are floating-point noise. */
 const DIGITS_MAX = 15;
 const DECIMALS_MAX = 10;
 
@@ -26,7 +26,7 @@ export interface WorkbookOptions extends MappedOptions {
   fileName: string;
   /** Keeps derived append ids of different files apart. */
   source: string;
-  /** Undefined: the one that a mapping knows. */
+  /** If undefined, the sheet that a mapping recognises is used. */
   sheet?: string;
   stopped: AbortSignal;
 }
@@ -126,7 +126,7 @@ function problemOf(row: readonly Cell[], used: readonly number[], { columns }: L
   return `column "${columns.names[place]}" has a formula without a saved result: open the workbook in a spreadsheet program and save it`;
 }
 
-/** A cell as a CSV file would have it, in a form that has one meaning. */
+/** Returns a cell as unambiguous CSV text. */
 function cellText(cell: Cell, decimal: DecimalSign): string {
   if (cell === null) return '';
   if (cell instanceof Date) return dateText(cell);

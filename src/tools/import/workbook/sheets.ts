@@ -7,17 +7,19 @@ import { shorten } from '../../../lib/shorten.js';
 import { workbookError, workbookParts } from './archive.js';
 import { plainParts } from './plain-parts.js';
 
-/** A number keeps the digits that the file has. A date is the time on the clock, as if it were UTC. */
+/** A number keeps its digits from the file. A date is the local clock time, represented as UTC. */
 export type Cell = string | boolean | Date | [digits: string] | null;
 
 export interface Sheet {
   readonly name: string;
   readonly rowCount: number;
-  /** Its rows from the first one on, some at a time. */
+  /** Yields all of its rows in batches. */
   batches(): Iterable<Cell[][]>;
 }
 
-/** The library parses without a pause, so a thread of its own runs it: signals are heard, and its heap is freed. */
+/**
+ * The library parses without yielding, so it runs in a worker thread. Signals are then handled, and its heap is freed.
+ */
 const THREAD = `
 const { parentPort, workerData } = require('node:worker_threads');
 const { serialize } = require('node:v8');

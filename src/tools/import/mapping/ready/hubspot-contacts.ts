@@ -10,7 +10,7 @@ const YES = ['true', 'yes', 'Opted Out'];
 
 type Event = ReadyMapping['events'][number];
 
-/** HubSpot exports who has opted out. That somebody has not is no consent. */
+/** HubSpot exports opt-outs. The absence of an opt-out is not a consent. */
 function optOut(column: string, more: NonNullable<Event['when']>): Event {
   return {
     type: 'consent-withdrawn',

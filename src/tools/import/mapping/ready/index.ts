@@ -13,14 +13,14 @@ import { WOOCOMMERCE_ORDERS } from './woocommerce-orders.js';
 export interface NamedMapping {
   readonly name: string;
   readonly mapping: Mapping;
-  /** Columns by which it is recognised, or without which it makes no sense. */
+  /** The columns that identify its files, or that it cannot work without. */
   readonly needs: readonly Names[];
   readonly sales?: SalesReader;
   /** Whether `--customer-id` has replaced the mapping's own columns. */
   readonly isIdChosen?: boolean;
 }
 
-/** Each comes before those that would recognise its files as well. */
+/** Order matters: each mapping comes before the more general ones that would also recognise its files. */
 const READY: Readonly<Record<string, ReadyMapping>> = {
   'shopify-orders': SHOPIFY_ORDERS,
   'shopify-customers': SHOPIFY_CUSTOMERS,

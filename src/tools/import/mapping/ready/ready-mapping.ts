@@ -4,19 +4,19 @@ import type { KeyedEvent } from '../keyed-event.js';
 import type { MappedRecord } from '../mapped-record.js';
 import type { MAPPING } from '../mapping.js';
 
-/** A mapping that is chosen by itself when a file has these of its columns. */
+/** A mapping that is chosen automatically when a file has the columns in `recognisedBy`. */
 export type ReadyMapping = z.input<typeof MAPPING> & {
   readonly recognisedBy: readonly Names[];
   readonly sales?: SalesReader;
 };
 
-/** The money of a shop's records follows from statuses and balances, which takes code. */
+/** Derives the money events of a shop's records from statuses and balances, which a mapping cannot express. */
 export interface SalesReader {
-  /** They follow the events that the mapping describes. @throws BadLine */
+  /** Returns the events that come after the ones that the mapping describes. @throws BadLine */
   eventsOf(record: MappedRecord): KeyedEvent[];
-  /** Why a record is no sale; it reads well after "3 rows". @throws BadLine */
+  /** Says why a record is not a sale, in words that read well after "3 rows". @throws BadLine */
   reasonToLeaveOut?(record: MappedRecord): string | undefined;
-  /** The object that a JSON record stands for, if not itself. */
+  /** Returns the object to read in place of a JSON record, if there is one. */
   unwrap?(object: object): object | undefined;
   /** The customer id that the shop gives to all guests. */
   readonly guestId?: string;
@@ -26,7 +26,7 @@ export interface SalesReader {
   readonly dates: readonly string[];
   /** The columns that describe the order as a whole. Distant rows that differ here are two versions of it. */
   readonly facts?: readonly string[];
-  /** Columns that it reads besides those of the mapping. */
+  /** Matches the columns that it reads besides the mapping's own. */
   readonly numberedColumns?: RegExp;
   /** The columns that describe an item. */
   readonly lines?: readonly string[];

@@ -1,6 +1,6 @@
 import type { ReadyMapping } from './ready-mapping.js';
 
-/** Who a customer is. What a mapping gives no column for is left out. */
+/** The event with a customer's profile. Fields without a column in the mapping are omitted. */
 export const REGISTERED: ReadyMapping['events'][number] = {
   type: 'registered',
   key: 'customer',

@@ -42,7 +42,7 @@ const UNREADABLE_ITEM: Remark = {
     `${counted(orders, 'order')} had items whose price could not be read. These prices were left out; totals are not affected.`,
 };
 
-/** The events of an order. Reads the columns `number`, `method` and those of `references`. */
+/** Returns the events of an order. Reads the columns `number` and `method`, and the columns in `references`. */
 export function orderEvents(
   record: MappedRecord,
   order: ShopOrder,
@@ -64,7 +64,7 @@ export function orderEvents(
   const paidAt = payment?.at ?? placedAt;
   const events = [
     event('order-placed', 'order', placedAt, { itemCount, total, ...(items.length > 0 && { items }) }),
-    // An order for nothing needs no payment, unless the shop has recorded one.
+    // A free order needs no payment, unless the shop has recorded one.
     payment &&
       (payment.amount.amountMinor !== 0 || payment.at !== undefined) &&
       event('payment-received', 'payment', paidAt, {
@@ -101,7 +101,7 @@ export function moneyIn(record: MappedRecord, names: Names, currency: string): M
   return amountMinor === undefined ? undefined : { amountMinor, currency };
 }
 
-/** Shops write refunds with either sign. Undefined for none. */
+/** Adds up refunds, which shops write with either sign. Returns undefined if the sum is zero. */
 export function refundOf(amounts: readonly (Money | undefined)[]): Money | undefined {
   const given = amounts.filter((amount) => amount !== undefined);
   const amountMinor = given.reduce((sum, amount) => sum + Math.abs(amount.amountMinor), 0);
@@ -122,7 +122,7 @@ export function itemsOfRows(record: MappedRecord, quantity: Names, currency: str
   });
 }
 
-/** No sum depends on the price of an item, so an odd one does not stop its order. */
+/** No sum depends on the price of an item, so an unreadable price does not stop its order. */
 export function priceIn(record: MappedRecord, name: string, currency: string): Big | undefined {
   try {
     return record.first(name, (text) => {
@@ -137,7 +137,7 @@ export function priceIn(record: MappedRecord, name: string, currency: string): B
   }
 }
 
-/** An order has at least one item, also when all were refunded or it is for half a kilo. */
+/** An order counts at least one item, even if all were refunded or the quantity is half a kilo. */
 function itemCountOf({ itemCount, items }: ShopOrder): number {
   const count = itemCount ?? items.reduce((sum, { quantity }) => sum.plus(quantity ?? 1), new Big(0));
   return Math.max(1, Math.ceil(count.toNumber()));
@@ -157,7 +157,7 @@ function itemData(
   };
 }
 
-/** A payment does not follow from a status that is not known. */
+/** An unknown status does not imply a payment. */
 export function unknownStatus(status: string): Remark {
   return {
     code: 'unknown-status',

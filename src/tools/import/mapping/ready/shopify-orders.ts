@@ -113,7 +113,7 @@ const REFUND_CONVERTED: Remark = {
     `${counted(orders, 'order')} had refunds in the buyer's currency. They were converted to the shop's currency at the rate of the order.`,
 };
 
-/** GraphQL writes the number that the other exports have as `gid://shopify/Customer/7`. */
+/** GraphQL writes a customer number as `gid://shopify/Customer/7`. The other exports have the plain number. */
 function withCustomerNumber(order: {
   readonly customer?: { readonly id?: unknown } | null;
 }): object | undefined {

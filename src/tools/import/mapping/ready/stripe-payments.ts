@@ -74,7 +74,7 @@ interface StripeObject {
   readonly receipt_email?: unknown;
 }
 
-/** A charge knows all of its refunds. Reading intents and refunds as their charges makes each payment count once. */
+/** A charge lists all of its refunds. Reading intents and refunds as their charges makes each payment count once. */
 function chargeOf(outer: StripeObject): object | undefined {
   if (outer.object !== 'payment_intent' && outer.object !== 'refund') return undefined;
   const charge: StripeObject | undefined = [outer.latest_charge, outer.charge, outer.charges?.data?.[0]].find(

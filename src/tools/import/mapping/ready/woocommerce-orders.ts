@@ -20,7 +20,7 @@ const STATUS_WORDS = {
   unpaid:
     'pending pendingPayment onHold zahlungAusstehend inWartestellung wartend enAttente attentePaiement pendienteDePago enEspera inAttesaDiPagamento inSospeso wachtendOpBetaling inDeWacht',
   cancelled: 'cancelled canceled storniert annulée annulé cancelado annullato geannuleerd',
-  /** Orders that never came about. */
+  /** Orders that were never placed. */
   notPlaced: 'failed fehlgeschlagen échouée fallido fallito mislukt checkout-draft auto-draft draft trash',
 };
 type Status = keyof typeof STATUS_WORDS;
