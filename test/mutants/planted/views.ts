@@ -11,6 +11,12 @@ export const VIEW_BUGS: readonly PlantedBug[] = [
         'if (entry.keepers.some(({ id, counter }) => counterOf(id) !== counter))',
         'entry = { ...entry, keepers: entry.keepers.map((one) => ({ ...one, counter: counterOf(one.id) })) }; if (false)',
       ),
+      // A step-down normally discards what the leader has counted.
+      insertAfter(
+        'src/partition/views/views-job.ts',
+        'open(scope: PartitionScope): Deriver {',
+        'if (this.latest?.isOpen) return this.latest; scope = new PartitionScope(this.copy);',
+      ),
     ],
     caughtBy: ['questions', 'kept-rows'],
     world: 'questionsToManyLeaders',
@@ -33,7 +39,7 @@ export const VIEW_BUGS: readonly PlantedBug[] = [
       replace(
         'src/partition/views/deriver.ts',
         'const counted = this.counted(view, index);',
-        'index = 0; const counted = this.counted(view, index);',
+        'const counted = this.counted(view, 0);',
       ),
     ],
     caughtBy: ['questions'],
