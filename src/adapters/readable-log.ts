@@ -16,9 +16,9 @@ const INDENT = ' '.repeat('18:02:29 error '.length);
  */
 export function readableLogLine(json: string, columns: number, colours: Colors): string {
   const { level, time, msg, error, ...fields } = JSON.parse(json) as LogRecord;
-  const told = msg.split(/[:.,;()]*(?:\s+\(?|$)/);
+  const words = msg.split(/[:.,;()]*(?:\s+\(?|$)/);
   const unreported = Object.entries(fields)
-    .filter(([, value]) => ![value].flat().every((item) => told.includes(textOf(item))))
+    .filter(([, value]) => ![value].flat().every((item) => words.includes(textOf(item))))
     .map(([name, value]) => `${name}=${textOf(value)}`);
   const text = printable(unreported.length === 0 ? msg : `${msg} (${unreported.join(' ')})`);
   const stack = errorText(error).split('\n').filter(Boolean).map(printable);

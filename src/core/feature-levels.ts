@@ -12,7 +12,7 @@ export const FEATURE_LEVELS = {
   /** Customers have values, and one append may go to several streams. */
   customerValues: 3,
   /** Indexes and projections are kept. */
-  keepers: 3,
+  views: 3,
   /** Partitions are split, and replicas are placed by hand. */
   partitionSplits: 4,
   /** Streams of some aggregates keep their latest events only. */

@@ -64,17 +64,17 @@ describe('the explanation of a value', () => {
   });
 
   it('gives others their turn, and ends when nobody waits for it any more', async () => {
-    let turns = 0;
+    let slices = 0;
     const clock = {
       ...systemClock,
       // Every look at the clock takes a millisecond.
-      monotonicMs: () => ++turns,
+      monotonicMs: () => ++slices,
       defer: (task: () => void) => systemClock.defer(task),
     };
     await expect(explain(storeOf(1000), 'sum', { ...anyCall, deadlineMs: 20 }, clock)).rejects.toMatchObject({
       code: 'DEADLINE_EXCEEDED',
     });
-    expect(turns).toBeLessThan(30);
+    expect(slices).toBeLessThan(30);
     const gone = { ...anyCall, isCancelled: true };
     await expect(explain(storeOf(1000), 'sum', gone, clock)).rejects.toMatchObject({ code: 'CANCELLED' });
   });

@@ -53,7 +53,7 @@ it('a damaged state of a consumer is reported as a loss', async () => {
 
 it.each(['damage', 'lose'] as const)('the report says when consumers begin anew: %s', async (hurtRow) => {
   const { hurt } = await begin();
-  await hurt[hurtRow](ada.slot.keepers());
+  await hurt[hurtRow](ada.slot.checkpoints());
   expect((await hurt.look()).findings).toEqual([
     expect.objectContaining({
       severity: 'damage',

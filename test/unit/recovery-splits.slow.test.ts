@@ -181,11 +181,11 @@ it('a part that is about to be split off is copied anew when anything was damage
   const keys = await slotOf(0);
   const copy = encodeSplitCopy({ child: RANGES.length, atHash: PART / 2, slot: copySlot });
   await hurt.put(keys.splitCopy(), copy);
-  await hurt.put(new SlotKeys(copySlot).keepers(), Buffer.of());
+  await hurt.put(new SlotKeys(copySlot).checkpoints(), Buffer.of());
   expect(await hurt.look()).toMatchObject({ healthy: true, findings: [] });
-  await hurt.damage(new SlotKeys(copySlot).keepers());
+  await hurt.damage(new SlotKeys(copySlot).checkpoints());
   expect(verdictOf(await hurt.look())).toEqual({ healthy: false, lost: {} });
-  await hurt.put(new SlotKeys(copySlot).keepers(), Buffer.of());
+  await hurt.put(new SlotKeys(copySlot).checkpoints(), Buffer.of());
   await hurt.lose(keys.splitCopy());
   // Whoever is removed later would still be there.
   expect(verdictOf(await hurt.look())).toEqual({ healthy: false, lost: {} });

@@ -51,7 +51,7 @@ export class CheckpointsMoment {
 
   constructor(options: CheckpointsMomentOptions) {
     const { storage, keys, range } = options;
-    const row = storage.getSync(keys.keepers());
+    const row = storage.getSync(keys.checkpoints());
     const records = row === undefined ? [] : decodeCheckpoints(row).keepers;
     this.range = range;
     this.checkpoints = new Map(records.map((record) => [record.number, portable(record, options)]));

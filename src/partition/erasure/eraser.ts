@@ -131,7 +131,8 @@ export class Eraser {
       erasures.flatMap<RowKind>((erasure) => (isOfValues(erasure) ? VALUE_KINDS : STREAM_KINDS)),
     );
     // A removal also deletes the customer's rows in views, which are in the order of other keys.
-    const viewKinds = scope.get(scope.keys.keepers()) === undefined ? [] : kindsWhere('removal', 'keeper');
+    const viewKinds =
+      scope.get(scope.keys.checkpoints()) === undefined ? [] : kindsWhere('removal', 'keeper');
     const rangesIn = (keys: SlotKeys) => [
       ...[...kinds].flatMap((kind) =>
         isWhole || cellOf(kind, 'key') !== 'hash'

@@ -48,15 +48,15 @@ export async function explainValue(
 ): Promise<Explanation> {
   const revision = await lastRevision(store, request, hash);
   return await explanations.run(async () => {
-    const turns = new TimeSlice(clock, context);
-    const { events, folded } = await history(store, request, hash, revision, turns);
+    const slices = new TimeSlice(clock, context);
+    const { events, folded } = await history(store, request, hash, revision, slices);
     const initial = await stateBefore(store, request, hash, events);
     const fold = new PartialFold(
       initial === undefined ? aggregate : { ...aggregate, initial },
       folded,
       request.path,
     );
-    const { value, places } = await inTimeSlices(eventsBehind(fold), turns);
+    const { value, places } = await inTimeSlices(eventsBehind(fold), slices);
     const behind = places.map((place) => newestShape(events[place]!, aggregate));
     checkSize(behind);
     return {
@@ -105,7 +105,7 @@ async function history(
   { customerId, aggregateType }: ExplainRequest,
   hash: number,
   toRevision: number,
-  turns: TimeSlice,
+  slices: TimeSlice,
 ): Promise<{ events: RecordedEvent[]; folded: FoldedEvent[] }> {
   const request: ReadRequest = {
     ...{ customerId, aggregateType, toRevision },
@@ -124,7 +124,7 @@ async function history(
       events.push(event);
       folded.push(foldedEvent(event));
       sizeBytes += messageSizeBytes(event);
-      if (turns.isOver) await turns.next();
+      if (slices.isOver) await slices.next();
     }
     if (events.length > LIMITS.explainedEventsMax || sizeBytes > LIMITS.explainedBytesMax) {
       throw new RingfoldError(
@@ -150,11 +150,11 @@ function foldedEvent(event: RecordedEvent): FoldedEvent {
 
 const NO_METADATA = Object.freeze({});
 
-async function inTimeSlices<Result>(steps: Steps<Result>, turns: TimeSlice): Promise<Result> {
+async function inTimeSlices<Result>(steps: Steps<Result>, slices: TimeSlice): Promise<Result> {
   for (;;) {
     const step = steps.next();
     if (step.done) return step.value;
-    if (turns.isOver) await turns.next();
+    if (slices.isOver) await slices.next();
   }
 }
 

@@ -14,7 +14,7 @@ import type { Restoration } from './restoration.js';
 export interface RestorationTarget {
   keys: SlotKeys;
   rows: CustomerRows;
-  keepers: CheckpointRows;
+  checkpoints: CheckpointRows;
   restoration: Restoration;
 }
 
@@ -26,7 +26,7 @@ export function applyRestoration(
   batch: RowBatch,
 ): Outcome {
   const { restoreId, step } = entry;
-  const { restoration, rows, keepers, keys } = target;
+  const { restoration, rows, checkpoints, keys } = target;
   const before = restoration.latest;
   const phase = before.restoreId === restoreId ? before.phase : undefined;
   switch (step.kind) {
@@ -42,9 +42,9 @@ export function applyRestoration(
       if (phase === undefined) return { kind: 'refused', error: notBegun() };
       if (phase !== 'reserved') break;
       // Workers and searches may have started consumers and views in the empty cluster. The backup's replace them.
-      const known = keepers.latest();
+      const known = checkpoints.latest();
       rows.versions.raise(batch, index, step.versionsUntil);
-      keepers.putCheckpoints(batch, { ...known, keepers: [] });
+      checkpoints.putCheckpoints(batch, { ...known, keepers: [] });
       restoration.put(batch, {
         restoreId,
         phase: 'filling',
@@ -63,7 +63,7 @@ export function applyRestoration(
       applyRestoredSet(
         { ...entry, ...step.set, derivedAtIndex: index },
         index,
-        { customers: rows, keepers, keys },
+        { customers: rows, checkpoints, keys },
         batch,
       );
       break;

@@ -19,7 +19,7 @@ export function applyTruncation(
   entry: TruncationEntry,
   address: CustomerAddress,
   index: number,
-  { rows, keepers, keys }: { rows: CustomerRows; keepers: CheckpointRows; keys: SlotKeys },
+  { rows, checkpoints, keys }: { rows: CustomerRows; checkpoints: CheckpointRows; keys: SlotKeys },
   batch: RowBatch,
 ): AppendDecision {
   const { aggregateType } = entry;
@@ -29,7 +29,7 @@ export function applyTruncation(
   const isWanted =
     entry.expectedFirstRevision === undefined
       ? head === undefined && rows.latestAppend(rows.appendKey(address, entry.nextAppendId)) === undefined
-      : head !== undefined && isInside(entry, head) && isCounted(entry, keepers.latest());
+      : head !== undefined && isInside(entry, head) && isCounted(entry, checkpoints.latest());
   if (!isWanted) return { outcome: { kind: 'cut', isApplied: false, index }, commits: [] };
 
   // Removed revisions are not used again, so a restored stream begins after them.

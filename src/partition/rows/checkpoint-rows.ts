@@ -7,11 +7,11 @@ import type { SlotKeys } from './keys.js';
 /** Rows that were put and are not durable yet, by key. Null stands for a deletion. */
 class StagedRows {
   readonly rows = new Map<string, Uint8Array | null>();
-  keepers: Checkpoints | undefined;
+  checkpoints: Checkpoints | undefined;
 
   clear(): void {
     this.rows.clear();
-    this.keepers = undefined;
+    this.checkpoints = undefined;
   }
 }
 
@@ -36,7 +36,7 @@ export class CheckpointRows {
   /** What readers may see. */
   published(): Checkpoints {
     if (this.durable === undefined) {
-      const row = this.storage.getSync(this.keys.keepers());
+      const row = this.storage.getSync(this.keys.checkpoints());
       this.durable = row === undefined ? NO_CHECKPOINTS : decodeCheckpoints(row);
     }
     return this.durable;
@@ -44,7 +44,7 @@ export class CheckpointRows {
 
   /** What the next decision must see. */
   latest(): Checkpoints {
-    return this.staged.keepers ?? this.sealed.keepers ?? this.published();
+    return this.staged.checkpoints ?? this.sealed.checkpoints ?? this.published();
   }
 
   /** As `latest`, for any row. */
@@ -57,9 +57,9 @@ export class CheckpointRows {
     return this.storage.getSync(key);
   }
 
-  putCheckpoints(batch: RowBatch, keepers: Checkpoints): void {
-    batch.put(this.keys.keepers(), encodeCheckpoints(keepers));
-    this.staged.keepers = keepers;
+  putCheckpoints(batch: RowBatch, checkpoints: Checkpoints): void {
+    batch.put(this.keys.checkpoints(), encodeCheckpoints(checkpoints));
+    this.staged.checkpoints = checkpoints;
   }
 
   /** Puts a row, or deletes it (null). */
@@ -78,7 +78,7 @@ export class CheckpointRows {
 
   /** The sealed rows are durable. Returns the checkpoints if they have changed. */
   publish(): Checkpoints | undefined {
-    const { keepers: next } = this.sealed;
+    const { checkpoints: next } = this.sealed;
     if (next !== undefined) {
       const isKept = ({ number }: CheckpointRecord) => next.keepers.some((one) => one.number === number);
       this.hasDropped ||= this.durable?.keepers.every(isKept) === false;

@@ -127,7 +127,7 @@ export class SlotKeys {
     return key;
   }
 
-  keepers(): Buffer {
+  checkpoints(): Buffer {
     return this.key('keepers', 0);
   }
 

@@ -158,7 +158,7 @@ export class Track {
 
   private async save(keepers: CheckpointChange[], derivedAtIndex: number): Promise<void> {
     const { scope, environment } = this.context;
-    checkFeatureLevel(environment.featureLevel(), FEATURE_LEVELS.keepers, 'keep indexes');
+    checkFeatureLevel(environment.featureLevel(), FEATURE_LEVELS.views, 'keep indexes');
     const { cursor } = this.feed;
     const dropped = cursor.scan === undefined ? this.replacedVersions() : [];
     if (!(await saveCheckpoints(scope, cursor, { keepers, derivedAtIndex, dropped }))) {

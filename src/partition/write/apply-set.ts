@@ -21,7 +21,7 @@ import type { Outcome } from './outcome.js';
 
 interface SetRows {
   customers: CustomerRows;
-  keepers: CheckpointRows;
+  checkpoints: CheckpointRows;
   keys: SlotKeys;
 }
 
@@ -41,7 +41,7 @@ export function applySet(
   rows: SetRows,
   batch: RowBatch,
 ): { outcome: Outcome; gone: Pick<GoneCustomers, 'late' | 'hasLeavers'> } {
-  const known = rows.keepers.latest();
+  const known = rows.checkpoints.latest();
   const gone = new GoneCustomers(entry, rows.customers, rows.keys);
   const counterOf = (id: string) => known.keepers.find((checkpoint) => checkpoint.id === id)?.counter ?? 0;
   if (entry.keepers.some(({ id, counter }) => counterOf(id) !== counter))
@@ -59,8 +59,8 @@ export function applyRestoredSet(entry: SetEntry, index: number, rows: SetRows, 
 }
 
 function putSet(entry: SetEntry, index: number, gone: GoneCustomers, rows: SetRows, batch: RowBatch): void {
-  const next = advance(rows.keepers.latest(), entry, index);
-  const changes = new CheckpointChanges(rows.keepers, rows.keys);
+  const next = advance(rows.checkpoints.latest(), entry, index);
+  const changes = new CheckpointChanges(rows.checkpoints, rows.keys);
   for (const change of entry.keepers) {
     const checkpoint = next.keepers.find(({ id }) => id === change.id)!;
     const isGone = (customerId: string) => gone.has(customerId, checkpoint.aggregateType);
@@ -80,18 +80,18 @@ function putSet(entry: SetEntry, index: number, gone: GoneCustomers, rows: SetRo
         changes.put(rowKey, encodeTotal({ value, expiresAtMs }));
     }
   }
-  rows.keepers.putCheckpoints(batch, next);
+  rows.checkpoints.putCheckpoints(batch, next);
   changes.writeTo(batch);
 }
 
 /** Reads all that views and consumers keep under a customer's name. The returned function deletes it. */
 export function keptOf(
   address: CustomerAddress,
-  rows: { keepers: CheckpointRows; keys: SlotKeys },
+  rows: { checkpoints: CheckpointRows; keys: SlotKeys },
 ): (aggregateTypes: readonly string[], batch: RowBatch) => void {
-  const { keepers } = rows.keepers.latest();
+  const { keepers } = rows.checkpoints.latest();
   const forget = keepers.map((checkpoint) => {
-    const changes = new CheckpointChanges(rows.keepers, rows.keys);
+    const changes = new CheckpointChanges(rows.checkpoints, rows.keys);
     const { customerId } = address;
     if (checkpoint.isByCustomer)
       changes.put(rows.keys.ofCheckpoint('total', checkpoint.number, encodeKey(customerId)), null);
@@ -149,8 +149,8 @@ class GoneCustomers {
     this.keys = keys;
     this.derivedAtIndex = derivedAtIndex;
     for (const { aggregateType, isByCustomer, customers, totals } of keepers) {
-      for (const { customerId } of customers) this.look(customerId, aggregateType);
-      if (isByCustomer) for (const { key } of totals) this.look(String(decodeKey(key).key), aggregateType);
+      for (const { customerId } of customers) this.inspect(customerId, aggregateType);
+      if (isByCustomer) for (const { key } of totals) this.inspect(String(decodeKey(key).key), aggregateType);
     }
   }
 
@@ -158,7 +158,7 @@ class GoneCustomers {
     return this.isGone.get(`${aggregateType}\0${customerId}`)!;
   }
 
-  private look(customerId: string, aggregateType: string): void {
+  private inspect(customerId: string, aggregateType: string): void {
     const name = `${aggregateType}\0${customerId}`;
     if (this.isGone.has(name)) return;
     const address = customerAddress('', customerId, customerHash('', customerId));

@@ -70,7 +70,7 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
   private readonly target: {
     keys: SlotKeys;
     rows: CustomerRows;
-    keepers: CheckpointRows;
+    checkpoints: CheckpointRows;
     restoration: Restoration;
   };
   private applied: Applied[] = [];
@@ -82,7 +82,7 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
     const { keys, customers, checkpoints, restoration } = options.copy;
     this.options = options;
     this.copy = options.copy;
-    this.target = { keys, rows: customers, keepers: checkpoints, restoration };
+    this.target = { keys, rows: customers, checkpoints, restoration };
   }
 
   get stoppedBy(): RingfoldError | undefined {
@@ -121,8 +121,8 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
         // It was derived from the empty partition, for views that the restore has replaced.
         if (entry.keepers.length > 0 && entry.derivedAtIndex < restoration.latest.restoredAtIndex)
           return { kind: 'set', isApplied: false, index };
-        const { rows: customers, keepers, keys } = this.target;
-        const { outcome, gone } = applySet(entry, index, { customers, keepers, keys }, batch);
+        const { rows: customers, checkpoints, keys } = this.target;
+        const { outcome, gone } = applySet(entry, index, { customers, checkpoints, keys }, batch);
         for (const { address, removed } of gone.late) this.putErasure(removed, address, index, batch);
         if (gone.hasLeavers) this.applied.push({ kind: 'forgotten' });
         return outcome;

@@ -170,7 +170,7 @@ export class KeyQueries implements CustomerQueries {
     this.checkJoined();
     checkFeatureLevel(
       this.options.engine.catalog.featureLevel,
-      FEATURE_LEVELS.keepers,
+      FEATURE_LEVELS.views,
       'keep indexes and projections',
     );
     const token = decodePageToken(versions.map(idOf), request.pageToken);

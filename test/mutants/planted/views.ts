@@ -62,7 +62,7 @@ export const VIEW_BUGS: readonly PlantedBug[] = [
     patches: [
       replace(
         'src/partition/write/apply-set.ts',
-        'const { keepers } = rows.keepers.latest();',
+        'const { keepers } = rows.checkpoints.latest();',
         'const keepers = [];',
       ),
     ],

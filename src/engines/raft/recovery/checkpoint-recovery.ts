@@ -37,7 +37,10 @@ export class CheckpointRecovery {
   async check(): Promise<void> {
     const { recovery, keys, where } = this;
     const { log } = recovery;
-    const { value: all = NO_CHECKPOINTS, isDamaged } = await recovery.read(keys.keepers(), decodeCheckpoints);
+    const { value: all = NO_CHECKPOINTS, isDamaged } = await recovery.read(
+      keys.checkpoints(),
+      decodeCheckpoints,
+    );
     this.kept = { ...all, keepers: all.keepers.filter((record) => consumerOf(record) !== undefined) };
     let hasRows = false;
     const damaged = { ofViews: 0, ofConsumers: 0 };
@@ -73,8 +76,8 @@ export class CheckpointRecovery {
       if (record === undefined) recovery.delete(row.key);
       else await this.mendConsumed(row, record);
     }
-    if (kept.keepers.length === 0) recovery.delete(keys.keepers());
-    else recovery.put(keys.keepers(), encodeCheckpoints(kept));
+    if (kept.keepers.length === 0) recovery.delete(keys.checkpoints());
+    else recovery.put(keys.checkpoints(), encodeCheckpoints(kept));
   }
 
   private async mendConsumed(row: FoundRow, { aggregateType }: CheckpointRecord): Promise<void> {

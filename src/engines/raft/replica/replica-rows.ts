@@ -113,10 +113,6 @@ export class ReplicaRows {
     this.firstEntry = Math.max(this.firstEntry, last + 1);
   }
 
-  get hasEntries(): boolean {
-    return this.firstEntry <= this.lastEntry;
-  }
-
   /** Writes the term, vote and log start if they have changed. The start is irrelevant for a log without entries. */
   putState(batch: RowBatch, hardState: HardState | undefined, logStart: Position | undefined): void {
     const isStartNew = logStart !== undefined && logStart.index !== this.logStart.index;

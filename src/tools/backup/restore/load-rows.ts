@@ -18,7 +18,7 @@ export interface LoadOptions {
   /** The oldest first; of format 2. */
   chain: readonly Backup[];
   restoreId: string;
-  keepers: CheckpointsRestore;
+  checkpoints: CheckpointsRestore;
   /** What is to stay out, from its beginning each time. */
   removals?: (() => AsyncIterable<CustomerHistory>) | undefined;
   untilMs?: number | undefined;
@@ -64,7 +64,7 @@ export async function loadRows(options: LoadOptions): Promise<RestoredTotals> {
   await sender.flush();
   if (digest !== undefined)
     checkDigests(chain.at(-1)!, digest.value, '. The cluster stays closed: start a new one');
-  await options.keepers.run({
+  await options.checkpoints.run({
     ranges: partitions,
     async send(hash, content) {
       await rate?.take(content.length, callOptions.signal);

@@ -13,7 +13,7 @@ import type { RestoredTotals } from './history-writer.js';
 import { type LoadOptions, loadRows, originOf, takeStep } from './load-rows.js';
 import { CheckpointsRestore } from './restore-checkpoints.js';
 
-export interface RowRestoreOptions extends Omit<LoadOptions, 'restoreId' | 'keepers'> {
+export interface RowRestoreOptions extends Omit<LoadOptions, 'restoreId' | 'checkpoints'> {
   isRemoved?: IsRemoved | undefined;
   /** Equal for the same removals; null without any. */
   removalsDigest: string | null;
@@ -47,12 +47,12 @@ export async function restoreRows(options: RowRestoreOptions): Promise<RowRestor
   if (target.finished !== undefined) return { totals: undefined, finished: target.finished };
   if (target.partitions.some(({ restoredAtIndex }) => restoredAtIndex > 0))
     await onNote('continuing the restore that broke off');
-  const keepers = await CheckpointsRestore.prepare({ ...options, views: target.views });
-  for (const note of [modelNote(target.model, model), ...keepers.lines, lockOutNote(accounts)])
+  const checkpoints = await CheckpointsRestore.prepare({ ...options, views: target.views });
+  for (const note of [modelNote(target.model, model), ...checkpoints.lines, lockOutNote(accounts)])
     if (note !== undefined) await onNote(note);
 
   try {
-    const totals = await loadRows({ ...options, restoreId, keepers });
+    const totals = await loadRows({ ...options, restoreId, checkpoints });
     const origins = originsAfterRestore(originOf(manifest, untilMs), manifest.origins);
     return { totals, finished: await finish(options, { kind: 'finish', restoreId, accounts, origins }) };
   } catch (thrown) {

@@ -51,12 +51,12 @@ export async function verifyRestore(
   try {
     if (format !== ROW_FORMAT) return await restoreFormat1(node, chain, callOptions, onProgress);
     for (const { start } of newest.manifest.parts) await splitAt(node.admin, start, stopped);
-    const keepers = await CheckpointsRestore.prepare({ chain });
+    const checkpoints = await CheckpointsRestore.prepare({ chain });
     await loadRows({
       client: node.client,
       chain,
       restoreId: id.replaceAll('-', ''),
-      keepers,
+      checkpoints,
       callOptions,
       onProgress,
     });
