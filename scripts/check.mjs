@@ -8,7 +8,7 @@ const steps = [
   ['lint and format', [toolScript('biome'), 'check', '--error-on-warnings', '.']],
   ['generated Python', ['scripts/generate-python.mjs', '--check']],
   ['generated docs', ['scripts/generate-docs.mjs', '--check']],
-  ['import rules', [toolScript('vitest'), 'run', 'test/unit/import-rules.test.ts']],
+  ['structure', [toolScript('vitest'), 'run', 'import-rules.test', 'no-patched-prototypes.test']],
 ];
 
 const failed = steps.filter(([name, args]) => {
