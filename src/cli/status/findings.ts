@@ -1,9 +1,9 @@
+import type { ConsumerProgress } from '../../core/cluster-admin.js';
 import { BUILT_IN_STATE_VERSIONS_FROM } from '../../core/model/built-in-versions.js';
 import { gapsText } from '../../core/model/model-summary.js';
 import { groupBy } from '../../lib/group-by.js';
 import { counted, printable } from '../../lib/printable.js';
 import type { ClusterStatus, MemberStatusView } from './cluster-status.js';
-import { type ConsumerFinding, consumerFindings } from './consumer-findings.js';
 import { numberRanges } from './number-ranges.js';
 
 /** A problem makes the cluster degraded; a warning is worth knowing. */
@@ -34,7 +34,9 @@ export type FindingKind =
   | 'derived_changed'
   | 'derived_slow'
   | 'derived_clashing'
-  | ConsumerFinding['kind']
+  | 'consumer_blocked'
+  | 'consumer_lagging'
+  | 'consumer_parked'
   | 'ports_unprotected'
   | 'upgrade_waits';
 
@@ -287,4 +289,43 @@ function tooSmall(present: number): Finding {
   const missing = counted(TOLERANT_MEMBERS_MIN - present, 'more node');
   const message = `NOT FAULT-TOLERANT: ${what}. Start ${missing} with --join`;
   return { severity: 'warning', kind: 'no_tolerance', message };
+}
+
+/** A running consumer lags when its oldest unhandled event is this old. */
+const LAGGING_MS = 60_000;
+
+/** Consumers that are blocked, lag behind, or have parked events. Each node reports the partitions that it leads. */
+function consumerFindings({ members }: ClusterStatus): Finding[] {
+  const all = members.flatMap(({ node }) => node?.consumers ?? []);
+  return [...groupBy(all, ({ name }) => name)].flatMap(([name, parts]) => findingsOfConsumer(name, parts));
+}
+
+function findingsOfConsumer(name: string, parts: readonly ConsumerProgress[]): Finding[] {
+  const waiting = parts.reduce((sum, { waitingCount }) => sum + waitingCount, 0);
+  const parked = parts.reduce((sum, { parkedCount }) => sum + parkedCount, 0);
+  const behindMs = Math.max(...parts.map((part) => part.behindMs));
+  const isRunning = parts.some(({ processes }) => processes > 0);
+  const findings: Finding[] = [];
+  if (waiting > 0) {
+    const message = `the consumer ${name} is blocked by ${counted(waiting, 'failed event')}. See \`ringfold consumers\``;
+    findings.push({ severity: 'problem', kind: 'consumer_blocked', message });
+  }
+  if (isRunning ? behindMs >= LAGGING_MS : behindMs > 0) {
+    const remedy = isRunning
+      ? 'Start more processes, or raise their concurrency'
+      : `No process runs: start one, or run \`ringfold consumers forget ${name}\``;
+    const message = `the consumer ${name} is ${ageText(behindMs)} behind. ${remedy}`;
+    findings.push({ severity: 'warning', kind: 'consumer_lagging', message });
+  }
+  if (parked > 0) {
+    const message = `the consumer ${name} has ${counted(parked, 'parked event')}. See \`ringfold consumers\``;
+    findings.push({ severity: 'warning', kind: 'consumer_parked', message });
+  }
+  return findings;
+}
+
+function ageText(ageMs: number): string {
+  if (ageMs < 120_000) return counted(Math.ceil(ageMs / 1000), 'second');
+  if (ageMs < 7_200_000) return counted(Math.round(ageMs / 60_000), 'minute');
+  return counted(Math.round(ageMs / 3_600_000), 'hour');
 }

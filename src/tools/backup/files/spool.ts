@@ -8,7 +8,6 @@ import type { Session } from '../../terminal/session.js';
 import { MANIFEST_FILE, parseManifest, partFile } from '../format/manifest.js';
 import { type ByteSource, damaged, encodeRecord, readRecord } from '../format/records.js';
 import { isInS3, kindOf, openFile } from './files.js';
-import { PipeSource } from './pipe-source.js';
 
 /** Whether a path names what `backup -` has written, and not the directory of a backup. */
 export async function isStreamed(path: string): Promise<boolean> {
@@ -76,5 +75,32 @@ async function spoolInto(directory: string, source: ByteSource): Promise<void> {
     } finally {
       await file.close();
     }
+  }
+}
+
+/** What comes through a pipe. */
+class PipeSource implements ByteSource {
+  readonly name: string;
+  readonly #chunks: AsyncIterator<Uint8Array>;
+  #rest: Buffer = Buffer.alloc(0);
+
+  constructor(name: string, input: AsyncIterable<Uint8Array>) {
+    this.name = name;
+    this.#chunks = input[Symbol.asyncIterator]();
+  }
+
+  async read(sizeBytes: number): Promise<Buffer> {
+    const parts = [this.#rest];
+    let length = this.#rest.length;
+    while (length < sizeBytes) {
+      const { done, value } = await this.#chunks.next();
+      if (done) break;
+      const chunk = Buffer.from(value);
+      parts.push(chunk);
+      length += chunk.length;
+    }
+    const all = Buffer.concat(parts);
+    this.#rest = all.subarray(sizeBytes);
+    return all.subarray(0, sizeBytes);
   }
 }

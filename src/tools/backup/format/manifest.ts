@@ -1,8 +1,10 @@
 import { crc32 } from 'node:zlib';
 import { z } from 'zod';
+import type { Account } from '../../../core/access/account.js';
+import type { Origin } from '../../../core/cluster/origin.js';
 import { RingfoldError } from '../../../core/errors.js';
 import { HASH_SPACE_SIZE } from '../../../core/hash.js';
-import { ACCOUNT, count, MARKS, MODEL, ORIGIN } from './cluster-schemas.js';
+import type { ModelSummary } from '../../../core/model/model-summary.js';
 import { damaged } from './records.js';
 
 /** Format 1 holds customers' histories, and format 2 the rows of the store. */
@@ -11,6 +13,60 @@ export const ROW_FORMAT = 2;
 export const MANIFEST_FILE = 'manifest.json';
 
 const time = z.iso.datetime();
+const count = z.int().min(0);
+const names = z.array(z.string()).readonly();
+
+const MARKS = z.array(z.object({ firstIndex: count, mark: count })).readonly();
+
+// The schemas of accounts, model and origins are typed, so that a new field cannot be forgotten.
+const ACCOUNT: z.ZodType<Account> = z.object({
+  name: z.string(),
+  rights: z.object({
+    read: names,
+    append: names,
+    remove: names,
+    indexes: names,
+    projections: names,
+    values: names,
+    consumers: names,
+    operate: z.boolean(),
+    masked: z.boolean(),
+  }),
+  tokens: z.array(z.object({ hash: z.string(), expiresAtMs: count })),
+  commonName: z.string(),
+});
+
+const views = z.array(z.object({ name: z.string(), version: count }));
+
+const MODEL: z.ZodType<ModelSummary> = z.array(
+  z.object({
+    type: z.string(),
+    stateVersion: count,
+    events: z.array(z.object({ type: z.string(), version: count })),
+    indexes: views,
+    projections: views,
+    stages: z.array(z.object({ name: z.string(), fingerprint: z.string() })),
+  }),
+);
+
+const ORIGIN: z.ZodType<Origin> = z.looseObject({
+  clusterId: z.string(),
+  foundedPartitionCount: count,
+  indexBase: count,
+  takenAtMs: z.int(),
+  restoredAtMs: z.int(),
+  untilMs: z.int().optional(),
+  parts: z.array(
+    z.object({
+      partition: count,
+      start: count,
+      end: count,
+      index: count,
+      restoredAtIndex: count,
+      marks: MARKS,
+    }),
+  ),
+});
 
 /** The snapshot of one partition. */
 const PART = z.object({

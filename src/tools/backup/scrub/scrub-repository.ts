@@ -1,4 +1,3 @@
-/** Erases removed customers from the backups of a repository. ADR 37 explains why every step is safe against a crash. */
 import { createHash } from 'node:crypto';
 import { RingfoldError } from '../../../core/errors.js';
 import { absolute, kindOf, list, nameOf, parentOf, resolve } from '../files/files.js';
@@ -8,8 +7,14 @@ import { damaged } from '../format/records.js';
 import { Ledgers } from '../removals/ledgers.js';
 import { newerThan, type Removal, type RemovedCustomer, select } from '../removals/removal.js';
 import { type Kept, type Scratch, withScratch } from '../removals/scratch.js';
-import { openBackup, readBackup, readRepository } from '../repository/repository.js';
-import { Chains } from './chains.js';
+import {
+  chainIn,
+  openBackup,
+  type Repository,
+  readBackup,
+  readRepository,
+  startOf,
+} from '../repository/repository.js';
 import {
   deleteLeftovers,
   deleteUnfinished,
@@ -20,6 +25,8 @@ import {
 import { type Erased, rewriteBackup } from './rewrite-backup.js';
 import { historyChanges } from './scrub-histories.js';
 import { RowChanges } from './scrub-rows.js';
+
+/** Erases removed customers from the backups of a repository. ADR 37 explains why every step is safe against a crash. */
 
 export interface ScrubOptions {
   /** A repository, or one backup: then its chain is scrubbed, with all backups that continue it. */
@@ -250,4 +257,43 @@ export function noRepository(location: string): RingfoldError {
     'INVALID_ARGUMENT',
     `${location} has no backups. Name the directory that holds them`,
   );
+}
+
+/** How the backups of a repository continue each other. */
+class Chains {
+  readonly #repository: Repository;
+  readonly #byId: ReadonlyMap<string, Backup>;
+
+  constructor(repository: Repository) {
+    this.#repository = repository;
+    this.#byId = new Map(repository.backups.map((backup) => [backup.manifest.id, backup]));
+  }
+
+  /** Returns as much of a backup's chain as the repository has, the oldest first. */
+  of(backup: Backup): Backup[] {
+    const chain = [backup];
+    for (;;) {
+      const base = this.#byId.get(chain[0]!.manifest.since?.id ?? '');
+      if (base === undefined || chain.includes(base)) return chain;
+      chain.unshift(base);
+    }
+  }
+
+  areRelated(one: Backup, other: Backup): boolean {
+    return this.of(one)[0]!.manifest.id === this.of(other)[0]!.manifest.id;
+  }
+
+  /** Returns the whole chain, as a restore finds it. @throws INVALID_ARGUMENT if a backup is missing */
+  open(backup: Backup): Promise<Backup[]> {
+    return chainIn(this.#repository, backup);
+  }
+
+  /** The newest chain first, and each backup before the one that it continues, whatever the clocks said. */
+  inScrubOrder(backups: readonly Backup[]): Backup[] {
+    return backups
+      .map((backup) => ({ backup, chain: this.of(backup) }))
+      .map(({ backup, chain }) => ({ backup, depth: chain.length, at: startOf(chain[0]!) }))
+      .sort((one, other) => other.at - one.at || other.depth - one.depth)
+      .map(({ backup }) => backup);
+  }
 }

@@ -1,16 +1,21 @@
 import type { AdminClient } from '../../../client/admin-types.js';
-import { counted } from '../../../lib/printable.js';
+import { RingfoldError } from '../../../core/errors.js';
+import { counted, printable } from '../../../lib/printable.js';
+import { shorten } from '../../../lib/shorten.js';
 import { sizeText } from '../../../lib/size.js';
 import { startProgress } from '../../terminal/progress.js';
 import type { Session } from '../../terminal/session.js';
 import type { ByteRate } from '../byte-rate.js';
-import type { Backup } from '../format/manifest.js';
+import { absolute } from '../files/files.js';
+import { type Backup, HISTORY_FORMAT } from '../format/manifest.js';
 import { recordRemovals } from '../removals/ledgers.js';
 import { sinceOf } from '../repository/repository.js';
 import { contentsOf } from '../verify/verify-backup.js';
 import { DirectoryTarget, PipeTarget } from './backup-target.js';
-import { recordBackup } from './record-backup.js';
 import { takeBackup } from './take-backup.js';
+
+/** A character has at most four bytes, so this fits `backupLocationBytesMax`. */
+const LOCATION_LENGTH_MAX = 1000;
 
 export interface BackUpOptions {
   session: Session;
@@ -57,5 +62,28 @@ export async function backUpOnce(options: BackUpOptions): Promise<Backup> {
   } finally {
     progress.stop();
     await target.discard();
+  }
+}
+
+/** Has the cluster remember a backup that is durable. If it cannot, the backup is good all the same: that is a warning. */
+async function recordBackup(
+  session: Session,
+  admin: AdminClient,
+  { directory, manifest }: Backup,
+): Promise<void> {
+  // The cluster is below the feature level that remembers backups.
+  if (manifest.format === HISTORY_FORMAT) return;
+  const backup = {
+    id: manifest.id,
+    location: directory === '-' ? 'stdout' : shorten(absolute(directory), LOCATION_LENGTH_MAX),
+    takenAtMs: Math.min(...manifest.parts.map(({ takenAt }) => Date.parse(takenAt))),
+  };
+  try {
+    await admin.recordBackup({ ...session.callOptions, clusterId: manifest.clusterId, backup });
+  } catch (thrown) {
+    await session.notes.prose(
+      'warning: the backup is complete, but the cluster could not record it, so `ringfold status` may not ' +
+        `show it: ${printable(RingfoldError.from(thrown).message)}`,
+    );
   }
 }
