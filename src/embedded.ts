@@ -53,7 +53,7 @@ export type { Config } from './config.js';
 export { RingfoldError } from './core/errors.js';
 
 export interface StartNodeOptions extends Partial<Config> {
-  /** Aggregates, and indexes and projections of them, beside those of the built-in model and of model files. */
+  /** Aggregates, indexes and projections, in addition to those of the built-in model and of model files. */
   aggregates?: readonly Definition[];
   /** Stages that events pass before they are stored, after those of model files. */
   intake?: readonly Stage[];
@@ -63,7 +63,7 @@ export interface StartNodeOptions extends Partial<Config> {
 
 /** A node that serves. */
 export interface RunningNode extends AsyncDisposable {
-  /** `host:port` where clients connect; with the real port. */
+  /** `host:port` where clients connect, with the port that was really bound. */
   readonly address: string;
   /** Where operators connect. */
   readonly controlAddress: string;
@@ -89,11 +89,11 @@ export interface RunningNode extends AsyncDisposable {
   readonly admin: ClusterAdmin;
   /** Partitions that are damaged and not served. */
   readonly quarantined: readonly { partition: number; reason: string }[];
-  /** The node is alone, and its data could be upgraded to what this version can do: `admin.upgrade`. */
+  /** The node is alone, and `admin.upgrade` can raise its data to this version's feature level. */
   readonly isUpgradeWaiting: boolean;
   /**
-   * Resolves when the node has stopped as asked; rejects when it had to give up by itself. When the cluster has removed
-   * it (NODE_REMOVED), it stops by itself as well.
+   * Resolves when the node has stopped on request. Rejects after a fatal error. If the cluster has removed the node
+   * (NODE_REMOVED), the node also stops by itself.
    */
   readonly stopped: Promise<void>;
   /** Answers the calls in progress, then releases the store. Idempotent. */
@@ -344,7 +344,7 @@ function addressesOf(config: Config): ListenAddresses {
 }
 
 function publicPortsOf(config: Config, { tls }: Security): NodeParts['publicPorts'] {
-  // The HTTP port of operators serves data too.
+  // The operators' HTTP port serves data too.
   const addresses = [config.listen, config.httpListen, config.controlHttpListen || config.controlListen];
   const hosts = addresses.flatMap((address) => parseHostPort(address)?.host ?? []);
   if (hosts.every(isLoopback)) return undefined;
@@ -363,7 +363,7 @@ async function resolveAddress(address: string): Promise<string | undefined> {
   return found === undefined ? undefined : formatHostPort({ host: found.host, port: parsed.port });
 }
 
-/** Nodes know each other by certificates only where authorities are named. */
+/** Nodes authenticate each other by certificate only if certificate authorities are configured. */
 function peerTls(tls: Security['tls']): PeerTls | undefined {
   const certificateAuthorities = tls?.certificateAuthorities;
   return tls === undefined || certificateAuthorities === undefined

@@ -17,7 +17,7 @@ const PORTS = {
   data: { option: 'httpListen', flag: '--http-listen', offset: 5, hostOf: 'listen' },
   control: { option: 'controlHttpListen', flag: '--control-http-listen', offset: 6, hostOf: 'controlListen' },
 } as const;
-/** A member that runs describes itself at once. */
+/** A running member answers at once. */
 const MEMBER_DEADLINE_MS = 2000;
 
 export type HttpServices = Pick<
@@ -50,8 +50,8 @@ export function portsOfNeighbours(members: readonly Member[], nodeId: string): n
 }
 
 /**
- * Call it after the node's other ports are bound: they may be configured where these are by default.
- * @param reservedPorts are not taken by default, even if they are free at the moment
+ * Call this after the node's other ports are bound, because those may be configured on the default HTTP ports.
+ * @param reservedPorts never used as a default, even if they are free at the moment
  * @throws ADDRESS_IN_USE, INVALID_CONFIGURATION for an address that was given
  */
 export async function startHttpPorts(
@@ -108,7 +108,7 @@ async function startPort(
   return undefined;
 }
 
-/** With the rules of `ringfold status`, so that the console and the command never disagree. */
+/** Uses the rules of `ringfold status`, so that the console and the command never disagree. */
 async function diagnose(calls: Calls, clock: Clock, context: CallContext): Promise<Diagnosis> {
   const [{ askMembers }, { findingsOf }, { shortIds }] = await Promise.all([
     import('./cli/status/cluster-status.js'),

@@ -1,30 +1,28 @@
 #!/usr/bin/env node
-/** The `ringfold` command: the place where the command line meets the node. */
+/** The `ringfold` command. It connects the command line to the client and the node. */
 import { constants, setPriority } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { processLauncher } from './cli/local-cluster/launch-process.js';
+import { areFree, connectOrFailFast } from './cli/probe-port.js';
 import { runCommandLine } from './cli/run.js';
-import { areFree, connectWhereSomebodyListens } from './cli/somebody-listens.js';
 import { SOFTWARE_VERSION } from './software-version.js';
 
-/** For what is still written. */
+/** Time for pending output to be written. */
 const END_MS_MAX = 500;
 
 const launchNode = processLauncher(fileURLToPath(import.meta.url));
 
-// Client, node and recovery are loaded by the commands that need them: all together they take longer than most commands.
+// Client, node and recovery are loaded lazily: loading all three takes longer than most commands run.
 process.exitCode = await runCommandLine(
   {
     version: SOFTWARE_VERSION,
-    connect: connectWhereSomebodyListens(async (options) =>
-      (await import('./client/index.js')).connect(options),
-    ),
-    connectAdmin: connectWhereSomebodyListens(async (options) =>
+    connect: connectOrFailFast(async (options) => (await import('./client/index.js')).connect(options)),
+    connectAdmin: connectOrFailFast(async (options) =>
       (await import('./client/index.js')).connectAdmin(options),
     ),
     startNode: async (config) => (await import('./embedded.js')).startNode(config),
     loadModel: async (files) => (await import('./adapters/model-file.js')).loadModel(files),
-    letOthersGoFirst: () => setPriority(constants.priority.PRIORITY_LOW),
+    lowerPriority: () => setPriority(constants.priority.PRIORITY_LOW),
     recover: async (options) => (await import('./recovery.js')).recover(options),
     launchNode,
     areFree,

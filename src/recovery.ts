@@ -1,4 +1,4 @@
-/** `ringfold recover`: a look over the data directory of a stopped node. Puts adapters together for that. */
+/** Puts the adapters together for `ringfold recover`, which checks the data directory of a stopped node. */
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { CheckedStorage } from './adapters/checked-storage.js';
@@ -24,7 +24,7 @@ import type { Logger } from './ports/logger.js';
 
 export type { RecoveryReport } from './core/recovery-report.js';
 
-/** `logger` is told every second how far the work is. Default: lines of JSON on standard error. */
+/** `logger` receives the progress every second. Default: JSON lines on standard error. */
 type Options = RecoverOptions & { logger?: Logger };
 
 const NO_STORE_YET: RecoveryReport = {
@@ -35,12 +35,12 @@ const NO_STORE_YET: RecoveryReport = {
 };
 
 /**
- * Looks a data directory over that no node is using, and tells what is damaged and lost. With `acceptLoss` the rest is
- * made fit to be served; the damaged store is kept beside it. docs/reference/recovery.md tells how.
+ * Checks a data directory that no node is using, and reports what is damaged or lost. With `acceptLoss` it makes the
+ * rest fit to serve, and keeps the damaged store beside it. See docs/reference/recovery.md.
  *
- * @throws DATA_DIRECTORY_IN_USE, DATA_DIRECTORY_UNSUPPORTED, CANCELLED, STORAGE_FULL, STORAGE_FAILED,
- *   STORAGE_DAMAGED when not even LevelDB's repair makes a store of what is left, and INVALID_ARGUMENT when a loss was
- *   to be accepted that other nodes can make good
+ * @throws DATA_DIRECTORY_IN_USE, DATA_DIRECTORY_UNSUPPORTED, CANCELLED, STORAGE_FULL, STORAGE_FAILED
+ * @throws STORAGE_DAMAGED if even LevelDB's repair cannot make a store of what is left
+ * @throws INVALID_ARGUMENT for `acceptLoss` if other nodes can replace the lost data
  */
 export async function recover(options: Options): Promise<RecoveryReport> {
   try {
@@ -69,7 +69,7 @@ class DirectoryRecovery {
   private readonly log = new RecoveryLog();
   private readonly startedAtMs = systemClock.nowMs();
   private readonly salvage: SalvageFile;
-  /** From now on the recovered store may be the store, and what it does not hold any more is in the salvage file. */
+  /** Once set, the recovered copy may have replaced the store, so the salvage file must be kept. */
   private isTakingOver = false;
 
   constructor(layout: DataDirectoryLayout, options: Options) {
@@ -108,7 +108,7 @@ class DirectoryRecovery {
       const report = await recoverStore({
         ...{ storage, suspicion, log: this.log, logger, signal },
         damagedFiles: { logs: countOf('.log'), tables: countOf('.ldb') },
-        // Without the acceptance all is done just to be told: the copy is thrown away.
+        // Without `acceptLoss` this is a dry run, and the copy is discarded.
         salvage: acceptLoss ? this.salvage : { line: async () => undefined },
         acceptsLoss: acceptLoss,
         isNewCluster: forceNewCluster,

@@ -30,7 +30,7 @@ export function tlsFilesOf(
   return { ca: named('ca'), cert: named('cert'), key: named('key') };
 }
 
-/** Undefined: no encryption. @throws INVALID_ARGUMENT, REQUEST_TOO_LARGE */
+/** Returns undefined for a plain connection. @throws INVALID_ARGUMENT, REQUEST_TOO_LARGE */
 export async function readTlsFiles({ ca, cert, key }: TlsFiles): Promise<TlsOptions | undefined> {
   if (ca === undefined) {
     if (cert === undefined && key === undefined) return undefined;

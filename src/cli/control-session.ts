@@ -21,7 +21,7 @@ export function addControlOption(command: Command): Command {
   );
 }
 
-/** The default may belong to another cluster than the node that the user has named. */
+/** Follows a typed `--address`, because the default control port may belong to another cluster. */
 async function controlAddress(
   { terminal, settings, notes }: Session,
   { control }: ControlOptions,
@@ -36,7 +36,7 @@ async function controlAddress(
   return DEFAULT_CONTROL;
 }
 
-/** Connects to a control port, works, and lets go of the connection however it ends. */
+/** Runs `work` with a connection to a control port, and closes it afterwards. */
 export async function withAdmin<Result>(
   session: Session,
   { connectAdmin }: ProgramParts,
@@ -51,7 +51,7 @@ export async function withAdmin<Result>(
   }
 }
 
-/** For a call that is quick when the node is there at all; longer when the user allows it. */
+/** Options with a short default deadline, for a call that a running node answers at once. `--deadline` overrides it. */
 export function quickCall(
   { callOptions }: Session,
   deadlineMs: number,

@@ -4,7 +4,7 @@ import { systemFailureOf } from '../lib/system-failure.js';
 
 const HELP_OF_COMMAND = 'see `ringfold help <command>`';
 
-/** What a person at a shell can do about an error; empty where the message already says it all. */
+/** What the user can do about an error. Empty if the message already says so. */
 const HINTS: Readonly<Record<ErrorCode, string>> = {
   INVALID_ARGUMENT: HELP_OF_COMMAND,
   REQUEST_TOO_LARGE: 'send less at once; docs/reference/limits.md has the limits',
@@ -41,13 +41,13 @@ const HINTS: Readonly<Record<ErrorCode, string>> = {
   INTERNAL: 'this is a bug; repeat the command with --verbose and report the output',
 };
 
-/** Less is a slip more often than a wish: `--deadline 5` is 5 ms. */
+/** A shorter deadline is usually a mistake: `--deadline 5` means 5 ms. */
 const USUAL_DEADLINE_MS_MIN = 1000;
 
 export interface Failed {
-  /** The command that failed; undefined when it was none that there is. */
+  /** The command that failed. Undefined if there is no such command. */
   readonly command: string | undefined;
-  /** As the user has set it. */
+  /** The value of `--deadline`. */
   readonly deadlineMs?: number | undefined;
 }
 
@@ -59,17 +59,17 @@ export function hintOf(
     return `--deadline was ${deadlineMs} ms; for seconds, write it like 5s`;
   if (code === 'PERMISSION_DENIED' && details.right !== undefined)
     return printable(`an operator can run \`ringfold access grant ${details.account} ${details.right}\``);
-  // A node has answered, and says itself what it waits for.
+  // A node did answer, and its message says what it is waiting for.
   if (code === 'UNAVAILABLE' && details.address === undefined) return '';
-  // The node runs; how to connect to it stands in the message.
+  // The node is running, and the message says how to connect to it.
   if (code === 'UNAVAILABLE' && message.includes(' --c')) return '';
   if (code === 'INVALID_CHECKPOINT' && details.reason !== undefined) return checkpointHint(details);
-  // Its message says what to ask for instead; nothing was to be appended.
+  // The usual hints are about appends. These messages already say what to do.
   if (code === 'REQUEST_TOO_LARGE' && command === 'why') return '';
   if (code === 'REVISION_CONFLICT' && command === 'values') return '';
-  // It is about a backup and not about a node; the message says what to do.
+  // The error concerns a backup, not a node, and its message says what to do.
   if (details.backup !== undefined) return '';
-  // No bug, and other messages say what to do already.
+  // A failure of the system is not a bug. Messages with other codes already include the remedy.
   const failure = systemFailureOf(cause);
   if (failure !== undefined) return code === 'INTERNAL' ? `${failure.reason}: ${failure.remedy}` : '';
   // An import chooses append ids itself.

@@ -11,25 +11,25 @@ import type { LaunchNode } from './local-cluster/launched-node.js';
 export type Connect = (options: ConnectOptions) => Client | Promise<Client>;
 export type ConnectAdmin = (options: ConnectOptions) => AdminClient | Promise<AdminClient>;
 
-/** What the composition root puts into the command line: all that it cannot import itself. */
+/** Everything that the command line cannot import itself. `main.ts` supplies it. */
 export interface ProgramParts {
-  /** Of this package, for `--version`. */
+  /** The package's version, for `--version`. */
   version: string;
   connect: Connect;
-  /** To a control port. */
+  /** Connects to a control port. */
   connectAdmin: ConnectAdmin;
   startNode: StartNode;
-  /** The model of a node that is started with these files. @throws INVALID_MODEL */
+  /** Loads the model that a node would have with these files. @throws INVALID_MODEL */
   loadModel(files: readonly string[]): Promise<Model>;
-  /** Has this process wait for all others of the machine, such as a node. */
-  letOthersGoFirst(): void;
+  /** Lowers this process's priority, in favour of a node on the same machine. */
+  lowerPriority(): void;
   recover: Recover;
-  /** In a process of its own. */
+  /** Starts a node in a child process. */
   launchNode: LaunchNode;
-  /** Whether a node could have so many ports in a row, from this one on. */
+  /** Whether `portCount` ports in a row are free. */
   areFree(first: HostPort, portCount: number): Promise<boolean>;
   terminal: Terminal;
-  /** Told once, when a command has run to its end. */
+  /** Called once, when a command has run to its end. */
   finish(exitCode: ExitCode): void;
 }
 
@@ -37,17 +37,17 @@ export interface ProgramParts {
 export type StartNode = (config: Config) => Promise<RunningNode>;
 
 export interface RunningNode {
-  /** `host:port` where clients connect; with the real port. So are the others. */
+  /** `host:port` where clients connect. All addresses have the port that was really bound. */
   readonly address: string;
   /** Where operators connect. */
   readonly controlAddress: string;
   /** Where other nodes connect. */
   readonly peerAddress: string;
-  /** UDP: what `--join` of other nodes names. */
+  /** The UDP address that other nodes name in `--join`. */
   readonly gossipAddress: string;
   /** HTTP, for monitoring. */
   readonly metricsAddress: string;
-  /** Of the HTTP API and the console, such as `http://127.0.0.1:7405`. Undefined: that port is not served. */
+  /** The URL of the HTTP API and the console, such as `http://127.0.0.1:7405`. Undefined if that port is not served. */
   readonly httpUrl?: string;
   /** The same for operators. */
   readonly controlHttpUrl?: string;
@@ -59,13 +59,13 @@ export interface RunningNode {
   readonly partitionCount: number;
   /** Partitions that are damaged and not served. */
   readonly quarantined: readonly { partition: number; reason: string }[];
-  /** The node is alone, and its data could be upgraded to what this version can do. */
+  /** The node is alone, and its data can be upgraded to this version's feature level. */
   readonly isUpgradeWaiting: boolean;
-  /** Resolves when the node has stopped as asked; rejects when it had to give up by itself. */
+  /** Resolves when the node has stopped on request. Rejects when it stops after a fatal error. */
   readonly stopped: Promise<void>;
-  /** Answers what is under way, then lets go of the store. Idempotent. */
+  /** Answers the calls in progress, then releases the store. Idempotent. */
   stop(): Promise<void>;
 }
 
-/** Looks a data directory over that no node is using. */
+/** Checks, and can repair, a data directory that no node is using. */
 export type Recover = (options: RecoverOptions) => Promise<RecoveryReport>;

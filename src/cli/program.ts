@@ -30,10 +30,10 @@ import { addWhyCommand } from './commands/why.js';
 import type { ProgramParts } from './program-parts.js';
 import { addGlobalOptions } from './settings.js';
 
-/** Commands that talk to no node: their help leaves out how to find one. */
+/** These commands connect to no node, so their help omits the client options. */
 const LOCAL_COMMANDS = ['start', 'recover'];
 const CLIENT_OPTIONS = ['--address', '--deadline', ...TLS_FLAGS];
-/** They have an address of their own, that of a control port. */
+/** These commands connect to a control port, so their help omits `--address`. */
 const CONTROL_COMMANDS = [
   'status',
   'access',
@@ -46,7 +46,9 @@ const CONTROL_COMMANDS = [
   'removals',
 ];
 
-/** The command line. `run.ts` runs it; errors are thrown, never printed, and the process is never ended. */
+/**
+ * Builds the command line, which `run.ts` runs. It throws errors instead of printing them, and never ends the process.
+ */
 export function createProgram(parts: ProgramParts): Command {
   const program = new Command('ringfold')
     .description('An event-sourced customer datastore: append events, look up customers, follow changes.')
@@ -97,7 +99,7 @@ export function createProgram(parts: ProgramParts): Command {
   return program;
 }
 
-/** Beside wider terms, as those of `start` are, descriptions would be narrow columns: they stand below. */
+/** If an option is wider, as in `start`, descriptions go below the options instead of into a narrow column. */
 const TERM_COLUMNS_MAX = 30;
 const BELOW = ' '.repeat(6);
 
@@ -109,7 +111,7 @@ function formatItem(this: Help, term: string, termWidth: number, description: st
 }
 
 function visibleGlobalOptions(command: Command): Option[] {
-  // A command below another one has its options, and those of the program.
+  // A subcommand shows the same global options as its top-level command.
   const [program, top = command] = lineOf(command);
   const options = (command === program ? [] : program.options).filter(
     (option) => option.long !== '--version',
@@ -118,7 +120,7 @@ function visibleGlobalOptions(command: Command): Option[] {
   return options.filter((option) => !hidden.includes(option.long ?? ''));
 }
 
-/** From the program down to the command. */
+/** Returns the path from the program down to the command. */
 function lineOf(command: Command): [Command, ...Command[]] {
   return command.parent === null ? [command] : [...lineOf(command.parent), command];
 }

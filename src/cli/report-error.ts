@@ -8,23 +8,23 @@ import { EXIT, exitCodeOf } from '../tools/terminal/exit-codes.js';
 import { columnsOf, type OutputStream, type Terminal } from '../tools/terminal/terminal.js';
 import { hintOf } from './hints.js';
 
-/** Messages stand beside `error:` and `hint:`. */
+/** Continuation lines are aligned with the text after `error:` and `hint:`. */
 const INDENT = ' '.repeat('error: '.length);
 
 export interface ErrorStyle {
   json: boolean;
   verbose: boolean;
   colours: boolean;
-  /** What was run, when it is a command that there is. */
+  /** The command that ran. Undefined if there is no such command. */
   command: string | undefined;
-  /** As the user has set it. */
+  /** The value of `--deadline`. */
   deadlineMs: number | undefined;
 }
 
-/** Tells what went wrong, on stderr, and returns the exit code that says so. */
+/** Prints an error to stderr and returns its exit code. */
 export function reportError(thrown: unknown, terminal: Terminal, style: ErrorStyle): number {
   if (thrown instanceof CommanderError && thrown.exitCode === 0) return EXIT.ok;
-  // The help was asked for by leaving out the command; it is on the screen already.
+  // No command was given, and Commander has already printed the help.
   if (thrown instanceof CommanderError && thrown.code === 'commander.help') return EXIT.invalid;
   const error = thrown instanceof CommanderError ? usageError(thrown) : RingfoldError.from(thrown);
   if (error.code === 'CANCELLED') {
@@ -40,12 +40,12 @@ export function reportError(thrown: unknown, terminal: Terminal, style: ErrorSty
   return exitCode;
 }
 
-/** What is to say when the output could not be written. */
+/** Reports that stdout could not be written, and returns the exit code. */
 export function reportOutputFailure(terminal: Terminal, style: ErrorStyle): number {
-  // A node has served all the same.
+  // The node has served regardless.
   if (style.command === 'start') return EXIT.ok;
   const reason: unknown = terminal.outputFailed.reason;
-  // `ringfold tail | head -1`: head has gone. Nothing is wrong, there is just nobody to write to.
+  // The reader has exited, as in `ringfold tail | head -1`. That is not an error.
   if ((reason as NodeJS.ErrnoException).code === 'EPIPE') return EXIT.ok;
   const error = RingfoldError.from(fileError('the output cannot be written', reason));
   const exitCode = error.code === 'STORAGE_FULL' ? EXIT.storage : EXIT.failed;
@@ -61,7 +61,7 @@ function usageError(thrown: CommanderError): RingfoldError {
       'INVALID_ARGUMENT',
       'put the token in RINGFOLD_TOKEN: other users can read a command line',
     );
-  // Shops give out ids like `-MabCdEf`; options with one dash have one letter.
+  // Shops issue ids like `-MabCdEf`, while a real option with one dash has one letter.
   const advice = /^unknown option '-[^-'][^']/.test(message)
     ? '\nFor a customer id, put -- before it: `ringfold get -- -1a2b`'
     : '';

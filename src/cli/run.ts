@@ -7,12 +7,12 @@ import { type ErrorStyle, reportError, reportOutputFailure } from './report-erro
 import { settingsOf } from './settings.js';
 
 export interface RunParts extends Omit<ProgramParts, 'terminal' | 'finish'> {
-  /** Default: that of this process. */
+  /** Default: this process's terminal. */
   terminal?: Terminal;
 }
 
 /**
- * Runs one command line to its end and returns the exit code. Never rejects: errors are told on stderr.
+ * Runs one command line to its end and returns the exit code. Never rejects: errors are printed to stderr.
  * @param words as in process.argv: the first two are skipped
  */
 export async function runCommandLine(parts: RunParts, words: readonly string[]): Promise<number> {

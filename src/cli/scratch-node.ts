@@ -7,7 +7,9 @@ import type { ScratchNode } from '../tools/backup/verify/verify-restore.js';
 import { fileError } from '../tools/input/text-file.js';
 import type { ProgramParts } from './program-parts.js';
 
-/** Runs a node in this process, with its data in the temporary directory, and deletes it however the work ends. */
+/**
+ * Runs `work` with a node in this process. Its data is in the temporary directory, and is always deleted afterwards.
+ */
 export async function withScratchNode(
   { startNode, connect, connectAdmin }: ProgramParts,
   partitionCount: number,
@@ -28,7 +30,7 @@ export async function withScratchNode(
     };
     const node = await startNode(loadConfig({ flags, environment: {} }));
     cleanUps.unshift(() => node.stop());
-    // Other users of this machine can reach its ports.
+    // Turn access control on, because other users of this machine can reach the ports.
     const { access } = closedLater(await connectAdmin({ address: node.controlAddress }));
     const all = [ALL];
     const { token } = await access.grant('verify', {

@@ -12,7 +12,7 @@ import { settingsOf } from './settings.js';
 function openSession(command: Command, terminal: Terminal, connect: Connect): Session {
   const settings = settingsOf(command, terminal);
   const stopped = AbortSignal.any([terminal.interrupted, terminal.outputFailed]);
-  // An import has dozens of requests under way, and each one listens: no leak to be warned of.
+  // An import has dozens of requests in flight, each with a listener. That is not a leak.
   setMaxListeners(0, stopped);
   const connectOptions = async (address: string) => {
     const tls = await readTlsFiles(settings.tlsFiles);
@@ -34,7 +34,7 @@ function openSession(command: Command, terminal: Terminal, connect: Connect): Se
     },
     connectOptions,
     async withClient(work) {
-      // Whoever names a node asks that one.
+      // Talk only to the node that the user named.
       const client = await connect({ ...(await connectOptions(settings.address)), discover: false });
       try {
         return await work(client);
@@ -45,14 +45,14 @@ function openSession(command: Command, terminal: Terminal, connect: Connect): Se
   };
 }
 
-/** The doing of a command; the exit code is 0 unless it says otherwise. */
+/** The body of a command. Returning undefined means exit code 0. */
 export type Action<Options, Words extends unknown[]> = (
   session: Session,
   options: Options,
   ...words: Words
 ) => Promise<ExitCode | undefined>;
 
-/** Gives a command its doing: runs it in a session and hands the exit code on. */
+/** Makes a command run `action` in a session and report its exit code. */
 export function setAction<Options, Words extends unknown[] = []>(
   command: Command,
   parts: ProgramParts,
@@ -60,7 +60,7 @@ export function setAction<Options, Words extends unknown[] = []>(
 ): void {
   command.action(async (...received: unknown[]) => {
     const session = openSession(command, parts.terminal, parts.connect);
-    // Commander hands over the arguments, then the options and the command itself.
+    // Commander passes the arguments, then the options and the command itself.
     const words = received.slice(0, -2) as Words;
     parts.finish((await action(session, command.opts() as Options, ...words)) ?? EXIT.ok);
   });

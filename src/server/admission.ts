@@ -31,7 +31,7 @@ export const CONTROL_LIMITS: AdmissionLimits = {
 
 /** The credit that one call costs. At one call per second, the bucket earns one credit per millisecond. */
 const CALL_COST = 1_000;
-/** A guess: nobody knows when a place will be free. */
+/** A guess, because it is unknown when a place will be free. */
 const PLACE_RETRY_AFTER_MS = 1_000;
 
 /** Lets calls in up to its limits, and refuses the others at once with RESOURCE_EXHAUSTED. */

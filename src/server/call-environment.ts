@@ -23,7 +23,9 @@ export class OpenCalls {
     return this.calls.size;
   }
 
-  /** Returns a function to call when the call is over. @param end ends a call that may never end by itself */
+  /**
+   * Registers a call, and returns the function that unregisters it. @param end ends a call that may never end by itself
+   */
   add(end?: End): () => void {
     const call = { end };
     this.calls.add(call);

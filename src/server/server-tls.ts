@@ -15,7 +15,7 @@ export interface ServerTls {
 /**
  * Without `tls` there is no encryption.
  *
- * @throws INVALID_CONFIGURATION when they cannot be used, or do not belong together
+ * @throws INVALID_CONFIGURATION if the certificate or key is unusable, or they do not match
  */
 export function serverCredentials(tls: ServerTls | undefined): ServerCredentials {
   if (tls === undefined) return ServerCredentials.createInsecure();

@@ -6,12 +6,12 @@ import { RingfoldError } from '../core/errors.js';
 import { syncDirectory } from '../lib/directories.js';
 import { fileError } from './input/text-file.js';
 
-/** Customers' data: for the owner's eyes only. */
+/** The files hold customer data, so only their owner may read them. */
 const MODE = 0o600;
 
 /**
- * A file that appears under its name when it is complete, or not at all. Until then it stands beside it under
- * another name, and what was there before stays.
+ * A file that appears under its name only when it is complete. Until then it is a draft in the same directory, and an
+ * earlier file of that name stays.
  */
 export class AtomicFile {
   readonly #path: string;
@@ -49,7 +49,7 @@ export class AtomicFile {
     }
   }
 
-  /** Leaves no trace. After `commit` it does nothing. */
+  /** Deletes the draft. After `commit` it does nothing. */
   async discard(): Promise<void> {
     this.stream.on('error', () => undefined);
     this.stream.destroy();
@@ -57,7 +57,7 @@ export class AtomicFile {
   }
 }
 
-/** Whether a name is that of an `AtomicFile` that is not complete. */
+/** Whether a name belongs to an unfinished `AtomicFile`. */
 export function isDraft(name: string): boolean {
   return /\.\d+\.draft$/.test(name);
 }

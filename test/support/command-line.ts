@@ -76,7 +76,7 @@ export async function run(
     },
     startNode: options.startNode ?? (() => Promise.reject(new Error('not in this test'))),
     loadModel,
-    letOthersGoFirst: () => {},
+    lowerPriority: () => {},
     recover: options.recover ?? (() => Promise.reject(new Error('not in this test'))),
     launchNode: options.launchNode ?? (() => Promise.reject(new Error('not in this test'))),
     areFree: options.areFree ?? (async () => true),

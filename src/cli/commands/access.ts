@@ -30,7 +30,7 @@ interface AccessOptions extends ControlOptions, Partial<Record<(typeof RIGHT_FLA
 
 type Work = (session: Session, access: AccessControl, options: AccessOptions, name: string) => Promise<void>;
 
-/** `access`, with `list`, `grant`, `rotate`, `revoke` and `off` below it. */
+/** Adds `access` and its subcommands. */
 export function addAccessCommand(program: Command, parts: ProgramParts): void {
   const access = program
     .command('access')

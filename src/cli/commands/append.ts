@@ -76,7 +76,7 @@ async function append(
       .append(customerId, events, { ...session.callOptions, aggregate, expected, appendId })
       .catch((thrown) => Promise.reject(withAppendId(thrown, appendId)));
   });
-  // Nobody but the client's own retry can have repeated an id that was made here.
+  // If the id was generated here, only the client's own retry can have repeated it.
   const result = { ...appended, repeated: appended.repeated && options.appendId !== undefined };
   await session.out.line(
     session.settings.json
@@ -129,7 +129,7 @@ function refuseBeside(option: string, others: Readonly<Record<string, unknown>>)
   );
 }
 
-/** When nobody knows whether it was written, the id is what makes a second try safe. */
+/** When the outcome is unknown, the user needs the id to retry safely. */
 function withAppendId(thrown: unknown, appendId: string): unknown {
   if (!(thrown instanceof RingfoldError) || !thrown.retryable) return thrown;
   const { code, message, details, retryAfterMs, cause } = thrown;

@@ -11,7 +11,7 @@ export function addScrubCommand(backup: Command, parts: ProgramParts): void {
     .requiredOption('--removed-before <duration>', 'erase what was removed at least this long ago', parseAge)
     .addHelpText('after', EXAMPLES);
   setAction<{ removedBefore: number }, [string]>(command, parts, async (session, options, location) => {
-    parts.letOthersGoFirst();
+    parts.lowerPriority();
     const { scrubAndReport } = await import('../../tools/backup/scrub/scrub-and-report.js');
     return await scrubAndReport({ session, location, ageMs: options.removedBefore });
   });
@@ -26,7 +26,7 @@ An erased customer cannot be restored. The command does not contact the cluster:
 it only knows the removals that a backup has recorded, so back up first. If it
 is interrupted, the backups stay valid; run it again.`;
 
-/** A number alone is refused: whoever types 7 for seven days would erase everything. */
+/** A bare number is refused: it means milliseconds, so 7 typed for seven days would erase everything. */
 export function parseAge(text: string): number {
   const durationMs = /^\s*0+\s*$|[a-z]\s*$/.test(text) ? parseDurationMs(text) : undefined;
   if (durationMs !== undefined && durationMs <= Date.now()) return durationMs;

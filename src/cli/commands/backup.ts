@@ -21,7 +21,7 @@ interface BackupCommandOptions extends ControlOptions {
   rate?: number;
 }
 
-/** `backup`, and the commands below it. */
+/** Adds `backup` and its subcommands. */
 export function addBackupCommand(program: Command, parts: ProgramParts): void {
   const backup = program
     .command('backup')
@@ -45,8 +45,8 @@ export function addBackupCommand(program: Command, parts: ProgramParts): void {
     .option('--rate <size>', 'read at most this much per second, like 20MiB', parseRate)
     .addHelpText('after', EXAMPLES);
   setAction<BackupCommandOptions, [string]>(backup, parts, (session, options, directory) => {
-    // A node on this machine has requests to answer.
-    parts.letOthersGoFirst();
+    // A node on this machine needs the CPU to answer requests.
+    parts.lowerPriority();
     return withAdmin(session, parts, options, (admin) => backUp(session, options, admin, directory));
   });
 
@@ -55,7 +55,7 @@ export function addBackupCommand(program: Command, parts: ProgramParts): void {
   addVerifyCommand(backup, parts);
 }
 
-/** For a command that reads or writes backups, and the commands below it. */
+/** Makes Ctrl-C abort the S3 requests of a command and its subcommands. */
 export function stopsRequestsWhenInterrupted(command: Command, { terminal }: ProgramParts): void {
   command.hook('preAction', async () => {
     const { stopRequestsOn } = await import('../../tools/backup/files/files.js');
@@ -88,7 +88,7 @@ function parseInterval(text: string): number {
   throw new InvalidArgumentError('It must be a duration of at least a second, like 1h or 7d.');
 }
 
-/** The longest that a timer of JavaScript can count. */
+/** The longest delay of a JavaScript timer. */
 const TIMER_MS_MAX = 2 ** 31 - 1;
 
 function parseEvery(text: string): number {
@@ -134,7 +134,7 @@ async function backUp(
       'INVALID_ARGUMENT',
       'a backup is no text for a terminal: redirect it, or name a directory',
     );
-  // What reads and writes backups is loaded by these commands alone.
+  // Loaded lazily, because other commands do not need the backup code.
   const { ByteRate } = await import('../../tools/backup/byte-rate.js');
   const rate = new ByteRate(bytesPerSecond);
   if (isRegular) {

@@ -25,9 +25,9 @@ interface ClusterOptions {
 }
 
 const POLL_INTERVAL_MS = 1_000;
-/** For each node: those that are there answer at once. */
+/** Per node. A running node answers at once. */
 const DEADLINE_MS = 1_500;
-/** In the directory of a node that has been one before. */
+/** This file marks a data directory that a node has used before. */
 const STORE_MARK = 'ringfold.json';
 
 export function addClusterCommand(program: Command, parts: ProgramParts): void {
@@ -86,7 +86,7 @@ async function runCluster(
     reasonOf: ({ logFile }) => lastErrorIn(logFile, logsBegin.get(logFile)!),
     onChange: (node) => display.showNode(node),
   });
-  // Before all are started, so that Ctrl-C reaches those that were.
+  // Not awaited, so that Ctrl-C can stop the first nodes while the others start.
   const starting = cluster.start();
   try {
     await Promise.race([starting, untilStopped(session)]);
@@ -94,7 +94,7 @@ async function runCluster(
   } finally {
     display.showStopping();
     await Promise.all([cluster.stop(), starting.catch(() => undefined)]);
-    // Those that were launched while others stopped.
+    // Stop the nodes that were launched during the first call.
     await cluster.stop();
   }
 }
@@ -110,7 +110,7 @@ async function watch(
     if (cluster.living.length === 0) {
       throw new RingfoldError('UNAVAILABLE', 'all nodes have ended; their logs say why');
     }
-    const status = await look(session, parts, cluster);
+    const status = await pollStatus(session, parts, cluster);
     if (session.stopped.aborted) break;
     await display.show(reportOf(cluster.nodes, nodeCount, status));
     await sleep(POLL_INTERVAL_MS, undefined, { signal: session.stopped }).catch(() => undefined);
@@ -118,8 +118,8 @@ async function watch(
   return EXIT.ok;
 }
 
-/** What the first node says that answers; undefined when none does. */
-async function look(
+/** Returns the status from the first node that answers, or undefined if none does. */
+async function pollStatus(
   session: Session,
   { connectAdmin }: ProgramParts,
   cluster: LocalCluster,
@@ -139,7 +139,7 @@ async function look(
       const { code } = RingfoldError.from(thrown);
       if (code === 'INVALID_ARGUMENT') throw thrown;
       if (code === 'UNAUTHENTICATED' || code === 'PERMISSION_DENIED') return 'refused';
-      // It may be joining, or stopping, or just gone: another one knows.
+      // The node may be joining, stopping or gone. Ask the next one.
     }
   }
   return undefined;

@@ -12,7 +12,7 @@ interface EventsOptions {
   customer?: string;
 }
 
-/** `consumers`, and what can be done about their events below it. */
+/** Adds `consumers` and its subcommands. */
 export function addConsumersCommand(program: Command, parts: ProgramParts): void {
   const list = program
     .command('consumers')
@@ -88,7 +88,7 @@ To change which events it gets, keep it and start it with the new filter.`;
 async function forgetConsumer(session: Session, name: string, isConfirmed: boolean): Promise<ExitCode> {
   const dropped = await session.withClient(async ({ consumers }) => {
     const inventory = await consumers.inventory(name, session.callOptions);
-    // The node refuses an unknown consumer, and says so.
+    // For an unknown consumer, `forget` reports the error.
     const work = inventory === undefined ? '' : workText(inventory);
     if (work !== '' && !isConfirmed) {
       const message = `forgetting the consumer '${name}' drops ${work} for good: add --yes to do that`;
@@ -103,7 +103,7 @@ async function forgetConsumer(session: Session, name: string, isConfirmed: boole
   return EXIT.ok;
 }
 
-/** Empty: the consumer has nothing but its position. */
+/** Describes what would be dropped. Empty if the consumer has only a position. */
 function workText({ kept, isBehind }: ConsumerInventory): string {
   if (kept === undefined) return 'any states, timers and failed events (a node is too old to count them)';
   const counts = {
@@ -121,13 +121,13 @@ async function listConsumers(session: Session): Promise<ExitCode> {
   const consumers = await session.withClient((client) => client.consumers.list(session.callOptions));
   if (session.settings.json) {
     for (const { events, ...consumer } of consumers) {
-      const troubled = events.map((event) => ({ ...event, revision: Number(event.revision) }));
-      await session.out.line(JSON.stringify({ ...consumer, events: troubled }));
+      const failed = events.map((event) => ({ ...event, revision: Number(event.revision) }));
+      await session.out.line(JSON.stringify({ ...consumer, events: failed }));
     }
   } else if (consumers.length > 0) {
     await session.out.line(renderTable(COLUMNS, consumers.map(cellsOf), session));
-    const troubled = consumers.flatMap(failedCells);
-    if (troubled.length > 0) await session.out.line(`\n${renderTable(FAILED_COLUMNS, troubled, session)}`);
+    const failed = consumers.flatMap(failedCells);
+    if (failed.length > 0) await session.out.line(`\n${renderTable(FAILED_COLUMNS, failed, session)}`);
   } else await session.notes.prose('there are no consumers');
   return consumers.length === 0 ? EXIT.notFound : EXIT.ok;
 }

@@ -10,7 +10,7 @@ import { findMember } from '../status/find-member.js';
 
 const NODE = 'node id, a prefix of the id, or an address of the node';
 
-/** `drain`, and `undrain` that takes it back. */
+/** Adds `drain` and `undrain`. */
 export function addDrainCommands(program: Command, parts: ProgramParts): void {
   const drain = program
     .command('drain')
@@ -56,9 +56,9 @@ Examples:
 
 interface MemberChange {
   change(admin: AdminClient, member: MemberView): Promise<void>;
-  /** What the member is then. */
+  /** The member's status after the change. */
   status: MemberView['status'];
-  /** For people, after the member's name. */
+  /** The message that follows the member's name. */
   text(member: MemberView): string;
 }
 

@@ -88,7 +88,7 @@ async function writeAll(
   } finally {
     progress?.stop();
   }
-  // A misspelt name must not look like one of which nothing is known.
+  // A misspelt id or aggregate must not pass for an empty result.
   if (isEmpty && (customerId ?? aggregates) !== undefined && !session.settings.json)
     await session.notes.prose(printable(emptyText(options)));
   return { events, values };
@@ -101,7 +101,7 @@ function emptyText({ customer, aggregate }: ExportCommandOptions): string {
     : `${customer} has no events${where}. Ids are case-sensitive.`;
 }
 
-/** Append ids do not tell their aggregate: they stay, which can only keep out what was removed. */
+/** Removed append ids do not name their aggregate, so all are kept. They can only block appends that were removed. */
 function ofAggregates(history: CustomerHistory, wanted: ReadonlySet<string>): CustomerHistory {
   const isWanted = ({ aggregateType }: { aggregateType: string }) => wanted.has(aggregateType);
   const removals = history.removals.filter(isWanted);

@@ -80,7 +80,7 @@ async function listAll(session: Session, options: CustomersCommandOptions): Prom
   const { limit, pageToken } = options;
   const all = (client: Client, common: CommonOptions) => client.list({ ...common, limit, pageToken });
   const { count, nextPageToken } = await print(session, options, ['customer'], [all]);
-  // In one line, so that it can be copied.
+  // Not wrapped, so that it can be copied.
   if (nextPageToken !== undefined) await session.notes.line(`to continue, add --page-token=${nextPageToken}`);
   if (count === 0 && !session.settings.json)
     await session.notes.prose(`there are no ${pageToken ? 'more ' : ''}customers`);
@@ -90,7 +90,7 @@ async function listAll(session: Session, options: CustomersCommandOptions): Prom
 type CommonOptions = CallOptions & { states: true };
 type Attempt = (client: Client, options: CommonOptions) => Pages<FoundCustomer | FoundState<unknown>>;
 
-/** What the first attempt finds that finds something. Returns how many there were, and where more of them begin. */
+/** Prints the results of the first attempt that finds any. Returns their count and the next page's token. */
 async function print(
   session: Session,
   { states = false, csv = false }: FindCommandOptions,
@@ -98,7 +98,7 @@ async function print(
   attempts: readonly Attempt[],
 ): Promise<{ count: number; nextPageToken: string | undefined }> {
   const list = new RowList(session, states ? [...heads, 'state'] : heads, csv);
-  // The types know states that are certainly asked for.
+  // The client's types expect a literal `states: true`.
   const common = { ...session.callOptions, states } as CommonOptions;
   const nextPageToken = await session.withClient(async (client) => {
     for (const attempt of attempts) {
@@ -106,7 +106,7 @@ async function print(
       try {
         for await (const found of pages) await list.add(rowOf(found, heads.length > 1));
       } catch (thrown) {
-        // A later attempt guesses that the words are numbers, which an index of times refuses.
+        // A later attempt reads the arguments as numbers, which an index of times refuses.
         const isWrongGuess =
           attempt !== attempts[0] && RingfoldError.from(thrown).code === 'INVALID_ARGUMENT';
         if (!isWrongGuess) throw thrown;
@@ -136,7 +136,7 @@ function rowOf(found: FoundCustomer | FoundState<unknown>, withKey: boolean) {
   return { cells: [...cells, error ?? status], json: { ...json, status, error } };
 }
 
-/** A key or a total. Numbers stay numbers, so that CSV does not take a negative one for a formula. */
+/** Formats a key or a total. Numbers stay numbers, so that CSV does not take a negative one for a formula. */
 export function cellOf(value: unknown): string | number {
   return typeof value === 'string' || typeof value === 'number' ? value : JSON.stringify(value);
 }

@@ -62,7 +62,7 @@ async function printShop(session: Session, plan: ShopPlan): Promise<ExitCode> {
   let count = 0;
   for (const append of generateShop(plan)) {
     await session.out.line(JSON.stringify(append));
-    // Files take everything at once: without a pause nobody would notice Ctrl-C.
+    // Writes to a file never wait, so yield to the event loop to notice Ctrl-C.
     if (++count % APPENDS_PER_TURN === 0) await new Promise(setImmediate);
     if (session.stopped.aborted) throw new RingfoldError('CANCELLED', 'stopped while printing');
   }
@@ -84,7 +84,7 @@ async function sendShop(session: Session, plan: ShopPlan): Promise<ExitCode> {
   return EXIT.ok;
 }
 
-/** For messages, where an import names its file. */
+/** Stands in messages where an import would name its file. */
 const SHOP_NAME = 'generated shop';
 
 async function sendAll(
@@ -118,7 +118,7 @@ async function sendAll(
   });
 }
 
-/** On the wire, on the average. */
+/** The average size of an event on the wire. */
 const EVENT_BYTES = 300;
 
 function numbered(append: ShopAppend, lineNumber: number): NumberedAppend {

@@ -80,13 +80,13 @@ function heading(
   const name = colours.bold(printable(customerId));
   const facts = [
     ...[aggregate, `revision ${revision}`, `recorded ${recordedAt.toISOString()}`],
-    // That of a built-in aggregate is not for people.
+    // The state version of a built-in aggregate means nothing to users.
     ...(stateVersion < BUILT_IN_STATE_VERSIONS_FROM ? [`state version ${stateVersion}`] : []),
   ].join(' · ');
   return `${name}  ${colours.dim(facts)}`;
 }
 
-/** Why a lookup found no state. */
+/** Explains why a lookup found no state. */
 export function absence(
   customerId: string,
   aggregate: string,

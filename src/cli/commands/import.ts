@@ -55,7 +55,7 @@ export function addImportCommand(program: Command, parts: ProgramParts): void {
     )
     .addHelpText('after', EXAMPLES);
   setAction<ImportCommandOptions, [string]>(command, parts, async (session, options, file) => {
-    // What reads files is loaded by this command alone.
+    // Loaded lazily, because other commands do not need the file readers.
     const { importFile } = await import('../../tools/import/import-file.js');
     return await importFile(session, options, file);
   });

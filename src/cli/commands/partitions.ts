@@ -18,12 +18,12 @@ import { askClusterStatus, type ClusterStatus } from '../status/cluster-status.j
 import { findMember } from '../status/find-member.js';
 import { shortIds } from '../status/short-ids.js';
 
-/** For each node. */
+/** Per node. */
 const DEADLINE_MS_DEFAULT = 2_000;
-/** Nodes count their requests; the load is what they count in this time. */
+/** The load is measured by reading the nodes' request counters twice, this far apart. */
 const LOAD_INTERVAL_MS = 1_000;
 
-/** `partitions`, and `split` and `move` below it. */
+/** Adds `partitions` and its subcommands. */
 export function addPartitionsCommand(program: Command, parts: ProgramParts): void {
   const list = program
     .command('partitions')
@@ -97,9 +97,9 @@ function parseHash(text: string): number {
 }
 
 interface PartitionRow extends PartitionView {
-  /** Of the leader's replica; undefined: it did not answer. */
+  /** The size of the leader's replica. Undefined if the leader did not answer. */
   readonly sizeBytes: number | undefined;
-  /** Of all replicas that have answered twice. */
+  /** Summed over the replicas that answered both times. */
   readonly operationsPerSecond: number;
 }
 
@@ -135,7 +135,7 @@ function rowsOf(before: ClusterStatus, now: ClusterStatus, seconds: number): Par
     const operations = row.replicas.map(({ nodeId }) => {
       const key = keyOf(row.partition, nodeId);
       const [from, to] = [earlier.get(key), later.get(key)];
-      // A node that was started in between counts from 0 again.
+      // A node that restarted in between counts from 0 again.
       return from === undefined || to === undefined ? 0 : Math.max(0, to.operations - from.operations);
     });
     return {

@@ -30,7 +30,7 @@ export function addRehearseCommand(program: Command, parts: ProgramParts): void 
   );
 }
 
-/** Costs a node that has all partitions about a fifth of its time. */
+/** Events per second. This takes about a fifth of the time of a node that has all partitions. */
 const RATE = 20_000;
 
 const EXAMPLES = `
@@ -48,11 +48,11 @@ async function rehearse(
   session: Session,
   { rate }: RehearseCommandOptions,
   files: readonly string[],
-  { loadModel, letOthersGoFirst }: ProgramParts,
+  { loadModel, lowerPriority }: ProgramParts,
 ): Promise<ExitCode> {
   const { out, colours, callOptions } = session;
   const { json } = session.settings;
-  letOthersGoFirst();
+  lowerPriority();
   const model = await loadModel(files);
   const progress = startProgress(session, 'rehearse');
   try {

@@ -28,7 +28,7 @@ export function addStartCommand(program: Command, parts: ProgramParts): void {
 }
 
 const FIRST_GROUP = 'Store:';
-/** Headings of the help, each before the option that it begins with. */
+/** The headings of the help, by the first option under each. */
 const GROUPS: Partial<Record<ConfigOption['name'], string>> = {
   listen: 'Addresses:',
   join: 'Cluster:',
@@ -49,7 +49,7 @@ Examples:
 A flag takes precedence over an environment variable, and a variable over the
 file.`;
 
-/** The others, like `<path>`, say by themselves what may be given. */
+/** Other placeholders, such as `<path>`, explain themselves. */
 const PLACEHOLDERS_WITH_RANGE = ['number', 'size', 'duration', 'choice'];
 
 /** Values stay text: `loadConfig` reads flags, environment and file alike, and its errors name the right place. */
@@ -73,10 +73,10 @@ async function start(
   const { interrupted, stdin } = session.terminal;
   if (untilStdinEnds !== true) return serve(session, flags, parts, interrupted);
   try {
-    // From the beginning: it may end before the node is up.
+    // Watch stdin from the start: it may end before the node is up.
     return await serve(session, flags, parts, AbortSignal.any([interrupted, inputEnd(stdin)]));
   } finally {
-    // What is still read keeps the process from ending.
+    // A stream that is still being read keeps the process alive.
     stdin.pause();
   }
 }
@@ -90,7 +90,7 @@ async function serve(
   const { settings, terminal, out } = session;
   const config = loadConfig({ flags, environment: terminal.environment });
   const node = await startNode(config);
-  const tell = async () => {
+  const announce = async () => {
     await out.line(
       settings.json
         ? nodeJson(node)
@@ -101,8 +101,8 @@ async function serve(
     await reportPendingUpgrade(session, node);
   };
   try {
-    await tell().catch((error: unknown) => {
-      // Its log may be on a full disk: that is no reason not to serve.
+    await announce().catch((error: unknown) => {
+      // The output may go to a full disk. The node should serve anyway.
       if (!terminal.outputFailed.aborted) throw error;
     });
     const asked = stopped.aborted ? undefined : once(stopped, 'abort');
@@ -113,7 +113,7 @@ async function serve(
   }
 }
 
-/** A pipe ends when the last process is gone that holds its other end, however that came about. */
+/** A pipe ends when the last process that holds its other end exits, even if that process was killed. */
 function inputEnd(stdin: InputStream): AbortSignal {
   const ended = new AbortController();
   for (const event of ['end', 'close', 'error']) stdin.once(event, () => ended.abort());
@@ -132,7 +132,7 @@ async function warnOfDamage({ notes, colours }: Session, node: RunningNode): Pro
   );
 }
 
-/** A cluster's operators learn it from `ringfold status`. */
+/** Only for a single node. In a cluster, `ringfold status` reports it. */
 async function reportPendingUpgrade({ notes, terminal }: Session, node: RunningNode): Promise<void> {
   if (!node.isUpgradeWaiting) return;
   const control = node.controlAddress === DEFAULT_CONTROL ? '' : ` --control ${node.controlAddress}`;

@@ -20,12 +20,12 @@ interface StatusOptions extends ControlOptions {
   interval: number;
 }
 
-/** For each node: one that is there answers at once. */
+/** Per node. A running node answers at once. */
 const DEADLINE_MS_DEFAULT = 2_000;
-/** For a node that the others miss. */
+/** For a node that the others report as failed. */
 const MISSED_DEADLINE_MS_DEFAULT = 1_000;
 const INTERVAL_MS_DEFAULT = 2_000;
-/** Moves to the first place of a terminal, and clears all after it. */
+/** Moves the cursor to the top left and clears the screen. */
 const CLEAR_SCREEN = '\u001b[H\u001b[2J';
 
 export function addStatusCommand(program: Command, parts: ProgramParts): void {
@@ -81,7 +81,7 @@ async function watchStatus(
       await session.out.line(`${clear}${text}`);
     } catch (thrown) {
       const error = RingfoldError.from(thrown);
-      // A node that is restarted is no reason to stop looking.
+      // Keep watching while a node restarts.
       if (!error.retryable) throw error;
       await session.notes.line(`${clear}${session.colours.red('error:')} ${printable(error.message)}`);
     }
@@ -108,7 +108,7 @@ function rendered(session: Session, status: ClusterStatus): { text: string; degr
   return { text, degraded: isDegraded(findings) };
 }
 
-/** @throws CANCELLED when the command is to stop */
+/** @throws CANCELLED when the command is stopped */
 async function pause({ stopped }: Session, durationMs: number): Promise<void> {
   try {
     await sleep(durationMs, undefined, { signal: stopped });
@@ -117,7 +117,7 @@ async function pause({ stopped }: Session, durationMs: number): Promise<void> {
   }
 }
 
-/** For programs: all that is known, in one value. */
+/** The output of `--json`. */
 function statusJson(status: ClusterStatus, findings: readonly Finding[]): object {
   const lags = lagByPartition(status.members);
   const { clusterId, nodeId, replicationFactor, featureLevel } = status;

@@ -132,7 +132,7 @@ function consumeOptionsOf(options: TailCommandOptions): ConsumeOptions {
 
 async function remarkOnTypos({ notes }: Session, { aggregate, type }: TailCommandOptions): Promise<void> {
   if (aggregate === undefined && type === undefined) return;
-  // Loads the built-in model, which most runs do without.
+  // Loaded lazily: it needs the built-in model, and most runs do not.
   const { filterTypos } = await import('../../tools/tail/filter-typos.js');
   for (const typo of filterTypos(aggregate, type)) await notes.prose(printable(`warning: ${typo}`));
 }
@@ -155,13 +155,13 @@ async function deliver(
   try {
     await follow(session, options, subscription, delivery, saver);
   } catch (thrown) {
-    // What was handed over may be done; nothing is begun any more.
+    // Items already handed over may finish, but no new ones start.
     fail();
     throw thrown;
   } finally {
     end();
     try {
-      // Nobody asks what has become of lines that are only printed.
+      // Without a checkpoint file, it does not matter whether printed lines were read.
       if (saver !== undefined || options.exec !== undefined) await delivery.settle();
     } finally {
       await saver?.close();
@@ -179,7 +179,7 @@ async function follow(
 ): Promise<void> {
   let count = 0;
   for await (const item of subscription) {
-    // What has come in already is for the next run.
+    // Items that are already buffered are left for the next run.
     if (stopped.aborted) throw new RingfoldError('CANCELLED', 'stopped');
     if (item.kind === 'caughtUp') {
       if (options.untilCaughtUp) return;
@@ -217,7 +217,7 @@ function checkCombination(options: TailCommandOptions): void {
     throw new RingfoldError('INVALID_ARGUMENT', '--ack needs --checkpoint-file');
 }
 
-/** Whoever has a file does not know the text in it. */
+/** Adds the file's path to the error, because the user has never seen the checkpoint in it. */
 function namingFile(thrown: unknown, file: CheckpointFile | undefined): unknown {
   if (file === undefined || !(thrown instanceof RingfoldError) || thrown.code !== 'INVALID_CHECKPOINT')
     return thrown;

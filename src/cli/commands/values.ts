@@ -21,7 +21,7 @@ interface ValuesCommandOptions {
   expected?: ExpectedVersion;
 }
 
-/** Of a value in the list. */
+/** Longer values are truncated in the list. */
 const SHOWN_LENGTH_MAX = 60;
 
 export function addValuesCommand(program: Command, parts: ProgramParts): void {
@@ -54,7 +54,7 @@ Examples:
 Exit code 3: there is no such value.`;
 
 function parseTtl(text: string): number {
-  // A bare number would be milliseconds, and the value gone at once.
+  // A bare number would be milliseconds, and the value would expire at once.
   const ttlMs = /\d$/.test(text) ? undefined : parseDurationMs(text);
   if (ttlMs !== undefined && ttlMs >= 1 && ttlMs <= LIMITS.valueTtlMsMax) return ttlMs;
   throw new InvalidArgumentError('It must be a duration like 30s, 1h or 7d, at most ten years.');

@@ -40,7 +40,7 @@ Examples:
 Folding only these events gives the same value; each of them is necessary.
 Exit code 3: the customer or the value does not exist.`;
 
-/** Looking through tens of thousands of events takes seconds. */
+/** Searching tens of thousands of events takes seconds. */
 const DEADLINE_MS = 60_000;
 
 async function why(
@@ -65,7 +65,7 @@ async function why(
     });
     const isUnknown = explanation.value === undefined && explanation.events.length === 0;
     if (session.settings.json) {
-      const nearest = isUnknown ? nearestMembers(lookup.state, path) : undefined;
+      const nearest = isUnknown ? nearestFields(lookup.state, path) : undefined;
       await session.out.line(
         JSON.stringify({ ...explanationJson(customerId, aggregate, path, explanation), ...nearest }),
       );
@@ -107,25 +107,25 @@ function explanationJson(
   return { customerId, aggregate, path, revision: Number(revision), value, events: events.map(eventJson) };
 }
 
-const MEMBERS_LENGTH_MAX = 300;
+const FIELDS_LENGTH_MAX = 300;
 
 function unknownPath(customerId: string, state: unknown, path: ValuePath): string {
-  const { within, members, meant } = nearestMembers(state, path);
+  const { within, members, meant } = nearestFields(state, path);
   const missing = `${customerId} has no ${pathText(path.slice(0, within.length + 1))}`;
   if (meant !== undefined) return printable(`${missing}. Did you mean ${pathText([...within, meant])}?`);
   if (members.length === 0) return printable(missing);
   const parent = within.length === 0 ? 'the state' : pathText(within);
-  return printable(`${missing}; ${parent} has: ${shorten(members.join(', '), MEMBERS_LENGTH_MAX)}`);
+  return printable(`${missing}; ${parent} has: ${shorten(members.join(', '), FIELDS_LENGTH_MAX)}`);
 }
 
-interface NearestMembers {
-  /** The last part of the path that is there. */
+interface NearestFields {
+  /** The longest prefix of the path that exists. */
   within: ValuePath;
   members: string[];
   meant?: string;
 }
 
-function nearestMembers(state: unknown, path: ValuePath): NearestMembers {
+function nearestFields(state: unknown, path: ValuePath): NearestFields {
   const depth = path.findIndex((_, at) => valueAt(state, path.slice(0, at + 1)) === undefined);
   const within = path.slice(0, depth);
   const parent = valueAt(state, within);

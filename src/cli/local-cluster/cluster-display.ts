@@ -5,12 +5,12 @@ import type { ClusterReport } from './cluster-report.js';
 import type { LocalNode } from './local-cluster.js';
 import { endText, reportText, restartHint, statusLine, suggestions } from './report-text.js';
 
-/** Moves to the first place of a terminal, and clears all after it. */
+/** Moves the cursor to the top left and clears the screen. */
 const CLEAR_SCREEN = '\u001b[H\u001b[2J';
 
-/** A screen that is drawn anew, on a terminal; else a line for each change. */
+/** Redraws the screen on a terminal. Elsewhere it prints a line for each change. */
 export class ClusterDisplay {
-  /** What ends now was told to. */
+  /** Once set, nodes exit on request and need no restart hint. */
   private isStopping = false;
   private readonly session: Session;
   private readonly isScreen: boolean;
@@ -24,7 +24,7 @@ export class ClusterDisplay {
     this.ringfold = ringfoldWords(session.terminal);
   }
 
-  /** Of a node that serves now, or that has ended. */
+  /** Reports a node that has started to serve, or has exited. */
   showNode(node: LocalNode): void {
     if (this.session.settings.json) this.write(JSON.stringify(nodeChangeJson(node)));
     else if (!this.isScreen) this.write(this.nodeLine(node));
@@ -59,12 +59,12 @@ export class ClusterDisplay {
   }
 
   private write(line: string): void {
-    // Nobody waits for it: these lines are few.
+    // These lines are few, so there is no need to wait for the stream.
     this.session.out.line(line).catch(() => undefined);
   }
 }
 
-/** For programs: a line for each change of a node's process. */
+/** The JSON line for a change of a node's process. */
 function nodeChangeJson({ plan, pid, facts, end }: LocalNode): object {
   const { number: node, dataDirectory, logFile } = plan;
   return end === undefined
@@ -72,7 +72,7 @@ function nodeChangeJson({ plan, pid, facts, end }: LocalNode): object {
     : { change: 'node_ended', node, pid, nodeId: facts?.nodeId ?? null, ...end };
 }
 
-/** And one whenever the cluster is otherwise than it was. */
+/** The JSON line for a change of the cluster's status. */
 function statusChangeJson({ status, findings, isReady }: ClusterReport): object {
   if (status === undefined) return { change: 'status', answered: false, healthy: false, ready: false };
   const { clusterId } = status;

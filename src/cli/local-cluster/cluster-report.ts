@@ -3,17 +3,17 @@ import { type Finding, findingsOf, isDegraded } from '../status/findings.js';
 import { shortIds } from '../status/short-ids.js';
 import type { LocalNode } from './local-cluster.js';
 
-/** What one look at a local cluster shows. */
+/** The result of one poll of a local cluster. */
 export interface ClusterReport {
   readonly nodes: readonly LocalNode[];
-  /** Node ids of those whose processes ended, and that are there again: somebody has started them by hand. */
+  /** Ids of the nodes whose processes exited and that the user has restarted by hand. */
   readonly back: ReadonlySet<string>;
-  /** Undefined while no node can tell. */
+  /** Undefined while no node answers. */
   readonly status: ClusterStatus | undefined;
-  /** The cluster has accounts, and the command has no token of an operator. */
+  /** The cluster has accounts, and the command has no operator token. */
   readonly isRefused?: boolean;
   readonly findings: readonly Finding[];
-  /** Every node that was asked for is there and a member, and nothing is wrong. */
+  /** Every requested node is a running member, and the cluster is not degraded. */
   readonly isReady: boolean;
 }
 

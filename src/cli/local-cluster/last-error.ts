@@ -6,17 +6,17 @@ export interface LastError {
   readonly message: string;
 }
 
-/** A log may be of years, and nobody's last words are further from its end. */
+/** A log may cover years, but the last error is near its end. */
 const TAIL_BYTES_MAX = 1024 * 1024;
 
-/** Where what is written to the log from now on begins, in bytes. */
+/** Returns the offset at which the next write to the log begins. */
 export function endOf(logFile: string): number {
   return statSync(logFile, { throwIfNoEntry: false })?.size ?? 0;
 }
 
 /**
- * What a command that ran with `--json` said last when it failed; undefined when its log does not say.
- * @param fromByte where it began: what is before it others have said
+ * Returns the last error that a command logged with `--json`, if any.
+ * @param fromByte where this run's output begins
  */
 export function lastErrorIn(logFile: string, fromByte: number): LastError | undefined {
   const lines = textOf(logFile, fromByte).trimEnd().split('\n');

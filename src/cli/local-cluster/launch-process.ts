@@ -12,7 +12,7 @@ export function processLauncher(main: string): LaunchNode {
   return async ({ words, environment, logFile }) => {
     const log = await open(logFile, 'a');
     try {
-      // Each has a process group of its own: Ctrl-C is for the one who started them, who then tells them in order.
+      // Each node gets its own process group, so that Ctrl-C reaches only the parent, which then stops the nodes.
       const child = spawn(process.execPath, [main, ...words, '--json', '--until-stdin-ends'], {
         ...{ env: environment, detached: true, stdio: ['pipe', 'pipe', log.fd] },
       });
@@ -25,7 +25,7 @@ export function processLauncher(main: string): LaunchNode {
 }
 
 function launched(child: ChildProcess): LaunchedNode {
-  // When this process is ended by force its nodes are too. When it cannot even do that, their standard input ends.
+  // Kill the node when this process exits. If this process is killed itself, the node sees its stdin end.
   const killIt = () => void child.kill('SIGKILL');
   process.once('exit', killIt);
   const ended = new Promise<NodeEnd>((resolve) => {
@@ -34,7 +34,7 @@ function launched(child: ChildProcess): LaunchedNode {
       resolve({ exitCode, signal });
     });
   });
-  // It may end before it has read anything.
+  // The node may exit before it reads anything.
   child.stdin?.on('error', () => undefined);
   return {
     pid: child.pid!,

@@ -1,4 +1,4 @@
-/** What `ringfold start --json` says of itself once it serves. */
+/** What `ringfold start --json` prints once the node serves. */
 export interface NodeFacts {
   readonly address: string;
   readonly controlAddress: string;
@@ -14,24 +14,24 @@ export interface NodeEnd {
   readonly signal: string | null;
 }
 
-/** A node in a process of its own, which ends with this one, however this one ends. */
+/** A node in a child process. It exits with this process, even if this one is killed. */
 export interface LaunchedNode {
   readonly pid: number;
-  /** Once it serves; undefined when it ended before. */
+  /** Resolves when the node serves, or with undefined if it exits first. */
   readonly ready: Promise<NodeFacts | undefined>;
   /** Never rejects. */
   readonly ended: Promise<NodeEnd>;
-  /** Asks it to finish what is under way. */
+  /** Asks the node to stop gracefully. */
   stop(): void;
 }
 
 export interface LaunchOptions {
-  /** Words of `ringfold`. */
+  /** The arguments of `ringfold`. */
   readonly words: readonly string[];
   readonly environment: Readonly<Record<string, string | undefined>>;
-  /** Its standard error is added to this file. */
+  /** The node's stderr is appended to this file. */
   readonly logFile: string;
 }
 
-/** @throws Error when the file cannot be written or there can be no process */
+/** @throws Error if the log cannot be written or the process cannot be started */
 export type LaunchNode = (options: LaunchOptions) => Promise<LaunchedNode>;

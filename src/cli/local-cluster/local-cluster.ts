@@ -7,40 +7,40 @@ export interface LocalClusterOptions {
   readonly plans: readonly NodePlan[];
   readonly launch: LaunchNode;
   readonly environment: Readonly<Record<string, string | undefined>>;
-  /** More words for `ringfold start`, for every node. */
+  /** Extra arguments of `ringfold start`, for every node. */
   readonly extra: readonly string[];
   readonly hasStore: (plan: NodePlan) => boolean;
-  /** What a node that did not start has said of it, if anything. */
+  /** Returns the error that a node logged when it failed to start, if any. */
   readonly reasonOf: (plan: NodePlan) => LastError | undefined;
   readonly onChange: (node: LocalNode) => void;
 }
 
-/** A node as it is at the moment. */
+/** The current state of a node. */
 export interface LocalNode {
   readonly plan: NodePlan;
   readonly pid: number;
-  /** How it would be started by hand. */
+  /** The arguments that would start it by hand. */
   readonly words: readonly string[];
   /** Undefined until it serves. */
   readonly facts: NodeFacts | undefined;
-  /** Undefined while it lives. */
+  /** Undefined while it runs. */
   readonly end: NodeEnd | undefined;
 }
 
-/** Nodes on this machine, each in a process of its own. Those that end are not started again. */
+/** Nodes on this machine, each in its own process. A node that exits is not restarted. */
 export class LocalCluster {
   private readonly options: LocalClusterOptions;
   private readonly processes = new Map<number, LaunchedNode>();
   private readonly states = new Map<number, LocalNode>();
-  /** Numbers of those that were asked to stop: a second time would end them at once. */
-  private readonly told = new Set<number>();
+  /** Numbers of the nodes that were asked to stop. A second signal would end them at once. */
+  private readonly stopRequested = new Set<number>();
   private isStopping = false;
 
   constructor(options: LocalClusterOptions) {
     this.options = options;
   }
 
-  /** In the order of their numbers; only those that were started. */
+  /** The nodes launched so far, by number. */
   get nodes(): readonly LocalNode[] {
     return [...this.states.values()].toSorted((a, b) => a.plan.number - b.plan.number);
   }
@@ -49,7 +49,10 @@ export class LocalCluster {
     return this.nodes.filter(({ end }) => end === undefined);
   }
 
-  /** @throws what a node said when it ended before it served, or UNAVAILABLE; those that were started are left to `stop` */
+  /**
+   * After a failure, call `stop` for the nodes that did start.
+   * @throws the error of a node that exited before it served, or UNAVAILABLE
+   */
   async start(): Promise<void> {
     const { plans, hasStore } = this.options;
     const first = firstOf(plans, hasStore);
@@ -66,8 +69,8 @@ export class LocalCluster {
   }
 
   private requestStop(number: number): void {
-    if (this.told.has(number)) return;
-    this.told.add(number);
+    if (this.stopRequested.has(number)) return;
+    this.stopRequested.add(number);
     this.processes.get(number)?.stop();
   }
 
@@ -76,7 +79,7 @@ export class LocalCluster {
     const words = startWords(plan, join, extra);
     const launched = await launch({ words, environment, logFile: plan.logFile });
     this.processes.set(plan.number, launched);
-    // It may have been told to stop while it was being launched.
+    // `stop` may have been called during the launch.
     if (this.isStopping) this.requestStop(plan.number);
     const set = (change: Partial<LocalNode>) => {
       const node = { ...this.states.get(plan.number)!, ...change };

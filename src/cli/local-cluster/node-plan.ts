@@ -6,25 +6,24 @@ import { PORTS_APART, PORTS_OF_A_NODE } from '../output/node-banner.js';
 /** @limit command Nodes of `ringfold cluster`. The option is refused. */
 export const NODES_MAX = 9;
 
-/** A node of a local cluster: what does not change between two starts. */
+/** The settings of a local node, which stay the same across restarts. */
 export interface NodePlan {
-  /** From 1 on. */
+  /** Counts from 1. */
   readonly number: number;
   readonly dataDirectory: string;
-  /** Where its log goes. */
   readonly logFile: string;
   readonly listen: string;
 }
 
 export interface ClusterPlanOptions {
   readonly nodeCount: number;
-  /** Of all nodes: each has a directory in it. */
+  /** Each node gets a subdirectory in it. */
   readonly directory: string;
-  /** Of the first node; the others follow. Port 0: the system chooses all. */
+  /** The first node's address; the others follow it. With port 0 the system chooses all ports. */
   readonly listen: string;
 }
 
-/** @throws INVALID_ARGUMENT for an address that is none, or too few ports after it */
+/** @throws INVALID_ARGUMENT if the address is invalid, or too few ports follow it */
 export function planNodes({ nodeCount, directory, listen }: ClusterPlanOptions): NodePlan[] {
   const first = parseHostPort(listen);
   if (first === undefined)
@@ -43,14 +42,14 @@ export function planNodes({ nodeCount, directory, listen }: ClusterPlanOptions):
 }
 
 /**
- * The node to start first, which the others join: one that has a store already, so that a cluster with a lost
- * directory goes on instead of being founded a second time.
+ * Chooses the node that starts first and that the others join. It prefers one with a store, so that a cluster that has
+ * lost a directory is not founded a second time.
  */
 export function firstOf(plans: readonly NodePlan[], hasStore: (plan: NodePlan) => boolean): NodePlan {
   return plans.find(hasStore) ?? plans[0]!;
 }
 
-/** Words of `ringfold start`, for programs and for people alike. */
+/** The arguments of `ringfold start`, both for launching a node and for hints. */
 export function startWords(
   { dataDirectory, listen }: NodePlan,
   join: string | undefined,
@@ -60,7 +59,7 @@ export function startWords(
   return ['start', '--data-dir', dataDirectory, '--listen', listen, ...joining, ...extra];
 }
 
-/** Options that each node must have of its own: in the environment they would be the same for all. */
+/** These options must differ between nodes, so nodes do not inherit them from the environment. */
 const OWN_VARIABLES = [
   'RINGFOLD_DATA_DIR',
   'RINGFOLD_EPHEMERAL',

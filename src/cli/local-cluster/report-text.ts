@@ -20,7 +20,7 @@ const COLUMNS: readonly Column[] = [
 
 const REFUSED = "the nodes run; to see their status here, start with an operator's RINGFOLD_TOKEN";
 
-/** For a terminal: everything, to be drawn anew at each look. */
+/** The whole screen for a terminal, redrawn at each poll. */
 export function reportText(
   report: ClusterReport,
   ringfold: string,
@@ -78,7 +78,7 @@ export function endText({ exitCode, signal }: NodeEnd): string {
 export function restartHint({ plan, words, end }: LocalNode, ringfold: string): string {
   const isRemoved = end?.exitCode === EXIT.removed;
   const first = isRemoved ? `Delete ${plan.dataDirectory}: nothing can be started with it any more.` : '';
-  // A new one would found a cluster of its own.
+  // Without `--join`, a new node would found its own cluster.
   if (isRemoved && !words.includes('--join')) return printable(first);
   const what = isRemoved ? `${first} To start a new node` : `To start node ${plan.number} again`;
   return `${printable(what)}, in another terminal:\n  ${shellCommand(ringfold, words)}`;
@@ -100,7 +100,7 @@ export function suggestions(nodes: readonly LocalNode[], ringfold: string): stri
   return lines.join('\n');
 }
 
-/** For a log: a line for what is new, without the tables. */
+/** The status without its tables, for a log. */
 export function statusLine({ status, findings, isReady, isRefused }: ClusterReport): string {
   if (isRefused) return `status: ${REFUSED}`;
   if (status === undefined) return 'status: no node answers';

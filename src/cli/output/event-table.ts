@@ -5,7 +5,7 @@ import { UNDATED_AT_MS, UNDATED_TEXT } from '../../lib/undated.js';
 import type { LineWriter } from '../../tools/terminal/line-writer.js';
 import { type Column, renderTable } from './table.js';
 
-/** So many rows are laid out together: a stream of any length is listed in bounded memory. */
+/** Rows are laid out in pages, so that a stream of any length is listed in bounded memory. */
 const PAGE_ROWS_MAX = 500;
 const REVISION_COLUMNS = 8;
 const TIME_COLUMNS = 24;
@@ -18,7 +18,7 @@ const GAPS_COLUMNS = 3 * 2;
 export class EventTable {
   readonly #out: LineWriter;
   readonly #colours: Colors;
-  /** Of the window; undefined when nothing is to be cut. */
+  /** The terminal's width. Undefined: nothing is truncated. */
   readonly #columnsMax: number | undefined;
   #page: RecordedEvent[] = [];
   #layout: readonly Column[] | undefined;
@@ -34,7 +34,7 @@ export class EventTable {
     if (this.#page.length >= PAGE_ROWS_MAX) await this.end();
   }
 
-  /** Prints what is left. */
+  /** Prints the buffered rows. */
   async end(): Promise<void> {
     if (this.#page.length === 0) return;
     const withHead = this.#layout === undefined;

@@ -8,14 +8,14 @@ import { DEFAULT_ADDRESS } from '../settings.js';
 import { ringfoldWords } from './ringfold-words.js';
 import { shellCommand, shellWord } from './shell-command.js';
 
-/** Between the ports of two nodes on one machine: each uses seven in a row. */
+/** The distance between the client ports of two nodes on one machine. Each node uses seven ports in a row. */
 export const PORTS_APART = 10;
 /** Clients, operators, nodes, gossip, monitoring. A node also starts without its two HTTP ports. */
 export const PORTS_OF_A_NODE = 5;
-/** How far a place for another node is looked for. */
-const PLACES_LOOKED_AT_MAX = 9;
+/** How many port ranges are tried for another node. */
+const PORT_RANGES_TRIED_MAX = 9;
 
-/** For programs, in one line: where a node that was just started can be reached. */
+/** One line of JSON with the addresses of a node that has just started. */
 export function nodeJson(node: RunningNode): string {
   const { address, controlAddress, peerAddress, gossipAddress, metricsAddress } = node;
   const { nodeId, clusterId, dataDirectory, partitionCount, quarantined } = node;
@@ -23,13 +23,13 @@ export function nodeJson(node: RunningNode): string {
     ...{ address, controlAddress, peerAddress, gossipAddress, metricsAddress },
     ...{ httpUrl: node.httpUrl, controlHttpUrl: node.controlHttpUrl },
     ...{ nodeId, clusterId: clusterId || null, dataDirectory: dataDirectory ?? null },
-    // Those of the cluster, which a node that is still joining cannot know.
+    // A node that is still joining does not know the cluster's count.
     partitionCount: clusterId === '' ? null : partitionCount,
     ...{ quarantined, pid: process.pid },
   });
 }
 
-/** For people: the same, and what to try. */
+/** The node's addresses as text, with commands to try. */
 export function nodeText(
   session: Session,
   node: RunningNode,
@@ -92,7 +92,10 @@ function suggestions(
   return lines.join('\n');
 }
 
-/** For a command on this machine: the node's own files do, if its certificate is its own authority or of --tls-ca. */
+/**
+ * TLS options for a command on this machine. The node's own files work if its certificate is self-signed or signed by
+ * --tls-ca.
+ */
 function tlsWords({ tlsCert, tlsKey, tlsCa }: Pick<Config, 'tlsCert' | 'tlsKey' | 'tlsCa'>): string {
   if (tlsCert === '') return '';
   if (tlsCa === '') return ` --ca ${shellWord(tlsCert)}`;
@@ -100,9 +103,8 @@ function tlsWords({ tlsCert, tlsKey, tlsCa }: Pick<Config, 'tlsCert' | 'tlsKey' 
 }
 
 /**
- * Where another node could listen now: a node that is started again has neighbours already.
- * @returns undefined when there is no such place, or other nodes would need more than this: keys, or a directory that
- *   is not there
+ * Finds free ports for another node. The nearest ones may be taken: a restarted node already has neighbours.
+ * @returns undefined if there are none, if another node would need keys, or if this node has no data directory
  */
 export async function placeForAnother(
   { address, dataDirectory }: RunningNode,
@@ -112,7 +114,7 @@ export async function placeForAnother(
   const { host, port: own } = parseHostPort(address)!;
   const needsKeys = gossipKey.length > 0 || tlsCert !== '';
   if (dataDirectory === undefined || !isLoopback(host) || needsKeys) return undefined;
-  for (let step = 1; step <= PLACES_LOOKED_AT_MAX; step++) {
+  for (let step = 1; step <= PORT_RANGES_TRIED_MAX; step++) {
     const port = own + step * PORTS_APART;
     if (port + PORTS_APART > PORT_MAX) return undefined;
     if (await areFree({ host, port }, PORTS_OF_A_NODE)) return { host, port };
@@ -120,7 +122,10 @@ export async function placeForAnother(
   return undefined;
 }
 
-/** Nodes with other models refuse each other's events. */
+/**
+ * The arguments that start another node. They repeat the model, because nodes with different models refuse each other's
+ * events.
+ */
 function anotherNode(
   { gossipAddress, dataDirectory }: RunningNode,
   place: HostPort,

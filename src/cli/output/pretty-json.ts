@@ -1,7 +1,7 @@
 import type { Colors } from 'picocolors/types.js';
 import { printable } from '../../lib/printable.js';
 
-/** Strings, names (a string and its colon), numbers and words of indented JSON. */
+/** Matches strings, names (a string and its colon), numbers, booleans and null. */
 const TOKENS = /("(?:[^"\\]|\\.)*")(\s*:)?|\b(?:true|false|null)\b|-?\d+(?:\.\d+)?(?:[eE][+-]?\d+)?/g;
 
 /** Indented JSON for reading, coloured by kind, and safe for a terminal. */

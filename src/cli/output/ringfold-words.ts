@@ -1,9 +1,6 @@
 import type { Terminal } from '../../tools/terminal/terminal.js';
 
-/**
- * How `ringfold` is called in another terminal, for commands that are shown to be tried. Whoever came by `npm start` or
- * `npx` has none on the path.
- */
+/** How to call `ringfold` in suggested commands. After `npm start` or `npx` it is not on the user's path. */
 export function ringfoldWords({ environment }: Terminal): string {
   return environment.npm_command === undefined ? 'ringfold' : 'npx ringfold';
 }

@@ -3,12 +3,12 @@ import { printable } from '../../lib/printable.js';
 import type { Session } from '../../tools/terminal/session.js';
 import { type Column, renderTable } from './table.js';
 
-/** So many rows are laid out together: a list of any length is printed in bounded memory. */
+/** Rows are laid out in pages, so that a list of any length is printed in bounded memory. */
 const PAGE_ROWS_MAX = 500;
 const GAP_COLUMNS = 2;
 const LAST_COLUMNS_MIN = 20;
 
-/** One row of a list: what a person sees, and what a script does. */
+/** One row of a list, as cells and as JSON. */
 export interface ListRow {
   readonly cells: readonly (string | number)[];
   readonly json: object;
@@ -21,7 +21,7 @@ export class RowList {
   readonly #isCsv: boolean;
   #page: (readonly string[])[] = [];
   #hasHead = false;
-  /** Of all rows. */
+  /** The rows added so far. */
   count = 0;
 
   constructor(session: Session, heads: readonly string[], isCsv: boolean) {
@@ -42,7 +42,7 @@ export class RowList {
     if (this.#page.length >= PAGE_ROWS_MAX) await this.end();
   }
 
-  /** Prints what is left. */
+  /** Prints the buffered rows. */
   async end(): Promise<void> {
     if (this.#page.length === 0) return;
     const { out, colours } = this.#session;
@@ -52,7 +52,7 @@ export class RowList {
     await out.line(table);
   }
 
-  /** On a terminal, what does not fit is cut from the last column. */
+  /** On a terminal, the last column is truncated to fit. */
   #columns(): Column[] {
     const { columnsMax } = this.#session;
     const widths = this.#heads.map((head, at) =>
@@ -60,9 +60,9 @@ export class RowList {
     );
     const taken = widths.slice(0, -1).reduce((sum, width) => sum + width + GAP_COLUMNS, 0);
     const lastMax = columnsMax === undefined ? undefined : Math.max(LAST_COLUMNS_MIN, columnsMax - taken);
-    const isCut = lastMax !== undefined && widths.at(-1)! > lastMax;
+    const isTruncated = lastMax !== undefined && widths.at(-1)! > lastMax;
     return this.#heads.map((head, at) =>
-      isCut && at === widths.length - 1 ? { head, width: lastMax } : { head },
+      isTruncated && at === widths.length - 1 ? { head, width: lastMax } : { head },
     );
   }
 }

@@ -3,22 +3,22 @@ import { printable } from '../../lib/printable.js';
 const COLUMNS_MAX = 80;
 
 /**
- * A command to be pasted into a shell, in lines of at most 80 columns where its words allow that. The first line has its
- * indent from the caller: two spaces.
- * @param ringfold how Ringfold is called there: one word, or `npx ringfold`
+ * Formats a command for pasting into a shell, wrapped at 80 columns where possible. The caller indents the first line
+ * by two spaces.
+ * @param ringfold `ringfold` or `npx ringfold`
  */
 export function shellCommand(ringfold: string, words: readonly string[]): string {
   const lines = [`  ${ringfold}`];
   for (const part of partsOf(words)) {
     const line = `${lines.at(-1)} ${part}`;
-    // Room for the backslash, should another part follow.
+    // Leave room for a backslash, in case another part follows.
     if (line.length <= COLUMNS_MAX - 2) lines[lines.length - 1] = line;
     else lines.push(`    ${part}`);
   }
   return lines.join(' \\\n').trimStart();
 }
 
-/** An option stays in one line with its value. */
+/** Keeps each option on one line with its value. */
 function partsOf(words: readonly string[]): string[] {
   const parts: string[] = [];
   words.forEach((word, at) => {
@@ -29,7 +29,7 @@ function partsOf(words: readonly string[]): string[] {
   return parts;
 }
 
-/** As a shell takes it. */
+/** Quotes a word for a shell, if necessary. */
 export function shellWord(word: string): string {
   return /^[\w./:=@,-]+$/.test(word) ? word : `'${printable(word).replaceAll("'", `'\\''`)}'`;
 }

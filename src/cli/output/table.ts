@@ -3,7 +3,7 @@ import type { Colors } from 'picocolors/types.js';
 
 export interface Column {
   head: string;
-  /** Characters; what is longer is cut with an ellipsis. Undefined: as wide as its longest cell. */
+  /** In characters; longer cells are truncated with an ellipsis. Default: the width of the longest cell. */
   width?: number;
   align?: 'left' | 'right';
 }
@@ -16,7 +16,7 @@ const NO_BORDERS = {
 
 export interface TableOptions {
   colours: Colors;
-  /** Later pages of one long table leave it out. Default true. */
+  /** False for the later pages of a long table. Default true. */
   withHead?: boolean;
 }
 

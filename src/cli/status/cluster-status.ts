@@ -10,31 +10,33 @@ import { RingfoldError } from '../../core/errors.js';
 import { type ModelGap, type ModelSummary, modelGaps } from '../../core/model/model-summary.js';
 import { Semaphore } from '../../lib/semaphore.js';
 
-/** Members that are asked at a time. */
 const ASKED_AT_ONCE_MAX = 16;
-/** Of the deadline, for an answer from the member itself. */
+/** The share of the deadline for asking a member directly. */
 const DIRECT_SHARE = 1 / 4;
 
 interface AskedMember {
   readonly member: MemberView;
-  /** Undefined: it was not asked (it has been removed), or did not answer. */
+  /** Undefined if the member was removed or did not answer. */
   readonly node: NodeView | undefined;
   /** Why it did not answer. */
   readonly error: RingfoldError | undefined;
 }
 
-/** A member, and what it said of itself when it was asked. */
+/** A member and its own description. */
 export interface MemberStatusView extends AskedMember {
-  /** What the models of others have and its own lacks. Undefined: it did not answer, or its version does not say. */
+  /**
+   * What its model lacks, compared with those of other members. Undefined if it did not answer, or is too old to report
+   * its model.
+   */
   readonly modelLacks: readonly ModelGap[] | undefined;
 }
 
 export interface ClusterStatus {
   readonly clusterId: string;
-  /** Who told of the members and partitions. */
+  /** The node that listed the members and partitions. */
   readonly nodeId: string;
   readonly replicationFactor: number;
-  /** What all members may use; 0: an older node was asked, which does not say. */
+  /** The level that all members may use. 0 if the node that was asked is too old to report it. */
   readonly featureLevel: number;
   readonly members: readonly MemberStatusView[];
   readonly partitions: readonly PartitionView[];
@@ -43,13 +45,13 @@ export interface ClusterStatus {
 }
 
 export interface StatusSource {
-  /** Of the node that is asked about the cluster. */
+  /** Connected to the node that is asked about the cluster. */
   readonly admin: AdminClient;
-  /** Connects to another one's control port; the caller of this closes it. */
+  /** Connects to another node's control port. The caller closes the client. */
   connect(address: string): AdminClient | Promise<AdminClient>;
-  /** For each question; the deadline also bounds the connecting. */
+  /** For each call. The deadline includes connecting. */
   readonly callOptions: CallOptions & { readonly deadlineMs: number };
-  /** For a member that the others miss: it is likely to be asked in vain. Default: as for all. */
+  /** The deadline for a member that is reported as failed, and so unlikely to answer. Default: the usual deadline. */
   readonly missedDeadlineMs?: number;
 }
 
@@ -57,7 +59,7 @@ export interface StatusSource {
  * Asks one node about the cluster, and then every member about itself. A member that does not answer is part of the
  * status, not an error.
  *
- * @throws RingfoldError when the first node does not answer, or the asking is cancelled
+ * @throws RingfoldError if the first node does not answer, or the call is cancelled
  */
 export async function askClusterStatus({
   admin,
@@ -69,7 +71,7 @@ export async function askClusterStatus({
     admin.listMembers(callOptions),
     admin.listPartitions(callOptions),
   ]);
-  /** By itself, or, where its address is out of reach from here, by way of the first node. */
+  /** Ask the member directly. If it cannot be reached from here, ask through the first node. */
   const describe = async (member: MemberView) => {
     const { deadlineMs } = callOptions;
     const directMs = deadlineMs * DIRECT_SHARE;
@@ -79,13 +81,13 @@ export async function askClusterStatus({
       const { nodeId } = member;
       const passedOn = { ...callOptions, nodeId, deadlineMs: deadlineMs - directMs };
       const node = await admin.describeNode(passedOn).catch(() => undefined);
-      // An earlier version describes itself.
+      // An older version ignores `nodeId` and describes itself.
       if (node?.nodeId === nodeId) return node;
       throw thrown;
     }
   };
   const members = await askMembers(list.members, (member) => {
-    // Where it says it is may be out of reach from here; but here it has just answered.
+    // Its advertised address may be unreachable from here, but this connection works.
     if (member.nodeId === list.nodeId) return admin.describeNode(callOptions);
     if (member.health !== 'failed') return describe(member);
     return describeAt(connect, member, { ...callOptions, deadlineMs: missedDeadlineMs });
@@ -116,7 +118,7 @@ async function askMember(member: MemberView, ask: () => Promise<NodeView>): Prom
   }
 }
 
-/** @throws UNAVAILABLE also when another node is there, as at the loopback address of a node on another machine */
+/** @throws UNAVAILABLE also if another node answers, as happens when a remote node advertises a loopback address */
 async function describeAt(
   connect: StatusSource['connect'],
   { nodeId, addresses: { control } }: MemberView,
@@ -136,7 +138,7 @@ async function describeAt(
   }
 }
 
-/** Compares different models only: a large cluster as a rule has one. */
+/** Compares only distinct models, because a large cluster usually has just one. */
 function withModelGaps(members: readonly AskedMember[]): MemberStatusView[] {
   const models = new Map(members.map(({ node }) => [JSON.stringify(node?.model), node?.model ?? []]));
   const gaps = new Map([...models].map(([key, own]) => [key, gapsAmong(own, [...models.values()])]));

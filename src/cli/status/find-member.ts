@@ -6,14 +6,14 @@ import { shortIds } from './short-ids.js';
 const LISTED_MAX = 10;
 
 /**
- * The member that a person means: by its node id, by the beginning of it, or by one of its addresses.
+ * Finds a member by its node id, a prefix of the id, or one of its addresses.
  *
- * @throws INVALID_ARGUMENT when none is meant, or several may be
+ * @throws INVALID_ARGUMENT unless exactly one member matches
  */
 export function findMember(members: readonly MemberView[], text: string): MemberView {
   const exact = members.find(({ nodeId }) => nodeId === text);
   if (exact !== undefined) return exact;
-  // One that was removed is found by its whole id only: its address may be that of its successor.
+  // A removed member matches only by its full id, because its successor may have its address.
   const present = members.filter(({ status }) => status !== 'removed');
   const at = present.filter(({ addresses }) =>
     Object.values(addresses).some((address) => isSameAddress(address, text)),

@@ -43,7 +43,7 @@ export type FindingKind =
 /** With fewer members the loss of any one is the loss of a majority. */
 const TOLERANT_MEMBERS_MIN = 3;
 
-/** What is wrong with a cluster, or may become so; the worst first. */
+/** Returns the cluster's problems, followed by its warnings. */
 export function findingsOf(status: ClusterStatus, idOf: (nodeId: string) => string): Finding[] {
   const outages = withoutMajority(status);
   const found = [
@@ -67,7 +67,7 @@ export function isDegraded(findings: readonly Finding[]): boolean {
   return findings.some(({ severity }) => severity === 'problem');
 }
 
-/** Their last leader may still be listed: nobody is left to elect another one. */
+/** Such a partition may still list its last leader, because too few voters are left to elect another. */
 function withoutMajority({ members, partitions }: ClusterStatus): Finding[] {
   const down = new Set(members.filter(isDown).map(({ member }) => member.nodeId));
   const numbers = partitions.flatMap(({ partition, replicas }) => {
@@ -159,7 +159,9 @@ function voters({ members, partitions, replicationFactor }: ClusterStatus): Find
     });
 }
 
-/** As many as the members can hold; an odd number, since one more tolerates nothing more. */
+/**
+ * The most voters that the members can hold, rounded down to an odd number: one more would tolerate no further failure.
+ */
 function votersPossible(members: ClusterStatus['members'], replicationFactor: number): number {
   const active = members.filter(({ member }) => member.status === 'active').length;
   const most = Math.min(active, replicationFactor);
@@ -179,8 +181,8 @@ function isVoter({ role }: { role: string }): boolean {
 }
 
 /**
- * Of the cluster as it is, however well all of it may be. That it is small is worth a loud warning, since it may be
- * meant so; that so few are left of more is a problem.
+ * Checks that the cluster can survive a failure. A small cluster gets a warning, since it may be intended. A larger one
+ * with too few nodes left is a problem.
  */
 function tolerance({ members, replicationFactor }: ClusterStatus): Finding[] {
   const there = members.filter(isThere).length;
@@ -211,10 +213,10 @@ function models({ members }: ClusterStatus, idOf: (nodeId: string) => string): F
   });
 }
 
-/** Indexes and projections: each node tells of the partitions that it leads. */
+/** Checks indexes and projections. Each node reports the partitions that it leads. */
 function derived({ members }: ClusterStatus): Finding[] {
-  const told = members.flatMap(({ node }) => node?.derived ?? []);
-  const byDefinition = groupBy(told, ({ kind, name, version }) =>
+  const reported = members.flatMap(({ node }) => node?.derived ?? []);
+  const byDefinition = groupBy(reported, ({ kind, name, version }) =>
     version >= BUILT_IN_STATE_VERSIONS_FROM ? `${kind} '${name}'` : `${kind} '${name}' version ${version}`,
   );
   return [...byDefinition].flatMap(([definition, parts]): Finding[] => {
@@ -240,7 +242,7 @@ function derived({ members }: ClusterStatus): Finding[] {
         'derived_slow',
         `took ${slowestMs} ms for one event, while the node could do nothing else. Make its functions do less`,
       );
-    // Two nodes may tell of them while the one that counts changes.
+    // Take the maximum, not the sum: two nodes may report the clashes while the counting moves between them.
     const { clashes = 0, clashingKey = '' } = parts.toSorted((a, b) => b.clashes - a.clashes)[0] ?? {};
     if (clashes > 0)
       add(
@@ -263,7 +265,7 @@ function ports({ members }: ClusterStatus, idOf: (nodeId: string) => string): Fi
   });
 }
 
-/** As the record says: `ringfold upgrade` asks the nodes themselves. */
+/** Relies on the cluster record. `ringfold upgrade` asks the nodes themselves. */
 function upgrades({ featureLevel, members }: ClusterStatus): Finding[] {
   const present = members.filter(({ member }) => member.status === 'active' || member.status === 'draining');
   const known = Math.min(...present.map(({ member }) => member.featureLevelMax));
@@ -276,7 +278,7 @@ function upgrades({ featureLevel, members }: ClusterStatus): Finding[] {
 
 const LOSS = 'part of the data is unavailable';
 
-/** `3 partitions have`, to be followed by what. */
+/** For example, `3 partitions have`. */
 function partitionsHave({ length }: readonly number[]): string {
   return `${counted(length, 'partition')} ${length === 1 ? 'has' : 'have'}`;
 }

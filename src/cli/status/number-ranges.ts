@@ -1,6 +1,6 @@
 import { shorten } from '../../lib/shorten.js';
 
-/** Numbers in a line: `0-20, 33`. */
+/** Formats numbers as ranges, such as `0-20, 33`. */
 export function numberRanges(numbers: readonly number[], lengthMax = Number.POSITIVE_INFINITY): string {
   const ranges: { first: number; last: number }[] = [];
   for (const number of numbers.toSorted((a, b) => a - b)) {

@@ -2,17 +2,17 @@ import type { PartitionView } from '../../client/admin-types.js';
 import { groupBy } from '../../lib/group-by.js';
 import type { ClusterStatus } from './cluster-status.js';
 
-/** Partitions that the same members hold in the same way. */
+/** Partitions with the same leader, voters and learners. */
 export interface PartitionGroup {
   readonly partitions: readonly number[];
   readonly leaderNodeId: string | undefined;
   readonly voters: readonly string[];
   readonly learners: readonly string[];
-  /** Entries that the slowest replica in the group is behind; undefined when no leader has told. */
+  /** How many entries the group's slowest replica is behind. Undefined if no leader has reported it. */
   readonly lagEntries: number | undefined;
 }
 
-/** In order of their first partitions. */
+/** Returns the groups in the order of their first partitions. */
 export function partitionGroups({ partitions, members }: ClusterStatus): PartitionGroup[] {
   const lags = lagByPartition(members);
   const groups = groupBy(partitions, (row) =>
@@ -31,7 +31,7 @@ export function partitionGroups({ partitions, members }: ClusterStatus): Partiti
   });
 }
 
-/** As their leaders tell it. After a change of leaders two may think they are: the later term is right. */
+/** The lag that each leader reports. If two replicas claim to lead after an election, the later term wins. */
 export function lagByPartition(members: ClusterStatus['members']): ReadonlyMap<number, number> {
   const leading = members
     .flatMap(({ node }) => node?.replicas ?? [])

@@ -1,6 +1,6 @@
 const LENGTH_MIN = 8;
 
-/** Each id's beginning, long enough to tell all of them apart; as commands that take a node id accept it. */
+/** Returns a function that shortens each id to a unique prefix. Commands accept such a prefix as a node id. */
 export function shortIds(ids: readonly string[]): (id: string) => string {
   let length = LENGTH_MIN;
   const longest = Math.max(0, ...ids.map((id) => id.length));

@@ -13,13 +13,13 @@ import { numberRanges } from './number-ranges.js';
 import { partitionGroups } from './partition-groups.js';
 import { shortIds } from './short-ids.js';
 
-/** So many groups of partitions are listed; a cluster on the move may have one for each partition. */
+/** While replicas move, a cluster may have as many groups as partitions. */
 const GROUPS_SHOWN_MAX = 40;
-/** Numbers of one group; findings and `--json` have all that matter. */
+/** The width of a group's partition numbers. Findings and `--json` are not truncated. */
 const NUMBERS_LENGTH_MAX = 20;
 const NOBODY = '-';
 
-/** For people: what is wrong first, then who is there, then who holds what. */
+/** The status as text: findings first, then members, then partitions. */
 export function statusText(
   status: ClusterStatus,
   findings: readonly Finding[],
@@ -86,7 +86,7 @@ function memberTable(status: ClusterStatus, shown: (nodeId: string) => string, c
   return renderTable(MEMBER_COLUMNS, rows, { colours });
 }
 
-/** What the cluster has decided about it, and how it is, if that is worth a word. */
+/** The member's status and health, or `running` if both are normal. */
 function stateText({ member, error }: MemberStatusView, colours: Colors): string {
   const { status, health } = member;
   if (status === 'dead') return colours.red(status);
@@ -97,7 +97,7 @@ function stateText({ member, error }: MemberStatusView, colours: Colors): string
   return colour(words.join(', '));
 }
 
-/** What others say of a node that has left or failed counts more than that it did not answer. */
+/** "Stopped" or "failed", as reported by other nodes, takes precedence over "no answer". */
 function healthText(health: MemberHealth, error: RingfoldError | undefined): string {
   if (health === 'left') return 'stopped';
   return health === 'failed' || error === undefined ? health : 'no answer';

@@ -13,7 +13,7 @@ import type { EncodedRequest } from './encoded-request.js';
 
 type CallHead = Pick<ServerUnaryCall<unknown, unknown>, 'metadata' | 'getAuthContext'>;
 
-/** The part of grpc-js' server calls that every kind has. */
+/** What all kinds of grpc-js server calls have in common. */
 export interface ServerCall extends CallHead {
   cancelled: boolean;
   getDeadline(): number | Date;

@@ -32,7 +32,7 @@ import { withEncodedRequests } from './encoded-request.js';
 const SILENT_MS = 400;
 const POLL_INTERVAL_MS = 50;
 
-/** Where and how a plane is served, whichever it is. */
+/** The options that both planes share. */
 export interface ListenOptions {
   /** `host:port`; port 0 lets the system choose. */
   listen: string;
@@ -184,7 +184,7 @@ const GRPC_SERVER_OPTIONS: ServerOptions = {
   // Not bounded here: answers are bounded where they are made (a state, a batch of lookups, a step of a stream).
   'grpc.max_send_message_length': -1,
   'grpc.max_concurrent_streams': STREAMS_PER_CONNECTION_MAX,
-  // A client that vanished without a word must not hold its subscriptions for ever.
+  // A client that has vanished must not hold its subscriptions for ever.
   'grpc.keepalive_time_ms': KEEPALIVE_TIME_MS,
   'grpc.keepalive_timeout_ms': KEEPALIVE_TIMEOUT_MS,
   // Bookkeeping for a debug service that is not offered.

@@ -62,7 +62,7 @@ const WIRE_TYPES: Readonly<Record<number, number>> = {
 
 interface Field {
   readonly name: string;
-  /** Undefined: it is no list. */
+  /** Undefined unless the field is a list. */
   readonly check: ((count: number, name: string) => void) | undefined;
   readonly wireType: number;
   /** The full name of its message type. */
@@ -70,7 +70,7 @@ interface Field {
 }
 
 interface Schema {
-  /** Fields by number, of messages by full name. */
+  /** Maps a message's full name to its fields, by number. */
   readonly messages: Map<string, Field[]>;
   /** Request types by the path of their method. */
   readonly requests: Map<string, string>;

@@ -50,7 +50,7 @@ class StreamAnswer<Request, Response> {
       const { memory } = meterOf(this.call);
       memory.isSubscription = kind === 'subscription';
       const [request, requestBytes] = takeRequest(this.call);
-      // A stream keeps its request for as long as its caller likes.
+      // A stream keeps its request until the caller ends it.
       memory.addPending(requestBytes);
       this.iterator = this.open(request, context)[Symbol.asyncIterator]();
       await this.sendAll(this.iterator, new StreamPace(memory, kind !== 'stream'));

@@ -65,7 +65,7 @@ export async function createApp(environment: HttpEnvironment): Promise<RequestLi
 }
 
 function createFramework({ logger, limits, origins, control }: HttpEnvironment): FastifyInstance {
-  // zod checks the requests. Without compilers of ours, Fastify would load its own, which doubles its start.
+  // zod checks the requests. Without these stubs Fastify would load its own compilers, which doubles its start time.
   const unused = (() => undefined) as never;
   const app = fastify({
     schemaController: { compilersFactory: { buildValidator: unused, buildSerializer: unused } },
@@ -134,7 +134,7 @@ function handlerOf(operation: Operation, environment: HttpEnvironment) {
     const credentials = { authorization: headers.authorization, commonName };
     const principal = gate.admit(credentials);
     const caller = gate.callerOf(principal);
-    // Before the admission: others must not use up the calls of operators.
+    // Check this before admission, so that other callers cannot use up the operators' quota.
     if (environment.control !== undefined && caller?.rights.operate === false)
       throw new RingfoldError(
         'PERMISSION_DENIED',
@@ -191,7 +191,7 @@ function holdAnswer(memory: CallMemory, answer: unknown, isRead: boolean): numbe
   return sizeBytes;
 }
 
-/** The store looks at a deadline only between its steps, and a step can wait for an election. */
+/** The store checks a deadline only between its steps, and a step can wait for an election. */
 function untilDeadline(answer: Promise<unknown>, deadlineMs: number, clock: Clock): Promise<unknown> {
   return new Promise((resolve, reject) => {
     const message =

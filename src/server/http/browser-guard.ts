@@ -34,7 +34,10 @@ export function checkOrigin(
   throw new HttpRefusal(403, refusalOf(origin, origins));
 }
 
-/** Why a page that could read would be refused its changes. A browser names the origin of a GET only in `Referer`. */
+/**
+ * Explains why a page that may read would be refused when it writes. For a GET, a browser names the origin only in
+ * `Referer`.
+ */
 export function whyPageCannotWrite(
   headers: IncomingHttpHeaders,
   origins: readonly string[] | undefined,

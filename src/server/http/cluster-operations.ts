@@ -93,7 +93,7 @@ function clusterJson({
   lastBackup,
 }: Diagnosis): schemas.Cluster {
   const leaders = members.flatMap(({ node }) => node?.replicas ?? []).filter(({ role }) => role === 'leader');
-  // If two replicas think that they lead, the later term is right.
+  // If two replicas claim to lead, the later term wins.
   const led = new Map(leaders.sort((a, b) => a.term - b.term).map((replica) => [replica.partition, replica]));
   return {
     clusterId,

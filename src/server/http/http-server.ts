@@ -14,7 +14,7 @@ import { HTTP_LIMITS, type HttpLimits } from './limits.js';
 import { HttpRefusal, PROBLEM_TYPE, problemOf } from './problem.js';
 import { meterRequest } from './request-memory.js';
 
-/** How often within `arrivalMsMax` Node.js looks for requests that are late. */
+/** How often within `arrivalMsMax` Node.js checks for late requests. */
 const ARRIVAL_CHECKS = 6;
 const LOADING_PAUSE_MS = 10;
 
@@ -137,7 +137,7 @@ class OpenAnswers {
   private readonly watched = new WeakSet<Duplex>();
   private onNone: (() => void) | undefined;
 
-  /** Returns how many its connection has now. */
+  /** Returns the number of open answers on its connection. */
   add(response: ServerResponse): number {
     const { socket } = response.req;
     if (!this.watched.has(socket)) socket.on('close', () => this.remove(socket));
@@ -166,7 +166,7 @@ class OpenAnswers {
   }
 }
 
-/** A whole answer to what Node.js could not read as a request. */
+/** Returns a complete HTTP response for input that Node.js could not parse. */
 function refusalOf({ code = '' }: NodeJS.ErrnoException, { limits, logger }: HttpEnvironment): string {
   const reasons: Record<string, [number, string]> = {
     ERR_HTTP_REQUEST_TIMEOUT: [408, `the request did not arrive within ${limits.arrivalMsMax} ms`],

@@ -18,7 +18,7 @@ export class StoredJson {
   }
 }
 
-/** JSON on one line, with every character escaped that a terminal would obey. */
+/** JSON on one line, with terminal control characters escaped. */
 export function jsonText(value: unknown): string {
   return printable(serialize(value));
 }
@@ -31,7 +31,7 @@ function serialize(value: unknown): string {
   return `{${members.map(([name, member]) => `${JSON.stringify(name)}:${serialize(member)}`).join(',')}}`;
 }
 
-/** With the members that the command line prints. */
+/** Has the same fields as the command line prints. */
 export function eventJson(event: RecordedEvent) {
   return {
     customerId: event.customerId,

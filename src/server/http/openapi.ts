@@ -40,7 +40,7 @@ export function componentSchemas(): Record<string, z.core.JSONSchema.JSONSchema>
   const { schemas } = z.toJSONSchema(COMPONENTS, {
     uri,
     io: 'input',
-    // TypeScript's `readonly` is not OpenAPI's: generators would drop such members from their types.
+    // TypeScript's `readonly` is not OpenAPI's: generators would drop such fields from their types.
     override: ({ jsonSchema }) => delete jsonSchema.readOnly,
   });
   return Object.fromEntries(Object.entries(schemas).map(([id, { $id, $schema, ...schema }]) => [id, schema]));

@@ -63,7 +63,7 @@ export function problemOf(thrown: unknown, logger: Logger): Problem {
   }
   const { code, message: detail, retryable, retryAfterMs, details } = failureOf(thrown, logger);
   const status = HTTP_STATUS_BY_CODE[code];
-  // Details are text once they have passed between nodes, so they are text always.
+  // Details become strings when they pass between nodes, so they are always returned as strings.
   const texts = Object.entries(details).map(([name, value]) => [name, String(value)]);
   return {
     title: STATUS_CODES[status]!,

@@ -56,7 +56,7 @@ export function readParameters(
   return checked(operation.parameters, given, 'the parameter');
 }
 
-/** `URLSearchParams` would replace broken sequences without a word. */
+/** `URLSearchParams` would silently replace invalid sequences. */
 function queryOf(url: string): [string, string][] {
   const start = url.indexOf('?');
   if (start === -1) return [];
@@ -116,7 +116,7 @@ export function hasBody({ headers }: IncomingMessage): boolean {
 }
 
 /**
- * Receives a body within the bound for one, and within the node's memory budget.
+ * Receives a body, within the size limit and the node's memory budget.
  * @throws REQUEST_TOO_LARGE, RESOURCE_EXHAUSTED, CANCELLED, 415
  */
 export async function readBody(request: IncomingMessage, memory: CallMemory): Promise<Buffer> {

@@ -78,7 +78,7 @@ function spellingsFor({ name }: Index, text: string): string[] {
   return name === 'order' ? [...new Set([text, text.toUpperCase(), text.toLowerCase(), `#${text}`])] : [text];
 }
 
-/** An index may normalize most of a text away: to one that keeps only digits, `ana` is the beginning of every key. */
+/** An index may normalize most of a text away: if it keeps only digits, `ana` is a prefix of every key. */
 function beginsWith(key: string, text: string): boolean {
   const plain = (whole: string) => foldedTag(whole).replace(/[^\p{L}\p{N}]/gu, '');
   const forms = /\p{L}/u.test(text) ? [text] : [text, normalPhone(text)];

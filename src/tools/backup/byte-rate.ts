@@ -1,10 +1,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { RingfoldError } from '../../core/errors.js';
 
-/** A pause of up to this long is made up for at once. */
+/** Up to this much idle time can be made up in a burst. */
 const BURST_MS = 100;
 
-/** Lets so many bytes pass in a second. */
+/** Limits a transfer to a number of bytes per second. */
 export class ByteRate {
   readonly #bytesPerSecond: number;
   #freeAtMs = 0;
@@ -14,7 +14,7 @@ export class ByteRate {
     this.#bytesPerSecond = bytesPerSecond;
   }
 
-  /** Resolves when so many bytes may go. @throws CANCELLED */
+  /** Resolves when `sizeBytes` more bytes may be sent. @throws CANCELLED */
   async take(sizeBytes: number, signal?: AbortSignal): Promise<void> {
     const nowMs = performance.now();
     this.#freeAtMs = Math.max(this.#freeAtMs, nowMs - BURST_MS) + (sizeBytes / this.#bytesPerSecond) * 1000;

@@ -2,7 +2,7 @@ import type { Money } from '../../core/model/index.js';
 import type { Prng } from '../../lib/prng.js';
 import type { Market } from './markets.js';
 
-/** What an order is about. */
+/** The contents of an order. */
 export interface Basket {
   readonly itemCount: number;
   readonly total: Money;
@@ -10,7 +10,7 @@ export interface Basket {
 
 const ITEMS_MAX = 12;
 
-/** Mostly one or two things, rarely many; mostly cheap, now and then dear. */
+/** Most baskets have one or two cheap items. */
 export function inventBasket(prng: Prng, market: Market): Basket {
   let itemCount = 1;
   while (itemCount < ITEMS_MAX && prng.chance(0.4)) itemCount++;
@@ -20,13 +20,13 @@ export function inventBasket(prng: Prng, market: Market): Basket {
 }
 
 function inventPrice(prng: Prng, market: Market): number {
-  // The product of two makes small prices likelier: half of all are below 20 dollars, none above 89.
+  // Multiplying two random numbers favours small prices: half are below 20 dollars, and none is above 89.
   const dollars = 4 + 85 * prng.float() * prng.float();
   const wholeHundreds = Math.floor((dollars * market.minorPerDollar) / 100) * 100;
   return wholeHundreds + prng.pick(market.priceEndings);
 }
 
-/** A part of an amount: what comes back of one item of several. */
+/** A random part of an amount, as the refund for one of several items. */
 export function partOf(prng: Prng, { amountMinor, currency }: Money): Money {
   return { amountMinor: Math.ceil(amountMinor * (0.2 + 0.6 * prng.float())), currency };
 }

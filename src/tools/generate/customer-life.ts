@@ -9,22 +9,22 @@ export interface Order extends Basket {
   readonly orderId: string;
 }
 
-/** A customer as the shop's story goes: what has to be known to tell what can happen next. */
+/** The state of a generated customer, which decides what can happen next. */
 export interface CustomerLife {
   readonly prng: Prng;
   readonly customerId: string;
   person: Person;
   ordersPlaced: number;
-  /** To be paid by invoice; oldest first. */
+  /** Orders to be paid by invoice, the oldest first. */
   unpaid: Order[];
-  /** The latest that were paid and may come back. */
+  /** The latest paid orders, which can still be returned. */
   paid: Order[];
   points: number;
   readonly consents: Set<string>;
   readonly tags: Set<string>;
 }
 
-/** Only the latest orders can be sent back, which also bounds what a long life keeps. */
+/** Only the latest orders can be returned. This also bounds the memory of a long history. */
 const RETURNABLE_ORDERS_MAX = 5;
 
 export function beginLife(prng: Prng, customerId: string): CustomerLife {
@@ -43,7 +43,7 @@ export function beginLife(prng: Prng, customerId: string): CustomerLife {
 
 const CHANNELS = ['web', 'web', 'app', 'app', 'store', 'phone'];
 
-/** How every life begins: the registration, and what was ticked in its form. */
+/** The first events of every customer: the registration, and any consent given in its form. */
 export function register(life: CustomerLife): CustomerEvent[] {
   const { prng, person } = life;
   const data = {
@@ -62,7 +62,7 @@ export function giveConsent(life: CustomerLife, purpose: string, source: string)
   return { type: 'consent-given', data: { purpose, source } };
 }
 
-/** Money in, and the points that come with it: one for each 100 minor units. */
+/** A payment and its loyalty points: one for every 100 minor units. */
 export function pay(life: CustomerLife, order: Order): CustomerEvent[] {
   life.paid = [...life.paid, order].slice(-RETURNABLE_ORDERS_MAX);
   const { orderId, total } = order;

@@ -8,20 +8,20 @@ import { nextHappening } from './happenings.js';
 export interface ShopPlan {
   /** An integer. The same plan gives the same shop, on every machine. */
   seed: number;
-  /** How many, 0 to 9,999,999. */
+  /** 0 to 9,999,999. */
   customers: number;
-  /** Exactly so many for each customer, 1 to 10,000. Default: as it comes, mostly 5 to 50. */
+  /** The exact number for each customer, 1 to 10,000. Default: random, mostly 5 to 50. */
   eventsPerCustomer?: number;
-  /** All events occur from here … */
+  /** The earliest time of an event. */
   from: Date;
-  /** … to before here. */
+  /** All events occur before this time. */
   until: Date;
 }
 
-/** One append: what happened together. Fits `Client.appendMany`. */
+/** Events that happened together. Fits `Client.appendMany`. */
 export interface ShopAppend {
   customerId: string;
-  /** A UUID that follows from the seed and the place, so that running again appends nothing twice. */
+  /** A UUID derived from the seed and the position, so that a second run appends nothing twice. */
   appendId: string;
   events: ShopEvent[];
 }
@@ -32,10 +32,10 @@ const CUSTOMERS_MAX = 9_999_999;
 const EVENTS_PER_CUSTOMER_MAX = 10_000;
 
 /**
- * A believable shop: people register, order, pay, cancel, send back, collect points, move, change their minds
- * about consents, and now and then leave. One customer after the other, each in the order of time; memory is
- * that of one customer. All events fit the built-in customer model.
- * @throws INVALID_ARGUMENT, at the first step, when the plan is out of range
+ * Generates a believable shop: people register, order, pay, cancel, return goods, collect points, move, change their
+ * consents, and sometimes leave. Customers come one after the other, each in the order of time, so only one is in
+ * memory. All events fit the built-in customer model.
+ * @throws INVALID_ARGUMENT, at the first step, if the plan is out of range
  */
 export function* generateShop(plan: ShopPlan): Generator<ShopAppend, void, undefined> {
   checkPlan(plan);
@@ -47,7 +47,7 @@ export function shopCustomerId(index: number): string {
   return `c-${String(index + 1).padStart(7, '0')}`;
 }
 
-/** Each customer has chance of its own, so one does not depend on how many come before it. */
+/** Each customer has its own generator, and so does not depend on the customers before it. */
 function* customerAppends(plan: ShopPlan, index: number): Generator<ShopAppend, void, undefined> {
   const prng = Prng.seeded(plan.seed, index);
   const life = beginLife(prng, shopCustomerId(index));
@@ -87,7 +87,7 @@ function liveThrough(
 const EVENTS_MIN = 2;
 const EVENTS_MAX = 300;
 
-/** Few do much: half of all customers have up to 18 events, one in a hundred over 100. */
+/** The distribution is skewed: half of all customers have up to 18 events, and one in a hundred has over 100. */
 function inventEventCount(prng: Prng): number {
   // Counting up needs no logarithm, whose last digit may differ between machines.
   let count = EVENTS_MIN;
@@ -95,7 +95,7 @@ function inventEventCount(prng: Prng): number {
   return count;
 }
 
-/** Some close their account; some turn out to be another customer's double. */
+/** Some customers close their account, and some turn out to be duplicates. */
 function inventEnd(prng: Prng, index: number): CustomerEvent[][] {
   if (prng.chance(0.03)) {
     const reason = prng.pick(['asked to', 'moved abroad', 'inactive for years']);
@@ -105,7 +105,7 @@ function inventEnd(prng: Prng, index: number): CustomerEvent[][] {
   return [[{ type: 'merged-into', data: { customerId: shopCustomerId(prng.below(index)) } }]];
 }
 
-/** So many moments between the plan's ends, in order. */
+/** Returns `count` random times within the plan's period, sorted. */
 function occurrenceTimes(prng: Prng, count: number, { from, until }: ShopPlan): number[] {
   const spanMs = until.getTime() - from.getTime();
   const times = Array.from({ length: count }, () => from.getTime() + Math.floor(prng.float() * spanMs));

@@ -2,9 +2,9 @@ import { inventBasket, partOf } from './basket.js';
 import { type CustomerEvent, type CustomerLife, giveConsent, pay, refund } from './customer-life.js';
 import { fullName, inventAddress, inventEmail, inventPhone } from './person.js';
 
-/** One thing that can happen to a customer, and the events that tell of it, which are appended together. */
+/** One thing that can happen to a customer. Its events are appended together. */
 interface Happening {
-  /** How often, against the others that are possible. */
+  /** The frequency, relative to the other possible happenings. */
   readonly weight: number;
   readonly possible?: (life: CustomerLife) => boolean;
   readonly happen: (life: CustomerLife) => CustomerEvent[];
@@ -49,7 +49,6 @@ const HAPPENINGS: readonly Happening[] = [
   { weight: 3, happen: addNote },
 ];
 
-/** What happens next. */
 export function nextHappening(life: CustomerLife): CustomerEvent[] {
   const possible = HAPPENINGS.filter((happening) => happening.possible?.(life) ?? true);
   return life.prng.weighted(possible, ({ weight }) => weight).happen(life);
@@ -79,7 +78,7 @@ function cancelUnpaid(life: CustomerLife): CustomerEvent[] {
   return [{ type: 'order-cancelled', data: { ...order, reason: life.prng.pick(CANCEL_REASONS) } }];
 }
 
-/** Whole orders are cancelled and paid back; of others a part comes back, and the order stays. */
+/** Either one of several items is refunded and the order stays, or the whole order is cancelled and refunded. */
 function returnOrder(life: CustomerLife): CustomerEvent[] {
   const { prng } = life;
   const order = life.paid.pop()!;
@@ -101,7 +100,7 @@ function changeConsent(life: CustomerLife): CustomerEvent[] {
   return [{ type: 'consent-withdrawn', data: { purpose } }];
 }
 
-/** By marriage, say: the family name is another. */
+/** Changes the family name, as after a marriage. */
 function changeName(life: CustomerLife): CustomerEvent[] {
   const familyName = life.prng.pick(life.person.market.familyNames);
   life.person = { ...life.person, familyName };

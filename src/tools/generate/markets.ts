@@ -1,17 +1,17 @@
 /**
- * Where the shop's customers live. Phone numbers are from ranges that regulators keep free for fiction, and
- * addresses of mail are at domains that are reserved, so that no generated person can be a real one's contact.
+ * Where the shop's customers live. Phone numbers come from ranges reserved for fiction, and email addresses from
+ * reserved domains, so that no generated contact belongs to a real person.
  */
 export interface Market {
   readonly country: string;
   readonly currency: string;
-  /** How many customers live there, against the other markets. */
+  /** The share of customers, relative to the other markets. */
   readonly weight: number;
-  /** Of what costs 1.00 in dollars, in the currency's minor unit. */
+  /** The value of one dollar in the currency's minor unit. */
   readonly minorPerDollar: number;
-  /** Prices end like this, in minor units. */
+  /** Usual price endings, in minor units. */
   readonly priceEndings: readonly number[];
-  /** With # for digits that vary. */
+  /** Each # stands for a random digit. */
   readonly phone: string;
   readonly postalCode: string;
   readonly cities: readonly string[];

@@ -2,7 +2,6 @@ import type { Address } from '../../core/model/index.js';
 import type { Prng } from '../../lib/prng.js';
 import { MARKETS, type Market } from './markets.js';
 
-/** Who a generated customer is. */
 export interface Person {
   readonly market: Market;
   readonly givenName: string;
@@ -30,7 +29,7 @@ export function inventEmail(prng: Prng, { givenName, familyName }: Person): stri
   return `${user}${prng.between(1, 9999)}@${prng.pick(MAIL_DOMAINS)}`;
 }
 
-/** Without what most mail systems do not take: accents, apostrophes, other scripts. */
+/** Drops what most mail systems refuse: accents, apostrophes and other scripts. */
 function asciiLetters(text: string): string {
   return text
     .normalize('NFD')

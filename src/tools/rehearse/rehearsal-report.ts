@@ -5,7 +5,7 @@ import { shorten } from '../../lib/shorten.js';
 import type { ChangedState, RehearsalTally } from './rehearsal.js';
 import type { FailedEvent } from './stream-rehearsal.js';
 
-/** Of a value in text for people; `--json` has all of it. */
+/** Longer values are truncated, except with `--json`. */
 const VALUE_LENGTH_MAX = 80;
 
 export function changedStateText(changed: ChangedState, colours: Colors): string {

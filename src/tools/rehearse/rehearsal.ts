@@ -6,34 +6,34 @@ import type { Model } from '../../core/model/model.js';
 import { type StateDifference, stateDifferences } from '../../core/model/state-differences.js';
 import { type FailedEvent, StreamRehearsal } from './stream-rehearsal.js';
 
-/** A state that would be another one under the new model. */
+/** A state that would differ under the new model. */
 export interface ChangedState {
   customerId: string;
   aggregate: string;
   /** Both models have folded all events up to this one. */
   revision: number;
-  /** The first ones of so many. */
+  /** The first few of `differenceCount`. */
   differences: StateDifference[];
   differenceCount: number;
-  /** The first events, of so many, that the new model cannot fold: lookups would fail. */
+  /** The first few of the `failedCount` events that the new model cannot fold. Lookups would fail. */
   failedEvents: FailedEvent[];
   failedCount: number;
-  /** Why lookups fail with the model of now. */
+  /** Why lookups fail with the current model. */
   failsNow?: string;
 }
 
-/** What is counted while it runs. */
+/** The running totals of a rehearsal. */
 export class RehearsalTally {
   events = 0;
-  /** States that both models were asked for. */
+  /** States that were compared. */
   states = 0;
   different = 0;
   failing = 0;
-  /** The new model lacks them: states and events by aggregate. */
+  /** States and events of the aggregates that the new model lacks. */
   readonly gone = new Map<string, { states: number; events: number }>();
-  /** The model of now lacks them. */
+  /** Aggregates that the current model lacks. */
   readonly added = new Set<string>();
-  /** States differ, but the new model has the state version of now: nodes would go on with stored states. */
+  /** Aggregates whose states differ under the same state version. Nodes would keep using their stored states. */
   readonly sameStateVersion = new Map<string, number>();
   readonly startedAtMs = performance.now();
 
@@ -47,14 +47,14 @@ export interface RehearsalOptions {
   callOptions: CallOptions;
   model: Model;
   eventsPerSecond: number;
-  /** Called now and then. */
+  /** Called after each batch of streams. */
   onProgress?: (tally: RehearsalTally) => void;
 }
 
-/** Lookups under way: few, so that those of others hardly wait for them. */
+/** Kept low, so that the lookups of other clients hardly wait. */
 const LOOKUPS_AT_ONCE = 16;
 
-/** Folds all history with a new model and compares its states with those that nodes answer, at the same revisions. */
+/** Folds all history with a new model, and compares each state with the one that the nodes return for that revision. */
 export class Rehearsal {
   readonly tally = new RehearsalTally();
   private readonly options: RehearsalOptions;
@@ -65,7 +65,7 @@ export class Rehearsal {
     this.pace = new Pace(options.eventsPerSecond);
   }
 
-  /** Every state that would differ. Memory holds a few streams at a time, and of each its state alone. */
+  /** Yields every state that would differ. Only the states of a few streams are in memory at a time. */
   async *run(): AsyncGenerator<ChangedState, void, undefined> {
     await this.findAddedAggregates();
     const { client, callOptions } = this.options;
@@ -107,7 +107,7 @@ export class Rehearsal {
     const { client, callOptions, model } = this.options;
     for (const { type: aggregate } of model.aggregates) {
       try {
-        // Whoever it is: a node refuses an aggregate that it does not know before it looks.
+        // Any customer id will do: a node refuses an unknown aggregate before the lookup.
         await client.get('anybody', { ...callOptions, aggregate, consistency: 'eventual' });
       } catch (thrown) {
         if (!hasCode(thrown, 'UNKNOWN_AGGREGATE')) throw thrown;
@@ -128,7 +128,7 @@ export class Rehearsal {
     const aggregate = stream.aggregate.type;
     const then = stream.result();
     const now = tally.added.has(aggregate) ? undefined : await this.lookup(stream);
-    // Removed since.
+    // The stream was removed in the meantime.
     if (now !== undefined && !('failure' in now) && now.status !== 'found') return undefined;
     tally.states++;
     const { failedEvents, failedCount } = stream;
@@ -161,13 +161,13 @@ export class Rehearsal {
           if (hasCode(thrown, 'REVISION_NOT_REACHED')) return undefined;
           throw thrown;
         });
-      // A replica that is behind may not have all events yet, or none.
+      // A replica that is behind may lack some or all of the events.
       if (found?.status === 'found') return found;
       return await client.get(stream.customerId, options);
     } catch (thrown) {
       if (hasCode(thrown, 'FOLD_FAILED') || hasCode(thrown, 'MODEL_OUTDATED'))
         return { failure: RingfoldError.from(thrown).message };
-      // Removed since, and begun anew.
+      // The stream was removed in the meantime, and has started again.
       if (hasCode(thrown, 'REVISION_NOT_REACHED')) return { status: 'not_found', sessionToken: '' };
       throw thrown;
     }
@@ -200,7 +200,7 @@ function hasCode(thrown: unknown, code: ErrorCode): boolean {
   return thrown instanceof RingfoldError && thrown.code === code;
 }
 
-/** Spreads work evenly, so that whoever else needs the nodes finds them free in between. */
+/** Spreads work evenly, so that the nodes are free for other clients in between. */
 class Pace {
   private readonly perSecond: number;
   private nextAtMs = 0;
@@ -209,11 +209,11 @@ class Pace {
     this.perSecond = perSecond;
   }
 
-  /** Waits as long as so much work should have taken since the last time. What was slower is not caught up with. */
+  /** Waits until `count` events' worth of time has passed since the last call. Lost time is not made up. */
   async keep(count: number, signal?: AbortSignal): Promise<void> {
     const nowMs = performance.now();
     this.nextAtMs = Math.max(this.nextAtMs + (count / this.perSecond) * 1000, nowMs);
-    // Whoever stops the command finds out at the next request.
+    // If the command is stopped, the next request throws.
     if (this.nextAtMs > nowMs) await setTimeout(this.nextAtMs - nowMs, undefined, { signal }).catch(() => {});
   }
 }

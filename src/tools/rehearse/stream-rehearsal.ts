@@ -12,7 +12,7 @@ export interface FailedEvent {
   reason: string;
 }
 
-/** Of one stream; the others are counted. */
+/** Per stream. Further failures are only counted. */
 const FAILED_EVENTS_MAX = 20;
 
 /** One stream as the new model folds it, event by event. */
@@ -22,7 +22,7 @@ export class StreamRehearsal {
   readonly failedEvents: FailedEvent[] = [];
   failedCount = 0;
   eventCount = 0;
-  /** The last one that was added. */
+  /** The revision of the last event that was added. */
   revision = -1;
   private state: unknown;
 
@@ -36,7 +36,7 @@ export class StreamRehearsal {
     return customerId === this.customerId && aggregateType === this.aggregate.type;
   }
 
-  /** An event that fails is told and left out, so that those after it are tried as well. */
+  /** An event that fails is recorded and skipped, so that later events are tried as well. */
   add(event: RecordedEvent): void {
     this.revision = event.revision;
     this.eventCount++;
@@ -48,7 +48,7 @@ export class StreamRehearsal {
     }
   }
 
-  /** The state as lookups would answer it. Undefined when they would fail, and `failedEvents` says why. */
+  /** The state that a lookup would return. Undefined if it would fail; `failedEvents` then says why. */
   result(): { state: unknown } | undefined {
     if (this.failedCount > 0) return undefined;
     const text = JSON.stringify(this.state);
@@ -58,7 +58,7 @@ export class StreamRehearsal {
     return undefined;
   }
 
-  /** What came before was not retained. */
+  /** Starts from the state that replaced the truncated events. */
   private beginWith({ state, stateVersion }: StateBefore): void {
     this.state = newestState(this.aggregate, JSON.parse(utf8Text(state)), stateVersion);
   }

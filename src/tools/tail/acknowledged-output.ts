@@ -11,7 +11,7 @@ import type { Delivery, TailItem } from './delivery.js';
 const UNACKNOWLEDGED_MAX = 10_000;
 /** @limit command Size of an acknowledgement for `tail --ack`. The command fails. */
 const LINE_BYTES_MAX = 1024;
-/** A consumer that goes on for so long is told of; one that is being stopped gets no more time than that. */
+/** A longer wait for acknowledgements is reported. It is also the grace period when the command is stopped. */
 const PATIENCE_MS = 5000;
 
 /** Prints lines, and reads from stdin how many of them are done. */
@@ -20,17 +20,17 @@ export class AcknowledgedOutput implements Delivery {
   readonly #session: Session;
   readonly #lineOf: (item: TailItem) => string;
   readonly #onEnd: () => void;
-  readonly #news = new WakeUp();
+  readonly #changed = new WakeUp();
   #done = 0;
   #hasEnded = false;
   #failure: RingfoldError | undefined;
 
-  /** @param onEnd nothing more will be acknowledged: `settle` says why */
+  /** @param onEnd called when no more acknowledgements can come; `settle` reports why */
   constructor(session: Session, lineOf: (item: TailItem) => string, onEnd: () => void) {
     this.#session = session;
     this.#lineOf = lineOf;
     this.#onEnd = onEnd;
-    session.stopped.addEventListener('abort', () => this.#news.ring());
+    session.stopped.addEventListener('abort', () => this.#changed.ring());
     void this.#listen();
   }
 
@@ -49,7 +49,7 @@ export class AcknowledgedOutput implements Delivery {
   async settle(): Promise<void> {
     const { terminal, stopped, notes } = this.#session;
     await this.#until(() => this.#done === this.handedOver);
-    if (stopped.aborted) await this.#lastWord();
+    if (stopped.aborted) await this.#awaitLastAcknowledgements();
     // Otherwise the process would wait for the other end to close it.
     (terminal.stdin as Readable).destroy();
     if (this.#failure !== undefined) throw this.#failure;
@@ -57,17 +57,17 @@ export class AcknowledgedOutput implements Delivery {
     if (left > 0) await notes.prose(`not acknowledged: ${counted(left, 'line')}; the next run begins there`);
   }
 
-  /** Whoever is stopped together with this command, or has just ended, may have been done with more. */
-  async #lastWord(): Promise<void> {
+  /** A reader that is stopped together with this command, or has just exited, may still acknowledge more lines. */
+  async #awaitLastAcknowledgements(): Promise<void> {
     const timer = setTimeout(() => this.#end(), PATIENCE_MS);
     while (this.#done < this.handedOver && !this.#hasEnded) {
-      this.#news.reset();
-      await this.#news.rung();
+      this.#changed.reset();
+      await this.#changed.rung();
     }
     clearTimeout(timer);
   }
 
-  /** Resolves as well when there is nothing left to wait for. */
+  /** Also resolves when stdin ends or the command is stopped. */
   async #until(isReached: () => boolean): Promise<void> {
     const { stopped, notes } = this.#session;
     const timer = setTimeout(() => {
@@ -75,8 +75,8 @@ export class AcknowledgedOutput implements Delivery {
       void notes.prose(`waiting for the acknowledgement of ${open}`);
     }, PATIENCE_MS);
     while (!isReached() && !this.#hasEnded && !stopped.aborted) {
-      this.#news.reset();
-      await this.#news.rung();
+      this.#changed.reset();
+      await this.#changed.rung();
     }
     clearTimeout(timer);
   }
@@ -85,18 +85,18 @@ export class AcknowledgedOutput implements Delivery {
     const input = this.#session.terminal.stdin as AsyncIterable<Uint8Array>;
     try {
       for await (const lines of new LineReader(input, LINE_BYTES_MAX)) {
-        for (const { text } of lines) this.#note(text);
-        this.#news.ring();
+        for (const { text } of lines) this.#acknowledge(text);
+        this.#changed.ring();
       }
     } catch (thrown) {
-      // Closing the input ends the reading with an error as well.
+      // Closing the input also ends the loop with an error, which is ignored.
       if (thrown instanceof RingfoldError) this.#failure = thrown;
     }
     this.#end();
   }
 
-  /** @throws INVALID_ARGUMENT: something else than acknowledgements would be taken for them */
-  #note(text: string): void {
+  /** @throws INVALID_ARGUMENT for any other text, so that stray output is not taken for acknowledgements */
+  #acknowledge(text: string): void {
     const count = Number(text);
     if (!/^\d{1,15}$/.test(text)) {
       const shown = JSON.stringify(shorten(text, 60));
@@ -115,7 +115,7 @@ export class AcknowledgedOutput implements Delivery {
   #end(): void {
     if (this.#hasEnded) return;
     this.#hasEnded = true;
-    this.#news.ring();
+    this.#changed.ring();
     this.#onEnd();
   }
 }

@@ -4,10 +4,10 @@ import { readTextFile } from '../input/text-file.js';
 
 const CHECKPOINT_BYTES_MAX = 4 * 1024 * 1024;
 
-/** A file with a subscriber's checkpoint. It is replaced as a whole, so that there is always a valid one. */
+/** A file with a subscriber's checkpoint. It is replaced atomically, so it is always valid. */
 export class CheckpointFile {
   readonly path: string;
-  /** What is in the file, as far as it was read or written here. */
+  /** The checkpoint that was last read or written. */
   #saved: string | undefined;
 
   constructor(path: string) {
@@ -15,8 +15,8 @@ export class CheckpointFile {
   }
 
   /**
-   * What an earlier run left; undefined when there was none.
-   * @throws INVALID_CHECKPOINT, INVALID_ARGUMENT when the file cannot be read, or could not be written later
+   * Returns the checkpoint of an earlier run, if any.
+   * @throws INVALID_CHECKPOINT, or INVALID_ARGUMENT if the file cannot be read or is not writable
    */
   async read(): Promise<string | undefined> {
     const text = await readTextFile(this.path, CHECKPOINT_BYTES_MAX).catch((thrown) => {
@@ -26,14 +26,14 @@ export class CheckpointFile {
     if (text?.trim() === '') {
       throw new RingfoldError('INVALID_CHECKPOINT', `${this.path} is empty`);
     }
-    // Found out before the first event is handed over, and not after.
+    // Check that the file is writable before the first event is handed over.
     const draft = await AtomicFile.create(this.path).catch((thrown) => this.#refuse(thrown));
     await draft.discard();
     this.#saved = text?.trim();
     return this.#saved;
   }
 
-  /** @throws INVALID_ARGUMENT when it cannot be written, STORAGE_FULL; then the file is as it was */
+  /** After a failure the file is unchanged. @throws INVALID_ARGUMENT if it cannot be written, STORAGE_FULL */
   async write(checkpoint: string): Promise<void> {
     if (checkpoint === this.#saved) return;
     await replaceFile(this.path, `${checkpoint}\n`).catch((thrown) => this.#refuse(thrown));

@@ -2,31 +2,31 @@ import type { Subscription } from '../../client/types.js';
 import type { CheckpointFile } from './checkpoint-file.js';
 import type { Delivery } from './delivery.js';
 
-/** How much may come again after a crash, against one fsync each time. */
+/** A trade-off: each save costs an fsync, and a crash repeats the events since the last one. */
 const SAVE_INTERVAL_MS = 250;
 
-/** A place that the subscription can go on from, once all that was handed over before it is done. */
+/** A position from which the subscription can continue, once everything handed over before it is done. */
 interface Mark {
   handedOver: number;
-  /** Put together only when it is needed. */
+  /** The checkpoint is computed only when it is read. */
   at: { readonly checkpoint: string };
 }
 
-/** Keeps a checkpoint file at the last place up to which everything is done. */
+/** Keeps a checkpoint file at the last position up to which everything is done. */
 export class CheckpointSaver {
   readonly #file: CheckpointFile;
   readonly #subscription: Pick<Subscription, 'checkpoint'>;
   readonly #delivery: Delivery;
   readonly #onFailure: () => void;
   #marks: Mark[] = [];
-  /** The subscription has given an item that is not handed over. */
+  /** The subscription has yielded an item that is not handed over yet. */
   #isTaking = false;
   #timer: NodeJS.Timeout | undefined;
   #saving: Promise<void> = Promise.resolve();
   #isClosed = false;
   #failure: { thrown: unknown } | undefined;
 
-  /** @param onFailure the file cannot be written: `close` says why */
+  /** @param onFailure called when the file cannot be written; `close` throws the reason */
   constructor(
     file: CheckpointFile,
     subscription: Pick<Subscription, 'checkpoint'>,
@@ -45,7 +45,7 @@ export class CheckpointSaver {
     this.#isTaking = true;
   }
 
-  /** Call once it is. */
+  /** Call after the item is handed over. */
   handedOver(item: { readonly checkpoint: string }): void {
     this.#isTaking = false;
     this.#mark(item);
@@ -82,7 +82,7 @@ export class CheckpointSaver {
     }
   }
 
-  /** The subscription moves on as well while only events pass that nobody has asked for. */
+  /** The subscription also advances over events that its filter drops. */
   #markSilence(): void {
     const { checkpoint } = this.#subscription;
     if (this.#isTaking || checkpoint === '') return;
@@ -91,7 +91,7 @@ export class CheckpointSaver {
 
   #mark(at: Mark['at']): void {
     const { handedOver } = this.#delivery;
-    // A consumer may stand still for days: of one place the last mark is enough.
+    // A reader may stall for days, so keep only the last mark for each value of `handedOver`.
     if (this.#marks.at(-1)?.handedOver === handedOver) this.#marks.pop();
     this.#marks.push({ handedOver, at });
   }

@@ -6,7 +6,10 @@ import type { Session } from '../terminal/session.js';
 import { eventName } from './item-line.js';
 import { runCommand } from './run-command.js';
 
-/** Runs a command for each event of a consumer, until it is interrupted. @throws CANCELLED then, or the cluster's refusal */
+/**
+ * Runs a command for each event of a consumer.
+ * @throws CANCELLED when interrupted, or the cluster's refusal
+ */
 export function consumeByCommand(
   session: Session,
   name: string,
@@ -14,13 +17,13 @@ export function consumeByCommand(
   options: ConsumeOptions,
 ): Promise<never> {
   const { stopped, notes, callOptions } = session;
-  const onError: ConsumeOptions['onError'] = ({ message }, subject) => {
-    const where = 'revision' in subject ? eventName(subject) : subject.customerId;
-    // The cluster keeps the message too, should stderr be gone.
+  const onError: ConsumeOptions['onError'] = ({ message }, item) => {
+    const where = 'revision' in item ? eventName(item) : item.customerId;
+    // If stderr is gone, the cluster still has the message.
     notes.prose(printable(`${where}: ${message}`)).catch(() => undefined);
   };
   return session.withClient(async (client) => {
-    // A consumer waits for its cluster without end, which would hide a wrong address.
+    // A consumer waits for its cluster for ever, which would hide a wrong address.
     await client.consumers.list(callOptions);
     const consumer = client.consume(
       name,

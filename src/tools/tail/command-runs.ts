@@ -10,26 +10,26 @@ const FIRST_PAUSE_MS = 1000;
 const PAUSE_MS_MAX = 60_000;
 
 export interface CommandRunsOptions {
-  /** For the shell. */
+  /** A shell command. */
   command: string;
-  /** Lines that one run gets. */
+  /** The most lines that one run gets. */
   batchMax: number;
-  /** Of one run, before it is given up. */
+  /** Retries of one batch before giving up. */
   retriesMax: number;
   lineOf: (item: TailItem) => string;
-  /** What the messages call an item. */
+  /** Names an item in messages. */
   nameOf: (item: TailItem) => string;
-  /** A run was given up: nothing more is taken. */
+  /** Called after giving up on a batch. No more items are taken. */
   onFailure: () => void;
 }
 
 /**
- * Runs a command for each item, or for several that wait together, and gives it their lines on stdin. What a run was
- * given is done when it ends with exit code 0; until then it is given the same again.
+ * Runs a command for each item, or for a batch of waiting items, with their lines on stdin. A batch is done when the
+ * command exits with code 0, and is retried until then.
  */
 export class CommandRuns implements Delivery {
   handedOver = 0;
-  /** Some run was given up. */
+  /** A batch has used up its retries. */
   hasFailed = false;
   readonly #session: Session;
   readonly #options: CommandRunsOptions;
@@ -57,7 +57,7 @@ export class CommandRuns implements Delivery {
     return this.#done;
   }
 
-  /** What runs may end, also when this command is being stopped. */
+  /** Lets a running command finish, even when `tail` is being stopped. */
   async settle(): Promise<void> {
     const { terminal, notes } = this.#session;
     if (terminal.interrupted.aborted && this.#work !== undefined)
@@ -79,7 +79,7 @@ export class CommandRuns implements Delivery {
     return this.hasFailed || this.#session.stopped.aborted;
   }
 
-  /** False when it was given up, or has to stop. */
+  /** Returns false after giving up, or when `tail` is stopped. */
   async #finish(batch: readonly TailItem[]): Promise<boolean> {
     const { command, lineOf, retriesMax, onFailure } = this.#options;
     const { stopped, notes } = this.#session;

@@ -1,16 +1,16 @@
 import type { RemovalItem, SubscriptionItem } from '../../client/types.js';
 
-/** What a subscription tells of and a consumer gets. */
+/** An event or a removal. */
 export type TailItem = Exclude<SubscriptionItem, { kind: 'caughtUp' }> | RemovalItem;
 
-/** How what is told reaches a consumer, and what is known of how far the consumer has come. */
+/** Passes items to a reader, and tracks how far the reader has got. */
 export interface Delivery {
-  /** Grows with each item; in a unit of the delivery's own. */
+  /** Grows with each item. Each implementation chooses its unit. */
   readonly handedOver: number;
-  /** Resolves when the item is on its way and the next one may follow. @throws CANCELLED when it was not taken */
+  /** Resolves when the item is on its way and the next one may follow. @throws CANCELLED if it was not taken */
   hand(item: TailItem): Promise<void>;
-  /** Up to where everything is done, in the unit of `handedOver`. Does not wait for the consumer. */
+  /** Returns how much is done, in the unit of `handedOver`. Does not wait for the reader. */
   done(): Promise<number>;
-  /** No more items follow. Waits until everything is done, or nothing more can become done. */
+  /** Call after the last item. Waits until everything is done, or no more progress is possible. */
   settle(): Promise<void>;
 }

@@ -2,8 +2,8 @@ import { builtInModel } from '../../core/model/built-in-model.js';
 import { similarName } from '../../lib/similar-name.js';
 
 /**
- * Names of filters that are most likely misspelt. The node takes any: events of a new type may come later, and nothing
- * would ever tell why none does.
+ * Returns warnings for filter names that are probably misspelt. A node accepts any name, because events of a new type
+ * may come later, so a typo would silently match nothing.
  */
 export function filterTypos(aggregates: readonly string[] = [], types: readonly string[] = []): string[] {
   const known = builtInModel.aggregates;

@@ -5,21 +5,20 @@ import { shorten } from '../../lib/shorten.js';
 import { eventJson } from '../terminal/event-json.js';
 import type { TailItem } from './delivery.js';
 
-/** For people. @param columnsMax of the window; undefined when nothing is to be cut */
+/** @param columnsMax the terminal's width; undefined if nothing is to be truncated */
 export function textLineOf(colours: Colors, columnsMax: number | undefined): (item: TailItem) => string {
   return (item) =>
     item.kind === 'removed' ? removalLine(item.removal, colours) : eventLine(item.event, colours, columnsMax);
 }
 
-/** For programs. */
 export function jsonLineOf(item: TailItem): string {
   if (item.kind === 'event') return JSON.stringify(eventJson(item.event));
   const { removal } = item;
-  // A member that no event has comes first, so that the two are told apart at a glance.
+  // The first field is one that no event has, so that a removal is recognised at a glance.
   return JSON.stringify({ removed: true, ...removal, lastRevision: Number(removal.lastRevision) });
 }
 
-/** For messages. */
+/** Names an item in messages. */
 export function nameOf(item: TailItem): string {
   if (item.kind === 'removed') {
     const { customerId = item.removal.customerDigest, aggregate } = item.removal;
@@ -32,7 +31,7 @@ export function eventName({ customerId, aggregate, revision, type }: RecordedEve
   return `${customerId}/${aggregate}@${revision} (${type})`;
 }
 
-/** A removed stream on one line, to stand between those of events. */
+/** A removed stream on one line. */
 function removalLine(removal: StreamRemoval, colours: Colors): string {
   const { customerId, customerDigest, aggregate, lastRevision, audit } = removal;
   const by = audit === undefined ? '' : `, by ${printable(audit.actor)} at ${audit.at.toISOString()}`;
@@ -41,7 +40,7 @@ function removalLine(removal: StreamRemoval, colours: Colors): string {
   return `${colours.bold(stream)}  ${colours.red('removed')}  up to revision ${lastRevision}${by}`;
 }
 
-/** An event of any customer on one line. @param columnsMax of the window; undefined when nothing is to be cut */
+/** An event on one line. @param columnsMax as for `textLineOf` */
 function eventLine(event: RecordedEvent, colours: Colors, columnsMax?: number): string {
   const time = event.recordedAt.toISOString();
   const stream = event.aggregate === 'customer' ? event.customerId : `${event.customerId}/${event.aggregate}`;

@@ -3,14 +3,14 @@ import { lstat, readdir, readlink } from 'node:fs/promises';
 import { Socket, type SocketConnectOpts, type SocketConstructorOpts } from 'node:net';
 
 /**
- * Whoever reads the pipe that this process writes to. A pipe takes what is written whether or not somebody reads it;
- * Linux lets the writer look at the other end.
+ * Observes the reader of the pipe that this process writes to. A write succeeds whether or not anybody reads it, but
+ * Linux lets the writer inspect the other end.
  */
 export class PipeReader {
   readonly #path: string;
-  /** What the links in /proc say that lead to the pipe. */
+  /** The target of the links in /proc that lead to the pipe. */
   readonly #name: string;
-  /** Found to have the pipe open for reading. */
+  /** The descriptor of the last reader that was found. */
   #knownPath: string | undefined;
 
   private constructor(descriptor: number, inode: number) {
@@ -18,7 +18,7 @@ export class PipeReader {
     this.#name = `pipe:[${inode}]`;
   }
 
-  /** Undefined for what is no pipe, and where it cannot be looked at. */
+  /** Returns undefined if the descriptor is not a pipe, or cannot be inspected. */
   static of(descriptor: number | undefined): PipeReader | undefined {
     if (descriptor === undefined || process.platform !== 'linux') return undefined;
     const stat = fstatSync(descriptor);
@@ -34,7 +34,7 @@ export class PipeReader {
 
   /** Whether the pipe is empty. Takes nothing out of it. */
   async hasTakenAll(): Promise<boolean> {
-    // Without room for a single byte a socket fails instead of reading, as soon as there is something to read.
+    // With an empty buffer, a socket fails instead of reading as soon as there is data.
     const options: SocketConstructorOpts & Pick<SocketConnectOpts, 'onread'> = {
       fd: this.#open(),
       readable: true,
@@ -46,7 +46,7 @@ export class PipeReader {
       return await new Promise<boolean>((resolve) => {
         socket.on('error', () => resolve(false));
         socket.resume();
-        // The event loop looks at the pipe between the two.
+        // The event loop polls the pipe between the two callbacks.
         setImmediate(() => setImmediate(resolve, true));
       });
     } finally {
@@ -62,7 +62,7 @@ export class PipeReader {
     for (const id of processes) {
       if (id === String(process.pid)) continue;
       const directory = `/proc/${id}/fd`;
-      // A process that has ended, or is somebody else's.
+      // The process may have exited, or belong to another user.
       const descriptors = await readdir(directory).catch(() => []);
       for (const descriptor of descriptors) {
         const path = `${directory}/${descriptor}`;

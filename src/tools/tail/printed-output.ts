@@ -6,10 +6,10 @@ import type { OutputStream } from '../terminal/terminal.js';
 import type { Delivery, TailItem } from './delivery.js';
 import { PipeReader } from './pipe-reader.js';
 
-/** Linux lets nobody but root make a pipe larger. What was written so long ago has been read. */
+/** Only root can make a pipe larger on Linux, so all output before this many bytes has been read. */
 const PIPE_BYTES_MAX = 1024 * 1024;
 const POLL_INTERVAL_MS = 50;
-/** A reader that starts slowly, or belongs to another user, gets so much time. */
+/** The time allowed for a reader that starts slowly, or belongs to another user. */
 const UNSEEN_READER_MS_MAX = 2000;
 /**
  * Some programs start reading only after the writer has exited.
@@ -19,8 +19,8 @@ const READER_MS_MAX = 10 * 60 * 1000;
 const STOPPING_MS_MAX = 5000;
 
 /**
- * Prints what it is handed. Printed is not read: of a pipe what still lies in it is not done. What a reader has taken
- * is done, whatever becomes of it: more than that nobody can know who is told nothing.
+ * Prints items. Output that is still in a pipe is not done. It counts as done once the reader has read it, because
+ * without acknowledgements nothing more can be known.
  */
 export class PrintedOutput implements Delivery {
   readonly #session: Session;
@@ -49,7 +49,7 @@ export class PrintedOutput implements Delivery {
     const { sentBytes, writtenBytes } = this.#session.out;
     const isRead =
       this.#reader === undefined || (sentBytes === writtenBytes && (await this.#reader.hasTakenAll()));
-    // The file that is written to must not be behind the checkpoint after a power loss.
+    // After a power loss, the output file must not be behind the checkpoint.
     if (this.#fileDescriptor !== undefined && sentBytes > this.#done) await flushFile(this.#fileDescriptor);
     this.#done = Math.max(this.#done, isRead ? sentBytes : sentBytes - PIPE_BYTES_MAX);
     return this.#done;
@@ -69,7 +69,7 @@ export class PrintedOutput implements Delivery {
       if (!hasReader || waitedMs > (stopped.aborted ? STOPPING_MS_MAX : READER_MS_MAX)) break;
       await sleep(POLL_INTERVAL_MS);
     }
-    // Whoever wanted no more, like `head`, needs no explanation.
+    // A reader that has closed the pipe, like `head`, wants no more.
     if (terminal.outputFailed.aborted) return;
     await notes.prose('not all of the output was read; the rest comes again in the next run');
   }

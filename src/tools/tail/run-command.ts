@@ -10,14 +10,14 @@ export interface RunOptions {
   signal?: AbortSignal;
 }
 
-/** Runs a command of the shell with these lines on stdin. @returns what went wrong, if anything */
+/** Runs a shell command with these lines on stdin. @returns what went wrong, if anything */
 export function runCommand(
   command: string,
   lines: readonly string[],
   { environment, signal }: RunOptions = {},
 ): Promise<string | undefined> {
   const env = { ...process.env, ...environment };
-  // In a process group of its own: Ctrl-C at the terminal lets it finish what it has begun.
+  // The command gets its own process group, so that it can finish after Ctrl-C at the terminal.
   const child = spawn(command, {
     shell: true,
     detached: HAS_PROCESS_GROUPS,
@@ -26,10 +26,10 @@ export function runCommand(
   });
   const end = () => endGroup(child, 'SIGTERM');
   const kill = () => endGroup(child, 'SIGKILL');
-  // Many commands may run at once, each with a listener: that is no leak to be warned of.
+  // Many commands may run at once, each with a listener. That is not a leak.
   process.setMaxListeners(process.getMaxListeners() + 1).once('exit', end);
   signal?.addEventListener('abort', kill);
-  // It need not read all, or anything. There is no pipe when too many files are open.
+  // The command need not read its input. There is no pipe when too many files are open.
   child.stdin?.on('error', () => undefined);
   child.stdin?.end(lines.map((line) => `${line}\n`).join(''));
   return new Promise<string | undefined>((resolve) => {
@@ -50,6 +50,6 @@ function endGroup({ pid }: ChildProcess, signal: NodeJS.Signals): void {
     if (HAS_PROCESS_GROUPS) process.kill(-pid, signal);
     else spawnSync('taskkill', ['/pid', String(pid), '/t', '/f'], { stdio: 'ignore' });
   } catch {
-    // It has just ended.
+    // It has just exited.
   }
 }

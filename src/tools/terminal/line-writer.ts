@@ -8,14 +8,14 @@ import { columnsOf, type OutputStream } from './terminal.js';
 const STYLE = /(\u001b\[(?:\d+m|H|2J))/;
 
 /**
- * Writes whole lines and waits while the reader at the other end is slow, so that memory stays bounded. Errors of
- * the stream itself are for whoever opened it; here they end the waiting.
+ * Writes whole lines, and waits for a slow reader so that memory stays bounded. The stream's owner handles its errors;
+ * here they only end the wait.
  */
 export class LineWriter {
   readonly #stream: OutputStream;
   readonly #stopped: AbortSignal;
   readonly #isStyled: boolean;
-  /** Bytes of all lines. */
+  /** Bytes of all lines written so far. */
   writtenBytes = 0;
   /** Bytes of the lines that have left this process. */
   sentBytes = 0;
@@ -28,8 +28,8 @@ export class LineWriter {
   }
 
   /**
-   * Control characters are written as escapes. `JSON.stringify` leaves some of them as they are.
-   * @throws CANCELLED when the command is to stop while it waits; the line is written all the same
+   * Control characters are escaped, because `JSON.stringify` lets some through.
+   * @throws CANCELLED if the command is stopped during the wait; the line is still written
    */
   line(text: string): Promise<void> {
     if (!this.#isStyled) return this.exactLine(printableLines(text));
@@ -53,12 +53,12 @@ export class LineWriter {
     }
   }
 
-  /** Sentences for people, in lines as short as those of the terminal. @throws CANCELLED like `line` */
+  /** Writes text wrapped to the terminal's width. @throws CANCELLED like `line` */
   async prose(text: string): Promise<void> {
     await this.line(wrapWords(text, columnsOf(this.#stream)).join('\n'));
   }
 
-  /** Resolves when all that was written has left this process. @throws CANCELLED when it could not */
+  /** Resolves when all output has left this process. @throws CANCELLED if it cannot be written */
   async flush(): Promise<void> {
     await new Promise<void>((resolve, reject) => {
       this.#stream.write('', (cause) => {

@@ -1,31 +1,31 @@
 import { SingleBar } from 'cli-progress';
 import type { Session } from './session.js';
 
-/** Tells a waiting person how far a long command is: a bar on a terminal, now and then a line in a log. */
+/** Shows the progress of a long command: a bar on a terminal, or an occasional line in a log. */
 export interface Progress {
-  /** @param done in the unit of the total @param note what else is worth knowing, like a rate */
+  /** @param done in the unit of the total @param note extra text, such as a rate */
   update(done: number, note: string): void;
   stop(): void;
 }
 
 const LINE_INTERVAL_MS = 5000;
 
-/** @param total undefined when nobody knows: then there is no bar, but the notes */
+/** @param total undefined if unknown: then only the notes are shown, without a bar */
 export function startProgress(
   { settings, terminal, notes }: Session,
   name: string,
   total?: number,
 ): Progress {
-  // Programs read the summary.
+  // Scripts need only the summary.
   if (settings.json) return { update: () => {}, stop: () => {} };
   if (terminal.stderr.isTTY) return barProgress(terminal.stderr, name, total);
   return lineProgress((line) => void notes.line(line), name, total);
 }
 
-/** What stands beside the bar needs the rest of the line. */
+/** Leaves room for the text beside the bar. */
 const BAR_COLUMNS = 20;
 
-/** @param seconds a word of the library's while it cannot tell */
+/** @param seconds the library passes a string while it has no estimate */
 function timeLeft(seconds: unknown): string {
   if (typeof seconds !== 'number') return '';
   return seconds < 60 ? `${seconds} s left` : `${Math.round(seconds / 60)} min left`;

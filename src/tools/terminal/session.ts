@@ -14,13 +14,13 @@ export interface Session {
   readonly out: LineWriter;
   /** Remarks beside the results, to stderr. */
   readonly notes: LineWriter;
-  /** How wide the window is, to cut long lines to; undefined when stdout is no terminal and nothing is cut. */
+  /** The terminal's width, for truncating long lines. Undefined if stdout is not a terminal. */
   readonly columnsMax: number | undefined;
-  /** For every request: it ends with the command, and in the time the user allows. */
+  /** Options for every request: the command's signal and the user's deadline. */
   readonly callOptions: CallOptions;
   /** How to connect to a node at an address. @throws INVALID_ARGUMENT for files that cannot be read */
   connectOptions(address: string): Promise<ConnectOptions>;
-  /** Connects, works, and lets go of the connection however it ends. */
+  /** Runs `work` with a client, and closes the client afterwards. */
   withClient<Result>(work: (client: Client) => Promise<Result>): Promise<Result>;
 }
 
@@ -32,7 +32,7 @@ export interface Settings {
   tlsFiles: TlsFiles;
   json: boolean;
   verbose: boolean;
-  /** Undefined: what the command thinks right. */
+  /** Undefined: the command's own default. */
   deadlineMs: number | undefined;
   colours: boolean;
 }

@@ -1,4 +1,4 @@
-/** What surrounds a command: its streams, its environment and the wish to stop. Tests bring their own. */
+/** A command's streams, environment and signals. Tests supply their own. */
 export interface Terminal {
   readonly stdin: InputStream;
   readonly stdout: OutputStream;
@@ -13,10 +13,10 @@ export interface Terminal {
 export type InputStream = NodeJS.ReadableStream & { isTTY?: boolean };
 export type OutputStream = NodeJS.WritableStream & { isTTY?: boolean; columns?: number };
 
-/** Of a terminal that does not tell. */
+/** For a terminal that does not report its width. */
 const DEFAULT_COLUMNS = 80;
 
-/** How long a line for people may be. Without a terminal it has no end, so that `grep` finds whole messages. */
+/** The width at which text is wrapped. Without a terminal it is unlimited, so that `grep` finds whole messages. */
 export function columnsOf({ isTTY, columns }: OutputStream): number {
   return isTTY ? columns || DEFAULT_COLUMNS : Number.POSITIVE_INFINITY;
 }

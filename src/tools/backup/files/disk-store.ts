@@ -47,7 +47,7 @@ export const diskStore: FileStore = {
   keepsOldVersions: async () => false,
 };
 
-/** Returns undefined for an entry that was just deleted, or a link that leads nowhere. */
+/** Returns undefined for an entry that was just deleted, or a broken link. */
 async function entryOf(directory: string, name: string): Promise<DirectoryEntry | undefined> {
   const path = join(directory, name);
   const status = await stat(path).catch(ignoring(path, 'ENOENT', 'ELOOP'));

@@ -29,7 +29,7 @@ export function absolute(location: string): string {
   return isInS3(location) ? join(location) : path.resolve(location);
 }
 
-/** Returns the way from a directory to a location. Between two stores or buckets, that is the absolute location. */
+/** Returns the path from a directory to a location. Between two stores or buckets, that is the absolute location. */
 export function relative(directory: string, location: string): string {
   const [from, to] = [absolute(directory), absolute(location)];
   if (!isInS3(from) && !isInS3(to)) return path.relative(from, to);

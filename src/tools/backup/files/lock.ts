@@ -33,7 +33,10 @@ export interface LockRequest {
   /** For the messages of other processes, such as `ringfold backup scrub`. */
   command: string;
   signal: AbortSignal;
-  /** If given, a running holder is waited for and not refused. Called once, with a sentence that names the holder. */
+  /**
+   * If given, the process waits for a running holder instead of failing. Called once, with a sentence that names the
+   * holder.
+   */
   onWait?: (message: string) => unknown;
 }
 

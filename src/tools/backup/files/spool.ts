@@ -9,18 +9,18 @@ import { MANIFEST_FILE, parseManifest, partFile } from '../format/manifest.js';
 import { type ByteSource, damaged, encodeRecord, readRecord } from '../format/records.js';
 import { isInS3, kindOf, openFile } from './files.js';
 
-/** Whether a path names what `backup -` has written, and not the directory of a backup. */
+/** Whether a path names the output of `backup -` instead of a backup directory. */
 export async function isStreamed(path: string): Promise<boolean> {
   return path === '-' || (await kindOf(path)) === 'file';
 }
 
 /**
- * Puts a backup from a pipe into a directory, as if it had been made there. Only its end tells that it is whole, and nothing
- * may be restored before that.
+ * Copies a streamed backup into a temporary directory. Only its end shows that it is complete, and nothing may be
+ * restored before that.
  *
  * @param path a file, or `-` for stdin
  * @returns the directory, for the caller to remove
- * @throws STORAGE_DAMAGED when it is damaged or was cut short; then nothing is left
+ * @throws STORAGE_DAMAGED if the backup is damaged or truncated; the directory is then removed
  */
 export async function spoolBackup(path: string, { terminal, stopped }: Session): Promise<string> {
   if (!isInS3(path)) {
@@ -68,7 +68,7 @@ async function spoolInto(directory: string, source: ByteSource): Promise<void> {
         if (record.kind === 'end') break;
         const next = await readRecord(source);
         if (next === undefined) throw damaged(source.name, 'is incomplete: it ends before its manifest');
-        // What was written of it is written over by the next attempt.
+        // The next attempt overwrites the unfinished part.
         if (next.kind === 'forget') break;
         record = next;
       }
@@ -78,7 +78,6 @@ async function spoolInto(directory: string, source: ByteSource): Promise<void> {
   }
 }
 
-/** What comes through a pipe. */
 class PipeSource implements ByteSource {
   readonly name: string;
   readonly #chunks: AsyncIterator<Uint8Array>;

@@ -70,17 +70,17 @@ const ORIGIN: z.ZodType<Origin> = z.looseObject({
 
 /** The snapshot of one partition. */
 const PART = z.object({
-  /** Its number when the backup was made; only the range tells which customers these are. */
+  /** The partition's number at the time of the backup. Only the range identifies its customers. */
   partition: count,
   /** Half-open range of customer hashes. */
   ...{ start: count, end: count },
-  /** The moment, as a position of the partition's log, and by the clock. */
+  /** The moment of the snapshot, as a log position and as a time. */
   ...{ index: count, mark: count, takenAt: time },
   file: z.string().regex(/^[\w.-]+$/),
   ...{ sizeBytes: count, events: count, values: count, removals: count },
-  /** Only what was new since this index of the earlier backup. */
+  /** The part has only the changes after this index of the earlier backup. */
   sinceIndex: count.optional(),
-  /** Format 2: every live row at the moment, also in an incremental part. */
+  /** Format 2: digests of all rows that were live at the moment, even in an incremental part. */
   digests: z.record(z.string(), z.object({ rows: count, checksum: count })).optional(),
   /** Format 2: where the records of views and consumers begin in the file. */
   keepersOffset: count.optional(),
@@ -111,7 +111,7 @@ const MANIFEST = z.object({
 export type BackupPart = z.infer<typeof PART>;
 export type Manifest = z.infer<typeof MANIFEST>;
 
-/** A backup that is complete. */
+/** A complete backup. */
 export interface Backup {
   readonly directory: string;
   readonly manifest: Manifest;
@@ -122,7 +122,10 @@ export function manifestText(manifest: Manifest): string {
   return `${text.slice(0, -2)},\n  "checksum": "${checksumOf(manifest)}"\n}\n`;
 }
 
-/** @param name for messages @throws INVALID_ARGUMENT when it is of a later version, STORAGE_DAMAGED */
+/**
+ * @param name for messages
+ * @throws STORAGE_DAMAGED, or INVALID_ARGUMENT if a later version wrote it
+ */
 export function parseManifest(text: string, name: string): Manifest {
   let value: { format?: unknown; checksum?: unknown } | null;
   try {
@@ -172,7 +175,7 @@ function coversAll(parts: readonly BackupPart[]): boolean {
   return parts.every(({ start }, at) => start === (ends[at - 1] ?? 0)) && ends.at(-1) === HASH_SPACE_SIZE;
 }
 
-/** The name of a part's file, and of one that is being written. */
+/** Whether a name belongs to a part's file or its draft. */
 export function isPartFile(name: string): boolean {
   return /^range-[0-9a-f]{8}(\.\d+)?\.backup(\.\d+\.draft)?$/.test(name);
 }

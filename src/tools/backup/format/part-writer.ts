@@ -8,9 +8,9 @@ import { CHUNK_HEADER_BYTES, encodeRecord, type RecordKind } from './records.js'
 
 const compress = promisify(deflate);
 
-/** Before it is compressed. */
+/** The size before compression. */
 const CHUNK_BYTES_MAX = 1024 * 1024;
-/** So many records are compressed while the next one is put together. */
+/** Records that are compressed while the next one fills. */
 const COMPRESSED_AT_ONCE_MAX = 2;
 
 /** Encoded histories or packed rows. Both can be concatenated. */
@@ -100,7 +100,7 @@ export class PartWriter {
   }
 
   async #enqueue(record: Promise<Buffer>): Promise<void> {
-    // It is awaited in its turn.
+    // It is awaited later. Until then, a rejection must not count as unhandled.
     record.catch(() => undefined);
     this.#underWay.push(record);
     await this.#drain(COMPRESSED_AT_ONCE_MAX);

@@ -9,13 +9,13 @@ import { readBackup } from '../repository/repository.js';
 import type { Backup, BackupPart } from './manifest.js';
 import { type BackupRecord, CHUNK_HEADER_BYTES, damaged, readRecord } from './records.js';
 
-/** Zlib would otherwise return a chunk in pieces of 16 KiB, each with a trip to a thread. */
+/** By default zlib returns 16 KiB at a time, each with a round trip to a thread. */
 const decompress = (packed: Buffer) => promisify(inflate)(packed, { chunkSize: 256 * 1024 });
 
-/** So many are read and decompressed ahead. */
+/** Chunks that are read and decompressed ahead of the caller. */
 const CHUNKS_AHEAD = 2;
 
-/** Which customers are wanted: those with hashes from the one to the other, both included. */
+/** A range of customer hashes, including both ends. */
 export interface HashWindow {
   first: number;
   last: number;
@@ -26,10 +26,10 @@ interface Chunk extends HashWindow {
 }
 
 /**
- * The histories of a part in the order of their hashes, chunk by chunk. All of its records are checked unless a part of the
- * hashes is enough.
+ * Yields the histories of a part in the order of their hashes, chunk by chunk. Without a window, all records are
+ * checked.
  *
- * @throws INVALID_ARGUMENT when the file is not the part that the manifest names, STORAGE_DAMAGED
+ * @throws STORAGE_DAMAGED, or INVALID_ARGUMENT if the file is not the part that the manifest names
  */
 export function readPart(
   backup: Backup,
@@ -78,7 +78,7 @@ async function* readChunks<Content>(
       if (last < window.first) continue;
       if (first > window.last) break;
       const content = unpack(source.name, packed, decode);
-      // It is awaited in its turn.
+      // It is awaited later. Until then, a rejection must not count as unhandled.
       content.catch(() => undefined);
       ahead.push(content);
       if (ahead.length > CHUNKS_AHEAD) yield await ahead.shift()!;
@@ -89,7 +89,7 @@ async function* readChunks<Content>(
   }
 }
 
-/** Reads all records without a look at what they say: far quicker than to read the histories. @throws as `readPart` */
+/** Checks all records without decoding them, which is far quicker than reading the histories. @throws as `readPart` */
 export async function checkPart(backup: Backup, part: BackupPart): Promise<void> {
   const source = await openPart(backup, part);
   try {

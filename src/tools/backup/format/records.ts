@@ -27,7 +27,7 @@ export const HEADER_BYTES = 9;
 /** A chunk's payload has the first and the last hash, and then the compressed content. */
 export const CHUNK_HEADER_BYTES = 8;
 const KIND_AT = 8;
-/** What is longer is damaged: a chunk has at most a few appends of the greatest size. */
+/** A longer record is damaged: a chunk holds at most a few appends of the maximum size. */
 const PAYLOAD_BYTES_MAX = 64 * 1024 * 1024;
 
 const KIND_BY_NUMBER = new Map(
@@ -43,23 +43,23 @@ export function encodeRecord(kind: RecordKind, payload: Uint8Array): Buffer {
   return record;
 }
 
-/** Bytes in a row: of a file, or of a pipe. */
+/** A file or a pipe, read in order. */
 export interface ByteSource {
   /** For messages. */
   readonly name: string;
-  /** The next so many bytes; fewer only at the end. */
+  /** Returns the next `sizeBytes` bytes, or fewer at the end. */
   read(sizeBytes: number): Promise<Buffer>;
 }
 
-/** @returns undefined at the end @throws STORAGE_DAMAGED when it is damaged or cut short */
+/** Returns undefined at the end. @throws STORAGE_DAMAGED if the record is damaged or truncated */
 export async function readRecord(source: ByteSource): Promise<BackupRecord | undefined> {
   const header = await source.read(HEADER_BYTES);
   if (header.length === 0) return undefined;
-  if (header.length < HEADER_BYTES) throw cutShort(source);
+  if (header.length < HEADER_BYTES) throw truncated(source);
   const sizeBytes = header.readUInt32BE(0);
   if (sizeBytes > PAYLOAD_BYTES_MAX) throw damaged(source.name);
   const payload = await source.read(sizeBytes);
-  if (payload.length < sizeBytes) throw cutShort(source);
+  if (payload.length < sizeBytes) throw truncated(source);
   const kind = KIND_BY_NUMBER.get(header[KIND_AT]!);
   const checksum = crc32(payload, crc32(header.subarray(KIND_AT)));
   if (kind === undefined || checksum !== header.readUInt32BE(4)) throw damaged(source.name);
@@ -70,11 +70,11 @@ export function damaged(name: string, what = 'is damaged: its checksum is wrong'
   return new RingfoldError(
     'STORAGE_DAMAGED',
     `${name} ${what}. Use another copy of this backup, or an earlier backup`,
-    // Tells it from the damaged store of a node.
+    // Distinguishes this error from damage to a node's store.
     { details: { backup: name } },
   );
 }
 
-function cutShort({ name }: ByteSource): RingfoldError {
+function truncated({ name }: ByteSource): RingfoldError {
   return damaged(name, 'ends too early: it was cut short');
 }

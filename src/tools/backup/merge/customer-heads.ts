@@ -17,13 +17,13 @@ import {
 import { LiveRows } from '../../../partition/backup/live-rows.js';
 import { parseCustomerKey, parseDigestKey } from '../../../partition/rows/keys.js';
 
-/** What a backup has of one customer besides commits and append ids. */
+/** A customer's rows in a backup, apart from commits and append ids. */
 export interface CustomerHeads {
   /** The key of the customer's row. Undefined: only a tombstone is left. */
   readonly key?: Uint8Array | undefined;
   readonly record?: CustomerRecord | undefined;
   readonly tombstone?: Tombstone | undefined;
-  /** Cut rows by aggregate type, and value rows by name. The record says which of them are live. */
+  /** Truncation rows by aggregate type, and value rows by name. The record says which of them are live. */
   readonly cuts: ReadonlyMap<string, BackupRow>;
   readonly values: ReadonlyMap<string, BackupRow>;
 }

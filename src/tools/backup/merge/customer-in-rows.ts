@@ -35,7 +35,7 @@ export class CustomerInRows {
 
   /** Its values and events. */
   async *histories(): AsyncGenerator<CustomerHistory> {
-    // With `untilMs`, the cut rows come after the commits.
+    // With `untilMs`, the truncation rows come after the commits, so they need a separate pass.
     const cuts = new Map<string, FoldedState>();
     for await (const rows of this.#rowsOf('cut', 'value')) {
       for (const row of rows) {

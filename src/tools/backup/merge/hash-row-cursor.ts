@@ -59,10 +59,10 @@ export class HashRowCursor {
 }
 
 /**
- * Takes a page of the append ids of a hash from the backups of a chain, whose commits are taken already. An import may complete
- * the row of an id, so the last backup that has it counts.
+ * Takes a page of a hash's append ids from the backups of a chain, after their commits have been taken. An import may
+ * complete the row of an id, so the last backup that has it wins.
  *
- * @param isWanted leaves rows out, before they replace earlier ones
+ * @param isWanted filters rows before they replace earlier ones
  */
 export async function takeAppendIds(
   cursors: readonly HashRowCursor[],
@@ -70,7 +70,7 @@ export async function takeAppendIds(
   isWanted: (row: BackupRow, cursor: HashRowCursor) => boolean,
 ): Promise<BackupRow[]> {
   const holders = cursors.filter((cursor) => cursor.hash === hash);
-  // Up to this row, every cursor has loaded all that it has.
+  // Every cursor has loaded all its rows up to this one.
   const last = holders.map((cursor) => cursor.lastLoaded!).sort(compareRows)[0]!;
   const rows = new Map<string, BackupRow>();
   for (const cursor of holders)

@@ -12,7 +12,7 @@ import { appendsOf, DeferredAppends } from '../removals/removed-appends.js';
 export interface MergeOptions {
   /** The oldest first; each continues the one before. */
   chain: readonly Backup[];
-  /** What was removed since then, in the order of hashes. */
+  /** Removals after the last backup, in the order of hashes. */
   removals?: AsyncIterable<CustomerHistory>;
   window?: HashWindow;
   /** Events that were recorded later are left out. */
@@ -20,9 +20,9 @@ export interface MergeOptions {
 }
 
 /**
- * What a chain of backups says all together, in the order of customer hashes: every event that any of them has and no later one
- * says to be removed. Values have no history: they are those of the last backup before `untilMs`, or else of the first one.
- * Within a customer removals come first, and append ids whose events are gone after the events.
+ * Merges a chain of backups, in the order of customer hashes. It yields every event that some backup has and no later
+ * one removes. Values have no history: they come from the last backup before `untilMs`, or else from the first one.
+ * Within a customer, removals come first, then events, then the append ids of events that are gone.
  */
 export async function* mergedHistories(options: MergeOptions): AsyncGenerator<CustomerHistory> {
   const { chain, removals, window, untilMs = Number.POSITIVE_INFINITY } = options;
@@ -30,7 +30,7 @@ export async function* mergedHistories(options: MergeOptions): AsyncGenerator<Cu
   const later = removals && new HashCursor(within(window, removals));
   const cursors = later === undefined ? backups : [...backups, later];
   const valuesAt = valuesBackupAt(chain, untilMs);
-  // Later ones have no event of before that time, but may have lost some that were not retained.
+  // Backups after the first one past `untilMs` add no earlier events, and may have lost some to retention.
   const isLater = ({ manifest }: Backup) =>
     manifest.parts.every(({ takenAt }) => Date.parse(takenAt) > untilMs);
   const eventsAt = chain.some(isLater) ? chain.findIndex(isLater) : chain.length - 1;
@@ -121,11 +121,11 @@ export function partOf({ manifest }: Backup, hash: number): BackupPart {
   return manifest.parts.find(({ end }) => hash < end)!;
 }
 
-/** What is known to be removed of the customers with one hash. */
+/** The known removals of the customers with one hash. */
 class RemovedCustomers {
   readonly #lastRevisions = new Map<string, number>();
   readonly #earlierStates = new Map<string, EarlierState & { firstAppendId?: Uint8Array }>();
-  /** That have events of after `untilMs`, with the place of their backup. */
+  /** States that include events after `untilMs`, with their backup's position in the chain. */
   readonly #lateStates = new Map<string, EarlierState & { at: number }>();
   /** By customer: values up to this version are gone. */
   readonly #valueVersions = new Map<string, number>();
@@ -140,7 +140,7 @@ class RemovedCustomers {
       this.#valueVersions.set(customer, removedValueVersion);
   }
 
-  /** The events of a history that are removed. */
+  /** Returns the removed events of a history. */
   taken({ customerDigest, events }: CustomerHistory): readonly RecordedEvent[] {
     if (this.#lastRevisions.size === 0) return [];
     const customer = hexText(customerDigest);
@@ -150,7 +150,10 @@ class RemovedCustomers {
     );
   }
 
-  /** The latest of each stream counts: what came before its revision is in it. Of those that are too late, the first. */
+  /**
+   * Keeps the latest state of each stream, which includes all earlier events. Among states after `untilMs`, keeps the
+   * first.
+   */
   addEarlierStates(
     { customerDigest, earlierStates = [] }: CustomerHistory,
     at: number,
@@ -167,7 +170,10 @@ class RemovedCustomers {
     }
   }
 
-  /** The events of a history that are still there, and were recorded in time. @param at the place of its backup */
+  /**
+   * Returns the events of a history that are neither removed nor too late.
+   * @param at the position of its backup in the chain
+   */
   without(
     { customerDigest, events }: CustomerHistory,
     at: number,
@@ -180,7 +186,7 @@ class RemovedCustomers {
       const { aggregateType, revision, recordedAtMs, appendId } = event;
       const key = `${customer} ${aggregateType}`;
       const late = this.#lateStates.get(key);
-      // No earlier backup has anything of the stream: this state is better than none.
+      // No earlier backup has any of the stream, so this state is better than none.
       if (late?.at === at) this.#earlierStates.set(key, late);
       const earlier = this.#earlierStates.get(key);
       if (revision <= Math.max(this.#lastRevisions.get(key) ?? -1, earlier?.revision ?? -1)) return [];
@@ -210,12 +216,12 @@ export class HashCursor {
     this.#histories = histories[Symbol.asyncIterator]();
   }
 
-  /** Of the next history; Infinity at the end. */
+  /** The hash of the next history; Infinity at the end. */
   async hash(): Promise<number> {
     return (await this.#peek())?.customerHash ?? Number.POSITIVE_INFINITY;
   }
 
-  /** They come before all else of their hash. */
+  /** Removals precede the other histories of their hash. */
   async *removalsOf(hash: number): AsyncGenerator<CustomerHistory> {
     yield* this.#takeWhile((one) => one.customerHash === hash && isRemoval(one));
   }

@@ -24,7 +24,7 @@ import {
 import { type Generation, RowsUntil } from './rows-until.js';
 import { headsWithout } from './without-removed.js';
 
-/** Rows are passed on in pages of about this many, or this size. */
+/** A page ends at about this many rows, or this size. */
 const PAGE_ROWS = 1024;
 const PAGE_BYTES = 256 * 1024;
 
@@ -90,7 +90,7 @@ async function* rowsOfHash(
   for (const cursor of cursors) headRows.push(cursor.hash === hash ? await cursor.takeHeads(hash) : []);
 
   const isUntouched = holders.length === 1 && removed.length === 0 && untilMs === undefined;
-  // Later parts repeat a customer's values and the append ids of index 0. Without them, one part says all.
+  // Later parts repeat a customer's values and the append ids of index 0. If there are none, one part is enough.
   if (isUntouched && !headRows.flat().some(({ kind }) => kind === 'value')) {
     yield headRows.flat();
     while (holders[0]!.hash === hash) yield await holders[0]!.takePage(hash);

@@ -98,8 +98,8 @@ class CustomerUntil {
     const { index, lastRevision, hasNoEvents } = decodeAppendRecord(row.value);
     if (hasNoEvents) return index <= this.#valuesIndex;
     if (this.#droppedAppendIds.has(hexText(parseDigestKey(storeKeyOf(row)).rest))) return false;
-    // Retention may have taken a late commit before any backup saw it. An id does not name its stream, so it stays if it
-    // may belong to another one: a retry must never bring removed events back.
+    // Retention may have dropped a late commit before any backup saw it. An id does not name its stream, so it stays if
+    // it may belong to another one: a retry must never bring removed events back.
     const streams = [...this.#streams.values(), ...(this.#newest.tombstone?.streams ?? [])];
     return index === 0 || streams.some((stream) => stream.lastRevision >= lastRevision);
   }

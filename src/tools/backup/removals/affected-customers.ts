@@ -11,7 +11,7 @@ import { HashLookup, type RemovedCustomer, type RemovedCustomers } from './remov
 import type { Kept } from './scratch.js';
 import { unlessStopped } from './tombstones.js';
 
-/** Selects the customers of whom a restore of the chain would bring back removed events or values. */
+/** Selects the customers whose removed events or values a restore of the chain would bring back. */
 export async function* affectedCustomers(
   chain: readonly Backup[],
   removed: Kept<RemovedCustomer>,

@@ -22,7 +22,7 @@ import { removalsIn } from './tombstones.js';
 
 export interface LedgersOptions {
   repository: string;
-  /** All that are there, the oldest first. */
+  /** All backups in the repository, the oldest first. */
   backups: readonly Backup[];
   scratch: Scratch;
   signal: AbortSignal;
@@ -64,7 +64,7 @@ export class Ledgers {
           backedUpAtMs: Math.max(result.backedUpAtMs, momentOf(backup)),
         };
       } catch (thrown) {
-        // A damaged backup must not keep anybody from using the others.
+        // A damaged backup must not prevent the use of the others.
         await onWarning(`${faultOf(thrown)}. Removals that only ${backup.directory} knows are missing.`);
       }
     }
@@ -215,7 +215,7 @@ function linkOf({ clusterId, restoredAtMs }: { clusterId: string; restoredAtMs: 
   return { clusterId, restoredAtMs };
 }
 
-/** By the cluster's clock. */
+/** The time of a backup's last part, by the cluster's clock. */
 export function momentOf({ manifest }: Backup): number {
   return manifest.parts.reduce((latest, { takenAt }) => Math.max(latest, Date.parse(takenAt)), 0);
 }

@@ -74,7 +74,7 @@ function joined(known: RemovedCustomer, found: RemovedCustomer): RemovedCustomer
     ({ aggregate, lastRevision }) =>
       !known.streams.some((one) => one.aggregate === aggregate && one.lastRevision === lastRevision),
   );
-  // Values have no audit. They went with the last of the streams that the same backup was the first to lack.
+  // Values have no audit. They get the time of the last stream removal that first appeared in the same backup.
   const timeOf = ({ seenAtMs, removedAtMs }: Removal) => {
     const times = streams.filter((one) => one.seenAtMs === seenAtMs).map((one) => one.removedAtMs);
     return times.length === 0 ? removedAtMs : Math.max(...times);
@@ -85,7 +85,7 @@ function joined(known: RemovedCustomer, found: RemovedCustomer): RemovedCustomer
   return { ...known, streams: [...known.streams, ...streams], values: [...known.values, ...values] };
 }
 
-/** Leaves out the other removals, and the customers who then have none. */
+/** Keeps only the wanted removals, and the customers who have any. */
 export async function* select(
   customers: RemovedCustomers,
   isWanted: (removal: Removal, hash: number) => boolean,
@@ -98,7 +98,7 @@ export async function* select(
 }
 
 /**
- * Selects the removals that were first seen after a backup. A later backup has the last word: it knows the removal, or
+ * Selects the removals that were first seen after a backup. A later backup takes precedence: it knows the removal, or
  * shows that the data was brought back on purpose.
  */
 export function newerThan({ manifest }: Backup, customers: RemovedCustomers): RemovedCustomers {

@@ -47,7 +47,7 @@ export async function* removalLines(admin: AdminClient, callOptions: CallOptions
   yield JSON.stringify({ ...line, end: { count, checksum: checksum.digest('hex') } });
 }
 
-/** After an answer broke off, some lines may come twice. */
+/** After an interrupted answer, some lines may be repeated. */
 async function* unmarkedLines(
   admin: AdminClient,
   clusterId: string,
@@ -92,7 +92,7 @@ export interface RemovalsFile {
   read(): AsyncGenerator<CustomerHistory>;
 }
 
-/** @throws INVALID_ARGUMENT if the file is empty, cut short, changed, or no such list */
+/** @throws INVALID_ARGUMENT if the file is empty, truncated, changed, or not a list of removals */
 export async function openRemovalsFile(path: string, scratch: Scratch): Promise<RemovalsFile> {
   const check = new ListCheck(path);
   const checked = async function* () {

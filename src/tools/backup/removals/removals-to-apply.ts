@@ -209,7 +209,9 @@ function checkCluster(path: string, { clusterId }: RemovalsFile, { manifest }: B
   );
 }
 
-/** A complete list of an earlier release cannot be told from one that was cut at the end of a line. Returns the warning. */
+/**
+ * A list from an earlier release has no end mark, so truncation at a line's end may go unnoticed. Returns the warning.
+ */
 async function checkUnmarked(
   path: string,
   listed: RemovedCustomers,

@@ -4,7 +4,10 @@ import { compareBytes, NO_BYTES } from '../../../lib/bytes.js';
 /** Beyond it, an append id may lose its digest: a retry with other events then counts as a repeat. */
 const DEFERRED_APPENDS_MAX = 10_000;
 
-/** What stays of removed events, so that a late retry brings nothing back. Format 1 has no digests of their requests. */
+/**
+ * Returns the append ids of removed events, which stay so that a late retry brings nothing back. Format 1 has no
+ * digests of their requests.
+ */
 export function appendsOf(events: readonly RecordedEvent[]): RemovedAppend[] {
   const appends: RemovedAppend[] = [];
   for (const { appendId, revision } of events) {

@@ -59,7 +59,7 @@ export class Scratch {
   }
 
   async #store(bytes: Uint8Array): Promise<Page> {
-    // The copy lets go of zlib's larger buffer.
+    // Copying releases zlib's larger buffer.
     const page = Buffer.from(deflateSync(bytes, { level: constants.Z_BEST_SPEED }));
     if (page.length <= this.#freeBytes) {
       this.#freeBytes -= page.length;

@@ -1,4 +1,4 @@
-/** What `backup --every` deletes from a repository. In any doubt it deletes nothing. */
+/** Deletes old backups for `backup --every`. In any doubt it deletes nothing. */
 import { RingfoldError } from '../../../core/errors.js';
 import { deleteDrafts, deleteEmptyDirectory, deleteFile, join, list } from '../files/files.js';
 import { isLockFile, Lock } from '../files/lock.js';
@@ -13,9 +13,9 @@ export interface DeletionContext {
   /** The lock of the repository. */
   lock: Lock;
   signal: AbortSignal;
-  /** Says why something stays. */
+  /** Reports why a backup is kept. */
   note: (line: string) => Promise<void>;
-  /** Gets the ids of the backups that turn out not to be restorable. */
+  /** Collects the ids of the backups that turn out not to be restorable. */
   unrestorable: Set<string>;
 }
 
@@ -72,7 +72,7 @@ async function newestRestorable(
   };
   for (const backup of backups.toReversed()) {
     try {
-      for (const member of await chainIn(repository, backup)) await check(member);
+      for (const link of await chainIn(repository, backup)) await check(link);
       return backup;
     } catch (thrown) {
       const fault = faultOf(thrown);
@@ -119,7 +119,7 @@ export async function deleteUnfinished(context: DeletionContext): Promise<void> 
   }
 }
 
-/** @param isNeeded is asked once the directory is locked @returns whether it was deleted */
+/** Returns whether the directory was deleted. @param isNeeded called once the directory is locked */
 async function deleteUnlessUsed(
   { lock: repositoryLock, signal, note }: DeletionContext,
   directory: string,
@@ -138,7 +138,7 @@ async function deleteUnlessUsed(
   try {
     if (await isNeeded()) return false;
     await repositoryLock.check();
-    // What is left if this breaks off is no backup any more.
+    // The manifest goes first, so that an interrupted deletion leaves nothing that looks like a backup.
     await deleteFile(join(directory, MANIFEST_FILE));
     await deleteDrafts(directory);
     for (const { kind, name } of await list(directory))

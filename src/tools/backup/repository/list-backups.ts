@@ -84,7 +84,7 @@ function describer(): (
       const chain = await openItsChain();
       // It may have been renamed.
       if (since !== undefined) listed.continues = nameOf(chain.at(-2)!.directory);
-      for (const member of chain) await check(member);
+      for (const link of chain) await check(link);
       listed.state = 'whole';
     } catch (thrown) {
       listed.problem = faultOf(thrown);

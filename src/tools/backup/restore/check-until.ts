@@ -18,7 +18,7 @@ export function checkReaches(chain: readonly Backup[], untilMs: number): void {
 }
 
 /**
- * Also refuses one that is before the first event: it would leave a cluster without events that no restore can fill.
+ * Also refuses an `--until` before the first event: that would leave a cluster without events that no restore can fill.
  * @throws INVALID_ARGUMENT
  */
 export async function checkUntil(chain: readonly Backup[], untilMs: number): Promise<void> {
@@ -36,7 +36,10 @@ export async function checkUntil(chain: readonly Backup[], untilMs: number): Pro
   );
 }
 
-/** Returns what `--until` cannot turn back exactly, as far as the backup has any of it. Views and consumers have their own notes. */
+/**
+ * Returns notes on the data in this backup that `--until` cannot turn back exactly. Views and consumers have their own
+ * notes.
+ */
 export function untilNotes(chain: readonly Backup[], untilMs: number): string[] {
   const has = (count: (part: BackupPart) => number | undefined) =>
     chain.some(({ manifest }) => manifest.parts.some((part) => (count(part) ?? 0) > 0));
@@ -65,7 +68,7 @@ function reachOf(chain: readonly Backup[]): number {
   return Math.min(...chain.at(-1)!.manifest.parts.map(({ takenAt }) => Date.parse(takenAt)));
 }
 
-/** The time of the first event is among them. A manifest of format 1 does not name it. */
+/** Yields times that include that of the first event. A manifest of format 1 lacks it, so the parts are read. */
 async function* earlyEventTimes(chain: readonly Backup[]): AsyncGenerator<number> {
   for (const backup of chain) {
     for (const part of backup.manifest.parts) {

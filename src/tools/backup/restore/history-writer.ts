@@ -5,25 +5,25 @@ import { compareBytes } from '../../../lib/bytes.js';
 import { beforeNextAttempt } from '../pause.js';
 import type { RestoreTarget } from './restore-target.js';
 
-/** So many write at a time. */
+/** Writers that run concurrently. */
 export const WRITER_COUNT = 8;
-/** Together they leave room in the mailbox of a partition, should it be the only one. */
+/** The batches of all writers together must leave room in the mailbox of a single partition. */
 const BATCH_APPENDS_MAX = 100;
-/** Of a request; a single append may be larger. */
+/** Per request. A single append may be larger. */
 const BATCH_BYTES_MAX = 512 * 1024;
-/** About what an event takes besides its data. */
+/** The approximate size of an event without its data. */
 const EVENT_BYTES = 150;
 const REMOVED_APPEND_BYTES = 50;
-/** The client itself tries again for as long as a call may take; then the nodes are given a rest. */
+/** Within each attempt the client retries until its deadline. A pause follows each failed attempt. */
 const ATTEMPTS_MAX = 10;
 
 export interface RestoredTotals {
   events: number;
-  /** Were there before. */
+  /** Events that the cluster already had. */
   repeatedEvents: number;
-  /** Others were in their place, so that they have later revisions. */
+  /** Events that got later revisions, because theirs were taken. */
   movedEvents: number;
-  /** Left out, because they were removed there. */
+  /** Events that were left out, because the cluster has removed them. */
   removedEvents: number;
   values: number;
   repeatedValues: number;
@@ -46,17 +46,17 @@ export class HistoryWriter {
   #histories: CustomerHistory[] = [];
   #sizeBytes = 0;
   #appends = 0;
-  /** Of the last events in the batch. */
+  /** The customer hash of the last events in the batch. */
   #eventsHash: number | undefined;
 
-  /** @param totals to add to */
+  /** @param totals updated after each request */
   constructor(client: RestoreTarget, callOptions: CallOptions, totals: RestoredTotals) {
     this.#client = client;
     this.#callOptions = callOptions;
     this.#totals = totals;
   }
 
-  /** Returns whether all that came before it is stored. @throws what a history was refused with */
+  /** Returns whether all earlier histories are stored. @throws the error with which a history was refused */
   async add(history: CustomerHistory): Promise<boolean> {
     const [first, ...rest] = inChunks(history) as [CustomerHistory, ...CustomerHistory[]];
     const isStored = await this.#addChunk(first);
@@ -69,8 +69,8 @@ export class HistoryWriter {
     const [sizeBytes, appends] = [sizeBytesOf(history), appendsIn(history)];
     const isFull =
       this.#appends + appends > BATCH_APPENDS_MAX || this.#sizeBytes + sizeBytes > BATCH_BYTES_MAX;
-    // The histories of one request are stored side by side. An append id that says that its events were removed must come
-    // after these events, if a backup has both.
+    // The histories of one request are stored concurrently. If a backup has both events and the append id that marks
+    // them as removed, the id must go into a later request.
     const isNext = removedAppends.length > 0 && customerHash === this.#eventsHash;
     const isStored = isFull || isNext;
     if (isStored) await this.flush();
@@ -81,7 +81,7 @@ export class HistoryWriter {
     return isStored;
   }
 
-  /** Resolves when all that was added is stored. @throws what some of it was refused with */
+  /** Resolves when all added histories are stored. @throws the error with which one was refused */
   async flush(): Promise<void> {
     let histories: readonly CustomerHistory[] = this.#histories;
     this.#histories = [];
@@ -102,7 +102,7 @@ export class HistoryWriter {
   }
 }
 
-/** A history of many appends, in several that go on one after the other. */
+/** Splits a history of many appends into consecutive chunks. */
 function inChunks(history: CustomerHistory): CustomerHistory[] {
   const chunks: CustomerHistory[] = [];
   let start = 0;

@@ -15,18 +15,18 @@ import { RowSender } from './row-sender.js';
 
 export interface LoadOptions {
   client: Pick<Client, 'restoreBackup'>;
-  /** The oldest first; of format 2. */
+  /** Backups of format 2, the oldest first. */
   chain: readonly Backup[];
   restoreId: string;
   checkpoints: CheckpointsRestore;
-  /** What is to stay out, from its beginning each time. */
+  /** The removals to apply. Each call starts from the beginning. */
   removals?: (() => AsyncIterable<CustomerHistory>) | undefined;
   untilMs?: number | undefined;
   /** The caller has compared the digests. It must do so if rows are left out. */
   isVerified?: boolean;
   rate?: ByteRate;
   callOptions: CallOptions;
-  /** @param share of the customers that are done, from 0 to 1 */
+  /** @param share the fraction of the customers that are done, from 0 to 1 */
   onProgress?: (share: number, events: number) => void;
 }
 

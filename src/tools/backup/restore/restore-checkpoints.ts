@@ -84,7 +84,7 @@ export class CheckpointsRestore {
     );
   }
 
-  /** What does not come back as it was, for the user to read before anything is written. */
+  /** Notes on the views and consumers that are not restored as they were. Print them before anything is written. */
   get lines(): string[] {
     const { plan, earlier } = this;
     const lines = [...plan.viewFates].flatMap(([id, fate]) => this.lineOf(id, fate) ?? []);

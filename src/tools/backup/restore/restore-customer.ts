@@ -22,18 +22,21 @@ export interface RestoreCustomerOptions {
 }
 
 /**
- * Brings one customer back into a cluster that is in use. What is there stays: events are added if they are missing, under later
- * revisions when the old ones were removed, and values if there is none of their name. The ledger of removals is
- * not applied: undoing a removal is what this is for.
+ * Restores one customer into a cluster that is in use, and keeps the existing data. Missing events are added, under
+ * later revisions if the old ones were removed. A value is added unless one of its name exists. The ledger of removals
+ * is not applied, because the purpose is to undo a removal.
  *
- * @returns undefined when the backup does not have the customer
- * @throws INVALID_ARGUMENT when missing events would come after newer ones: states would then end with the old events
+ * @returns undefined if the backup does not have the customer
+ * @throws INVALID_ARGUMENT if missing events would come after newer ones: states would then end with the old events
  */
 export async function restoreCustomer(options: RestoreCustomerOptions): Promise<RestoredTotals | undefined> {
   const { client, customerId, callOptions } = options;
   const present = await presentAppends(client, customerId, callOptions);
   const missing = new Set<string>();
-  /** Of the last event of each stream that the cluster has. What the backup has before it is there, or was not retained. */
+  /**
+   * By stream: the revision of the backup's last event that the cluster has. Earlier events are there too, or were
+   * truncated.
+   */
   const knownRevisions = new Map<string, number>();
   const newer = new Map(present.counts);
   let isThere = false;
@@ -87,7 +90,7 @@ function rowsOf({ chain, customerId, untilMs }: RestoreCustomerOptions): Custome
     : undefined;
 }
 
-/** What was removed before the backup is of no interest here: the cluster knows it. */
+/** Skips removals from before the backup, because the cluster knows them. */
 async function* historiesOf(options: RestoreCustomerOptions): AsyncGenerator<CustomerHistory> {
   const rows = rowsOf(options);
   if (rows !== undefined) return yield* rows.histories();
@@ -102,9 +105,9 @@ async function* historiesOf(options: RestoreCustomerOptions): AsyncGenerator<Cus
 interface PresentAppends {
   /** Events by aggregate. */
   counts: ReadonlyMap<string, number>;
-  /** `cut`: it was not retained, but is in the state of its stream. */
+  /** `cut`: retention has dropped the event, but the state of its stream includes it. */
   find(event: RecordedEvent): 'there' | 'cut' | 'missing';
-  /** The id under which the event of a backup is there, or can come back if its own was removed. */
+  /** Returns the append id that a backup's event has in the cluster, or a new one if its own was removed. */
   idOf(event: RecordedEvent): Uint8Array;
 }
 
@@ -130,20 +133,20 @@ async function presentAppends(
       counts.set(aggregateType, (counts.get(aggregateType) ?? 0) + 1);
     }
   }
-  // What is gone from such a stream since its last removal was not retained.
-  const isCut = (id: Uint8Array, aggregateType: string) =>
+  // In a truncated stream, an append that is gone and follows the last removal was dropped by retention.
+  const isTruncated = (id: Uint8Array, aggregateType: string) =>
     truncatedStreams.has(aggregateType) &&
     (goneAppends.get(latin1Text(id)) ?? -1) > (removals.get(aggregateType) ?? -1);
   const idOf = ({ appendId, aggregateType }: RecordedEvent) => {
     let id = appendId;
-    for (let number = 1; goneAppends.has(latin1Text(id)) && !isCut(id, aggregateType); number++)
+    for (let number = 1; goneAppends.has(latin1Text(id)) && !isTruncated(id, aggregateType); number++)
       id = uuidBytes(followingId(uuidText(appendId), 'restored', number))!;
     return id;
   };
   const find = (event: RecordedEvent) => {
     const id = idOf(event);
     if (streams.get(event.aggregateType)?.has(latin1Text(id))) return 'there';
-    return isCut(id, event.aggregateType) ? 'cut' : 'missing';
+    return isTruncated(id, event.aggregateType) ? 'cut' : 'missing';
   };
   return { counts, find, idOf };
 }

@@ -13,22 +13,22 @@ export interface RestoreOptions {
   client: RestoreTarget;
   /** The oldest first. */
   chain: readonly Backup[];
-  /** What is to stay out, from its beginning each time. */
+  /** The removals to apply. Each call starts from the beginning. */
   removals: (() => AsyncIterable<CustomerHistory>) | undefined;
   untilMs: number | undefined;
   progress: RestoreProgress;
   rate: ByteRate;
   callOptions: CallOptions;
-  /** @param share of the customers that are done, from 0 to 1 */
+  /** @param share the fraction of the customers that are done, from 0 to 1 */
   onProgress: (share: number, events: number) => void;
-  /** The restore goes on where an earlier one has broken off. */
+  /** Called when the restore continues an interrupted one. */
   onResume: () => Promise<void>;
-  /** It could not go on if it broke off. */
+  /** Called when the progress file cannot be written, so that an interrupted restore could not continue. */
   onNoProgressFile: (reason: RingfoldError) => Promise<void>;
 }
 
-/** Time between two notes of how far it is. */
-const NOTE_INTERVAL_MS = 5000;
+/** Time between two writes of the progress file. */
+const SAVE_INTERVAL_MS = 5000;
 
 /**
  * Restores a backup of format 1 into a cluster that has no data, or only what an earlier attempt has restored.
@@ -42,11 +42,11 @@ export async function restoreHistories(options: RestoreOptions): Promise<Restore
   if (begun === undefined) await checkEmpty(client, callOptions);
   else await options.onResume();
   const nextHashes = ranges.map(({ start }, at) => begun?.[at] ?? start);
-  const canResume = await noted(options, nextHashes);
-  const notes = setInterval(() => {
-    // The next one may be better; the end of the restore tells of a disk that stays away.
+  const canResume = await beginProgressFile(options, nextHashes);
+  const saveTimer = setInterval(() => {
+    // The next write may succeed. A lasting failure is reported at the end of the restore.
     if (canResume) progress.write(nextHashes).catch(() => undefined);
-  }, NOTE_INTERVAL_MS);
+  }, SAVE_INTERVAL_MS);
   const totals = noTotals();
   try {
     const writers = ranges.map((range, at) => restoreRange(options, range, nextHashes, at, totals));
@@ -56,13 +56,16 @@ export async function restoreHistories(options: RestoreOptions): Promise<Restore
     if (canResume) await progress.write(nextHashes);
     throw thrown;
   } finally {
-    clearInterval(notes);
+    clearInterval(saveTimer);
   }
   if (canResume) await progress.end();
   return totals;
 }
 
-/** Customers of a range, in the order of their hashes. The ranges are in different partitions, if there are enough of these. */
+/**
+ * Restores the customers of a range in the order of their hashes. With enough partitions, each range is in different
+ * ones.
+ */
 async function restoreRange(
   { client, chain, removals, untilMs, rate, callOptions, onProgress }: RestoreOptions,
   { end }: KeyRange,
@@ -89,8 +92,8 @@ function shareOf(nextHashes: readonly number[]): number {
   return done / HASH_SPACE_SIZE;
 }
 
-/** Written before the first event, since without it the data in the cluster would be in the way of another attempt. */
-async function noted(
+/** Runs before the first event is written: without the file, another attempt would refuse the cluster as not empty. */
+async function beginProgressFile(
   { progress, onNoProgressFile }: RestoreOptions,
   nextHashes: readonly number[],
 ): Promise<boolean> {

@@ -3,10 +3,10 @@ import { RingfoldError } from '../../../core/errors.js';
 import { Semaphore } from '../../../lib/semaphore.js';
 import { deleteFile, join, readText, writeText } from '../files/files.js';
 
-/** What decides which events are restored: it must stay the same when a restore continues. */
+/** The options that select the restored events. They must stay the same when a restore continues. */
 const SELECTION = z.object({
   untilMs: z.number().nullable(),
-  /** Stands for the removals that apply. */
+  /** A digest of the removals that apply. */
   removalsDigest: z.string().nullable(),
 });
 
@@ -14,12 +14,12 @@ const PROGRESS = SELECTION.extend({ nextHashes: z.array(z.int().min(0)) });
 
 export type RestoreSelection = z.infer<typeof SELECTION>;
 
-/** How far a backup was restored into a cluster: a file beside the backup, so that the same command can go on. */
+/** The progress of a restore, kept in the backup's directory so that the same command can continue it. */
 export class RestoreProgress {
   readonly #path: string;
   readonly #selection: RestoreSelection;
   /** A write to S3 can be slow, and must not land after a later one, or after the end. */
-  readonly #turns = new Semaphore(1);
+  readonly #writeLock = new Semaphore(1);
 
   constructor(directory: string, clusterId: string, selection: RestoreSelection) {
     this.#path = join(directory, `restore-${clusterId}.json`);
@@ -27,8 +27,8 @@ export class RestoreProgress {
   }
 
   /**
-   * For each range of hashes that is restored beside the others, the first one that may not be there yet; undefined when
-   * nothing was begun. @throws INVALID_ARGUMENT
+   * Returns, for each writer's range, the first hash that may not be restored yet. Undefined if no restore has begun.
+   * @throws INVALID_ARGUMENT
    */
   async read(): Promise<number[] | undefined> {
     const text = await readText(this.#path);
@@ -50,11 +50,11 @@ export class RestoreProgress {
   /** @throws INVALID_ARGUMENT when the directory cannot be written to */
   async write(nextHashes: readonly number[]): Promise<void> {
     const text = `${JSON.stringify({ nextHashes, ...this.#selection })}\n`;
-    await this.#turns.run(() => writeText(this.#path, text));
+    await this.#writeLock.run(() => writeText(this.#path, text));
   }
 
   async end(): Promise<void> {
-    await this.#turns.run(() => deleteFile(this.#path));
+    await this.#writeLock.run(() => deleteFile(this.#path));
   }
 }
 

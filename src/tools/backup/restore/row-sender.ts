@@ -16,13 +16,13 @@ export class RowSender {
   #batch: BackupRow[] = [];
   #sizeBytes = 0;
 
-  /** @param ranges of the target's partitions, in their order */
+  /** @param ranges the target's partitions, in the order of their hashes */
   constructor(ranges: readonly KeyRange[], send: (hash: number, rows: Uint8Array) => Promise<void>) {
     this.#ranges = ranges.values();
     this.#send = send;
   }
 
-  /** Waits while too many requests are under way. @throws what an earlier request has failed with */
+  /** Waits while too many requests are in flight. @throws the error of an earlier request */
   async add(rows: readonly BackupRow[]): Promise<void> {
     for (const row of rows) {
       const sizeBytes = packedSizeBytes(row);
@@ -34,7 +34,7 @@ export class RowSender {
     }
   }
 
-  /** Resolves when all rows are stored. @throws what a request has failed with */
+  /** Resolves when all rows are stored. @throws the error of a failed request */
   async flush(): Promise<void> {
     await this.#sendBatch();
     await this.#waitForCalls(0);

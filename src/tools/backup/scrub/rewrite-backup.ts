@@ -16,7 +16,7 @@ import { deleteLeftovers } from './leftovers.js';
 /** The new contents of a part. */
 export interface PartChange {
   contents(): AsyncIterable<PartContent>;
-  keepers?(): AsyncIterable<Uint8Array>;
+  checkpoints?(): AsyncIterable<Uint8Array>;
   digests?: Digests | undefined;
 }
 
@@ -72,7 +72,7 @@ export async function rewriteBackup(
 async function rewritePart(
   { directory, manifest }: Backup,
   part: BackupPart,
-  { contents, keepers, digests }: PartChange,
+  { contents, checkpoints, digests }: PartChange,
   { signal, lock }: Pick<RewriteOptions, 'signal' | 'lock'>,
 ): Promise<BackupPart> {
   const name = nextPartFile(part);
@@ -89,9 +89,15 @@ async function rewritePart(
       await writer.add(content);
     }
     const keepersOffset = await writer.endCustomers();
-    for await (const record of keepers?.() ?? []) await writer.addCheckpoints(record);
+    for await (const record of checkpoints?.() ?? []) await writer.addCheckpoints(record);
     const { sizeBytes } = await writer.finish(part.partition, undefined);
-    return { ...part, file: name, sizeBytes, ...writer.counts, ...(keepers && { keepersOffset, digests }) };
+    return {
+      ...part,
+      file: name,
+      sizeBytes,
+      ...writer.counts,
+      ...(checkpoints && { keepersOffset, digests }),
+    };
   } finally {
     await file.discard();
   }

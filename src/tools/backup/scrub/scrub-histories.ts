@@ -44,7 +44,7 @@ export async function historyChanges(
   return { customers, parts };
 }
 
-/** An earlier removal names the customer if something was left then. */
+/** An earlier removal still has the customer's id if some data remained at that time. */
 function isAffected(customer: RemovedCustomer, history: CustomerHistory): boolean {
   return takesFromHistory(customer, history) || (isOnlyRemoval(history) && history.customerId !== '');
 }
@@ -64,7 +64,7 @@ async function* contentsWithout(
     const left: CustomerHistory[] = [];
     for (const history of histories) {
       const removed = await lookup.at(history.customerHash);
-      // Removals come before all else of their hash.
+      // Removals precede the other histories of their hash.
       if (history.customerHash !== lastHash) left.push(...removed.map(historyOf));
       lastHash = history.customerHash;
       const customer = removed.find(({ digest }) => digest === hexText(history.customerDigest));

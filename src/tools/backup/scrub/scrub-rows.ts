@@ -71,7 +71,7 @@ export class RowChanges {
       if (!isAffected && (due.isEmpty || !(await losesDerivedRows(backup, part, isRemoved)))) continue;
       parts.set(part, {
         contents: () => contentsOf(withHeads(readRows(backup, part), heads, part), part),
-        keepers: () => checkpointsWithout(readCheckpoints(backup, part), isRemoved),
+        checkpoints: () => checkpointsWithout(readCheckpoints(backup, part), isRemoved),
         // Only the difference is applied, so digests that were wrong before stay wrong.
         digests:
           part.digests &&
@@ -81,7 +81,7 @@ export class RowChanges {
     return { customers: await countOf(affected), parts };
   }
 
-  /** Call it when no backup is left to do that continues this one. */
+  /** Call this once all backups that continue this one are done. */
   forget({ directory }: Backup): void {
     this.#extracts.get(directory)?.drop();
     this.#extracts.delete(directory);

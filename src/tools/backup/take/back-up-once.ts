@@ -22,14 +22,14 @@ export interface BackUpOptions {
   admin: AdminClient;
   /** Or `-` for stdout. */
   directory: string;
-  /** Only what is new since then. */
+  /** The backup to continue. Undefined for a full backup. */
   base: Backup | undefined;
   rate: ByteRate;
   /** The parent directory was named as a repository. */
   isInRepository?: boolean;
 }
 
-/** Makes one backup and says so. When it fails nothing is left of it. */
+/** Takes one backup and reports it. A failed backup leaves nothing behind. */
 export async function backUpOnce(options: BackUpOptions): Promise<Backup> {
   const { session, admin, directory, base, rate, isInRepository = false } = options;
   const { terminal, settings, callOptions } = session;
@@ -65,7 +65,7 @@ export async function backUpOnce(options: BackUpOptions): Promise<Backup> {
   }
 }
 
-/** Has the cluster remember a backup that is durable. If it cannot, the backup is good all the same: that is a warning. */
+/** Records a durable backup in the cluster. A failure is only a warning, because the backup is still good. */
 async function recordBackup(
   session: Session,
   admin: AdminClient,

@@ -18,7 +18,7 @@ export interface BackupRun {
   readonly target: BackupTarget;
   readonly rate: ByteRate;
   readonly callOptions: CallOptions;
-  /** @param share of the customers that are done, from 0 to 1 */
+  /** @param share the fraction of the customers that are done, from 0 to 1 */
   readonly onProgress: (share: number, events: number) => void;
   readonly onNote: (text: string) => Promise<void>;
 }
@@ -34,7 +34,7 @@ export async function prepareNextAttempt(run: BackupRun, thrown: unknown, failur
   const error = RingfoldError.from(thrown);
   if (run.base !== undefined && error.details.unknownPosition !== undefined)
     throw ofAnotherHistory(run.base, error);
-  // A full disk is the backup's own, or a node's that the client has waited for already.
+  // The full disk is either the backup's own, or that of a node for which the client has already waited.
   if (!error.retryable || error.code === 'STORAGE_FULL' || failures >= ATTEMPTS_MAX) throw error;
   await run.target.forget();
   await beforeNextAttempt(run.callOptions);

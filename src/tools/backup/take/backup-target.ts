@@ -25,16 +25,16 @@ import { encodeRecord } from '../format/records.js';
 import { ChainBase } from '../repository/chain-base.js';
 import { checkFiles } from '../repository/check-chain.js';
 
-/** Where a backup goes. One part at a time is written; it counts once it was kept. */
+/** The destination of a backup. Parts are written one at a time, and each counts only after `keep`. */
 export interface BackupTarget {
-  /** @param start of the part's range */
+  /** @param start the start of the part's range */
   begin(start: number): Promise<void>;
   write(record: Buffer): Promise<void>;
-  /** The part is complete. */
+  /** Completes the current part. */
   keep(): Promise<void>;
-  /** It broke off, and begins anew. */
+  /** Drops the current part, so that it can be written again. */
   forget(): Promise<void>;
-  /** The backup is complete from now on. */
+  /** Completes the backup. */
   finish(manifest: Manifest): Promise<void>;
   /** Leaves nothing behind that could be taken for a backup. After `finish` the backup stays. */
   discard(): Promise<void>;
@@ -49,12 +49,12 @@ export interface DirectoryTargetOptions {
 /** A file for each part, and the manifest last. The directory is locked until `discard`. */
 export class DirectoryTarget implements BackupTarget {
   readonly #directory: string;
-  /** It was made here, so it goes if nothing comes of it. */
+  /** The directory was created here, so it is deleted if the backup fails. */
   #isNew = false;
   #lock: Lock | undefined;
   #base: ChainBase | undefined;
   #draft: FileWriter | undefined;
-  /** Whether the files in the directory are those of this backup, and of no use so far. */
+  /** The files in the directory belong to this backup, which is not complete yet. */
   #isUnfinished = false;
 
   private constructor(directory: string) {
@@ -121,7 +121,7 @@ export class DirectoryTarget implements BackupTarget {
 
   async discard(): Promise<void> {
     await this.forget();
-    // It may be gone, or full: what is left has no manifest, and the next backup there clears it.
+    // The directory may be gone or full. What is left has no manifest, and the next backup there clears it.
     if (this.#isUnfinished) await this.#clear().catch(() => undefined);
     await this.#unlock();
     if (this.#isNew) await deleteEmptyDirectory(this.#directory).catch(() => undefined);
@@ -201,7 +201,7 @@ export class PipeTarget implements BackupTarget {
   async discard(): Promise<void> {}
 }
 
-/** Other commands end quietly then, but a part of a backup is of no use. */
+/** Other commands exit quietly on EPIPE, but a partial backup is useless. */
 function readerEnded(cause: unknown): RingfoldError {
   const message =
     'the program that reads the backup ended early, so the backup is incomplete. Check that program';

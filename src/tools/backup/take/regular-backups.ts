@@ -33,7 +33,9 @@ export interface RegularBackupOptions {
 /** @limit backup Backups in one chain of `backup --every`. The next backup is a full one. */
 const CHAIN_LENGTH_MAX = 24;
 
-/** Makes a backup in each interval until the command is stopped. One that fails is made again in the next interval. */
+/**
+ * Takes a backup in each interval until the command is stopped. After a failure it tries again in the next interval.
+ */
 export async function backUpRegularly(options: RegularBackupOptions): Promise<ExitCode> {
   const { session, directory, everyMs } = options;
   await checkLocation(directory);
@@ -95,7 +97,7 @@ class Schedule {
         (lock) => this.#runLocked(lock),
       );
     });
-    // Removals also become due while the cluster is away.
+    // Removals also become due while the cluster is unreachable.
     if (ageMs !== undefined)
       await this.#reportingFailure('no scrub', async () => {
         const exitCode = await scrubAndReport({ session, location: directory, ageMs, isRegular: true });

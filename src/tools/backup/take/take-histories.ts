@@ -7,8 +7,8 @@ import { PartWriter } from '../format/part-writer.js';
 import { type BackupRun, earlierPart, eventsIn, prepareNextAttempt } from './backup-run.js';
 
 /**
- * Writes the parts of format 1: a snapshot of each partition, one after the other in the order of their ranges. Partitions
- * that are split meanwhile are met as they are by then.
+ * Writes the parts of format 1: a snapshot of each partition, in the order of their ranges. The partitions are listed
+ * before each part, so a split during the backup is followed.
  */
 export async function takeHistories(run: BackupRun): Promise<BackupPart[]> {
   const parts: BackupPart[] = [];

@@ -24,7 +24,7 @@ export interface BackupContents extends Counts {
   sizeBytes: number;
 }
 
-/** What the manifest says. */
+/** Sums the counts in the manifest. */
 export function contentsOf({ manifest }: Backup): BackupContents {
   const sum = (count: (part: BackupPart) => number) =>
     manifest.parts.reduce((total, part) => total + count(part), 0);

@@ -24,7 +24,7 @@ export class S3Reader implements FileReader {
   position: number;
   readonly #connection: S3Connection;
   readonly #firstOffset: number;
-  /** Both come with the first answer. */
+  /** The size and the ETag come with the first answer. */
   #sizeBytes = Number.POSITIVE_INFINITY;
   #etag: string | undefined;
   #unread: Buffer = Buffer.alloc(0);
@@ -65,7 +65,7 @@ export class S3Reader implements FileReader {
     this.#unread = await (this.#next ?? this.#fetch(this.position));
     const end = this.position + this.#unread.length;
     this.#next = end < this.#sizeBytes ? this.#fetch(end) : undefined;
-    // It is awaited in its turn.
+    // It is awaited later. Until then, a rejection must not count as unhandled.
     this.#next?.catch(() => undefined);
   }
 

@@ -23,7 +23,7 @@ const PART_SIZES = [
   { lastPart: 10_000, sizeBytes: 1024 * MIB },
 ];
 
-/** So many parts are uploaded while the next one fills. */
+/** Parts that are uploaded while the next one fills. */
 const UPLOADS_AT_ONCE_MAX = 2;
 
 /** Uploads a small file with one request, and a large one in parts as it is written. */
@@ -99,7 +99,7 @@ export class S3Writer implements FileWriter {
     const part = this.#connection
       .send(this.#location, (client, options) => client.send(new UploadPartCommand(input), options))
       .then(({ ETag }) => ({ PartNumber, ETag }));
-    // It is awaited in its turn.
+    // It is awaited later. Until then, a rejection must not count as unhandled.
     part.catch(() => undefined);
     this.#parts.push(part);
   }

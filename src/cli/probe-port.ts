@@ -3,17 +3,16 @@ import type { ConnectOptions } from '../client/types.js';
 import { RingfoldError } from '../core/errors.js';
 import { formatHostPort, type HostPort, parseHostPort } from '../lib/host-port.js';
 
-/** Whoever says nothing in that time may be far away; the calls themselves find out. */
+/** A server that stays silent for this long may just be far away. The real call will find out. */
 const ANSWER_MS_MAX = 1000;
-/** What gRPC begins with. */
+/** The first bytes of every gRPC connection. */
 const HTTP2_PREFACE = 'PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n';
 
 /**
- * A client waits for a node that is away to come back, as a service should. A person at a shell has most likely got the
- * address wrong, or no node running: where a connection is refused at the very beginning, or the monitoring of a
- * node answers, it says so at once.
+ * Makes `connect` fail at once if the connection is refused, or if a monitoring port answers. A client normally waits
+ * for a node to come back, which suits a service. At a shell, a wrong address or a stopped node is far more likely.
  */
-export function connectWhereSomebodyListens<Connected>(
+export function connectOrFailFast<Connected>(
   connect: (options: ConnectOptions) => Connected | Promise<Connected>,
 ): (options: ConnectOptions) => Promise<Connected> {
   return async (options) => {
@@ -22,7 +21,7 @@ export function connectWhereSomebodyListens<Connected>(
   };
 }
 
-/** @throws UNAVAILABLE when there is certainly no node. What else may be wrong, the client says better. */
+/** @throws UNAVAILABLE if there is certainly no node. The client explains other failures better. */
 async function refuseIfNoNode(address: string, { tls, deadlineMs }: ConnectOptions): Promise<void> {
   const target = parseHostPort(address);
   // A token before the host must not be sent to a name server.
@@ -38,8 +37,8 @@ async function refuseIfNoNode(address: string, { tls, deadlineMs }: ConnectOptio
 }
 
 /**
- * Whether nobody listens at this port and those that follow, so that a node could have them. They are asked, not taken for
- * a moment: another node may be starting there.
+ * Whether `portCount` ports in a row are free. It connects to them instead of binding them, because another node may be
+ * starting there.
  */
 export async function areFree({ host, port }: HostPort, portCount: number): Promise<boolean> {
   for (let offset = 0; offset < portCount; offset++)
@@ -57,12 +56,12 @@ function answerOf(
       socket.destroy();
       resolve(answer);
     };
-    // A node has greeted or hung up by then; who has HTTP/1 alone complains in it.
+    // A node answers the preface or hangs up. An HTTP/1 server answers with an HTTP/1 error.
     socket.once('connect', () => (isPlain ? socket.write(HTTP2_PREFACE) : end('unknown')));
     socket.once('data', (bytes) => end(bytes.toString('latin1').startsWith('HTTP/1') ? 'web' : 'unknown'));
     socket.once('timeout', () => end('unknown'));
     socket.once('close', () => end('unknown'));
-    // Of a name with several addresses, all of them.
+    // For a name with several addresses, the error comes after all have failed.
     socket.once('error', (error: NodeJS.ErrnoException) =>
       end(error.code === 'ECONNREFUSED' ? 'refused' : 'unknown'),
     );

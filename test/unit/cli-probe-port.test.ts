@@ -3,13 +3,13 @@ import { createServer as createWebServer } from 'node:http';
 import { createServer as createHttp2Server } from 'node:http2';
 import { type AddressInfo, createServer, type Server } from 'node:net';
 import { afterEach, beforeEach, expect, it } from 'vitest';
-import { areFree, connectWhereSomebodyListens } from '../../src/cli/somebody-listens.js';
+import { areFree, connectOrFailFast } from '../../src/cli/probe-port.js';
 import type { Client, ConnectOptions } from '../../src/client/types.js';
 
 let server: Server;
 let address = '';
 const connected: ConnectOptions[] = [];
-const connect = connectWhereSomebodyListens((options) => {
+const connect = connectOrFailFast((options) => {
   connected.push(options);
   return {} as Client;
 });
