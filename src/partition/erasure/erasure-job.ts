@@ -10,12 +10,13 @@ import { Leftovers } from './leftovers.js';
 
 /** Work that waits for scans to end is tried again after this time. */
 export const SCANS_INTERVAL_MS = 1000;
+const RETRY_MS_MAX = 5000;
 
 /** When the partitions of a node erase: in common rounds and one at a time, so that the disk is mostly left alone. */
 export class ErasureRounds extends Semaphore {
   private readonly clock: Clock;
   private readonly startedAtMs: number;
-  private readonly intervalMs: number;
+  readonly intervalMs: number;
 
   /** @param withinMs removed data is gone from disk within this time, unless clearing it takes more than half of it */
   constructor(clock: Clock, withinMs: number) {
@@ -38,7 +39,7 @@ export class ErasureRounds extends Semaphore {
 export class ErasureJob implements Job {
   readonly name = 'erasure';
   readonly on = 'replica';
-  readonly retryMs = 5000;
+  readonly retryMs: number;
   readonly eraser: Eraser;
   readonly leftovers = new Leftovers();
   private readonly checkpoints: CheckpointRows;
@@ -54,6 +55,8 @@ export class ErasureJob implements Job {
     this.rounds = rounds;
     this.logger = logger;
     this.roundAtMs = rounds.nextAtMs();
+    // A failure must not cost more than one round, however short the promised time is.
+    this.retryMs = Math.min(RETRY_MS_MAX, rounds.intervalMs);
   }
 
   /** Work goes on as soon as the open scans have ended. */

@@ -10,6 +10,17 @@ const COPY_BEGUN_AFTER_SPLIT: Patch = {
 
 export const REVERTED_STORY_FIXES: readonly RevertedFix[] = [
   {
+    name: 'a failed erasure waits longer than a round',
+    scenario: 'test/scenarios/failed-read-during-erasure.test.ts',
+    patches: [
+      {
+        file: 'src/partition/erasure/erasure-job.ts',
+        find: 'Math.min(RETRY_MS_MAX, rounds.intervalMs)',
+        replace: 'RETRY_MS_MAX',
+      },
+    ],
+  },
+  {
     name: 'index keys that come after a split stay in the log',
     scenario: 'test/scenarios/index-keys-after-split.test.ts',
     patches: [
