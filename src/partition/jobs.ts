@@ -53,7 +53,7 @@ export interface JobObserver {
 export const PROPOSAL_TIMEOUT_MS = 5000;
 
 const RETRY_MS = 500;
-/** A node learns of the end of a restore from the catalog, not from the partition's log. So closed partitions are polled. */
+/** A restored partition stays closed until the catalog says that the restore is finished. That is polled. */
 const CLOSED_POLL_MS = 100;
 /** Time that jobs get to settle when the node stops. */
 const SETTLE_MS_MAX = 1000;
@@ -167,6 +167,12 @@ class Supervisor implements JobHandle {
     return job.on === 'replica' || (copy.log.tenure !== undefined && !copy.restoration.isClosed);
   }
 
+  /** For a job that may not run: whether that can change without a call of `review`. */
+  private get awaitsCatalog(): boolean {
+    const { copy } = this;
+    return copy.isActive && copy.log.tenure !== undefined && copy.restoration.published.phase === 'open';
+  }
+
   private async supervise(): Promise<void> {
     const { copy, node } = this;
     // The caller of `add` may still be building what the job uses.
@@ -174,7 +180,7 @@ class Supervisor implements JobHandle {
     while (!this.isStopped && node.phase !== 'stopped' && !copy.signal.aborted) {
       if (node.phase === 'opening') await this.pause();
       else if (this.mayRun) await this.runOnce();
-      else await this.pause(copy.restoration.isClosed ? CLOSED_POLL_MS : undefined);
+      else await this.pause(this.awaitsCatalog ? CLOSED_POLL_MS : undefined);
     }
   }
 

@@ -15,7 +15,15 @@ import type { PartitionSplits } from './split/splitting.js';
 /** The share of a partition's environment that comes from the node, not from the engine. */
 export type NodeEnvironment = Omit<
   PartitionEnvironment,
-  'storage' | 'writes' | 'sessionToken' | 'logErasure' | 'logger' | 'featureLevel' | 'splits' | 'onDamage'
+  | 'storage'
+  | 'writes'
+  | 'sessionToken'
+  | 'logErasure'
+  | 'logger'
+  | 'featureLevel'
+  | 'splits'
+  | 'onDamage'
+  | 'sharedJobs'
 >;
 
 /** A session token names a partition's log. A partition that starts anew gets another generation. */
@@ -102,7 +110,7 @@ export class LocalPartitions {
     const range = foundedRange ?? this.map.ranges[number] ?? { start: 0, end: 0 };
     const partition: Partition = new Partition(number, { range, foundedRange }, slot, {
       ...this.environment,
-      ...{ storage, writes, splits, logErasure, logger: this.logger },
+      ...{ storage, writes, splits, logErasure, logger: this.logger, sharedJobs: this.sharedJobs },
       sessionToken: (range, position) => this.sessionToken(range, position),
       featureLevel: () => catalog.featureLevel,
       onDamage: (_, error) => {
@@ -113,7 +121,6 @@ export class LocalPartitions {
         partition.copy.wakeFeeds();
       },
     });
-    for (const job of this.sharedJobs) this.environment.jobs.add(partition.copy, job);
     this.quarantineIfMarked(partition);
     this.load(partition);
     return partition;

@@ -15,7 +15,7 @@ import { Eraser } from './erasure/eraser.js';
 import { ErasureJob, type ErasureRounds } from './erasure/erasure-job.js';
 import { Feeds } from './feed/feeds.js';
 import { Histories } from './history/histories.js';
-import type { JobRunner } from './jobs.js';
+import type { Job, JobRunner } from './jobs.js';
 import { CustomerReads } from './read/customer-reads.js';
 import type { FoldCache } from './read/fold-cache.js';
 import { FoldedStatesJob } from './read/folded-states-job.js';
@@ -40,6 +40,8 @@ import { PartitionStateMachine } from './write/state-machine.js';
 /** What all partitions of a node share. */
 export interface PartitionEnvironment extends CopyEnvironment, ViewEnvironment, RetentionEnvironment {
   jobs: JobRunner;
+  /** Jobs of the node's services, which run on every partition beside its own. */
+  sharedJobs: readonly Job[];
   random: Random;
   logger: Logger;
   foldCache: FoldCache;
@@ -83,6 +85,7 @@ export class Partition {
   sizeBytes = 0;
   private readonly environment: PartitionEnvironment;
   private readonly backupRestore: PartitionRestore;
+  private readonly jobs: readonly Job[];
 
   constructor(
     number: number,
@@ -133,8 +136,7 @@ export class Partition {
       erasure,
     });
     this.splitCopy = new SplitCopyJob(splitting, this.machine);
-    for (const job of [views, expiry, foldedStates, retention, erasure, this.splitCopy])
-      environment.jobs.add(copy, job);
+    this.jobs = [views, expiry, foldedStates, retention, erasure, this.splitCopy, ...environment.sharedJobs];
   }
 
   /** The hashes that it has. A split narrows it. */
@@ -166,6 +168,8 @@ export class Partition {
   attach(log: PartitionLog<LogEntry, Outcome>): void {
     this.copy.attach(log);
     this.machine.startAt(log.appliedIndex, log.appendIdsUntilMs);
+    // Not earlier: a copy that never gets a log is never retired, so the runner would keep it for ever.
+    for (const job of this.jobs) this.environment.jobs.add(this.copy, job);
   }
 
   /** @throws INVALID_MODEL when there are states that the model can neither take nor fold again */
