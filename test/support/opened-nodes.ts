@@ -1,4 +1,5 @@
 import { onTestFinished, vi } from 'vitest';
+import type { ClusterRecord } from '../../src/core/cluster/record.js';
 import { checkFeatureLevel } from '../../src/partition/history/restore-history.js';
 import { RingfoldNode } from '../../src/service/node.js';
 
@@ -36,7 +37,14 @@ export function stayAtFeatureLevel(level: number, ...openNodes: RingfoldNode[]):
       () => async (needed: number, what: string) => checkFeatureLevel(level, needed, what),
     );
     override(catalog, 'confirmRefusal', () => async (error: unknown) => error);
-    override(node, 'record', () => catalog.record && { ...catalog.record, featureLevel: level });
+    override(catalog, 'record', () => {
+      const record: ClusterRecord | undefined = Reflect.get(
+        Object.getPrototypeOf(catalog),
+        'record',
+        catalog,
+      );
+      return record && { ...record, featureLevel: level };
+    });
   };
   const upgrade = () => {
     isUpgraded = true;

@@ -26,9 +26,11 @@ async function subscribeToFollower(cursor: Cursor, readIndex: () => Promise<numb
     marks: new HistoryMarks(),
     encodeCursor,
     follow: () => () => undefined,
-    feed: (_filter: unknown, from: Cursor) => {
-      begun.push(from);
-      return fakeFeed(from);
+    feeds: {
+      open: (_filter: unknown, from: Cursor) => {
+        begun.push(from);
+        return fakeFeed(from);
+      },
     },
   };
   const directory = {
@@ -98,7 +100,7 @@ describe('a subscription from now on', () => {
         encodeCursor,
         checkServing: () => undefined,
         follow: () => () => undefined,
-        feed: (_filter: unknown, cursor: Cursor) => fakeFeed(cursor),
+        feeds: { open: (_filter: unknown, cursor: Cursor) => fakeFeed(cursor) },
       };
     };
     const directory = {

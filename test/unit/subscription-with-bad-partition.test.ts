@@ -72,7 +72,9 @@ class Replica {
     this.ring();
   }
 
-  feed(_filter: unknown, from: Cursor) {
+  readonly feeds = { open: (_filter: unknown, from: Cursor) => this.feedFrom(from) };
+
+  private feedFrom(from: Cursor) {
     const replica = this;
     let cursor = from;
     return {
