@@ -27,11 +27,16 @@ let nowMs: number;
 let store: MemoryStore;
 let node: RingfoldNode;
 const clock = { ...systemClock, nowMs: () => nowMs };
-const open = (
+const open = async (
   step = 1,
   stateVersion = 1,
   model: Model = customerModel.withAggregates([counter(stateVersion, step)]),
-) => openTestNode({ store, clock, model });
+) => {
+  const opened = await openTestNode({ store, clock, model });
+  // A job stores the folded states.
+  await opened.start({ client: 'localhost:1', control: 'localhost:2' });
+  return opened;
+};
 
 beforeEach(async () => {
   nowMs = 1000;
