@@ -41,6 +41,13 @@ export class MemoryGossip {
     if (member !== undefined) this.go(member, 'failed');
   }
 
+  /** Nobody knows of the node from now on. */
+  forget(nodeId: string): void {
+    this.present.delete(nodeId);
+    this.gone.delete(nodeId);
+    this.reportAll();
+  }
+
   membersFor(nodeId: string): GossipMember[] {
     const present = [...this.present.values()].flatMap((member) =>
       member.profile === undefined

@@ -151,4 +151,15 @@ export const REVERTED_REPLICA_FIXES: readonly RevertedFix[] = [
       { file: 'src/service/routing/router.ts', find: "'STORAGE_FAILED',", replace: '' },
     ],
   },
+  {
+    name: 'a node that has just started takes its copy for the only one',
+    scenario: 'test/scenarios/damage-after-start.test.ts',
+    patches: [
+      {
+        file: 'src/engines/raft/cluster/raft-ownership.ts',
+        find: '?? placement.current[partition]',
+        replace: '',
+      },
+    ],
+  },
 ];

@@ -1,0 +1,75 @@
+import { expect, test } from 'vitest';
+import { ERASURES_PER_RUN } from '../../src/partition/erasure/eraser.js';
+import { anyCall } from '../support/open-node.js';
+import { aRemove, eventsOf } from '../support/store-requests.js';
+import { Cluster } from './support/cluster.js';
+import { LEAVING, placeOrders, STAYING, tracesOf } from './support/customers.js';
+import { leaveBehind, SHORT_LOG } from './support/log-entries.js';
+import { ERASE_SOON, isSnapshot, nodesByRole } from './support/steps.js';
+import type { StoryNode } from './support/story-node.js';
+
+const ROUND_MS = 20_000;
+const IN_ROUNDS = { eraseWithinMs: 2 * ROUND_MS };
+
+const erasuresOn = ({ disk }: StoryNode) => disk.rows({ kind: 'erasure' }).length;
+const hasEventsOf = (customerId: string, node: StoryNode) => tracesOf(customerId, node).includes('commit');
+
+async function placeAndRemove(at: StoryNode, customerId: string): Promise<void> {
+  await placeOrders(at, customerId, 'order');
+  await at.node.store.remove(aRemove(customerId), anyCall);
+}
+
+test('one round erases more streams than are cleared at a time', async () => {
+  const cluster = new Cluster({ settings: { ...IN_ROUNDS, mailboxRequestsMax: 2 * ERASURES_PER_RUN } });
+  const [a] = await cluster.start('a');
+  const customerIds = Array.from({ length: ERASURES_PER_RUN + 1 }, (_, at) => `customer-${at}`);
+  await cluster.run(Promise.all(customerIds.map((id) => placeAndRemove(a, id))));
+  expect(erasuresOn(a)).toBe(customerIds.length);
+
+  await cluster.until('the first streams are cleared', () => a.hasLogged('removed streams cleared'));
+  await cluster.pass(ROUND_MS / 2);
+  expect(erasuresOn(a)).toBe(0);
+});
+
+test('an erasure that waits for a scan ends soon after it, and no other partition hurries', async () => {
+  const cluster = new Cluster({ settings: { ...IN_ROUNDS, partitions: 2 } });
+  const [a] = await cluster.start('a');
+  const [removed, reader] = STAYING as [string, string];
+  const elsewhere = LEAVING[0]!;
+  await cluster.run(placeOrders(a, reader, 'order'));
+  await cluster.run(placeAndRemove(a, removed));
+  const scan = a.disk.holdScans(({ kind }) => kind === 'commit');
+  const read = eventsOf(a.node.store, reader);
+  await cluster.until('a scan is open', () => scan.hasCaught);
+  scan.disarm();
+
+  await cluster.eventually('the round has deleted the events', () => !hasEventsOf(removed, a));
+  await cluster.pass(3000);
+  expect(erasuresOn(a), 'the scan can still see the events').toBe(1);
+
+  await cluster.run(placeAndRemove(a, elsewhere));
+  scan.end();
+  await cluster.run(read);
+  await cluster.pass(1500);
+  expect(a.hasLogged('removed streams cleared')).toBe(true);
+  expect(hasEventsOf(elsewhere, a), 'the other partition waits for its round').toBe(true);
+});
+
+test('an erasure waits for a snapshot in flight, whose receiver needs the log', async () => {
+  const cluster = new Cluster({ settings: { ...ERASE_SOON, ...SHORT_LOG } });
+  await cluster.start('a', 'b', 'c');
+  const [leader, follower] = await nodesByRole(cluster);
+  const snapshot = cluster.network.hold((sent) => isSnapshot(sent) && sent.answerNumber === 0);
+  await leaveBehind(cluster, { leader, follower }, 'bob');
+  await cluster.until('the snapshot is in flight', () => snapshot.hasCaught);
+  const sender = cluster.node(snapshot.caught[0]!.from);
+
+  await cluster.run(placeAndRemove(leader, 'removed'));
+  await cluster.pass(2 * ERASE_SOON.eraseWithinMs);
+  expect(tracesOf('removed', sender)).toEqual(expect.arrayContaining(['commit', 'entry']));
+
+  snapshot.end();
+  await cluster.eventually('no disk has the customer', () =>
+    cluster.nodes.every((node) => tracesOf('removed', node).length === 0),
+  );
+});
