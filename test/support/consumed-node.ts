@@ -36,7 +36,9 @@ export function nameOf({ subject }: Delivery): string {
   return `${subject.timer.customerId} ${subject.timer.name}`;
 }
 
-/** A node in memory whose clocks can jump, and one process of the consumer `mail` that a test plays call by call. */
+type OpenNode = (options: TestNodeOptions) => Promise<RingfoldNode>;
+
+/** A node whose clocks can jump, and one process of the consumer `mail` that a test plays call by call. */
 export class ConsumedNode {
   node!: RingfoldNode;
   wallAheadMs = 0;
@@ -46,10 +48,16 @@ export class ConsumedNode {
   onOperation: ((operation: ScopeOperation) => Promise<void> | undefined) | undefined;
   private monotonicAheadMs = 0;
   private readonly receivedIds = new Map<string, number>();
+  /** The node's store, unless the test opens the node in its own way. */
   readonly store = new MemoryStore();
+  private readonly openNode: OpenNode;
 
-  static async open(options: TestNodeOptions = {}): Promise<ConsumedNode> {
-    const opened = new ConsumedNode();
+  private constructor(openNode: OpenNode) {
+    this.openNode = openNode;
+  }
+
+  static async open(options: TestNodeOptions = {}, openNode: OpenNode = openTestNode): Promise<ConsumedNode> {
+    const opened = new ConsumedNode(openNode);
     await opened.start(options);
     onTestFinished(() => opened.node.close());
     return opened;
@@ -139,7 +147,7 @@ export class ConsumedNode {
       observe: (job, _partition, operation) =>
         job === 'consumer' ? this.onOperation?.(operation) : undefined,
     };
-    this.node = await openTestNode({
+    this.node = await this.openNode({
       store: this.store,
       clock,
       settings: { partitions: 1 },

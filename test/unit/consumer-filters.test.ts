@@ -1,15 +1,15 @@
 import { describe, expect, it } from 'vitest';
 import type { TakeRequest } from '../../src/core/consumers.js';
 import { activity, createModel, customer } from '../../src/core/model/index.js';
-import { NO_BYTES, utf8Bytes, utf8Text } from '../../src/lib/bytes.js';
-import { ConsumedNode, done, failure, HOUR_MS, MAIL, nameOf } from '../support/consumed-node.js';
+import { NO_BYTES, utf8Bytes } from '../../src/lib/bytes.js';
+import { ConsumedNode, done, HOUR_MS, MAIL, nameOf } from '../support/consumed-node.js';
 import { stayAtFeatureLevel } from '../support/opened-nodes.js';
 import { anEvent } from '../support/store-requests.js';
 
 const MODEL = createModel([customer, activity]);
 const SOON = { timeout: 10_000, interval: 5 };
 const TAGGED = { events: [anEvent('tagged', { tag: 'vip' })] };
-const VISIT = { aggregateType: 'activity', events: [anEvent('page-viewed', {})] };
+
 const KEEP = done({ state: utf8Bytes('7'), later: [{ name: 'remind', afterMs: HOUR_MS, data: NO_BYTES }] });
 
 function processOf(sessionId: string, filter: Partial<TakeRequest['consumer']>): Partial<TakeRequest> {
@@ -32,73 +32,7 @@ async function replace(mail: ConsumedNode, process: Partial<TakeRequest>): Promi
   mail.request = process;
 }
 
-/** The processes keep calling, without room for a delivery, until the filter follows them alone. */
-async function settle(mail: ConsumedNode, processes = [mail.request]): Promise<void> {
-  for (let step = 0; step < 4; step++) {
-    for (const process of processes) await mail.ask({ ...process, capacity: 0 });
-    mail.jump(2000);
-  }
-}
-
 describe('a filter that gains a type', () => {
-  it('keeps states, timers, waiting and parked events, also for a new leader', async () => {
-    const mail = await runBy(ORDERS);
-    await mail.handle('ana', KEEP);
-    await mail.handle('bob', failure());
-    await mail.handle('cem', failure({ isParked: true }));
-    await replace(mail, BOTH);
-    await mail.append('ana', TAGGED);
-    const taken = await mail.take(1);
-    expect(taken.map((one) => `${nameOf(one)} ${utf8Text(one.state)}`)).toEqual(['ana 1 7']);
-    await mail.finish(taken, done({ state: utf8Bytes('8') }));
-    await mail.restart({ model: MODEL });
-    mail.consumers.poll();
-    await expect
-      .poll(mail.view, SOON)
-      .toMatchObject({ eventTypes: ['order-placed', 'tagged'], waitingCount: 1, parkedCount: 1 });
-    mail.wallAheadMs = 2 * HOUR_MS;
-    expect((await mail.take(2)).map(nameOf).sort()).toEqual(['ana remind', 'bob 0']);
-  });
-
-  it('gets its events since the last process stopped, in order, and none that it has passed', async () => {
-    const mail = await runBy(ORDERS);
-    await mail.append('early', TAGGED);
-    await mail.handle('ana', KEEP);
-    await replace(mail, BOTH);
-    await mail.append('bob', TAGGED);
-    await expect.poll(mail.view, SOON).toMatchObject({ appendsBehind: 0 });
-    await mail.append('bob');
-    mail.wallAheadMs = 1000;
-    await expect.poll(async () => (await mail.view())?.behindMs, SOON).toBeGreaterThan(0);
-    for (const name of ['bob 0', 'bob 1']) {
-      const taken = await mail.take(1);
-      expect(taken.map(nameOf)).toEqual([name]);
-      await mail.finish(taken, done());
-    }
-  });
-
-  it('gets an event that was appended while the first call of the new process was on its way', async () => {
-    const mail = await runBy(ORDERS);
-    await mail.append('early', TAGGED);
-    await mail.ask({ waitMs: 20 });
-    mail.wallAheadMs = 1000;
-    const start = { kind: 'now', beganAgoMs: 0, beganAtMs: Date.now() + 1000 } as const;
-    await mail.append('ana', TAGGED);
-    await expect.poll(mail.view, SOON).toMatchObject({ appendsBehind: 0 });
-    mail.request = { ...BOTH, start };
-    expect((await mail.take(1)).map(nameOf)).toEqual(['ana 0']);
-  });
-
-  it('is refused for a misspelt type, and the running process goes on', async () => {
-    const mail = await runBy(ORDERS);
-    await mail.handle('ana', KEEP);
-    await expect(mail.ask(processOf('typo', { eventTypes: ['taged'] }))).rejects.toThrow(
-      "Did you mean 'tagged'?",
-    );
-    expect(await mail.handle('ana', KEEP)).toBeUndefined();
-    expect(await mail.view()).toMatchObject({ eventTypes: ['order-placed'] });
-  });
-
   it('waits for the upgrade', async () => {
     const upgrade = stayAtFeatureLevel(6);
     const mail = await runBy(ORDERS);
@@ -131,93 +65,5 @@ describe('a filter that gains a type', () => {
     await mail.append('ana');
     await expect(mail.ask({ ...TAGS, waitMs: 2000 })).rejects.toThrow('run `ringfold upgrade`');
     expect(recorded()).toEqual([['order-placed'], ['tagged']]);
-  });
-});
-
-describe('processes with different filters', () => {
-  it('each get only what they ask for, in the order of the stream, and no delivery is taken back', async () => {
-    const mail = await runBy(ORDERS);
-    await mail.append('ana');
-    const underWay = await mail.take(1);
-    await mail.ask(TAGS);
-    await settle(mail, [ORDERS, TAGS]);
-    await mail.append('ana', TAGGED);
-    await mail.append('ana');
-    expect(await mail.finish(underWay, KEEP)).toBeUndefined();
-    expect(await mail.ask({ waitMs: 50 })).toEqual([]);
-    mail.request = TAGS;
-    const taken = await mail.take(1);
-    expect(taken.map(nameOf)).toEqual(['ana 1']);
-    await mail.finish(taken, done());
-    expect(await mail.ask({ waitMs: 50 })).toEqual([]);
-    mail.request = ORDERS;
-    expect((await mail.take(1)).map(nameOf)).toEqual(['ana 2']);
-  });
-
-  it('lose no event of the new type to an old process that reaches a new leader first', async () => {
-    const mail = await runBy(BOTH);
-    await mail.handle('ana', KEEP);
-    await mail.restart({ model: MODEL });
-    await mail.append('ana', TAGGED);
-    expect(await mail.ask({ ...ORDERS, waitMs: 100 })).toEqual([]);
-    expect((await mail.take(1)).map(nameOf)).toEqual(['ana 1']);
-  });
-});
-
-describe('a filter that loses', () => {
-  it('a type parks its failed event, passes its other events, and can have the type back', async () => {
-    const mail = await runBy(BOTH);
-    await mail.append('ana', TAGGED);
-    await mail.finish(await mail.take(1), failure());
-    await mail.append('ana', TAGGED);
-    await mail.append('ana');
-    await replace(mail, ORDERS);
-    await mail.append('bob', TAGGED);
-    await mail.append('bob');
-    await settle(mail);
-    mail.wallAheadMs = 2 * HOUR_MS;
-    const taken = await mail.take(2);
-    expect(taken.map(nameOf).sort()).toEqual(['ana 2', 'bob 1']);
-    await mail.finish(taken, done());
-    expect(await mail.view()).toMatchObject({
-      ...{ eventTypes: ['order-placed'], waitingCount: 0 },
-      events: [
-        {
-          revision: 0,
-          isParked: true,
-          message: expect.stringContaining('no longer accepts this tagged event'),
-        },
-      ],
-    });
-    await replace(mail, BOTH);
-    await mail.change('retry');
-    expect((await mail.take(1)).map(nameOf)).toEqual(['ana 0']);
-  });
-
-  it('an aggregate still calls its timers', async () => {
-    const mail = await runBy(ORDERS);
-    await mail.handle('ana', KEEP);
-    await replace(mail, processOf('visits', { aggregateTypes: ['activity'] }));
-    await settle(mail);
-    await mail.append('ana');
-    await mail.append('bob', VISIT);
-    const visit = await mail.take(1);
-    expect(visit.map(nameOf)).toEqual(['bob 0']);
-    await mail.finish(visit, KEEP);
-    await mail.restart({ model: MODEL });
-    mail.wallAheadMs = 2 * HOUR_MS;
-    expect((await mail.take(2)).map(nameOf).sort()).toEqual(['ana remind', 'bob remind']);
-  });
-});
-
-describe('imported events', () => {
-  it('are left out for a process that says so, also behind a waiting event', async () => {
-    const mail = await runBy(processOf('live', { skipsImported: true }));
-    await mail.append('old', { isImported: true });
-    await mail.handle('ana', failure());
-    await mail.append('ana', { isImported: true });
-    await mail.append('ana');
-    await mail.change('skip');
-    expect((await mail.take(1)).map(nameOf)).toEqual(['ana 2']);
   });
 });

@@ -27,9 +27,7 @@ beforeEach(async () => {
 afterEach(() => node.close());
 
 const write = (...args: Parameters<typeof aWrite>) => node.store.write(aWrite(...args), anyCall);
-const remove = (...args: Parameters<typeof aRemove>) => node.store.remove(aRemove(...args), anyCall);
 const values = (customerId = 'ada') => valuesOf(node.store, customerId);
-const expire = () => Promise.all(node.partitions.map((partition) => jobs.expire(partition)));
 const orders = (...ids: string[]) => ({
   ...{ aggregateType: 'customer', expected: { kind: 'any' as const } },
   events: ids.map((id) => anOrder(id)),
@@ -81,76 +79,6 @@ it('a cluster that has not been upgraded yet refuses values, and appends as ever
     streams: [{ firstRevision: 0 }],
   });
   expect(await values()).toEqual({});
-});
-
-describe('a retry', () => {
-  const again = { appendId: appendIdOf(7) };
-
-  it.each([
-    ['a newer value', async () => void (await write('ada', [{ name: 'cart', value: 'new' }]))],
-    ['its deletion', async () => void (await write('ada', [{ name: 'cart' }]))],
-    ['the removal of the customer', async () => void (await remove('ada'))],
-    [
-      'its end',
-      async () => {
-        nowMs += 1001;
-        await expire();
-      },
-    ],
-  ])('after %s changes nothing', async (_, happens) => {
-    const put = () => write('ada', [{ name: 'cart', value: 'old', ttlMs: 1000 }], again);
-    const { valueVersion } = await put();
-    await happens();
-    const before = await values();
-    expect(before).not.toMatchObject({ cart: { value: 'old' } });
-    expect(await put()).toMatchObject({ repeated: true, valueVersion });
-    expect(await values()).toEqual(before);
-    await node.close();
-    node = await openTestNode({ store, clock });
-    expect(await put()).toMatchObject({ repeated: true, valueVersion });
-    expect(await values()).toEqual(before);
-  });
-});
-
-describe('the end of a value', () => {
-  it('comes at its time, and not before', async () => {
-    await write('ada', [{ name: 'seen', value: 1, ttlMs: 1000 }]);
-    await write('ada', [{ name: 'cart', value: 1, ttlMs: 5000 }]);
-    await write('bob', [{ name: 'seen', value: 1 }]);
-    await expire();
-    nowMs += 999;
-    await expire();
-    expect(Object.keys(await values())).toEqual(['cart', 'seen']);
-    nowMs += 1;
-    await expire();
-    expect(Object.keys(await values())).toEqual(['cart']);
-    nowMs += 10_000;
-    await expire();
-    expect(await values()).toEqual({});
-    expect(await values('bob')).toMatchObject({ seen: { value: 1 } });
-  });
-
-  it('comes after a restart, too, and not to a value that was put since', async () => {
-    await write('ada', [
-      { name: 'seen', value: 1, ttlMs: 1000 },
-      { name: 'flag', value: 1, ttlMs: 1000 },
-    ]);
-    await write('ada', [{ name: 'seen', value: 2 }]);
-    await node.close();
-    node = await openTestNode({ store, clock });
-    nowMs += 1000;
-    await expire();
-    expect(await values()).toMatchObject({ seen: { value: 2 } });
-    expect(Object.keys(await values())).toEqual(['seen']);
-  });
-
-  it('comes to more of them than are ended at a time', async () => {
-    const ids = Array.from({ length: 600 }, (_, at) => `customer ${at}`);
-    await Promise.all(ids.map((id) => write(id, [{ name: 'seen', value: 1, ttlMs: 1000 }])));
-    nowMs += 1000;
-    await expire();
-    for (const id of ids) expect(await values(id)).toEqual({});
-  });
 });
 
 describe('a value that has ended', () => {

@@ -1,10 +1,11 @@
 import { expect, it } from 'vitest';
-import { ConsumedNode, nameOf } from '../support/consumed-node.js';
+import { nameOf } from '../support/consumed-node.js';
 import { aHistory, aStoredEvent } from '../support/histories.js';
 import { anyCall } from '../support/open-node.js';
+import { openConsumedNode } from './consumed-node.js';
 
 it('a consumer that begins at a time gets its events although older history was imported after them', async () => {
-  const consumed = await ConsumedNode.open();
+  const consumed = await openConsumedNode();
   await consumed.append('early');
   consumed.wallAheadMs = 120_000;
   await consumed.append('ana');

@@ -11,9 +11,10 @@ import {
 } from '../../src/core/model/index.js';
 import type { Model } from '../../src/core/model/model.js';
 import { NO_BYTES, utf8Bytes } from '../../src/lib/bytes.js';
-import { anyCall, openTestNode } from '../support/open-node.js';
+import { anyCall } from '../support/open-node.js';
 import { stayAtFeatureLevel } from '../support/opened-nodes.js';
 import { anAppend, anEvent, anOrder, appendIdOf, aWrite } from '../support/store-requests.js';
+import { openNode } from './engine.js';
 
 const fields = { cents: z.int(), till: z.string().trim().default('main'), card: z.string().optional() };
 const fold = (count: number) => count + 1;
@@ -33,7 +34,7 @@ const toTill = (events: ProposedEvent[]) =>
 const REUSED = { code: 'APPEND_ID_REUSED' };
 
 async function open(model: Model): Promise<CustomerStore> {
-  const node = await openTestNode({ model, settings: { partitions: 1 } });
+  const node = await openNode({ model, settings: { partitions: 1 } });
   onTestFinished(() => node.close());
   return node.store;
 }

@@ -1,0 +1,374 @@
+import { setImmediate } from 'node:timers/promises';
+import { afterEach, describe, expect, it, vi } from 'vitest';
+import { systemClock } from '../../src/adapters/system-clock.js';
+import { LIMITS } from '../../src/core/limits.js';
+import { builtInModel } from '../../src/core/model/built-in-model.js';
+import {
+  createModel,
+  customer,
+  defineAggregate,
+  defineIndex,
+  defineProjection,
+  z,
+} from '../../src/core/model/index.js';
+import { utf8Text } from '../../src/lib/bytes.js';
+import type { RingfoldNode } from '../../src/service/node.js';
+import { anyCall } from '../support/open-node.js';
+import { anAppend, anEvent, anOrder, aRemove } from '../support/store-requests.js';
+import { newDatabase, openNode } from './engine.js';
+
+const byEmail = defineIndex({
+  ...{ name: 'by-email', version: 1, of: customer },
+  keys: ({ profile }) => [profile.email],
+});
+const byTag = defineIndex({ name: 'by-tag', version: 1, of: customer, keys: ({ tags }) => tags });
+const pointsByParity = defineProjection({
+  ...{ name: 'points-by-parity', version: 1, initial: 0 },
+  from: { aggregate: customer, events: ['loyalty-points-earned'] },
+  key: ({ data }) => (data.points % 2 === 0 ? 'even' : 'odd'),
+  add: (total, { data }) => total + data.points,
+  merge: (a, b) => a + b,
+});
+const model = createModel([customer], [byEmail, byTag, pointsByParity]);
+
+let node: RingfoldNode;
+let database = newDatabase();
+const open = async () => {
+  node = await openNode({ database, model });
+};
+afterEach(async () => {
+  await node.close();
+  database = newDatabase();
+});
+
+const all = { keys: {}, limit: 100, pageToken: '', isDescending: false };
+const register = (customerId: string, email: string) =>
+  node.store.append(anAppend(customerId, [anEvent('registered', { email })]), anyCall);
+const find = async (index: string, request = {}) => {
+  const { customers } = await node.queries.find({ ...all, index, ...request }, anyCall);
+  return customers.map(({ customerId }) => customerId);
+};
+const totals = async () => {
+  const { entries } = await node.queries.readProjection({ ...all, projection: 'points-by-parity' }, anyCall);
+  return Object.fromEntries(entries.map(({ key, value }) => [String(key), JSON.parse(utf8Text(value))]));
+};
+
+describe('an index', () => {
+  it('finds a customer right after the append, by the newest state only', async () => {
+    await open();
+    for (let number = 0; number < 20; number++) {
+      await register(`c${number}`, `c${number}@example.com`);
+      expect(await find('by-email', { keys: { equals: `c${number}@example.com` } })).toEqual([`c${number}`]);
+    }
+    await node.store.append(
+      anAppend('c7', [anEvent('email-changed', { email: 'new@example.com' })]),
+      anyCall,
+    );
+    expect(await find('by-email', { keys: { equals: 'c7@example.com' } })).toEqual([]);
+    expect(await find('by-email', { keys: { prefix: 'ne' } })).toEqual(['c7']);
+  });
+
+  it('finds a customer right after the append, while it is being counted', async () => {
+    await open();
+    await find('by-email');
+    await register('ada', 'ada@example.com');
+    const found: Promise<string[]>[] = [];
+    for (let turn = 0; turn < 20; turn++) {
+      found.push(find('by-email', { keys: { equals: 'ada@example.com' } }));
+      await setImmediate();
+    }
+    expect(await Promise.all(found)).toEqual(found.map(() => ['ada']));
+  });
+
+  it('finds nobody who was removed', async () => {
+    await open();
+    await register('ada', 'ada@example.com');
+    await register('bob', 'ada@example.com');
+    expect((await find('by-email')).sort()).toEqual(['ada', 'bob']);
+    await node.store.remove(aRemove('ada'), anyCall);
+    expect(await find('by-email')).toEqual(['bob']);
+    await register('ada', 'later@example.com');
+    expect((await find('by-email')).sort()).toEqual(['ada', 'bob']);
+  });
+
+  it('is named in the status when it is slow or was changed', async () => {
+    await open();
+    await register('ada', 'ada@example.com');
+    await find('by-email');
+    await node.close();
+    let nowMs = 0;
+    const slow = defineIndex({
+      ...{ name: 'by-email', version: 1, of: customer },
+      keys: ({ profile }) => {
+        nowMs += 70;
+        return [profile.email];
+      },
+    });
+    const clock = { ...systemClock, monotonicMs: () => systemClock.monotonicMs() + nowMs, cpuMs: () => 0 };
+    node = await openNode({ database, clock, model: createModel([customer], [slow]) });
+    await register('bob', 'bob@example.com');
+    expect(await find('by-email')).toEqual(['ada', 'bob']);
+    const statusOf = async () => (await node.admin.describeNode(anyCall)).derived[0];
+    // It is the machine that is busy.
+    expect(await statusOf()).toMatchObject({ name: 'by-email', isChanged: true, failures: 0, slowestMs: 0 });
+    clock.cpuMs = () => nowMs;
+    await register('eve', 'eve@example.com');
+    expect(await find('by-email')).toHaveLength(3);
+    expect(await statusOf()).toMatchObject({ slowestMs: 70 });
+  });
+
+  it('is named in the status with the keys that several customers have, if it is unique', async () => {
+    const byLogin = defineIndex({
+      ...{ name: 'login', version: 1, of: customer, unique: true },
+      keys: ({ profile, tags }) => [profile.email, ...tags],
+    });
+    node = await openNode({ database, model: createModel([customer], [byLogin, byEmail]) });
+    const clashes = async () => {
+      const { derived } = await node.admin.describeNode(anyCall);
+      return derived.map(({ name, clashes, clashingKey }) => ({ name, clashes, clashingKey }));
+    };
+    for (const id of ['ada', 'bob', 'eve', 'dan', 'joe'])
+      await register(id, id < 'd' ? `${id}@example.com` : 'shared@example.com');
+    await find('login', { limit: 1 });
+    await vi.waitFor(async () =>
+      expect(await clashes()).toEqual([{ name: 'login', clashes: 1, clashingKey: '"shared@example.com"' }]),
+    );
+    for (const id of ['ada', 'bob', 'eve', 'dan'])
+      await node.store.append(anAppend(id, [anEvent('tagged', { tag: id < 'c' ? 'a' : 'z' })]), anyCall);
+    // The pause between two counts grows with their duration.
+    await vi.waitFor(async () => expect((await clashes())[0]).toMatchObject({ clashes: 3 }), 10_000);
+    await node.store.remove(aRemove('ada'), anyCall);
+    await vi.waitFor(async () => expect((await clashes())[0]).toMatchObject({ clashes: 2 }), 10_000);
+  });
+
+  it('goes on where it was after a restart', async () => {
+    await open();
+    await register('ada', 'ada@example.com');
+    expect(await find('by-email')).toEqual(['ada']);
+    await register('bob', 'bob@example.com');
+    await node.close();
+    await open();
+    expect(await find('by-email')).toEqual(['ada', 'bob']);
+  });
+
+  it('finds customers by what events say, and forgets the oldest of very many', async () => {
+    node = await openNode({ database, model: builtInModel });
+    const count = LIMITS.eventKeysPerCustomerMax + 5;
+    const orders = Array.from({ length: count }, (_, number) => anOrder(`o${number}`));
+    for (let at = 0; at < count; at += 500)
+      await node.store.append(anAppend('ada', orders.slice(at, at + 500)), anyCall);
+    const findOrder = (id: string) => find('order', { keys: { equals: id } });
+    // On a busy machine the first query may be told that the index is still being built.
+    await vi.waitFor(() => findOrder('o5'), 60_000);
+    expect(await findOrder(`o${count - 1}`)).toEqual(['ada']);
+    expect(await findOrder('o5')).toEqual(['ada']);
+    expect(await findOrder('o4')).toEqual([]);
+    await node.store.append(anAppend('bob', [anOrder('o5')]), anyCall);
+    expect((await findOrder('o5')).sort()).toEqual(['ada', 'bob']);
+    await node.store.remove(aRemove('ada'), anyCall);
+    expect(await findOrder('o5')).toEqual(['bob']);
+  });
+
+  it('goes on with the version that a page is of, while the next one is built', async () => {
+    await open();
+    await register('ada', 'ada@example.com');
+    await register('bob', 'bob@example.com');
+    const [first, next] = [1, 2].map((version) =>
+      defineIndex({ ...{ name: 'by-email', version, of: customer }, keys: ({ profile }) => [profile.email] }),
+    );
+    const page = await node.queries.find({ ...all, index: 'by-email', keys: {}, limit: 1 }, anyCall);
+    await node.close();
+    node = await openNode({ database, model: createModel([customer], [first!, next!]) });
+    expect(await find('by-email')).toEqual(['ada', 'bob']);
+    expect(await find('by-email', { pageToken: page.nextPageToken })).toEqual(['bob']);
+    await expect(find('by-email', { pageToken: 'x' })).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' });
+  });
+
+  it('gives many customers of one key page by page, from either end', async () => {
+    await open();
+    const ids = Array.from({ length: 50 }, (_, number) => `c${number}`);
+    await Promise.all(
+      ids.map((id) => node.store.append(anAppend(id, [anEvent('tagged', { tag: 'vip' })]), anyCall)),
+    );
+    for (const isDescending of [false, true]) {
+      const found: string[] = [];
+      for (let pageToken = ''; ; ) {
+        const page = await node.queries.find(
+          { ...all, index: 'by-tag', keys: { equals: 'vip' }, limit: 7, pageToken, isDescending },
+          anyCall,
+        );
+        expect(page.customers.length).toBeLessThanOrEqual(7);
+        found.push(...page.customers.map(({ customerId }) => customerId));
+        pageToken = page.nextPageToken;
+        if (pageToken === '') break;
+      }
+      expect(found).toHaveLength(50);
+      expect(found.toSorted()).toEqual(ids.toSorted());
+    }
+  });
+});
+
+describe('a page', () => {
+  const tag = (id: string, name: string) =>
+    node.store.append(anAppend(id, [anEvent('tagged', { tag: name })]), anyCall);
+
+  it('is of the question that its token came from', async () => {
+    await open();
+    for (const id of ['a', 'b', 'c']) await tag(id, id < 'c' ? 'gold' : 'vip');
+    const { nextPageToken: pageToken } = await node.queries.find(
+      { ...all, index: 'by-tag', keys: { equals: 'gold' }, limit: 1 },
+      anyCall,
+    );
+    const refusal = { code: 'INVALID_ARGUMENT', message: expect.stringContaining('of another question') };
+    for (const request of [{ keys: { equals: 'vip' } }, { index: 'by-email' }, { index: undefined }])
+      await expect(
+        node.queries.find({ ...all, index: 'by-tag', pageToken, ...request }, anyCall),
+      ).rejects.toMatchObject(refusal);
+  });
+
+  it('of all customers is refused keys and their order', async () => {
+    await open();
+    for (const request of [{ keys: { equals: 'ana' } }, { isDescending: true }])
+      await expect(
+        node.queries.find({ ...all, index: undefined, ...request }, anyCall),
+      ).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' });
+  });
+
+  it('is followed by others of its version while a newer one is being built', async () => {
+    await open();
+    for (const id of ['a', 'b', 'c']) await tag(id, 'vip');
+    expect(await find('by-tag')).toHaveLength(3);
+    await node.close();
+    const newer = defineIndex({ name: 'by-tag', version: 2, of: customer, keys: ({ tags }) => tags });
+    node = await openNode({ database, model: createModel([customer], [byTag, newer]) });
+    const first = await node.queries.find({ ...all, index: 'by-tag', limit: 2 }, anyCall);
+    const pageToken = first.nextPageToken;
+    const second = await node.queries.find({ ...all, index: 'by-tag', pageToken }, anyCall);
+    expect([...first.customers, ...second.customers]).toHaveLength(3);
+  });
+});
+
+const broken = defineAggregate({
+  ...{ type: 'broken', stateVersion: 1, initial: { value: 0 } },
+  events: {
+    set: {
+      schema: z.strictObject({ value: z.number() }),
+      fold: (_, { data }) => {
+        if (data.value < 0) throw new Error('cannot be folded');
+        return { value: data.value };
+      },
+    },
+  },
+});
+const byValue = defineIndex({
+  ...{ name: 'by-value', version: 1, of: broken },
+  keys: ({ value }) => {
+    if (value === 13) throw new Error('bad luck');
+    return [value];
+  },
+});
+const seenAfter = defineProjection({
+  ...{ name: 'seen-after', version: 1, initial: 0, from: { aggregate: broken } },
+  key: ({ state }) => state.value % 2,
+  add: (total) => total + 1,
+  merge: (a, b) => a + b,
+});
+
+it('a customer for whom a fold or a definition fails is left out, and hurts nobody else', async () => {
+  node = await openNode({ database, model: createModel([customer, broken], [byValue, seenAfter]) });
+  const set = (customerId: string, value: number) =>
+    node.store.append(
+      { ...anAppend(customerId, [anEvent('set', { value })]), aggregateType: 'broken' },
+      anyCall,
+    );
+  await set('ada', 1);
+  await set('bob', 2);
+  expect(await find('by-value')).toEqual(['ada', 'bob']);
+  await set('ada', 13);
+  await set('bob', -1);
+  await set('cid', 3);
+  expect(await find('by-value')).toEqual(['cid']);
+  expect((await node.admin.describeNode(anyCall)).derived).toMatchObject([
+    { name: 'seen-after', failures: 1, countedPercent: 100, isChanged: false },
+    { name: 'by-value', failures: 2, countedPercent: 100, isChanged: false },
+  ]);
+  const { entries } = await node.queries.readProjection({ ...all, projection: 'seen-after' }, anyCall);
+  expect(entries.map(({ key, value }) => [key, utf8Text(value)])).toEqual([
+    [0, '1'],
+    [1, '3'],
+  ]);
+});
+
+it('an event that the model has no more hurts no index of another aggregate', async () => {
+  const set = { schema: z.strictObject({}), fold: () => ({}) };
+  const boxOf = (events: Record<string, typeof set>) =>
+    defineAggregate({ ...{ type: 'box', stateVersion: 1, initial: {} }, events });
+  node = await openNode({ database, model: createModel([customer, boxOf({ set, old: set })], [byTag]) });
+  await node.store.append({ ...anAppend('ada', [anEvent('old', {})]), aggregateType: 'box' }, anyCall);
+  await node.store.append(anAppend('ada', [anEvent('tagged', { tag: 'vip' })]), anyCall);
+  await node.close();
+  const box = boxOf({ set });
+  const byBox = defineIndex({ name: 'by-box', version: 1, of: box, keys: () => ['box'] });
+  const newer = defineIndex({ name: 'by-tag', version: 2, of: customer, keys: ({ tags }) => tags });
+  node = await openNode({ database, model: createModel([customer, box], [byBox, newer]) });
+  await expect(find('by-box')).rejects.toMatchObject({ code: 'MODEL_OUTDATED' });
+  expect(await find('by-tag')).toEqual(['ada']);
+});
+
+describe('a projection', () => {
+  it('whose keys are lists is asked by their first member as well', async () => {
+    const byDay = defineProjection({
+      ...{ name: 'by-day', version: 1, initial: 0, from: { aggregate: customer, events: ['order-placed'] } },
+      key: ({ data }) => [data.orderId, data.total.currency],
+      add: (total) => total + 1,
+      merge: (a, b) => a + b,
+    });
+    node = await openNode({ database, model: createModel([customer], [byDay]) });
+    for (const day of ['12-01', '12-02', '12-03', '13-01'])
+      await node.store.append(anAppend('ada', [anOrder(day)]), anyCall);
+    const days = async (keys: object) => {
+      const { entries } = await node.queries.readProjection({ ...all, projection: 'by-day', keys }, anyCall);
+      return entries.map(({ key }) => (key as string[])[0]);
+    };
+    expect(await days({ from: '12-02' })).toEqual(['12-02', '12-03', '13-01']);
+    expect(await days({ from: '12-02', to: '13-01' })).toEqual(['12-02', '12-03']);
+    expect(await days({ prefix: '12-' })).toEqual(['12-01', '12-02', '12-03']);
+    expect(await days({ equals: '12-03' })).toEqual(['12-03']);
+    expect(await days({ equals: ['12-03', 'USD'] })).toEqual(['12-03']);
+  });
+
+  it('counts every event once, whatever happens between', async () => {
+    await open();
+    const earn = (points: number) =>
+      node.store.append(anAppend(`c${points % 10}`, [anEvent('loyalty-points-earned', { points })]), anyCall);
+    await Promise.all(Array.from({ length: 50 }, (_, at) => earn(at + 1)));
+    expect(await totals()).toEqual({ even: 650, odd: 625 });
+    await node.close();
+    await open();
+    for (let points = 51; points <= 100; points++) await earn(points);
+    expect(await totals()).toEqual({ even: 2550, odd: 2500 });
+  });
+});
+
+it('all customers are listed page by page', async () => {
+  await open();
+  const ids = Array.from({ length: 30 }, (_, number) => `c${number}`);
+  await Promise.all(ids.map((id) => register(id, `${id}@example.com`)));
+  const found: string[] = [];
+  let pageToken = '';
+  do {
+    const page = await node.queries.find({ ...all, index: undefined, limit: 4, pageToken }, anyCall);
+    found.push(...page.customers.map(({ customerId }) => customerId));
+    pageToken = page.nextPageToken;
+  } while (pageToken !== '');
+  expect(found).toHaveLength(30);
+  expect(found.toSorted()).toEqual(ids.toSorted());
+});
+
+it('a question for what there is not is refused with a hint', async () => {
+  await open();
+  await expect(find('by-emial')).rejects.toMatchObject({
+    code: 'INVALID_ARGUMENT',
+    message: "the node's model has no index 'by-emial'. Did you mean 'by-email'?",
+  });
+});
