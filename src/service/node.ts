@@ -1,8 +1,8 @@
 import { setMaxListeners } from 'node:events';
+import type { Calls } from '../api/calls.js';
 import type { AccessAdmin } from '../core/access/access-admin.js';
 import type { ClusterRecord } from '../core/cluster/record.js';
 import type { CustomerQueries } from '../core/customer-queries.js';
-import type { CustomerStore } from '../core/customer-store.js';
 import { FEATURE_LEVEL } from '../core/feature-levels.js';
 import type { Model } from '../core/model/model.js';
 import { summaryOf } from '../core/model/model-summary.js';
@@ -83,7 +83,8 @@ const CONSUMERS_INTERVAL_MS = 200;
 export class RingfoldNode {
   readonly engine: Engine<LocalPartitions>;
   readonly local: LocalPartitions;
-  readonly store: CustomerStore;
+  /** Every call of the table, routed to its owner, without checks of rights. */
+  readonly store: Calls;
   /** Queries across all customers. */
   readonly queries: CustomerQueries;
   readonly consumers: Consumers;
