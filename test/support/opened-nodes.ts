@@ -1,5 +1,4 @@
 import { onTestFinished, vi } from 'vitest';
-import type { ClusterRecord } from '../../src/core/cluster/record.js';
 import { checkFeatureLevel } from '../../src/partition/history/restore-history.js';
 import { RingfoldNode } from '../../src/service/node.js';
 
@@ -37,14 +36,13 @@ export function stayAtFeatureLevel(level: number, ...openNodes: RingfoldNode[]):
       () => async (needed: number, what: string) => checkFeatureLevel(level, needed, what),
     );
     override(catalog, 'confirmRefusal', () => async (error: unknown) => error);
-    override(catalog, 'record', () => {
-      const record: ClusterRecord | undefined = Reflect.get(
-        Object.getPrototypeOf(catalog),
-        'record',
-        catalog,
-      );
-      return record && { ...record, featureLevel: level };
-    });
+    let { record } = catalog;
+    undo.push(
+      catalog.follow((newest) => {
+        record = newest;
+      }),
+    );
+    override(catalog, 'record', () => record && { ...record, featureLevel: level });
   };
   const upgrade = () => {
     isUpgraded = true;
