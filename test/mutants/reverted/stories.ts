@@ -10,6 +10,17 @@ const COPY_BEGUN_AFTER_SPLIT: Patch = {
 
 export const REVERTED_STORY_FIXES: readonly RevertedFix[] = [
   {
+    name: 'a copy that only a damaged row names stays',
+    scenario: 'test/scenarios/copy-named-by-damaged-row.test.ts',
+    patches: [
+      {
+        file: 'src/engines/raft/replica/replicas.ts',
+        find: 'this.unnamedCopies?.get(slot) ?? []',
+        replace: '[]',
+      },
+    ],
+  },
+  {
     name: 'a failed erasure waits longer than a round',
     scenario: 'test/scenarios/failed-read-during-erasure.test.ts',
     patches: [

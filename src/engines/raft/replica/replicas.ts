@@ -13,7 +13,7 @@ import { type AnyMachine, Replica, type ReplicaHost } from './replica.js';
 import { ReplicaPlaces } from './replica-places.js';
 import { ReplicaRows } from './replica-rows.js';
 import type { SlotRegistry } from './slot-registry.js';
-import { putMissedSplit } from './split-off.js';
+import { findUnnamedCopies, holdsNoReplica, putMissedSplit } from './split-off.js';
 
 export interface ReplicasOptions
   extends Omit<ReplicaHost, 'nodeId' | 'logs'>,
@@ -40,6 +40,8 @@ export class Replicas {
   /** Groups whose replica is being created, switched or removed. Each promise resolves when that ends. */
   private readonly inTransition = new Map<number, Promise<void>>();
   private opening: Promise<void> = Promise.resolve();
+  /** As `findUnnamedCopies` found them before the first replica opened. */
+  private unnamedCopies: Map<number, number[]> | undefined;
   private isClosed = false;
 
   constructor(options: ReplicasOptions) {
@@ -109,6 +111,11 @@ export class Replicas {
     // Calls run one at a time, so that each sees what the previous one opened.
     const opened = this.opening.then(async () => {
       await this.places.load();
+      this.unnamedCopies ??= findUnnamedCopies(
+        this.options.storage,
+        this.options.slots,
+        this.places.groups().map((group) => this.places.of(group).slot),
+      );
       for (const group of this.places.groups()) {
         // The place can have changed since it was loaded, or while other groups were opened.
         const place = this.places.of(group);
@@ -299,7 +306,9 @@ export class Replicas {
       const row = this.options.storage.getSync(new SlotKeys(slot).splitCopy());
       if (row !== undefined) this.options.slots.discard(batch, decodeSplitCopy(row).slot);
     } catch {
-      // An unreadable replica must still be removed.
+      // An unreadable replica must still be removed, and its copy must not keep data that is removed later.
+      for (const unnamed of this.unnamedCopies?.get(slot) ?? [])
+        if (holdsNoReplica(this.options.storage, unnamed)) this.options.slots.discard(batch, unnamed);
     }
   }
 

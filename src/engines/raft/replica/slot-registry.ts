@@ -40,6 +40,12 @@ export class SlotRegistry {
     this.emptied.clear();
   }
 
+  /** Returns the later slots that are not marked for clearing. Each is in use, or was cleared earlier. */
+  allocatedAfter(slot: number): number[] {
+    const later = Array.from({ length: Math.max(0, this.nextSlot - slot - 1) }, (_, at) => slot + 1 + at);
+    return later.filter((one) => !this.discarded.has(one));
+  }
+
   /** Returns an unused slot, once its allocation is durable. */
   async allocate(): Promise<number> {
     const slot = this.nextSlot;

@@ -10,6 +10,7 @@ import {
   type SplitOff,
 } from '../../../codec/replica-rows.js';
 import { type AppliedPosition, decodeApplied, encodeApplied } from '../../../codec/rows.js';
+import { RingfoldError } from '../../../core/errors.js';
 import type { KeyRange } from '../../../core/key-range.js';
 import type { ReplicaId } from '../../../core/raft/types.js';
 import type { HistoryMark } from '../../../core/stream/history-marks.js';
@@ -19,6 +20,7 @@ import type { RowBatch, Storage } from '../../../ports/storage.js';
 import { groupOf } from '../groups.js';
 import type { Replica } from './replica.js';
 import type { AnyLog } from './replicated-log.js';
+import type { SlotRegistry } from './slot-registry.js';
 
 /**
  * Returns the initial state of the group that the entry being applied splits off. Returns undefined unless every voter
@@ -102,4 +104,38 @@ export function putSplitOff(
   for (const { firstIndex, mark } of marks) batch.put(keys.mark(firstIndex), encodeMark(mark));
   const place = { slot: keys.slot, replicaId, removedReplicaId: 0 };
   batch.put(replicaKey(groupOf(child)), encodeReplicaPlace(place));
+}
+
+/**
+ * Only one row of a replica names the copy that it has made for a split. If that row is damaged, this finds the slots
+ * that the copy may be in: those that no replica uses or names. Returns them by the slot of the damaged replica.
+ * No replica may be running, or a copy that is just becoming one would be among them.
+ */
+export function findUnnamedCopies(
+  storage: Storage,
+  slots: SlotRegistry,
+  replicaSlots: readonly number[],
+): Map<number, number[]> {
+  const named = new Set(replicaSlots);
+  const damaged: number[] = [];
+  for (const slot of replicaSlots) {
+    try {
+      const row = storage.getSync(new SlotKeys(slot).splitCopy());
+      if (row !== undefined) named.add(decodeSplitCopy(row).slot);
+    } catch (thrown) {
+      // After a failed read, a copy that is still needed would seem unnamed.
+      if (RingfoldError.from(thrown).code !== 'STORAGE_DAMAGED') return new Map();
+      damaged.push(slot);
+    }
+  }
+  return new Map(damaged.map((slot) => [slot, slots.allocatedAfter(slot).filter((one) => !named.has(one))]));
+}
+
+/** Whether the slot provably holds no replica's data. Every replica that has data has an applied index. */
+export function holdsNoReplica(storage: Storage, slot: number): boolean {
+  try {
+    return storage.getSync(new SlotKeys(slot).applied()) === undefined;
+  } catch {
+    return false;
+  }
 }
