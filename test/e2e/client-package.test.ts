@@ -45,7 +45,7 @@ describe('ringfold-client', () => {
       expect(range).toBe(root.dependencies[name]);
     const files = readdirSync(join(ROOT, 'dist-client', 'dist'), { recursive: true }) as string[];
     const layers = new Set(files.map((path) => path.split('/')[0]));
-    expect([...layers].toSorted()).toEqual(['chunks', 'client', 'codec', 'core', 'lib']);
+    expect([...layers].toSorted()).toEqual(['api', 'chunks', 'client', 'codec', 'core', 'lib']);
   });
 
   it('is ready to publish', async () => {
