@@ -107,8 +107,8 @@ export function putSplitOff(
 }
 
 /**
- * Only one row of a replica names the copy that it has made for a split. If that row is damaged, this finds the slots
- * that the copy may be in: those that no replica uses or names. Returns them by the slot of the damaged replica.
+ * Only one row of a replica names the copy that it has made for a split. If that row is damaged, the copy is in a slot
+ * that no replica uses or names. Returns such slots, keyed by the slot of the damaged replica.
  * No replica may be running, or a copy that is just becoming one would be among them.
  */
 export function findUnnamedCopies(

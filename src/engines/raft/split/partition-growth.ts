@@ -46,7 +46,7 @@ export function pollIntervalMs(nodeId: string): number {
 }
 
 /**
- * Measures this node's partitions, and splits those that it leads and that have grown too large. The cluster runs one
+ * Measures this node's partitions, and splits a partition that it leads once that is too large. The cluster runs one
  * automatic split at a time.
  */
 export class PartitionGrowth {
