@@ -39,6 +39,8 @@ export const FEATURE_LEVELS = {
   keptVersions: 7,
   /** Backups hold rows, and a restore brings back consumers, totals, accounts, versions and append ids. */
   rowBackups: 7,
+  /** Entries and rows go to a write-ahead log, which older software would ignore. */
+  writeAheadLog: 7,
 } as const;
 
 /** The highest level that this software knows. New clusters and their data directories start at it. */

@@ -1,3 +1,4 @@
+import type { EntryLog } from './entry-log.js';
 import type { ByteRange, RowScan, ScanOptions } from './key-value-store.js';
 
 export type { ByteRange, Row, RowScan, ScanOptions } from './key-value-store.js';
@@ -11,6 +12,8 @@ export type { ByteRange, Row, RowScan, ScanOptions } from './key-value-store.js'
  */
 export interface Storage {
   readonly state: StorageState;
+  /** Absent for a store that cannot have a write-ahead log. Replicas then keep their entries in rows. */
+  readonly entryLog?: EntryLog | undefined;
   /** The value without its checksum, or undefined. Goes on working while `stopped`. */
   getSync(key: Uint8Array): Uint8Array | undefined;
   /** As KeyValueStore.scan; a damaged row fails `next`. Goes on working while `stopped`. */

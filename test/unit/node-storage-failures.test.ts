@@ -197,7 +197,7 @@ async function unreadableStorage(
 ): Promise<Storage> {
   const { storage } = await CheckedStorage.open(store, { unmergedSizeBytesMax: 1024 * 1024 });
   return new Proxy(storage, {
-    get(target, name: keyof Storage) {
+    get(target, name: keyof CheckedStorage) {
       const value = target[name];
       if (typeof value !== 'function') return value;
       return (...parameters: never[]) => {

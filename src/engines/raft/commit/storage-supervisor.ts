@@ -1,5 +1,6 @@
 import { RingfoldError } from '../../../core/errors.js';
 import type { Clock } from '../../../ports/clock.js';
+import type { EntryLog } from '../../../ports/entry-log.js';
 import type { Logger } from '../../../ports/logger.js';
 import type {
   ByteRange,
@@ -57,6 +58,10 @@ export class StorageSupervisor implements Storage {
 
   get state(): StorageState {
     return this.isClosed ? 'closed' : this.current.state;
+  }
+
+  get entryLog(): EntryLog | undefined {
+    return this.current.entryLog;
   }
 
   getSync(key: Uint8Array): Uint8Array | undefined {

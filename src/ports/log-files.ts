@@ -1,0 +1,19 @@
+/** The write-ahead log alternates between two files. */
+export type Segment = 0 | 1;
+
+/**
+ * The files of the write-ahead log: the least that a disk must give. Each file has one call in flight at a time.
+ *
+ * A crash may keep any of the sectors of a call in flight, and leaves all other bytes as they were. Errors are
+ * `StoreError`. The contract is test/conformance/log-files.ts.
+ */
+export interface LogFiles {
+  /** The whole file, or no bytes if there is none. What it returns is durable. */
+  read(segment: Segment): Promise<Uint8Array>;
+  /** Resolves when the bytes are durable. It creates or extends the file, perhaps with further zeros. */
+  write(segment: Segment, position: number, bytes: Uint8Array): Promise<void>;
+  /** Overwrites the start of the file with zeros, at most to its end. Resolves when they are durable. */
+  zero(segment: Segment, sizeBytes: number): Promise<void>;
+  /** Releases the files. No call may be in flight. A later call opens them again. */
+  close(): Promise<void>;
+}
