@@ -15,6 +15,14 @@ export interface PartitionLog<Entry, Outcome> {
    * in time (it is then not executed), STORAGE_FULL, STORAGE_FAILED, UNAVAILABLE when the fate is unknown.
    */
   propose(entry: Entry, options: ProposeOptions): Promise<Outcome>;
+  /**
+   * Offers a run of entries, each with the options at its position. They are applied in this order. Never rejects:
+   * each entry has its own outcome, or one of the errors of `propose`. A failover may commit only the beginning of a run.
+   */
+  proposeAll(
+    entries: readonly Entry[],
+    options: readonly ProposeOptions[],
+  ): Promise<readonly (Outcome | RingfoldError)[]>;
   /** The last index whose rows are durable and visible. */
   readonly appliedIndex: number;
   /** The history marks of the applied entries. */

@@ -1,8 +1,11 @@
 /** What `ports/partition-log.ts` promises, on the log that the engine attaches to a partition. */
+
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { systemClock } from '../../src/adapters/system-clock.js';
+import { RingfoldError } from '../../src/core/errors.js';
 import type { LogEntry } from '../../src/core/stream/log-entry.js';
 import { NO_BYTES, utf8Bytes } from '../../src/lib/bytes.js';
+import type { Outcome } from '../../src/partition/write/outcome.js';
 import type { ProposeOptions } from '../../src/ports/partition-log.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import { valuesOf } from '../support/store-requests.js';
@@ -105,6 +108,34 @@ describe('proposed entries', () => {
     await expect(propose(anEntry(2), options())).rejects.toMatchObject({ code });
     expect(await stored()).toBe(1);
     expect(await indexOf(anEntry(3))).toBe(before + 1);
+  });
+});
+
+describe('a run of entries', () => {
+  const patient = { deadlineMs: Number.POSITIVE_INFINITY };
+  const kindsOf = (results: readonly (Outcome | RingfoldError)[]) =>
+    results.map((result) => (result instanceof RingfoldError ? result.code : result.kind));
+
+  it('is decided in order, and each entry has its own outcome or error', async () => {
+    const before = log().appliedIndex;
+    const results = await log().proposeAll(
+      [anEntry(1, 0), anEntry(2), anEntry(3)],
+      [patient, { ...patient, isCancelled: true }, patient],
+    );
+    expect(kindsOf(results)).toEqual(['appended', 'CANCELLED', 'appended']);
+    expect(results[2]).toMatchObject({ index: before + 2 });
+    expect(await stored()).toBe(3);
+  });
+
+  it('loses only its end when too many are waiting', async () => {
+    const entries = Array.from({ length: WAITING_MAX + 1 }, (_, at) => anEntry(at + 1));
+    const results = await log().proposeAll(entries, Array(entries.length).fill(patient));
+    expect(kindsOf(results)).toEqual([...Array(WAITING_MAX).fill('appended'), 'RESOURCE_EXHAUSTED']);
+    expect(await stored()).toBe(WAITING_MAX);
+  });
+
+  it('may be empty', async () => {
+    expect(await log().proposeAll([], [])).toEqual([]);
   });
 });
 

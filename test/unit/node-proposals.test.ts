@@ -2,7 +2,14 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { RingfoldError } from '../../src/core/errors.js';
 import { Bandwidth } from '../../src/engines/raft/replica/bandwidth.js';
 import { Command, type CommandCodec } from '../../src/engines/raft/replica/command.js';
-import { Proposals } from '../../src/engines/raft/replica/proposals.js';
+import {
+  confirmSpans,
+  Proposals,
+  type Results,
+  Run,
+  rejectSpans,
+} from '../../src/engines/raft/replica/proposals.js';
+import type { ProposeOptions } from '../../src/ports/partition-log.js';
 import { ManualClock } from '../support/manual-clock.js';
 
 const CODEC: CommandCodec<string> = {
@@ -20,74 +27,99 @@ beforeEach(() => {
   proposals = new Proposals(clock, WAITING_MAX);
 });
 
-const add = (text: string, options: Parameters<typeof proposals.add>[1] = forever) => {
-  const outcome = proposals.add(Command.of(text, CODEC), options);
-  outcome.catch(() => undefined);
-  return outcome;
-};
-const codeOf = (outcome: Promise<unknown>) => outcome.then(String, (error: RingfoldError) => error.code);
+function add(
+  texts: string[],
+  options: ProposeOptions[] = texts.map(() => forever),
+): Promise<Results<string>> {
+  const commands = texts.map((text) => Command.of(text, CODEC));
+  return new Promise((resolve) => proposals.add(new Run(commands, options, resolve)));
+}
+
+const codesOf = async (results: Promise<Results<string>>) =>
+  (await results).map((result) => (typeof result === 'string' ? result : result.code));
+const place = (index: number, term: number, sizeBytesMax = 10_000) =>
+  proposals.place({ index, term }, sizeBytesMax).map(({ value }) => value);
+
+function commit(index: number, term: number): void {
+  if (proposals.isAwaited({ index, term })) proposals.answer(`at ${index}`);
+}
 
 describe('a mailbox', () => {
   it('gives what waits in order, up to a size that the last one may pass', () => {
-    for (const text of ['four', 'five5', 'six666']) void add(text);
-    expect(proposals.take(5).map(({ command }) => command.value)).toEqual(['four', 'five5']);
+    void add(['four']);
+    void add(['five5', 'six666']);
+    expect(place(1, 1, 5)).toEqual(['four', 'five5']);
     expect(proposals.waitingCount).toBe(1);
-    expect(proposals.take(1)).toHaveLength(1);
-    expect(proposals.take(1)).toEqual([]);
+    expect(place(3, 1, 1)).toEqual(['six666']);
+    expect(place(4, 1, 1)).toEqual([]);
   });
 
   it('refuses one more than it holds, at once, and says when to come again', async () => {
-    for (let count = 0; count < WAITING_MAX; count++) void add('x');
-    await expect(add('one too many')).rejects.toMatchObject({ code: 'RESOURCE_EXHAUSTED', retryAfterMs: 20 });
-    proposals.take(1);
-    void add('there is room again');
+    void add(Array(WAITING_MAX).fill('x'));
+    expect(await add(['one too many'])).toMatchObject([{ code: 'RESOURCE_EXHAUSTED', retryAfterMs: 20 }]);
+    place(1, 1, 1);
+    void add(['there is room again']);
     expect(proposals.waitingCount).toBe(WAITING_MAX);
   });
 
   it('executes nothing whose caller has gone or whose deadline has passed', async () => {
-    const late = add('late', { deadlineMs: clock.monotonicMs() + 10 });
-    const gone = add('gone', { ...forever, signal: AbortSignal.abort() });
-    const good = add('good', { deadlineMs: clock.monotonicMs() + 11 });
+    const nowMs = clock.monotonicMs();
+    const results = add(
+      ['first', 'late', 'gone', 'good'],
+      [
+        forever,
+        { deadlineMs: nowMs + 10 },
+        { ...forever, signal: AbortSignal.abort() },
+        { deadlineMs: nowMs + 11 },
+      ],
+    );
     await clock.advance(10);
-    expect(proposals.take(100).map(({ command }) => command.value)).toEqual(['good']);
-    expect(await codeOf(late)).toBe('DEADLINE_EXCEEDED');
-    expect(await codeOf(gone)).toBe('CANCELLED');
-    proposals.rejectAll(new RingfoldError('UNAVAILABLE', 'over'));
-    // It was taken: whoever took it answers.
-    expect(await Promise.race([codeOf(good), Promise.resolve('waiting')])).toBe('waiting');
+    expect(place(1, 1)).toEqual(['first', 'good']);
+    commit(1, 1);
+    commit(2, 1);
+    expect(await codesOf(results)).toEqual(['at 1', 'DEADLINE_EXCEEDED', 'CANCELLED', 'at 2']);
   });
 });
 
 describe('proposals in the log', () => {
   it('are found by index and term; those whose entries were replaced are told that nothing was done', async () => {
-    const outcomes = ['a', 'b', 'c', 'd'].map((text) => add(text));
-    proposals.place(proposals.take(100), 11, 3);
-    expect(proposals.committed(10, 3)).toBeUndefined();
-    proposals.committed(11, 3)!.resolve('done');
+    const results = add(['a', 'b', 'c', 'd']);
+    place(11, 3);
+    commit(10, 3);
+    commit(11, 3);
     // Another leader's entry is where b's was.
-    expect(proposals.committed(12, 4)).toBeUndefined();
+    commit(12, 4);
     // c was skipped: a snapshot has passed it.
-    proposals.committed(14, 3)!.resolve('done');
-    expect(await Promise.all(outcomes.map(codeOf))).toEqual(['done', 'UNAVAILABLE', 'UNAVAILABLE', 'done']);
+    commit(14, 3);
+    expect(await codesOf(results)).toEqual(['at 11', 'UNAVAILABLE', 'UNAVAILABLE', 'at 14']);
   });
 
-  it('are found among many, however many were answered before', () => {
-    for (let count = 0; count < WAITING_MAX; count++) void add(`${count}`);
-    proposals.place(proposals.take(10_000), 1, 1);
-    for (let index = 1; index <= WAITING_MAX; index++)
-      expect(proposals.committed(index, 1)!.command.value).toBe(`${index - 1}`);
-    expect(proposals.committed(WAITING_MAX + 1, 1)).toBeUndefined();
+  it('are found among many, however many were answered before', async () => {
+    const runs = Array.from({ length: WAITING_MAX }, () => add(['x']));
+    place(1, 1);
+    for (let index = 1; index <= WAITING_MAX; index++) commit(index, 1);
+    expect(await Promise.all(runs)).toEqual(runs.map((_, at) => [`at ${at + 1}`]));
+    expect(proposals.isAwaited({ index: WAITING_MAX + 1, term: 1 })).toBe(false);
   });
 
-  it('all end when the leader is another one; those that still wait end alone when it was never this', async () => {
-    const placed = add('placed');
-    proposals.place(proposals.take(100), 1, 1);
-    const waiting = add('waiting');
+  it('keep the outcomes of the beginning of their run when another node takes over', async () => {
+    const results = add(['applied', 'placed', 'waiting']);
+    place(1, 1, 8);
+    commit(1, 1);
     proposals.rejectWaiting(new RingfoldError('NOT_OWNER', 'elsewhere'));
-    expect(await codeOf(waiting)).toBe('NOT_OWNER');
     proposals.rejectAll(new RingfoldError('UNAVAILABLE', 'fate unknown'));
-    expect(await codeOf(placed)).toBe('UNAVAILABLE');
-    expect(proposals.committed(1, 1)).toBeUndefined();
+    expect(await codesOf(results)).toEqual(['at 1', 'UNAVAILABLE', 'NOT_OWNER']);
+    expect(proposals.isAwaited({ index: 2, term: 1 })).toBe(false);
+  });
+
+  it('lose a held outcome when its batch fails', async () => {
+    const results = add(['durable', 'lost']);
+    place(1, 1);
+    proposals.hold('first');
+    confirmSpans(proposals.takeHeld());
+    proposals.hold('second');
+    rejectSpans(proposals.takeHeld(), new RingfoldError('STORAGE_FULL', 'no room'));
+    expect(await codesOf(results)).toEqual(['first', 'STORAGE_FULL']);
   });
 });
 

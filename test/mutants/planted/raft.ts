@@ -138,8 +138,8 @@ export const RAFT_BUGS: readonly PlantedBug[] = [
     patches: [
       replace(
         'src/engines/raft/replica/replicated-log.ts',
-        'if (this.isOnlyVoter) this.answers.push',
-        'if (false) this.answers.push',
+        'if (this.isOnlyVoter) this.proposals.hold',
+        'if (false) this.proposals.hold',
       ),
     ],
     caughtBy: ['appends-kept', 'promises-kept', 'reads-fresh'],

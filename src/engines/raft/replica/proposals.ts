@@ -1,93 +1,174 @@
 import { RingfoldError } from '../../../core/errors.js';
+import type { Position } from '../../../core/raft/types.js';
 import { Queue } from '../../../lib/queue.js';
 import type { Clock } from '../../../ports/clock.js';
 import type { ProposeOptions } from '../../../ports/partition-log.js';
 import { RETRY_WHEN_FULL_MS } from '../../../ports/partition-log.js';
 import type { Command } from './command.js';
 
-export interface Proposal<Value, Outcome> {
-  command: Command<Value>;
-  options: ProposeOptions;
-  resolve: (outcome: Outcome) => void;
-  reject: (error: RingfoldError) => void;
+export type Results<Outcome> = readonly (Outcome | RingfoldError)[];
+
+/** Commands that were proposed together. Their proposer is called once, when each has a result. */
+export class Run<Value, Outcome> {
+  readonly commands: readonly Command<Value>[];
+  readonly options: readonly ProposeOptions[];
+  readonly results: (Outcome | RingfoldError)[];
+  private readonly onDone: (results: Results<Outcome>) => void;
+  private openCount: number;
+
+  constructor(
+    commands: readonly Command<Value>[],
+    options: readonly ProposeOptions[],
+    onDone: (results: Results<Outcome>) => void,
+  ) {
+    this.commands = commands;
+    this.options = options;
+    this.results = new Array(commands.length);
+    this.onDone = onDone;
+    this.openCount = commands.length;
+  }
+
+  /** Makes this many of the results final. */
+  confirm(count: number): void {
+    this.openCount -= count;
+    if (this.openCount === 0) this.onDone(this.results);
+  }
+
+  reject(from: number, to: number, error: RingfoldError): void {
+    this.results.fill(error, from, to);
+    this.confirm(to - from);
+  }
 }
 
-interface Placed<Value, Outcome> {
+/** The commands of a run from `from` up to, but not including, `to`. */
+export interface Span<Value, Outcome> {
+  readonly run: Run<Value, Outcome>;
+  from: number;
+  to: number;
+}
+
+/** A span in the log. `index` is that of the command at `from`. */
+interface Placed<Value, Outcome> extends Span<Value, Outcome> {
   index: number;
-  term: number;
-  proposal: Proposal<Value, Outcome>;
+  readonly term: number;
 }
 
-/** A group's mailbox of proposals, and the proposals that are in the log and wait for their outcome. */
+/** A group's proposals on their way: in the mailbox, in the log, and applied but not yet durable. */
 export class Proposals<Value, Outcome> {
   private readonly clock: Clock;
   private readonly waitingMax: number;
-  private readonly waiting: Queue<Proposal<Value, Outcome>>;
+  private readonly waiting = new Queue<Span<Value, Outcome>>();
   /** In log order. */
   private readonly placed = new Queue<Placed<Value, Outcome>>();
+  /** Their outcomes wait for the next batch, because no other replica has their entries. */
+  private held: Span<Value, Outcome>[] = [];
+  /** The number of commands in the mailbox. */
+  waitingCount = 0;
 
   constructor(clock: Clock, waitingMax: number) {
     this.clock = clock;
     this.waitingMax = waitingMax;
-    this.waiting = new Queue(waitingMax);
   }
 
-  get waitingCount(): number {
-    return this.waiting.size;
+  /** Puts a run into the mailbox, and rejects the commands that do not fit. */
+  add(run: Run<Value, Outcome>): void {
+    const { length } = run.commands;
+    const to = Math.min(length, this.waitingMax - this.waitingCount);
+    if (to > 0) this.waiting.push({ run, from: 0, to });
+    this.waitingCount += to;
+    if (to < length) run.reject(to, length, this.mailboxFull());
   }
 
-  add(command: Command<Value>, options: ProposeOptions): Promise<Outcome> {
-    return new Promise((resolve, reject) => {
-      if (!this.waiting.push({ command, options, resolve, reject })) reject(this.mailboxFull());
-    });
-  }
-
-  /** Takes proposals from the mailbox up to a size, and rejects cancelled and expired ones. */
-  take(sizeBytesMax: number): Proposal<Value, Outcome>[] {
-    const taken: Proposal<Value, Outcome>[] = [];
+  /**
+   * Takes commands from the mailbox up to a size, and rejects cancelled and expired ones. The caller must append the
+   * commands to the log from this position on.
+   */
+  place(first: Position, sizeBytesMax: number): Command<Value>[] {
+    const commands: Command<Value>[] = [];
     const nowMs = this.clock.monotonicMs();
     let sizeBytes = 0;
-    while (sizeBytes < sizeBytesMax) {
-      const proposal = this.waiting.shift();
-      if (proposal === undefined) break;
-      const reason = whyNotToExecute(proposal.options, nowMs);
+    let placed: Placed<Value, Outcome> | undefined;
+    while (sizeBytes < sizeBytesMax && this.waitingCount > 0) {
+      const span = this.waiting.first!;
+      const { run } = span;
+      const at = span.from++;
+      this.waitingCount--;
+      if (span.from === span.to) this.waiting.shift();
+      const reason = whyNotToExecute(run.options[at]!, nowMs);
       if (reason !== undefined) {
-        proposal.reject(reason);
+        run.reject(at, at + 1, reason);
         continue;
       }
-      taken.push(proposal);
-      sizeBytes += proposal.command.sizeBytes;
+      if (placed?.run !== run || placed.to !== at) {
+        placed = { run, from: at, to: at, index: first.index + commands.length, term: first.term };
+        this.placed.push(placed);
+      }
+      placed.to++;
+      commands.push(run.commands[at]!);
+      sizeBytes += run.commands[at]!.sizeBytes;
     }
-    return taken;
+    return commands;
   }
 
-  /** Records that these proposals are in the log from this index on. */
-  place(proposals: readonly Proposal<Value, Outcome>[], index: number, term: number): void {
-    for (let at = 0; at < proposals.length; at++)
-      this.placed.push({ index: index + at, term, proposal: proposals[at]! });
-  }
-
-  /** Returns the proposal of a committed entry, if it came from here. Rejects proposals whose entries were replaced. */
-  committed(index: number, term: number): Proposal<Value, Outcome> | undefined {
+  /**
+   * Whether a committed entry was proposed here. If so, `answer` or `hold` must follow. Rejects proposals whose entries
+   * were replaced.
+   */
+  isAwaited({ index, term }: Position): boolean {
     for (let placed = this.placed.first; placed !== undefined; placed = this.placed.first) {
-      if (placed.index > index) return undefined;
-      this.placed.shift();
-      if (placed.index === index && placed.term === term) return placed.proposal;
-      placed.proposal.reject(superseded());
+      if (placed.index > index) return false;
+      if (placed.index === index && placed.term === term) return true;
+      this.answer(superseded());
     }
-    return undefined;
+    return false;
   }
 
+  /** Gives the first proposal in the log its result. */
+  answer(result: Outcome | RingfoldError): void {
+    this.decideFirst(result).confirm(1);
+  }
+
+  /** Like `answer`, but the outcome becomes final only when the span that `takeHeld` returns is confirmed. */
+  hold(outcome: Outcome): void {
+    const at = this.placed.first!.from;
+    const run = this.decideFirst(outcome);
+    const last = this.held.at(-1);
+    if (last?.run === run && last.to === at) last.to++;
+    else this.held.push({ run, from: at, to: at + 1 });
+  }
+
+  get hasHeld(): boolean {
+    return this.held.length > 0;
+  }
+
+  takeHeld(): readonly Span<Value, Outcome>[] {
+    const { held } = this;
+    this.held = [];
+    return held;
+  }
+
+  /** Rejects the proposals that are not applied yet. */
   rejectAll(error: RingfoldError): void {
     const placed = this.placed.slice();
     this.placed.replace([]);
-    for (const { proposal } of placed) proposal.reject(error);
+    rejectSpans(placed, error);
     this.rejectWaiting(error);
   }
 
   /** Rejects the proposals that are not in the log yet. */
   rejectWaiting(error: RingfoldError): void {
-    for (let next = this.waiting.shift(); next !== undefined; next = this.waiting.shift()) next.reject(error);
+    const waiting = this.waiting.slice();
+    this.waiting.replace([]);
+    this.waitingCount = 0;
+    rejectSpans(waiting, error);
+  }
+
+  private decideFirst(result: Outcome | RingfoldError): Run<Value, Outcome> {
+    const placed = this.placed.first!;
+    placed.run.results[placed.from++] = result;
+    placed.index++;
+    if (placed.from === placed.to) this.placed.shift();
+    return placed.run;
   }
 
   private mailboxFull(): RingfoldError {
@@ -97,6 +178,17 @@ export class Proposals<Value, Outcome> {
       { retryAfterMs: RETRY_WHEN_FULL_MS },
     );
   }
+}
+
+export function confirmSpans<Value, Outcome>(spans: readonly Span<Value, Outcome>[]): void {
+  for (const { run, from, to } of spans) run.confirm(to - from);
+}
+
+export function rejectSpans<Value, Outcome>(
+  spans: readonly Span<Value, Outcome>[],
+  error: RingfoldError,
+): void {
+  for (const { run, from, to } of spans) run.reject(from, to, error);
 }
 
 function whyNotToExecute(options: ProposeOptions, nowMs: number): RingfoldError | undefined {

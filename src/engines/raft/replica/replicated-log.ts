@@ -20,7 +20,7 @@ import { AppliedWaiters, type Waited } from './applied-waiters.js';
 import { Command, type CommandCodec } from './command.js';
 import type { LogHost } from './log-host.js';
 import { LogTail } from './log-tail.js';
-import { type Proposal, Proposals } from './proposals.js';
+import { confirmSpans, Proposals, type Results, Run, rejectSpans, type Span } from './proposals.js';
 import { electionUnderWay, fateUnknown, notReached, stoppedBy } from './replica-refusals.js';
 import type { ReplicaRows } from './replica-rows.js';
 import { isStill, type Seen, seenOf } from './seen-raft.js';
@@ -57,17 +57,12 @@ interface Applied<Value, Outcome> {
   readonly outcome: Outcome | undefined;
 }
 
-interface Answer<Value, Outcome> {
-  readonly proposal: Proposal<Value, Outcome>;
-  readonly outcome: Outcome;
-}
-
 /** The work that waits for the batch to become durable. */
 interface BatchUnderWay<Value, Outcome> {
   readonly ready: Ready<Command<Value>>;
   /** The batch has the rows of all entries up to here. */
   readonly appliedTo: number;
-  readonly answers: readonly Answer<Value, Outcome>[];
+  readonly answers: readonly Span<Value, Outcome>[];
   readonly applied: readonly Applied<Value, Outcome>[];
   /** The batch has no log rows, only the rows that its entries produced. */
   readonly isElided: boolean;
@@ -94,8 +89,6 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
   private isPaused = false;
   /** The rows of applied entries, for the next batch. */
   private readonly waitingRows = new WaitingRows();
-  /** Answers that wait for the next batch, because no other replica has their entries. */
-  private answers: Answer<Value, Outcome>[] = [];
   /** Entries to report to the observer after that batch. */
   private appliedNow: Applied<Value, Outcome>[] = [];
   /** The configuration at the entry being applied. */
@@ -124,12 +117,16 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
 
   // ---- for the partition
 
-  propose(value: Value, proposeOptions: ProposeOptions): Promise<Outcome> {
-    const refusal = this.whyNotToPropose();
-    if (refusal !== undefined) return Promise.reject(refusal);
-    const outcome = this.proposals.add(Command.of(value, this.options.codec), proposeOptions);
-    this.options.loop.wake(this);
-    return outcome;
+  propose(value: Value, options: ProposeOptions): Promise<Outcome> {
+    return new Promise((resolve, reject) =>
+      this.offer([value], [options], ([result]) =>
+        result instanceof RingfoldError ? reject(result) : resolve(result as Outcome),
+      ),
+    );
+  }
+
+  proposeAll(values: readonly Value[], options: readonly ProposeOptions[]): Promise<Results<Outcome>> {
+    return new Promise((resolve) => this.offer(values, options, resolve));
   }
 
   get appliedIndex(): number {
@@ -240,7 +237,7 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
     this.machine = machine;
     // The snapshot includes everything that the old rows lack.
     this.waitingRows.clear();
-    for (const { proposal } of takeAll(this.answers)) proposal.reject(fateUnknown());
+    rejectSpans(this.proposals.takeHeld(), fateUnknown());
     this.appliedNow = [];
     this.lastApplied = undefined;
     this.raft.restore(metadata);
@@ -295,7 +292,7 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
     this.failure ??= error;
     this.proposals.rejectAll(error);
     this.applied.rejectAll(error);
-    for (const { proposal } of takeAll(this.answers)) proposal.reject(error);
+    rejectSpans(this.proposals.takeHeld(), error);
     for (const listener of this.listeners) listener();
   }
 
@@ -312,7 +309,7 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
     const { raft, tail } = this;
     return (
       raft.isReadyDue ||
-      this.answers.length > 0 ||
+      this.proposals.hasHeld ||
       (this.applied.isAwaited && raft.hasReady) ||
       tail.hasSurplus(raft.applied) ||
       (this.proposals.waitingCount > 0 && this.canPropose)
@@ -329,7 +326,7 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
     const isElided = this.isOnlyReplica && appliedTo === this.raft.lastIndex;
     if (isElided) this.writeNoLog(batch, ready);
     else this.writeLog(batch, ready);
-    const [answers, applied] = [takeAll(this.answers), takeAll(this.appliedNow)];
+    const [answers, applied] = [this.proposals.takeHeld(), takeAll(this.appliedNow)];
     this.underWay = { ready, appliedTo, answers, applied, isElided };
     this.stopFor(error);
   }
@@ -343,7 +340,7 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
     if (this.failure === undefined) this.persisted(underWay);
     // An only voter still serves reads, and they see the rows of this batch.
     else this.applied.advance(underWay.appliedTo);
-    for (const { proposal, outcome } of underWay.answers) proposal.resolve(outcome);
+    confirmSpans(underWay.answers);
     if (this.failure === undefined) this.pump();
   }
 
@@ -351,24 +348,36 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
     const answers = this.underWay?.answers ?? [];
     this.underWay = undefined;
     this.machine.discard();
-    for (const { proposal } of answers) proposal.reject(error);
+    rejectSpans(answers, error);
     if (this.failure === undefined) this.askSuccessor();
     this.close(error);
   }
 
   // ---- private
 
-  private proposeWaiting(sizeBytesMax: number): void {
-    if (this.proposals.waitingCount === 0 || !this.canPropose) return;
-    const taken = this.proposals.take(sizeBytesMax);
-    if (taken.length === 0) return;
-    const position = this.raft.propose(taken.map(({ command }) => command));
-    if (typeof position === 'string') {
-      const refusal = this.whyNotToPropose() ?? electionUnderWay();
-      for (const { reject } of taken) reject(refusal);
+  private offer(
+    values: readonly Value[],
+    options: readonly ProposeOptions[],
+    onDone: (results: Results<Outcome>) => void,
+  ): void {
+    const { codec, loop } = this.options;
+    const refusal = this.whyNotToPropose();
+    if (refusal !== undefined || values.length === 0) {
+      onDone(values.map(() => refusal!));
       return;
     }
-    this.proposals.place(taken, position.index, position.term);
+    const commands = values.map((value) => Command.of(value, codec));
+    this.proposals.add(new Run(commands, options, onDone));
+    loop.wake(this);
+  }
+
+  private proposeWaiting(sizeBytesMax: number): void {
+    const { raft, proposals } = this;
+    if (proposals.waitingCount === 0 || !this.canPropose) return;
+    const commands = proposals.place({ index: raft.lastIndex + 1, term: raft.term }, sizeBytesMax);
+    if (commands.length === 0) return;
+    const position = raft.propose(commands);
+    assert(typeof position !== 'string', 'a leader that has no reason to refuse takes proposals');
   }
 
   /** Returns the applied index that the batch will make durable. */
@@ -406,7 +415,7 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
   private apply(committed: readonly Entry<Command<Value>>[]): RingfoldError | undefined {
     const { proposals, machine, waitingRows, rows } = this;
     for (const entry of committed) {
-      const proposal = proposals.committed(entry.index, entry.term);
+      const isAwaited = proposals.isAwaited(entry);
       let outcome: Outcome | undefined;
       this.applying = entry;
       if (entry.kind === 'command') {
@@ -414,10 +423,10 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
           outcome = machine.apply(entry.payload.take(), entry.index, waitingRows);
         } catch (thrown) {
           const error = RingfoldError.from(thrown);
-          proposal?.reject(stoppedBy(error, this.isOnlyReplica));
+          if (isAwaited) proposals.answer(stoppedBy(error, this.isOnlyReplica));
           return error;
         }
-        if (proposal !== undefined) this.answer(proposal, outcome);
+        if (isAwaited) this.answer(outcome);
       } else if (entry.kind === 'configuration') {
         this.configuration = entry.configuration;
         rows.putConfiguration(waitingRows, entry.configuration);
@@ -432,9 +441,9 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
   }
 
   /** An entry on a majority is already safe. An only voter's entry is safe once its batch is durable. */
-  private answer(proposal: Proposal<Value, Outcome>, outcome: Outcome): void {
-    if (this.isOnlyVoter) this.answers.push({ proposal, outcome });
-    else proposal.resolve(outcome);
+  private answer(outcome: Outcome): void {
+    if (this.isOnlyVoter) this.proposals.hold(outcome);
+    else this.proposals.answer(outcome);
   }
 
   private persisted({ isElided, ready, applied }: BatchUnderWay<Value, Outcome>): void {
