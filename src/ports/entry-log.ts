@@ -1,5 +1,5 @@
 import type { Entry } from '../core/raft/types.js';
-import type { RowBatch } from './storage.js';
+import type { RowBatch } from './row-batch.js';
 
 /** An entry of a replica's log, with its content encoded. */
 export interface LoggedEntry {

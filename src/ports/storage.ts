@@ -1,7 +1,9 @@
 import type { EntryLog } from './entry-log.js';
 import type { ByteRange, RowScan, ScanOptions } from './key-value-store.js';
+import type { RowBatch } from './row-batch.js';
 
 export type { ByteRange, Row, RowScan, ScanOptions } from './key-value-store.js';
+export type { RowBatch } from './row-batch.js';
 
 /**
  * Checked storage: what partitions and the node's loop work with. Every row carries a CRC32 over key and value,
@@ -36,12 +38,6 @@ export interface Storage {
 
 /** open: all works. stopped: reads only, after a failed write. */
 export type StorageState = 'open' | 'stopped' | 'closed';
-
-export interface RowBatch {
-  put(key: Uint8Array, value: Uint8Array): void;
-  delete(key: Uint8Array): void;
-  readonly sizeBytes: number;
-}
 
 export interface CountedBatch extends RowBatch {
   /** Rows that it puts or deletes. */
