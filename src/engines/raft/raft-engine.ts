@@ -109,7 +109,7 @@ export class RaftEngine implements Engine<LocalPartitions> {
     });
     const writes = new BackgroundWriter(groupCommit);
     const slots = new SlotRegistry(storage, writes);
-    const common = { clock, logger, cluster, peers, membership, storage, writes, slots };
+    const common = { clock, logger, cluster, peers, membership, storage, groupCommit, writes, slots };
     this.storage = storage;
     this.groupCommit = groupCommit;
     this.writes = writes;
@@ -119,7 +119,7 @@ export class RaftEngine implements Engine<LocalPartitions> {
     const groups = new GroupRuntime({
       ...settings,
       ...common,
-      ...{ groupCommit, frames, random, observer: parts.observer },
+      ...{ frames, random, observer: parts.observer },
       seed: Buffer.from(random.uuid()).readUInt32BE(),
       logTailBytesPerGroup: settings.logTailBytesPerPartition,
       machineOf: (group, slot) => this.machineOf(group, slot),

@@ -1,9 +1,10 @@
 import type { ClusterRecord } from '../../../core/cluster/record.js';
 import { RingfoldError } from '../../../core/errors.js';
-import { FEATURE_LEVEL } from '../../../core/feature-levels.js';
+import { FEATURE_LEVEL, FEATURE_LEVELS } from '../../../core/feature-levels.js';
 import type { BackgroundWrites } from '../../../ports/background-writes.js';
 import type { ServiceAddresses } from '../../../ports/engine.js';
 import type { Storage } from '../../../ports/storage.js';
+import type { GroupCommit } from '../commit/group-commit.js';
 import type { RaftParts, RaftSettings } from '../raft-parts.js';
 import type { OpeningReplicas } from '../replica/opening-replicas.js';
 import type { SlotRegistry } from '../replica/slot-registry.js';
@@ -19,6 +20,7 @@ export interface ClusterMembershipOptions extends IntroductionsOptions {
   settings: RaftSettings;
   storage: Storage;
   writes: BackgroundWrites;
+  groupCommit: Pick<GroupCommit, 'useEntryLog'>;
   slots: SlotRegistry;
   opening: OpeningReplicas;
   proposals: ClusterProposals;
@@ -151,16 +153,25 @@ export class ClusterMembership implements Enrollment {
     proposals.propose({ kind: 'update_member', member: profile }).catch(() => undefined);
   }
 
-  /** Marks the data directory after an upgrade, even if the node was down during the upgrade. */
+  /**
+   * Marks the data directory after an upgrade, even if the node was down during the upgrade. The write-ahead log starts
+   * only then, because older software would ignore it.
+   */
   keepOlderSoftwareOut(): void {
     const featureLevel = this.options.cluster.record?.featureLevel ?? FEATURE_LEVEL_MIN;
     if (featureLevel <= this.levelOnDisk) return;
     const before = this.levelOnDisk;
     this.levelOnDisk = featureLevel;
-    this.options.parts.keepOlderSoftwareOut?.(featureLevel).catch(() => {
-      // The disk may be full. The next call retries.
-      this.levelOnDisk = before;
-    });
+    const { parts, groupCommit } = this.options;
+    Promise.resolve(parts.keepOlderSoftwareOut?.(featureLevel)).then(
+      () => {
+        if (featureLevel >= FEATURE_LEVELS.writeAheadLog) groupCommit.useEntryLog();
+      },
+      () => {
+        // The disk may be full. The next call retries.
+        this.levelOnDisk = before;
+      },
+    );
   }
 
   /**

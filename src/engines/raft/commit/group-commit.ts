@@ -1,6 +1,6 @@
 import { RingfoldError } from '../../../core/errors.js';
 import type { Cancel, Clock } from '../../../ports/clock.js';
-import type { RowBatch } from '../../../ports/storage.js';
+import type { RowBatch, Storage } from '../../../ports/storage.js';
 import type { OutgoingFrames } from './outgoing-frames.js';
 import type { StorageSupervisor } from './storage-supervisor.js';
 
@@ -19,7 +19,7 @@ export interface BatchMember {
 export type CommitMeter = (durationMs: number, sizeBytes: number, rowCount: number) => void;
 
 export interface GroupCommitOptions {
-  storage: Pick<StorageSupervisor, 'batch' | 'commit' | 'handleFailure'>;
+  storage: Pick<Storage, 'batch' | 'commit' | 'entryLog'> & Pick<StorageSupervisor, 'handleFailure'>;
   clock: Clock;
   batchSizeBytesMax: number;
   /** Flushed around each commit, so that messages do not wait for the next event loop turn. */
@@ -50,6 +50,7 @@ export class GroupCommit {
   private lastMembers = 0;
   private cancelTimer: Cancel | undefined;
   private isScheduled = false;
+  private wantsEntryLog = false;
   private turn: Promise<void> = Promise.resolve();
   private failure: RingfoldError | undefined;
   /** Set once the node has metrics. */
@@ -98,6 +99,12 @@ export class GroupCommit {
     if (this.failure !== undefined || this.due.has(member) || this.patient.has(member)) return;
     this.patient.set(member, this.batches);
     if (!this.isScheduled) this.scheduleNextPatient();
+  }
+
+  /** Starts the store's write-ahead log before the next batch. Older software must be kept out by now. */
+  useEntryLog(): void {
+    this.wantsEntryLog = true;
+    if (this.background !== undefined) this.wake(this.background);
   }
 
   /** Resumes writing after the store was reopened. */
@@ -151,6 +158,7 @@ export class GroupCommit {
     const { storage, clock, batchSizeBytesMax } = this.options;
     const contributors: BatchMember[] = [];
     try {
+      if (this.wantsEntryLog && storage.entryLog?.isInUse === false) await storage.entryLog.begin();
       const batch = storage.batch();
       this.collect(batch, batchSizeBytesMax, contributors);
       this.lastMembers = contributors.length;

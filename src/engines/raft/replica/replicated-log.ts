@@ -64,7 +64,7 @@ interface BatchUnderWay<Value, Outcome> {
   readonly appliedTo: number;
   readonly answers: readonly Span<Value, Outcome>[];
   readonly applied: readonly Applied<Value, Outcome>[];
-  /** The batch has no log rows, only the rows that its entries produced. */
+  /** The batch has no entries, only the rows that they produced. */
   readonly isElided: boolean;
 }
 
@@ -312,6 +312,7 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
       this.proposals.hasHeld ||
       (this.applied.isAwaited && raft.hasReady) ||
       tail.hasSurplus(raft.applied) ||
+      this.rows.entries.hasObsoleteRows(raft.applied) ||
       (this.proposals.waitingCount > 0 && this.canPropose)
     );
   }
@@ -324,8 +325,12 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
     for (const message of this.raft.takeMessages()) this.options.host.send(this, message);
     const appliedTo = this.writeRows(batch);
     const isElided = this.isOnlyReplica && appliedTo === this.raft.lastIndex;
-    if (isElided) this.writeNoLog(batch, ready);
-    else this.writeLog(batch, ready);
+    if (ready.truncateFrom !== undefined) {
+      this.tail.truncate(ready.truncateFrom);
+      this.rows.entries.truncate(batch, ready.truncateFrom);
+    }
+    if (isElided) this.writeNoLog(batch, ready, appliedTo);
+    else this.writeLog(batch, ready, appliedTo);
     const [answers, applied] = [this.proposals.takeHeld(), takeAll(this.appliedNow)];
     this.underWay = { ready, appliedTo, answers, applied, isElided };
     this.stopFor(error);
@@ -391,24 +396,21 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
     return lastApplied.index;
   }
 
-  /** Omits the log rows, because the entries' own rows are in the same batch (docs/internals/decisions/0008). */
-  private writeNoLog(batch: RowBatch, { hardState }: Ready<Command<Value>>): void {
-    this.rows.deleteEntriesTo(batch, Number.POSITIVE_INFINITY);
+  /** Omits the entries, because the rows that they became are in the same batch (docs/internals/decisions/0008). */
+  private writeNoLog(batch: RowBatch, { hardState }: Ready<Command<Value>>, appliedTo: number): void {
+    this.rows.entries.release(batch, appliedTo, appliedTo);
     this.rows.putState(batch, hardState, undefined);
     this.tail.clear();
   }
 
-  private writeLog(batch: RowBatch, ready: Ready<Command<Value>>): void {
-    const { rows } = this;
-    if (ready.truncateFrom !== undefined) this.tail.truncate(ready.truncateFrom);
-    for (const entry of ready.entries) this.tail.add(entry.index, sizeOf(entry));
-    rows.putEntries(batch, ready.entries, ready.truncateFrom);
-    const surplus = this.tail.takeSurplus(this.raft.applied);
-    if (surplus !== undefined) {
-      rows.deleteEntriesTo(batch, surplus);
-      this.raft.compact(surplus);
-    }
-    rows.putState(batch, ready.hardState, this.raft.logStart);
+  private writeLog(batch: RowBatch, ready: Ready<Command<Value>>, appliedTo: number): void {
+    const { raft, rows, tail } = this;
+    for (const entry of ready.entries) tail.add(entry.index, sizeOf(entry));
+    const surplus = tail.takeSurplus(raft.applied);
+    if (surplus !== undefined) raft.compact(surplus);
+    rows.entries.append(batch, ready.entries);
+    rows.entries.release(batch, appliedTo, raft.logStart.index);
+    rows.putState(batch, ready.hardState, raft.logStart);
   }
 
   /** Returns the error that stops this replica, if any. */

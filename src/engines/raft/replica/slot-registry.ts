@@ -67,8 +67,10 @@ export class SlotRegistry {
     this.put(batch);
   }
 
-  /** Marks the slot for clearing. Call it for the batch that stops using the slot. */
+  /** Marks the slot for clearing, and releases its entries. Call it for the batch that stops using the slot. */
   discard(batch: RowBatch, slot: number): void {
+    const { entryLog } = this.storage;
+    if (entryLog?.isInUse) entryLog.release(batch, slot, Number.POSITIVE_INFINITY);
     this.discarded.add(slot);
     this.put(batch);
   }
