@@ -267,10 +267,11 @@ function readProbeFromWire({ round, groups }: ringfold.internal.IReadProbe) {
   };
 }
 
-function readConfirmationFromWire({ round, groups }: ringfold.internal.IReadConfirmation) {
+function readConfirmationFromWire({ round, groups, promiseMs }: ringfold.internal.IReadConfirmation) {
   return {
     round: round ?? 0,
     groups: (groups ?? []).map(({ group, replica }) => ({ group: group ?? 0, replica: replica ?? 0 })),
+    promiseMs: promiseMs ?? 0,
   };
 }
 

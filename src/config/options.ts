@@ -102,6 +102,9 @@ export const OPTIONS = {
     '600ms',
     'Time without contact before followers elect a new leader, plus a random delay of up to 50 %. Must be at least 3 times --heartbeat-ms.',
   ),
+  confirmEveryRead: toggle(
+    'Ask a majority before every linearizable read instead of using leases, so that reads do not depend on clocks. Set it on all nodes.',
+  ),
   replaceAfterMs: duration(
     '1s',
     '30d',

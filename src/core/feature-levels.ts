@@ -41,6 +41,8 @@ export const FEATURE_LEVELS = {
   rowBackups: 7,
   /** Entries and rows go to a write-ahead log, which older software would ignore. */
   writeAheadLog: 7,
+  /** Confirmations of a leader carry a promise not to vote, so that it can read without asking again. */
+  readLeases: 7,
 } as const;
 
 /** The highest level that this software knows. New clusters and their data directories start at it. */

@@ -1,3 +1,4 @@
+import { DRIFT_MARGIN } from '../../src/engines/raft/commit/read-leases.js';
 import type { Prng } from '../../src/lib/prng.js';
 import { CALM_NETWORK, type NetworkOptions } from './network-options.js';
 import type { SimTuning } from './sim-node.js';
@@ -74,6 +75,9 @@ export interface FaultProfile {
   beginsWhole: boolean;
 }
 
+/** Two clocks that are off by this share in opposite directions use up the margin of a lease. */
+export const LEASE_DRIFT_MAX = DRIFT_MARGIN / 2;
+
 /** Each further node costs time. */
 const SIZES = [
   { nodeCount: 1, founderCount: 1, weight: 10 },
@@ -98,6 +102,7 @@ export function drawFaultProfile(random: Prng): FaultProfile {
   const hasReadersOfAll = subscriberCount + askerCount > 0;
   const consumerCount = hasReadersOfAll ? 0 : random.pick([0, 1, 2, 3]);
   const seldom = () => maybe(random, () => random.between(200, 3000));
+  const clockDriftMax = random.pick([0, 0.001, LEASE_DRIFT_MAX, 0.3]);
   const profile: FaultProfile = {
     nodeCount,
     founderCount,
@@ -129,7 +134,7 @@ export function drawFaultProfile(random: Prng): FaultProfile {
     huntMsMean: random.pick([1, 3, 10, 100]),
     outageMsMean: random.pick(nodeCount < QUORUM_LEFT_FROM ? [10, 50, 150] : [30, 100, 300]),
     clockSkewMsMax: random.pick([10, 1000, 3_600_000]),
-    clockDriftMax: random.pick([0, 0.001, 0.3]),
+    clockDriftMax,
     tuning: {
       logEntriesMax: random.pick([4, 8, 40, 1000]),
       appendBytesMax: random.pick([1, 300, 64 * 1024]),
@@ -139,6 +144,7 @@ export function drawFaultProfile(random: Prng): FaultProfile {
       tailCommitsMax: random.pick([1, 4, 1000]),
       stepEventsMax: random.pick([2, 8, 1000]),
       retainedEvents: hasReadersOfAll ? 0 : maybe(random, () => random.pick([1, 8])),
+      confirmEveryRead: clockDriftMax > LEASE_DRIFT_MAX,
     },
   };
   if (consumerCount === 0) return profile;

@@ -225,6 +225,7 @@ export class RaftReplicaNode implements SimNode {
     const readConfirmation = {
       round,
       groups: confirmed.map(({ group }) => ({ group, replica: raft.replicaId })),
+      promiseMs: 0,
     };
     this.ports.peers.send(fromNodeId, encodePeerFrame({ ...EMPTY_FRAME, readConfirmation }));
   }

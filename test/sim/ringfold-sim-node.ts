@@ -72,6 +72,7 @@ export class RingfoldSimNode implements SimNode {
       replicationFactor,
       heartbeatMs,
       electionTimeoutMs,
+      confirmEveryRead: ports.tuning.confirmEveryRead,
       replaceAfterMs,
       join: this.isFounder ? [] : ports.nodeIds.slice(0, seedsMax).map((nodeId) => `${nodeId}.sim:7946`),
       snapshotBytesPerSecond: ports.tuning.snapshotBytesPerSecond,

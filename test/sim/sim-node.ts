@@ -74,6 +74,8 @@ export interface SimTuning {
   readonly stepEventsMax: number;
   /** Streams keep their latest events, a few more than so many. 0: all of them. */
   readonly retainedEvents: number;
+  /** The nodes use no leases. */
+  readonly confirmEveryRead?: boolean;
 }
 
 /** What a node tells of its replicas that its frames do not show. */

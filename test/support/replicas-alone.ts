@@ -127,6 +127,7 @@ export class ReplicasAlone {
         roundTimeoutMs: 150,
         waitMaxMs: 2000,
         firstRound: 1,
+        promise: () => undefined,
       }),
       storage: shown,
       writes: this.writes,

@@ -69,7 +69,11 @@ const frame: fc.Arbitrary<PeerFrame<EncodedPayload>> = fc.record({
     { nil: undefined },
   ),
   readConfirmation: fc.option(
-    fc.record({ round: number, groups: fc.array(fc.record({ group: id, replica: id }), { maxLength: 3 }) }),
+    fc.record({
+      round: number,
+      groups: fc.array(fc.record({ group: id, replica: id }), { maxLength: 3 }),
+      promiseMs: id,
+    }),
     { nil: undefined },
   ),
   troubles: fc.array(fc.record({ group: id, replica: id, isQuarantined: fc.boolean() }), { maxLength: 3 }),

@@ -39,6 +39,7 @@ describe('without a word of the user', () => {
       readLog: '',
       heartbeatMs: 150,
       electionTimeoutMs: 600,
+      confirmEveryRead: false,
       replaceAfterMs: 300_000,
       snapshotBytesPerSecond: 64 * 1024 ** 2,
       concurrentMoves: 4,

@@ -15,6 +15,8 @@ class Leader implements ReadGroup {
   readonly sent: { nodeId: string; probe: ReadProbe }[] = [];
   term = 5;
   readonly replicaId = 1;
+  readonly configurationIndex = 1;
+  readonly mayHoldLease = true;
   role: ReadGroup['role'] = 'leader';
   others = ['b', 'c'];
   readonly rounds: ReadRounds;
@@ -27,6 +29,7 @@ class Leader implements ReadGroup {
       roundTimeoutMs: ROUND_TIMEOUT_MS,
       waitMaxMs: WAIT_MAX_MS,
       firstRound,
+      promise: () => undefined,
     });
   }
 
@@ -43,6 +46,8 @@ class Leader implements ReadGroup {
     return new Set(replicas).size * 2 > this.others.length + 1;
   }
 
+  promiseNoElection(): void {}
+
   /** What is deferred runs. */
   async turn(): Promise<void> {
     await this.clock.advance(0);
@@ -50,7 +55,7 @@ class Leader implements ReadGroup {
 
   /** Node b confirms these groups of a round. */
   confirm(round: number, groups: readonly number[], replica = 2): void {
-    this.rounds.onConfirmation({ round, groups: groups.map((group) => ({ group, replica })) });
+    this.rounds.onConfirmation({ round, groups: groups.map((group) => ({ group, replica })), promiseMs: 0 });
   }
 
   /** `1 b`: node b in round 1. */
@@ -261,6 +266,7 @@ describe('a probe of another node', () => {
     expect(leader.rounds.answer({ round: 8, groups })).toEqual({
       round: 8,
       groups: [{ group: 1, replica: 1 }],
+      promiseMs: 0,
     });
   });
 });

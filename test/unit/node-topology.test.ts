@@ -169,7 +169,7 @@ describe('the outbox', () => {
   });
 
   it('sends every confirmation, one a frame', async () => {
-    for (const round of [1, 2]) outbox.readConfirmation('b', { round, groups: [] });
+    for (const round of [1, 2]) outbox.readConfirmation('b', { round, groups: [], promiseMs: 0 });
     await clock.advance(0);
     expect(frames.map(({ frame }) => frame.readConfirmation?.round)).toEqual([1, 2]);
   });

@@ -27,6 +27,8 @@ export interface ReadProbe {
 export interface ReadConfirmation {
   readonly round: number;
   readonly groups: readonly { readonly group: number; readonly replica: ReplicaId }[];
+  /** For this long these replicas neither vote nor campaign. 0 if they promise nothing. */
+  readonly promiseMs: number;
 }
 
 /** Reports a replica that cannot take part in its group. */

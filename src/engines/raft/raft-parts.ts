@@ -24,6 +24,7 @@ export interface RaftSettings {
   eraseWithinMs: number;
   heartbeatMs: number;
   electionTimeoutMs: number;
+  confirmEveryRead?: boolean;
   replaceAfterMs: number;
   snapshotBytesPerSecond: number;
   concurrentMoves: number;

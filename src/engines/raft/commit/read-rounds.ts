@@ -4,9 +4,17 @@ import type { ReplicaId } from '../../../core/raft/types.js';
 import type { Clock } from '../../../ports/clock.js';
 import type { Raft } from '../consensus/raft.js';
 import type { OutgoingFrames } from './outgoing-frames.js';
+import { type LeaseHolder, type Moment, ReadLeases } from './read-leases.js';
 
-/** The part of a replica's Raft state that a round reads. */
-export type ReadGroup = Pick<Raft<unknown>, 'replicaId' | 'term' | 'role' | 'configuration' | 'isQuorum'>;
+/** The part of a replica's Raft state that a round uses. */
+export type ReadGroup = LeaseHolder &
+  Pick<Raft<unknown>, 'replicaId' | 'role' | 'configuration' | 'isQuorum' | 'promiseNoElection'>;
+
+/** How long a replica promises not to vote, and the number of ticks that take at least that long. */
+export interface PromiseLength {
+  readonly durationMs: number;
+  readonly ticks: number;
+}
 
 export interface ReadRoundsOptions {
   clock: Clock;
@@ -22,6 +30,8 @@ export interface ReadRoundsOptions {
    * their probes when it reconnects, and that answer proves nothing about the current term.
    */
   firstRound: number;
+  /** Returns what this node promises, or undefined while it neither supports nor holds leases. */
+  promise: () => PromiseLength | undefined;
 }
 
 /** Reads of one group that wait together. */
@@ -37,6 +47,8 @@ interface Pending {
   readonly term: number;
   readonly waiters: Waiter[];
   readonly confirmedBy: Set<ReplicaId>;
+  /** The shortest promise among this node's own and the confirmations so far. */
+  promiseMs: number;
   /** The waiter that further reads join until the round begins. */
   joined: Waiter | undefined;
   asked: readonly string[];
@@ -46,6 +58,7 @@ interface Pending {
 
 interface Round {
   readonly groups: Map<number, Pending>;
+  readonly sentAt: Moment;
   /** The round is recent, and its answers are expected at any moment. */
   isQuick: boolean;
   cancelTimer: () => void;
@@ -64,9 +77,10 @@ const SLOW_MS = 30_000;
  * Raft's read index, for all groups of a node together. A round asks other nodes whether they are still in the given
  * term of each group. A read that arrives after a round was sent waits for the next one, because only a later probe
  * proves that no other leader was elected before the read. A round asks just enough nodes for a quorum, and the rest if
- * those are slow.
+ * those are slow. If the answers carry promises, the round also yields a lease.
  */
 export class ReadRounds {
+  readonly leases: ReadLeases;
   private readonly options: ReadRoundsOptions;
   private readonly rounds = new Map<number, Round>();
   private next = new Map<number, Pending>();
@@ -78,6 +92,10 @@ export class ReadRounds {
   constructor(options: ReadRoundsOptions) {
     this.options = options;
     this.lastRound = options.firstRound - 1;
+    this.leases = new ReadLeases(options.clock, (group, term) => {
+      this.pendingOf(group, term);
+      this.schedule();
+    });
   }
 
   /** The number of rounds since the node started. */
@@ -94,17 +112,20 @@ export class ReadRounds {
     return waiter.promise;
   }
 
-  /** Confirms the groups of another node's probe whose term matches here. */
+  /** Confirms the groups of another node's probe whose term matches here, and binds them by this node's promise. */
   answer(probe: ReadProbe): ReadConfirmation {
+    const promise = this.options.promise();
     const groups: { group: number; replica: ReplicaId }[] = [];
     for (const { group, term } of probe.groups) {
       const own = this.groupOf(group);
-      if (own !== undefined && own.term === term) groups.push({ group, replica: own.replicaId });
+      if (own?.term !== term) continue;
+      if (promise !== undefined) own.promiseNoElection(promise.ticks);
+      groups.push({ group, replica: own.replicaId });
     }
-    return { round: probe.round, groups };
+    return { round: probe.round, groups, promiseMs: promise?.durationMs ?? 0 };
   }
 
-  onConfirmation({ round: number, groups }: ReadConfirmation): void {
+  onConfirmation({ round: number, groups, promiseMs }: ReadConfirmation): void {
     const round = this.rounds.get(number);
     if (round === undefined) return;
     for (const { group, replica } of groups) {
@@ -112,11 +133,15 @@ export class ReadRounds {
       const own = this.groupOf(group);
       if (pending === undefined || own === undefined) continue;
       pending.confirmedBy.add(replica);
+      pending.promiseMs = Math.min(pending.promiseMs, promiseMs);
       if (!own.isQuorum(pending.confirmedBy)) continue;
       round.groups.delete(group);
-      if (own.role === 'leader' && own.term === pending.term)
-        for (const { resolve } of pending.waiters) resolve();
-      else giveUp(pending.waiters, leaderChanged());
+      if (own.role !== 'leader' || own.term !== pending.term) {
+        giveUp(pending.waiters, leaderChanged());
+        continue;
+      }
+      if (pending.promiseMs > 0) this.leases.grant(group, own, round.sentAt, pending.promiseMs);
+      for (const { resolve } of pending.waiters) resolve();
     }
     if (round.groups.size === 0) this.end(number, round);
   }
@@ -143,6 +168,7 @@ export class ReadRounds {
       waiters: [],
       joined: undefined,
       confirmedBy: new Set(),
+      promiseMs: this.options.promise()?.durationMs ?? 0,
       asked: [],
       spared: [],
     };
@@ -205,7 +231,7 @@ export class ReadRounds {
     const { clock } = this.options;
     // Defer once more, because answers may be queued in the event loop behind this timer.
     const cancelTimer = clock.schedule(SPARED_MS, () => clock.defer(() => this.askSpared(number)));
-    this.rounds.set(number, { groups, isQuick: true, cancelTimer });
+    this.rounds.set(number, { groups, sentAt: this.leases.now(), isQuick: true, cancelTimer });
     this.send(number, probes);
   }
 

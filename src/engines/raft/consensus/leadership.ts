@@ -25,6 +25,7 @@ export class Leadership<Payload> {
   private readonly firstIndex: number;
   private tickNumber = 0;
   private transfer: Transfer | undefined;
+  private hasSentTimeoutNow = false;
   /** Set when there may be something to send: new entries, room in a window or a later commit index. */
   private hasUpdates = true;
   private readonly matchIndexes: number[] = [];
@@ -44,6 +45,11 @@ export class Leadership<Payload> {
 
   get isTransferring(): boolean {
     return this.transfer !== undefined;
+  }
+
+  /** Stays true after a transfer is abandoned, because its `timeout_now` can arrive at any later time. */
+  get hasAskedSuccessor(): boolean {
+    return this.hasSentTimeoutNow;
   }
 
   /** Returns the index of the first new entry. */
@@ -157,7 +163,7 @@ export class Leadership<Payload> {
    * likely to have the longest log, since no other can win. Undefined when there is no other voter.
    */
   successorRequest(): Message<Payload> | undefined {
-    const { id, term, configurations } = this.state;
+    const { configurations } = this.state;
     const rank = (progress: Progress) =>
       progress.state === 'replicating' && this.isActive(progress) ? progress.nextIndex : progress.matchIndex;
     let successor: Progress | undefined;
@@ -167,7 +173,7 @@ export class Leadership<Payload> {
         successor && (rank(progress) - rank(successor) || progress.heardAtTick - successor.heardAtTick);
       if (lead === undefined || lead > 0) successor = progress;
     }
-    return successor && { kind: 'timeout_now', from: id, to: successor.replica.id, term };
+    return successor && this.timeoutNow(successor.replica.id);
   }
 
   reportUnreachable(replica: ReplicaId): void {
@@ -250,8 +256,12 @@ export class Leadership<Payload> {
     if (transfer === undefined || transfer.isAsked) return;
     if (this.find(transfer.to)?.matchIndex !== this.state.log.lastIndex) return;
     transfer.isAsked = true;
-    const { id, term, outbox } = this.state;
-    outbox.send({ kind: 'timeout_now', from: id, to: transfer.to, term });
+    this.state.outbox.send(this.timeoutNow(transfer.to));
+  }
+
+  private timeoutNow(to: ReplicaId): Message<Payload> {
+    this.hasSentTimeoutNow = true;
+    return { kind: 'timeout_now', from: this.state.id, to, term: this.state.term };
   }
 
   private isActive(progress: Progress): boolean {

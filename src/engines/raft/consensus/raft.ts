@@ -21,6 +21,7 @@ import type { RaftOptions } from './options.js';
 import { isQuorumOf } from './quorum.js';
 import type { ProposalRefusal, RaftRefusal, TransferRefusal } from './refusals.js';
 import { ReplicaState } from './replica-state.js';
+import { VotePromise } from './vote-promise.js';
 
 /** A snapshot that the leader says this replica needs. */
 export interface SnapshotOffer {
@@ -40,6 +41,7 @@ export interface SnapshotOffer {
 export class Raft<Payload> {
   private readonly state: ReplicaState<Payload>;
   private readonly timer: ElectionTimer;
+  private readonly promise = new VotePromise<Payload>();
   private candidacy: Candidacy<Payload> | undefined;
   private leadership: Leadership<Payload> | undefined;
   private offer: SnapshotOffer | undefined;
@@ -140,7 +142,13 @@ export class Raft<Payload> {
   }
 
   step(message: Message<Payload>): void {
-    if (message.to !== this.state.id || !this.admits(message)) return;
+    if (message.to !== this.state.id) return;
+    // A leader gives up its lease before it requests a transfer, so the promise does not hold against that election.
+    if (message.kind === 'vote_request' && !message.isTransfer && this.isBoundByPromise) {
+      this.promise.postpone(message);
+      return;
+    }
+    if (!this.admits(message)) return;
     switch (message.kind) {
       case 'vote_request':
         // A repeated request from a candidate that has already won changes nothing.
@@ -179,6 +187,7 @@ export class Raft<Payload> {
   }
 
   tick(): void {
+    if (this.promise.tick()) for (const request of this.promise.takePostponed()) this.step(request);
     if (this.leadership !== undefined) {
       this.leadership.tick();
       if (this.leadership.hasLostQuorum) {
@@ -187,7 +196,7 @@ export class Raft<Payload> {
         if (request !== undefined) this.state.outbox.send(request);
         this.resign();
       }
-    } else if (this.timer.tick()) {
+    } else if (this.timer.tick() && !this.isBoundByPromise) {
       if (this.state.mayCampaign) this.preElect();
       else this.missLeader();
     }
@@ -195,7 +204,7 @@ export class Raft<Payload> {
 
   /** Campaigns as if the election timeout had passed. An only voter leads at once. */
   campaign(): void {
-    if (this.leadership === undefined && this.state.mayCampaign) this.preElect();
+    if (this.leadership === undefined && this.state.mayCampaign && !this.isBoundByPromise) this.preElect();
   }
 
   /**
@@ -270,8 +279,9 @@ export class Raft<Payload> {
 
   /**
    * Reports that the replica's process seems to have ended. If it was the leader, this replica shortens its election
-   * timeout and stops refusing votes. After a false report, it follows the leader again at its next message. Replicas
-   * without such a report still refuse their votes, so one broken connection cannot depose a leader.
+   * timeout and stops refusing votes, once its promise has ended. After a false report, it follows the leader again at
+   * its next message. Replicas without such a report still refuse their votes, so one broken connection cannot depose
+   * a leader.
    */
   reportGone(replica: ReplicaId): void {
     if (this.leadership !== undefined) this.leadership.reportUnreachable(replica);
@@ -352,6 +362,21 @@ export class Raft<Payload> {
   /** Whether this replica is still in the term, and so has not voted for a later leader. */
   confirmsTerm(term: number): boolean {
     return this.state.term === term;
+  }
+
+  /** Promises to neither vote nor campaign for this many ticks, unless a leader hands over (§6.4.1). */
+  promiseNoElection(ticks: number): void {
+    this.promise.extend(ticks);
+    // Pre-votes that are still on their way would make this replica vote for itself.
+    this.candidacy = undefined;
+  }
+
+  /**
+   * Whether the promises of a majority prove that no other leader exists. They do not once this leader has asked for a
+   * successor, or while the voters may be changing.
+   */
+  get mayHoldLease(): boolean {
+    return this.leadership?.hasAskedSuccessor === false && !this.isConfigurationPending;
   }
 
   /** Uses the configuration in force. A leader must include its own id to be counted. */
@@ -504,6 +529,11 @@ export class Raft<Payload> {
   private lead(): void {
     this.follow(this.state.id);
     this.leadership = new Leadership(this.state);
+  }
+
+  /** An only voter is free: the leader that made it one gave up its lease with that change. */
+  private get isBoundByPromise(): boolean {
+    return this.promise.isInForce && !this.isOnlyVoter;
   }
 
   /** Whether writing an entry also commits it. */

@@ -1,4 +1,5 @@
 import { RingfoldError } from '../../../core/errors.js';
+import { FEATURE_LEVELS } from '../../../core/feature-levels.js';
 import type { LeaderUpdate } from '../../../core/raft/frame.js';
 import type { PeerTransport } from '../../../ports/peer-transport.js';
 import type { OutgoingFrames } from '../commit/outgoing-frames.js';
@@ -20,6 +21,7 @@ export interface GroupRuntimeOptions
   seed: number;
   heartbeatMs: number;
   electionTimeoutMs: number;
+  confirmEveryRead?: boolean;
   snapshotBytesPerSecond: number;
   messageBounds?: MessageBounds;
   /** Called when the local replica of a group is opened, replaced or removed. */
@@ -81,6 +83,7 @@ export class GroupRuntime {
       roundTimeoutMs: READ_ROUND_TIMEOUT_MS,
       waitMaxMs: READ_WAIT_MAX_MS,
       firstRound: seed,
+      promise: () => (this.usesLeases ? this.timing.promise : undefined),
     });
     const replicas = new Replicas({ ...options, open, rounds: this.rounds, timing: this.timing });
     this.replicas = replicas;
@@ -157,6 +160,11 @@ export class GroupRuntime {
   close(error: RingfoldError): void {
     this.rounds.close(error);
     this.replicas.close(error);
+  }
+
+  private get usesLeases(): boolean {
+    const { confirmEveryRead, cluster } = this.options;
+    return !confirmEveryRead && cluster.featureLevel >= FEATURE_LEVELS.readLeases;
   }
 
   private handleChange(group: number): void {

@@ -6,6 +6,7 @@ import type { Logger } from '../../../ports/logger.js';
 import type { Random } from '../../../ports/random.js';
 import type { KnownCluster } from '../cluster/known-cluster.js';
 import type { OutgoingFrames } from '../commit/outgoing-frames.js';
+import type { LeaseHolder } from '../commit/read-leases.js';
 import type { ReadRounds } from '../commit/read-rounds.js';
 import type { Raft } from '../consensus/raft.js';
 import type { Command } from './command.js';
@@ -24,7 +25,7 @@ export interface LogHostOptions {
 
 interface HostedLog {
   readonly group: number;
-  readonly raft: Pick<Raft<unknown>, 'configuration' | 'replicaId'>;
+  readonly raft: Pick<Raft<unknown>, 'configuration' | 'replicaId'> & LeaseHolder;
 }
 
 /** Connects the logs of a node to everything outside their groups: other nodes, read rounds and listeners. */
@@ -59,6 +60,11 @@ export class LogHost {
   /** Resolves when a quorum has confirmed, after this call, that the local replica leads the group in this term. */
   confirmLeadership(group: number, term: number): Promise<void> {
     return this.options.rounds.confirm(group, term);
+  }
+
+  /** Whether a lease proves that the local replica leads its group now. Using a lease keeps it renewed. */
+  useLease({ group, raft }: HostedLog): boolean {
+    return this.options.rounds.leases.use(group, raft);
   }
 
   notOwner(group: number): RingfoldError {

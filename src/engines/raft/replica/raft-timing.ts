@@ -1,5 +1,6 @@
 import type { Configuration, ReplicaId } from '../../../core/raft/types.js';
 import { Prng } from '../../../lib/prng.js';
+import type { PromiseLength } from '../commit/read-rounds.js';
 import type { RaftOptions } from '../consensus/options.js';
 
 export type MessageBounds = Pick<RaftOptions<never>, 'appendBytesMax' | 'inFlightMessagesMax'>;
@@ -26,10 +27,21 @@ const APPEND_BYTES_MAX = 512 * 1024;
  */
 const UNCOMMITTED_BYTES_MAX = 64 * 1024 * 1024;
 
+/**
+ * The longest promise not to vote. No option changes it, because a node that restarts with other options must still
+ * keep its promises. A failover can wait this long.
+ */
+const PROMISE_MS_MAX = 150;
+/** Short election timeouts get shorter promises. */
+const PROMISES_PER_ELECTION_TIMEOUT = 4;
+
 /** The timing and limits that all groups of a node share. */
 export class RaftTiming {
   readonly tickMs: number;
   readonly electionTimeoutMs: number;
+  /** What this node promises a leader that confirms its leadership. */
+  readonly promise: PromiseLength;
+  readonly longestPromise: PromiseLength;
   private readonly heartbeatTicks: number;
   private readonly electionTicks: { min: number; max: number };
   private readonly seed: number;
@@ -43,6 +55,9 @@ export class RaftTiming {
     this.heartbeatTicks = Math.max(1, Math.round(heartbeatMs / tickMs));
     const min = Math.max(this.heartbeatTicks * 2, Math.round(electionTimeoutMs / tickMs));
     this.electionTicks = { min, max: Math.round(1.5 * min) + 1 };
+    const promiseMs = Math.floor(electionTimeoutMs / PROMISES_PER_ELECTION_TIMEOUT);
+    this.promise = promiseLength(Math.min(promiseMs, PROMISE_MS_MAX), tickMs);
+    this.longestPromise = promiseLength(PROMISE_MS_MAX, tickMs);
     this.seed = seed;
     this.messageBounds = messageBounds;
   }
@@ -77,6 +92,11 @@ export class RaftTiming {
       },
     };
   }
+}
+
+/** The first tick may come at once, so it does not count. The others are at least `tickMs` apart. */
+function promiseLength(durationMs: number, tickMs: number): PromiseLength {
+  return { durationMs, ticks: 1 + Math.ceil(durationMs / tickMs) };
 }
 
 /**

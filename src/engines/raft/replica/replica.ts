@@ -202,6 +202,8 @@ export class Replica {
       newMark: () => host.logs.newMark(),
     });
     opened = raft;
+    // Promises are not stored, so the replica keeps the longest one that it can have made before it was closed.
+    raft.promiseNoElection(host.timing.longestPromise.ticks);
     host.logs.observer?.restored(group, replicaId, persisted.hardState, raft.lastIndex);
     return new ReplicatedLog({
       group,

@@ -163,7 +163,9 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
     // became the only voter may have been acknowledged from other disks, so those must be applied first.
     if (hasAppliedAlone) return undefined;
     if (isOnlyVoter) return this.caughtUp(configurationIndex);
-    return this.options.host.confirmLeadership(this.group, read.term).then(() => this.caughtUp(read.index));
+    const { host } = this.options;
+    if (host.useLease(this)) return read.index <= this.applied.index ? undefined : this.caughtUp(read.index);
+    return host.confirmLeadership(this.group, read.term).then(() => this.caughtUp(read.index));
   }
 
   whenApplied(index: number): Promise<void> | undefined {
