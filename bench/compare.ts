@@ -1,6 +1,6 @@
 import { type Scale, type Spread, spreadOf, withDirectory } from './harness.js';
 import { type Contender, type Operation, type Peer, whyNotHere } from './peers/peer.js';
-import { startRingfold } from './ringfold-nodes.js';
+import { type RunningRingfold, startRingfold } from './ringfold-nodes.js';
 
 /** A kind of work that Ringfold and its peers do, by so many callers. */
 export interface Contest {
@@ -8,6 +8,8 @@ export interface Contest {
   readonly callers: readonly number[];
   /** What is looked up is warm: the first time is another scenario's matter. The first warm-up reaches every customer. */
   readonly isWarm?: boolean;
+  /** The peers that take part. Default: all of the comparison. */
+  readonly peers?: readonly Peer[];
   operationsOf(contender: Contender): readonly Operation[];
 }
 
@@ -28,14 +30,17 @@ export interface Comparison {
   readonly skipped: readonly string[];
 }
 
-export interface ComparisonOptions {
-  readonly nodeCount: number;
-  readonly nodeArguments?: readonly string[];
+export interface ContestOptions {
   readonly eventCount?: number;
   readonly orders?: number;
   readonly peers: readonly Peer[];
   readonly contests: readonly Contest[];
   readonly note?: (what: string) => void;
+}
+
+export interface ComparisonOptions extends ContestOptions {
+  readonly nodeCount: number;
+  readonly nodeArguments?: readonly string[];
 }
 
 interface Duel {
@@ -56,26 +61,35 @@ export async function compare(options: ComparisonOptions, scale: Scale): Promise
     const ringfold = await startRingfold({ ...cluster, customers, eventCount, orders });
     try {
       await ringfold.cluster.balanced();
-      const duels: Duel[] = [];
-      const skipped: string[] = [];
-      for (const peer of options.peers) {
-        const why = whyNotHere(peer);
-        if (why !== undefined) skipped.push(why);
-        else duels.push(...(await against(peer, ringfold, options, scale)));
-      }
-      duels.push(...(await alone(duels, ringfold, options, scale)));
-      await ringfold.check();
-      return { figures: figuresOf(duels, ringfold, options.contests), skipped };
+      return await compareRunning(ringfold, options, scale);
     } finally {
       await ringfold.stop();
     }
   });
 }
 
+/** As `compare`, with a Ringfold that is already running. */
+export async function compareRunning(
+  ringfold: RunningRingfold,
+  options: ContestOptions,
+  scale: Scale,
+): Promise<Comparison> {
+  const duels: Duel[] = [];
+  const skipped: string[] = [];
+  for (const peer of options.peers) {
+    const why = whyNotHere(peer);
+    if (why !== undefined) skipped.push(why);
+    else duels.push(...(await against(peer, ringfold, options, scale)));
+  }
+  duels.push(...(await alone(duels, ringfold, options, scale)));
+  await ringfold.check();
+  return { figures: figuresOf(duels, ringfold, options.contests), skipped };
+}
+
 async function against(
   peer: Peer,
   ringfold: Contender,
-  { contests, eventCount, orders, note }: ComparisonOptions,
+  { contests, eventCount, orders, note }: ContestOptions,
   scale: Scale,
 ): Promise<Duel[]> {
   return await withDirectory(async (directory) => {
@@ -89,6 +103,7 @@ async function against(
       const duels: Duel[] = [];
       const name = `${peer.name} ${running.version}`;
       for (const contest of contests) {
+        if (contest.peers?.includes(peer) === false) continue;
         for (const operation of contest.operationsOf(running)) {
           for (const callers of contest.callers) {
             note?.(`${contest.scenario}, callers: ${callers}, beside ${name}: ${operation.how}`);
@@ -108,7 +123,7 @@ async function against(
 async function alone(
   duels: readonly Duel[],
   ringfold: Contender,
-  { contests, note }: ComparisonOptions,
+  { contests, note }: ContestOptions,
   scale: Scale,
 ): Promise<Duel[]> {
   const missing = contests.filter((contest) => !duels.some((one) => one.contest === contest));

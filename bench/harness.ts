@@ -1,5 +1,5 @@
 import { execFileSync } from 'node:child_process';
-import { existsSync, rmSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync } from 'node:fs';
 import { mkdtemp, rm } from 'node:fs/promises';
 import { cpus, tmpdir, totalmem } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -93,6 +93,12 @@ export async function closedLoop(
   return performance.now() - startedAtMs;
 }
 
+export async function secondsOf(work: () => Promise<unknown>): Promise<number> {
+  const startedAtMs = performance.now();
+  await work();
+  return (performance.now() - startedAtMs) / 1000;
+}
+
 const directories = new Set<string>();
 
 /** Removed after the work, and when the run is interrupted. */
@@ -122,6 +128,13 @@ export function packageRoot(): string {
 /** A result that is wrong makes its speed worthless. */
 export function checkThat(condition: boolean, what: string): void {
   if (!condition) throw new Error(`benchmark result is wrong: ${what}`);
+}
+
+/** A process's resident memory without mapped files. Linux only; NaN elsewhere. */
+export function anonymousMemoryMib(pid: number | undefined): number {
+  if (process.platform !== 'linux') return Number.NaN;
+  const status = readFileSync(`/proc/${pid}/status`, 'utf8');
+  return Number(/RssAnon:\s+(\d+)/.exec(status)?.[1]) / 1024;
 }
 
 export function describeMachine(): Record<string, string | number> {

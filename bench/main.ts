@@ -8,13 +8,15 @@ import { renderResults, renderTables } from './report.js';
 import { runScenarios } from './run-scenarios.js';
 import type { Scenario } from './scenario.js';
 import { SCENARIOS } from './scenarios/index.js';
+import { summaryScenario } from './scenarios/summary.js';
 import { killServers } from './server-process.js';
 
 const RESULTS_FILE = join(packageRoot(), 'bench', 'RESULTS.md');
 const CHARTS_DIRECTORY = join(packageRoot(), 'bench', 'charts');
 
 const USAGE = `Usage: npm run bench -- [--only SCENARIO ...] [--peers] [--small] [--json] [--out FILE] [--results] [--list]
-Default: all scenarios. Results are checked; a wrong one ends the run.
+Default: all scenarios but the summary. Results are checked; a wrong one ends the run.
+The main figures in less than ten minutes: --peers --only summary
   --only     run this scenario; may be given more than once
   --list     list the scenarios
   --peers    beside Redis, PostgreSQL, etcd and NATS, as far as they are installed
@@ -77,7 +79,9 @@ async function run(): Promise<void> {
 function chosen(names: readonly string[]): readonly Scenario[] {
   const unknown = names.find((name) => !SCENARIOS.some((scenario) => scenario.name === name));
   if (unknown !== undefined) refuse(`there is no scenario '${unknown}'; --list lists them`);
-  return names.length === 0 ? SCENARIOS : SCENARIOS.filter(({ name }) => names.includes(name));
+  // The summary repeats what the other scenarios measure.
+  if (names.length === 0) return SCENARIOS.filter((scenario) => scenario !== summaryScenario);
+  return SCENARIOS.filter(({ name }) => names.includes(name));
 }
 
 function writeCharts(directory: string, charts: readonly Chart[]): void {

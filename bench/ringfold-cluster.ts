@@ -4,7 +4,7 @@ import { type AdminClient, connectAdmin, type PartitionView } from '../src/clien
 import { checkThat, packageRoot } from './harness.js';
 import { ServerProcess } from './server-process.js';
 
-const MAIN = join(packageRoot(), 'dist', 'main.js');
+export const MAIN = join(packageRoot(), 'dist', 'main.js');
 const SETTLED_WITHIN_MS = 120_000;
 const POLL_INTERVAL_MS = 250;
 /** Of a node that was killed or has just begun. */
@@ -145,6 +145,19 @@ export class RingfoldCluster {
 
   async stop(): Promise<void> {
     await Promise.all(this.nodes.map(({ server }) => server.stop()));
+  }
+}
+
+/** Starts a cluster for the work, and stops it afterwards. */
+export async function withCluster<Result>(
+  options: ClusterOptions,
+  work: (cluster: RingfoldCluster) => Promise<Result>,
+): Promise<Result> {
+  const cluster = await RingfoldCluster.start(options);
+  try {
+    return await work(cluster);
+  } finally {
+    await cluster.stop();
   }
 }
 

@@ -23,15 +23,17 @@ const LOOKUPS_PER_BATCH = 500;
 const ORDERS_PER_BATCH = 2000;
 const CONSUMER_CONCURRENCY = 256;
 /** A batch shares the machine with all others. The first question to an index or projection waits until it is built. */
-export const patiently = { deadlineMs: 120_000 };
+export const patiently = { deadlineMs: 600_000 };
 
 export interface RingfoldOptions extends ClusterOptions {
   /** How many are looked up, and how many are appended to. */
   customers: number;
-  /** Of each customer who is looked up. Default: `EVENTS_PER_CUSTOMER`. */
+  /** Events of each customer who is looked up; 0 if nobody is. Default: `EVENTS_PER_CUSTOMER`. */
   eventCount?: number;
   /** Events that the revenue is the sum of; needs `REVENUE_MODEL`. Default: none. */
   orders?: number;
+  /** The directory already holds the customers who are looked up. */
+  isFilled?: boolean;
 }
 
 /** Ringfold, running and holding the customers, and its one client. */
@@ -51,11 +53,11 @@ export const REVENUE_MODEL = ['--model', join(packageRoot(), 'bench', 'revenue-m
 
 /** Ringfold as its users have it: a process a node, and the client in this process. */
 export async function startRingfold(options: RingfoldOptions): Promise<RunningRingfold> {
-  const { customers, eventCount, orders = 0 } = options;
+  const { customers, eventCount, orders = 0, isFilled = false } = options;
   const cluster = await RingfoldCluster.start(options);
   const client = connect({ addresses: cluster.addresses });
   try {
-    await fill(client, customers, eventCount);
+    if (eventCount !== 0 && !isFilled) await fill(client, customers, eventCount);
     await fillOrders(client, orders);
     return running(client, cluster, options);
   } catch (error) {

@@ -35,7 +35,7 @@ export interface PeerOptions {
   directory: string;
   /** How many are looked up, and how many are appended to. */
   customers: number;
-  /** Of each customer who is looked up. Only PostgreSQL is given another number than `EVENTS_PER_CUSTOMER`. */
+  /** Events of each customer who is looked up. Redis takes only `EVENTS_PER_CUSTOMER`, or 0 if nobody is looked up. */
   eventCount?: number;
   /** Events that the revenue is the sum of. Default: none. */
   orders?: number;

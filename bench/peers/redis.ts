@@ -19,7 +19,7 @@ export const redis: Peer = {
   programs: ['redis-server'],
   debianPackage: 'redis-server',
 
-  async start({ directory, customers }) {
+  async start({ directory, customers, eventCount }) {
     const [port] = await freePorts(1);
     const server = new ServerProcess(programOf(redis, 'redis-server'), [
       ...['--port', String(port), '--bind', '127.0.0.1', '--dir', directory],
@@ -41,7 +41,7 @@ export const redis: Peer = {
         if (client.status !== 'ready') await client.connect();
         await client.ping();
       });
-      await fill(client, customers);
+      if (eventCount !== 0) await fill(client, customers);
       return running(client, server, customers);
     } catch (error) {
       client.disconnect();

@@ -69,7 +69,12 @@ async function costs(directory: string, nodeCount: number, scale: Scale): Promis
   }
 }
 
-async function perCall(ringfold: RunningRingfold, { call }: Operation, scale: Scale): Promise<Usage[]> {
+/** Returns what one call uses, for each repetition. */
+export async function perCall(
+  ringfold: RunningRingfold,
+  { call }: Operation,
+  scale: Scale,
+): Promise<Usage[]> {
   await closedLoop(CALLERS, scale.comparison.customers, call);
   const runs: Usage[] = [];
   for (let i = 0; i < scale.repetitions; i++) {

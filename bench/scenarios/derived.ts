@@ -84,6 +84,12 @@ export const derivedScenario: Scenario = {
   },
 };
 
+/** What the index that each append changes costs. */
+export function measureChangingIndex(run: Run): Promise<Measurement[]> {
+  run.note(LAST_ORDER.what);
+  return withDirectory((directory) => measure(directory, LAST_ORDER, run));
+}
+
 async function measure(directory: string, kept: Kept, { scale }: Run): Promise<Measurement[]> {
   const { partitions } = scale.comparison;
   const start = (name: string, nodeArguments: readonly string[] = []) =>
@@ -104,17 +110,19 @@ async function measure(directory: string, kept: Kept, { scale }: Run): Promise<M
       const beside = ordersOf(node, scale, kept);
       await alone.place();
       await beside.place();
-      const [throughputs, cpuTimes]: [number[], number[]] = [[], []];
+      const [throughputs, cpuTimes, extrasUs]: [number[], number[], number[]] = [[], [], []];
       for (let i = 0; i < scale.repetitions; i++) {
         const [less, more] = [await alone.place(), await beside.place()];
         throughputs.push((less.durationMs / more.durationMs) * 100);
         cpuTimes.push((more.cpuUs / less.cpuUs) * 100);
+        extrasUs.push((more.cpuUs - less.cpuUs) / APPENDS[scale.name]);
       }
       await alone.check();
       await beside.check();
       return [
         measurement(`append throughput with ${kept.what}`, '% of without', throughputs),
         measurement(`CPU time of the node with ${kept.what}`, '% of without', cpuTimes),
+        measurement(`CPU time of an append with ${kept.what}`, 'µs more', extrasUs),
       ];
     } finally {
       await node.stop();

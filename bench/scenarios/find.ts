@@ -12,7 +12,7 @@ const ORDERS: Record<Scale['name'], number> = { full: 1_000_000, small: 2000 };
 /** One after the other, for each p50. */
 const CALLS: Record<Scale['name'], number> = { full: 2000, small: 20 };
 
-const FINDS: Contest = {
+export const FINDS: Contest = {
   scenario: 'customers found by email, one node',
   callers: CALLERS,
   isWarm: true,

@@ -1,6 +1,7 @@
 import type { Scenario } from '../scenario.js';
 import { accessScenario } from './access.js';
 import { appendsScenario } from './appends.js';
+import { bulkScenario } from './bulk.js';
 import { consumersScenario } from './consumers.js';
 import { costScenario } from './cost.js';
 import { derivedScenario } from './derived.js';
@@ -11,20 +12,23 @@ import { growthByEventSize } from './growth-event-size.js';
 import { growthByEvents } from './growth-events.js';
 import { growthByNodes } from './growth-nodes.js';
 import { httpScenario } from './http.js';
+import { indexBuildScenario } from './index-build.js';
 import { lookupPatternsScenario } from './lookup-patterns.js';
 import { lookupsScenario } from './lookups.js';
-import { largerThanCacheScenario, manyCustomersScenario } from './many-customers.js';
+import { largerThanCacheScenario, manyCustomersScenario, manyWritersScenario } from './many-customers.js';
 import { nodeAddScenario } from './node-add.js';
 import { oneNodeScenario } from './one-node.js';
 import { openLoopScenario } from './open-loop.js';
 import { startupScenario } from './startup.js';
 import { subscriptionScenario } from './subscription.js';
+import { summaryScenario } from './summary.js';
 import { threeNodesScenario } from './three-nodes.js';
 import { updatesScenario } from './updates.js';
 import { valuesScenario } from './values.js';
 
 /** In the order in which they run. */
 export const SCENARIOS: readonly Scenario[] = [
+  summaryScenario,
   oneNodeScenario,
   threeNodesScenario,
   costScenario,
@@ -34,8 +38,11 @@ export const SCENARIOS: readonly Scenario[] = [
   lookupPatternsScenario,
   manyCustomersScenario,
   largerThanCacheScenario,
+  manyWritersScenario,
   httpScenario,
   findScenario,
+  indexBuildScenario,
+  bulkScenario,
   updatesScenario,
   valuesScenario,
   subscriptionScenario,

@@ -1,7 +1,8 @@
-import { type Contest, compare } from '../compare.js';
+import { type Comparison, type Contest, compare } from '../compare.js';
 import { type Scale, SEED } from '../harness.js';
 import { postgresql } from '../peers/postgresql.js';
-import type { Scenario } from '../scenario.js';
+import { redis } from '../peers/redis.js';
+import type { Run, Scenario } from '../scenario.js';
 
 const CUSTOMERS: Record<Scale['name'], number> = { full: 500_000, small: 50 };
 const EVENT_COUNT = 10;
@@ -21,6 +22,41 @@ export const largerThanCacheScenario = lookupsOfMany({
   caches: 'caches of 8 MiB',
   nodeArguments: ['fold', 'customer', 'store'].flatMap((cache) => [`--${cache}-cache-bytes`, '8MiB']),
 });
+
+const WRITERS: Record<Scale['name'], number> = { full: 300_000, small: 50 };
+const WRITING_CALLERS = 256;
+
+export const manyWritersScenario: Scenario = {
+  name: 'many-writers',
+  about: 'appends to 300,000 customers, beside Redis',
+  peers: [redis],
+
+  conditions: ({ name, repetitions, comparison: { warmUpMs, durationMs } }) => ({
+    nodes: [1],
+    clients: 1,
+    callers: [WRITING_CALLERS],
+    data: `${WRITERS[name]} customers`,
+    warmUp: `${warmUpMs} ms, and once every customer`,
+    duration: `${durationMs} ms, alternating with the peer`,
+    repetitions,
+    seed: SEED,
+  }),
+
+  run: async (run) => ({ comparison: await compareManyWriters(run) }),
+};
+
+/** Each measured append goes to a customer who exists, and who has had none for a long time. */
+export async function compareManyWriters({ scale, peers, note }: Run): Promise<Comparison> {
+  const customers = WRITERS[scale.name];
+  const contest: Contest = {
+    scenario: `durable appends to ${customers.toLocaleString('en-US')} customers, one node`,
+    callers: [WRITING_CALLERS],
+    isWarm: true,
+    operationsOf: ({ appends }) => appends,
+  };
+  const options = { nodeCount: 1, eventCount: 0, peers, contests: [contest], note };
+  return await compare(options, { ...scale, comparison: { ...scale.comparison, customers } });
+}
 
 interface Variant {
   readonly name: string;

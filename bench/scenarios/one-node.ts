@@ -5,24 +5,24 @@ import { PEERS_OF_ONE_NODE } from '../peers/index.js';
 import type { Scenario } from '../scenario.js';
 import { mixedOperations } from './mixed.js';
 
-const CONTESTS: readonly Contest[] = [
-  {
-    scenario: 'lookups of a customer of 20 events, one node',
-    callers: [64, 256],
-    isWarm: true,
-    operationsOf: ({ lookups }) => lookups,
-  },
-  {
-    scenario: 'durable appends, one node',
-    callers: [1, 64, 256],
-    operationsOf: ({ appends }) => appends,
-  },
-  {
-    scenario: 'nine lookups to an append, one node',
-    callers: [64],
-    operationsOf: mixedOperations,
-  },
-];
+export const LOOKUPS: Contest = {
+  scenario: 'lookups of a customer of 20 events, one node',
+  callers: [64, 256],
+  isWarm: true,
+  operationsOf: ({ lookups }) => lookups,
+};
+
+export const APPENDS: Contest = {
+  scenario: 'durable appends, one node',
+  callers: [1, 64, 256],
+  operationsOf: ({ appends }) => appends,
+};
+
+export const MIXED: Contest = {
+  scenario: 'nine lookups to an append, one node',
+  callers: [64],
+  operationsOf: mixedOperations,
+};
 
 /** One node as its users have it, a process of its own, beside caches and databases of one node. */
 export const oneNodeScenario: Scenario = {
@@ -42,6 +42,6 @@ export const oneNodeScenario: Scenario = {
   }),
 
   run: async ({ scale, peers, note }) => ({
-    comparison: await compare({ nodeCount: 1, peers, contests: CONTESTS, note }, scale),
+    comparison: await compare({ nodeCount: 1, peers, contests: [LOOKUPS, APPENDS, MIXED], note }, scale),
   }),
 };

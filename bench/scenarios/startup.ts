@@ -1,22 +1,19 @@
-import { type ChildProcess, spawn } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { connect } from '../../src/client/index.js';
 import { customerIdOf, fill, startBenchNode } from '../fixture.js';
 import {
+  anonymousMemoryMib,
   checkThat,
   type Measurement,
   measurement,
-  packageRoot,
   type Scale,
   SEED,
   withDirectory,
 } from '../harness.js';
+import { MAIN } from '../ringfold-cluster.js';
 import type { Scenario } from '../scenario.js';
-
-const MAIN = join(packageRoot(), 'dist', 'main.js');
 
 /** A node process on a large store: time until it serves, and memory. */
 export const startupScenario: Scenario = {
@@ -85,19 +82,12 @@ async function startOnce(directory: string, customers: number, eventsPerCustomer
       first.status === 'found' && Number(first.revision) === eventsPerCustomer - 1,
       'the first lookup',
     );
-    const anonymousMib = anonymousMemoryMib(child);
+    const anonymousMib = anonymousMemoryMib(child.pid);
     const ids = Array.from({ length: customers }, (_, at) => customerIdOf(at, customers));
     for (let i = 0; i < ids.length; i += 500) await client.getMany(ids.slice(i, i + 500));
-    return { seconds, anonymousMib, anonymousMibInUse: anonymousMemoryMib(child) };
+    return { seconds, anonymousMib, anonymousMibInUse: anonymousMemoryMib(child.pid) };
   } finally {
     child.kill('SIGTERM');
     await once(child, 'close');
   }
-}
-
-/** Resident memory that is not of files. Linux only; NaN elsewhere. */
-function anonymousMemoryMib({ pid }: ChildProcess): number {
-  if (process.platform !== 'linux') return Number.NaN;
-  const status = readFileSync(`/proc/${pid}/status`, 'utf8');
-  return Number(/RssAnon:\s+(\d+)/.exec(status)?.[1]) / 1024;
 }

@@ -4,19 +4,18 @@ import { SEED } from '../harness.js';
 import { PEERS_OF_THREE_NODES } from '../peers/index.js';
 import type { Scenario } from '../scenario.js';
 
-const CONTESTS: readonly Contest[] = [
-  {
-    scenario: 'linearizable lookups of a customer of 20 events, three nodes',
-    callers: [64, 256],
-    isWarm: true,
-    operationsOf: ({ lookups }) => lookups,
-  },
-  {
-    scenario: 'appends acknowledged by a majority, three nodes',
-    callers: [1, 64, 256],
-    operationsOf: ({ appends }) => appends,
-  },
-];
+export const REPLICATED_LOOKUPS: Contest = {
+  scenario: 'linearizable lookups of a customer of 20 events, three nodes',
+  callers: [64, 256],
+  isWarm: true,
+  operationsOf: ({ lookups }) => lookups,
+};
+
+export const REPLICATED_APPENDS: Contest = {
+  scenario: 'appends acknowledged by a majority, three nodes',
+  callers: [1, 64, 256],
+  operationsOf: ({ appends }) => appends,
+};
 
 /** Three nodes on this machine that hold everything three times, beside others that do. */
 export const threeNodesScenario: Scenario = {
@@ -36,6 +35,9 @@ export const threeNodesScenario: Scenario = {
   }),
 
   run: async ({ scale, peers, note }) => ({
-    comparison: await compare({ nodeCount: 3, peers, contests: CONTESTS, note }, scale),
+    comparison: await compare(
+      { nodeCount: 3, peers, contests: [REPLICATED_LOOKUPS, REPLICATED_APPENDS], note },
+      scale,
+    ),
   }),
 };

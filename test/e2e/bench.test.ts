@@ -72,9 +72,10 @@ function small(scenario: Scenario, peers: readonly Peer[]): Promise<Findings> {
 /** Every figure that a table or a chart shows, with its name. */
 function valuesOf({ measurements = [], latencies = [], growths = [], comparison }: Findings) {
   return [
-    // There may be none of a hundred.
+    // A share may be zero, and a difference negative.
     ...measurements.map(
-      ({ scenario, unit, median }) => [scenario, unit === '%' ? median + 1 : median] as const,
+      ({ scenario, unit, median }) =>
+        [scenario, unit === '%' || unit.endsWith(' more') ? Math.abs(median) + 1 : median] as const,
     ),
     ...latencies.flatMap(({ scenario, p50Ms, maxMs, answeredPerSecond }) =>
       [p50Ms, maxMs, answeredPerSecond].map((value) => [scenario, value] as const),

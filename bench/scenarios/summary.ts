@@ -1,0 +1,112 @@
+import { type ComparedFigure, type Comparison, type Contest, compareRunning } from '../compare.js';
+import { EVENTS_PER_CUSTOMER } from '../customers.js';
+import { type Measurement, measurement, type Scale, SEED, withDirectory } from '../harness.js';
+import { etcd } from '../peers/etcd.js';
+import { nats } from '../peers/nats.js';
+import type { Peer } from '../peers/peer.js';
+import { postgresql } from '../peers/postgresql.js';
+import { redis } from '../peers/redis.js';
+import { startRingfold } from '../ringfold-nodes.js';
+import type { Run, Scenario } from '../scenario.js';
+import { measureBulk } from './bulk.js';
+import { perCall } from './cost.js';
+import { measureChangingIndex } from './derived.js';
+import { FINDS } from './find.js';
+import { compareManyWriters } from './many-customers.js';
+import { APPENDS, LOOKUPS, MIXED } from './one-node.js';
+import { REPLICATED_APPENDS, REPLICATED_LOOKUPS } from './three-nodes.js';
+
+const DURATION_MS_MAX = 1500;
+
+const ONE_NODE = [
+  beside(redis, APPENDS, [64, 256]),
+  beside(postgresql, APPENDS, [1, 256]),
+  beside(redis, LOOKUPS, [64, 256]),
+  beside(redis, MIXED, [64]),
+  beside(postgresql, FINDS, [64]),
+];
+
+const THREE_NODES = [
+  beside(etcd, REPLICATED_APPENDS, [1, 256]),
+  beside(nats, REPLICATED_APPENDS, [256]),
+  beside(etcd, REPLICATED_LOOKUPS, [64, 256]),
+];
+
+/** Repeats the main figures of other scenarios, each beside one peer, and returns them as one table. */
+export const summaryScenario: Scenario = {
+  name: 'summary',
+  about: 'the main figures of the other scenarios in one table, in less than ten minutes',
+  peers: [redis, postgresql, etcd, nats],
+
+  conditions: (scale) => ({
+    nodes: [1, 3],
+    clients: 1,
+    callers: [1, 64, 256],
+    data: `${scale.comparison.customers} customers of ${EVENTS_PER_CUSTOMER} events, unless a row names others`,
+    warmUp: 'as in one-node, three-nodes, find, cost, many-writers, derived and bulk',
+    duration: `as there, but ${shortened(scale).comparison.durationMs} ms for a rate`,
+    repetitions: scale.repetitions,
+    seed: SEED,
+  }),
+
+  async run({ scale, peers, note }) {
+    const run = { scale: shortened(scale), peers, note };
+    const oneNode = await measureCluster(1, ONE_NODE, run);
+    const manyWriters = await compareManyWriters({ ...run, peers: peers.filter((peer) => peer === redis) });
+    const threeNodes = await measureCluster(3, THREE_NODES, run);
+    const comparisons = [oneNode.comparison, manyWriters, threeNodes.comparison];
+    return {
+      measurements: [
+        ...comparisons.flatMap(({ figures }) => figures.map(rowOf)),
+        oneNode.appendCost,
+        threeNodes.appendCost,
+        ...(await measureChangingIndex(run)),
+        ...(await measureBulk(run)),
+      ],
+      comparison: { figures: [], skipped: comparisons.flatMap(({ skipped }) => skipped) },
+    };
+  },
+};
+
+/** The contest against one peer. Where the peer has several ways to do the work, the first one competes. */
+function beside(peer: Peer, contest: Contest, callers: readonly number[]): Contest {
+  const operationsOf: Contest['operationsOf'] = (contender) => contest.operationsOf(contender).slice(0, 1);
+  return { ...contest, callers, peers: [peer], operationsOf };
+}
+
+function shortened(scale: Scale): Scale {
+  const durationMs = Math.min(scale.comparison.durationMs, DURATION_MS_MAX);
+  return { ...scale, comparison: { ...scale.comparison, durationMs } };
+}
+
+async function measureCluster(
+  nodeCount: number,
+  contests: readonly Contest[],
+  { scale, note, ...run }: Run,
+): Promise<{ comparison: Comparison; appendCost: Measurement }> {
+  const { customers, partitions } = scale.comparison;
+  const peers = run.peers.filter((peer) => contests.some((contest) => contest.peers?.includes(peer)));
+  const what = `CPU time of an append, client and ${nodeCount === 1 ? 'one node' : `${nodeCount} nodes`}`;
+  return await withDirectory(async (directory) => {
+    note(what);
+    const ringfold = await startRingfold({ directory, customers, partitions, nodeCount });
+    try {
+      await ringfold.cluster.balanced();
+      // The cost is measured first, because the contest of searches leaves an index behind.
+      const usages = await perCall(ringfold, ringfold.append, scale);
+      const costsUs = usages.map(({ clientCpuUs, nodesCpuUs }) => clientCpuUs + nodesCpuUs);
+      const comparison = await compareRunning(ringfold, { peers, contests, note }, scale);
+      return { comparison, appendCost: measurement(what, 'µs', costsUs) };
+    } finally {
+      await ringfold.stop();
+    }
+  });
+}
+
+/** Ringfold's figure becomes its rate, and a peer's figure becomes the ratio of the two. */
+function rowOf({ scenario, callers, system, perSecond, ratio }: ComparedFigure): Measurement {
+  const what = `${scenario}, ${callers} ${callers === 1 ? 'caller' : 'callers'}`;
+  return ratio === undefined
+    ? { scenario: what, unit: '1/s', ...perSecond }
+    : { scenario: what, unit: `× ${system}`, ...ratio };
+}
