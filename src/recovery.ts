@@ -1,5 +1,5 @@
 /** Puts the adapters together for `ringfold recover`, which checks the data directory of a stopped node. */
-import { rm } from 'node:fs/promises';
+import { readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { CheckedStorage } from './adapters/checked-storage.js';
 import { directoryError } from './adapters/data-directory/directory-error.js';
@@ -7,10 +7,14 @@ import { lockDirectory } from './adapters/data-directory/directory-lock.js';
 import { readOrUndefined, requireIdentity } from './adapters/data-directory/identity-file.js';
 import { type DataDirectoryLayout, layoutOf } from './adapters/data-directory/layout.js';
 import { SalvageFile } from './adapters/data-directory/salvage-file.js';
+import { segmentFileName } from './adapters/data-directory/segment-files.js';
 import { exists, finishTakeOver, takeOver, timestampText } from './adapters/data-directory/take-over.js';
 import { LevelDbStore } from './adapters/leveldb/leveldb-store.js';
 import { rescueStore } from './adapters/leveldb/rescue/rescue-store.js';
+import { isReadFailure } from './adapters/leveldb/verify/finding.js';
 import { verifyFiles } from './adapters/leveldb/verify-files.js';
+import type { Segments } from './adapters/logged-storage/replay.js';
+import { salvageLog } from './adapters/logged-storage/salvage-log.js';
 import { pinoLogger } from './adapters/pino-logger.js';
 import { sha256Digest } from './adapters/sha256-digest.js';
 import { systemClock } from './adapters/system-clock.js';
@@ -20,6 +24,7 @@ import type { RecoverOptions, RecoveryReport } from './core/recovery-report.js';
 import { recoverStore } from './engines/raft/recovery/recover-store.js';
 import { ALL_ROWS } from './engines/raft/recovery/recovery.js';
 import { RecoveryLog } from './engines/raft/recovery/recovery-log.js';
+import type { Segment } from './ports/log-files.js';
 import type { Logger } from './ports/logger.js';
 
 export type { RecoveryReport } from './core/recovery-report.js';
@@ -101,12 +106,14 @@ class DirectoryRecovery {
       this.log.damage(`store/${file}`, offset === 0 ? what : `${what}, at byte ${offset}`);
     const damaged = [...new Set(findings.map(({ file }) => file))];
     const countOf = (ending: string) => damaged.filter((file) => file.endsWith(ending)).length;
+    const segments = await this.readSegments();
     const store = new LevelDbStore({ directory: this.layout.recovering });
     const { unmergedSizeBytesMax } = store;
     const { storage, suspicion } = await CheckedStorage.open(store, { unmergedSizeBytesMax });
     try {
       const report = await recoverStore({
         ...{ storage, suspicion, log: this.log, logger, signal },
+        salvageLog: () => salvageLog(segments, storage),
         damagedFiles: { logs: countOf('.log'), tables: countOf('.ldb') },
         // Without `acceptLoss` this is a dry run, and the copy is discarded.
         salvage: acceptLoss ? this.salvage : { line: async () => undefined },
@@ -121,6 +128,16 @@ class DirectoryRecovery {
     } finally {
       await storage.close();
     }
+  }
+
+  /** A segment that cannot be read is a loss like any other. */
+  private async readSegments(): Promise<Segments> {
+    const read = (segment: Segment) =>
+      readFile(join(this.layout.store, segmentFileName(segment))).catch((thrown) => {
+        if (isReadFailure(thrown)) return Buffer.alloc(0);
+        throw thrown;
+      });
+    return [await read(0), await read(1)];
   }
 
   private async accept(report: RecoveryReport): Promise<RecoveryReport> {

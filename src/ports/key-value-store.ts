@@ -13,7 +13,7 @@ export interface KeyValueStore {
    * The bytes are the caller's. Synchronous: for keys that are likely to be in memory.
    */
   getSync(key: Uint8Array): Uint8Array | undefined;
-  /** Rows in key order (bytewise). Each scan sees the store as it was at some moment not before its creation. */
+  /** Rows in key order (bytewise). Each scan sees the store as it was when the scan was created. */
   scan(range: ByteRange, options?: ScanOptions): RowScan;
   /** A new, empty batch. Rows put into it are not visible before `write`. */
   batch(): WriteBatch;

@@ -1,3 +1,4 @@
+import type { LoggedEntry } from './entry-log.js';
 import type { ByteRange, Row, RowScan, ScanOptions, Storage } from './storage.js';
 
 /** A row as it was found. */
@@ -10,6 +11,15 @@ export interface FoundRow extends Row {
 export interface FoundRowScan extends Omit<RowScan, 'next'> {
   /** The next 1 to `rowsMax` rows, damaged or not; empty only at the end. */
   next(rowsMax: number): Promise<FoundRow[]>;
+}
+
+/** What was found when the rows of a write-ahead log were written into a copy of its store. */
+export interface SalvagedLog {
+  readonly damage: string | undefined;
+  /** At least this many batches are lost. */
+  readonly lostBatchCount: number;
+  /** The unreleased entries, by slot. */
+  readonly entries: ReadonlyMap<number, readonly LoggedEntry[]>;
 }
 
 /** The extra access that a tool needs to salvage a damaged store. */

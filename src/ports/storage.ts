@@ -30,6 +30,7 @@ export interface Storage {
    * committed on this handle again, since LevelDB would acknowledge what the next open drops.
    */
   commit(batch: RowBatch): Promise<void>;
+  /** Gets the range's overwritten and deleted rows off the disk, and all of them out of the write-ahead log. */
   compact(range: ByteRange): Promise<void>;
   /** The range's approximate size on disk, without the latest writes. 0 for a store without a disk. */
   sizeBytes(range: ByteRange): Promise<number>;

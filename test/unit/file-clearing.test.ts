@@ -22,36 +22,42 @@ beforeEach(() => {
       storage.scansBegun += begunMeanwhile;
     },
   };
-  clearing = new FileClearing(storage, RANGES);
+  clearing = new FileClearing(RANGES);
 });
 
 describe('rows that were deleted', () => {
   it('leave the files at once when nobody reads: the files that were replaced go last', async () => {
     expect(await clearing.goOn(storage, going)).toBe(true);
-    expect(compacted).toEqual([1, 2, 0xff]);
+    expect(compacted).toEqual([0xff, 1, 2, 0xff]);
+  });
+
+  it('stay while a scan is open that began before the deletions had left the write-ahead log', async () => {
+    begunMeanwhile = 1;
+    expect(await clearing.goOn(storage, going)).toBe(false);
+    expect(compacted).toEqual([0xff]);
   });
 
   it('stay while a scan is open that had begun before, and no longer', async () => {
     storage.scansEnded = 6;
-    storage.scansBegun = 9;
     expect(await clearing.goOn(storage, going)).toBe(false);
-    expect(compacted).toEqual([]);
+    expect(compacted).toEqual([0xff]);
+    storage.scansBegun = 9;
     storage.scansEnded = 7;
     begunMeanwhile = 1;
     expect(await clearing.goOn(storage, going)).toBe(false);
-    expect(compacted).toEqual([1, 2]);
+    expect(compacted).toEqual([0xff, 1, 2]);
     // Two of them have begun during the compaction, and may have files open that are needed by nobody else.
     storage.scansEnded = 10;
     expect(await clearing.goOn(storage, going)).toBe(false);
     storage.scansEnded = 11;
     expect(await clearing.goOn(storage, going)).toBe(true);
-    expect(compacted).toEqual([1, 2, 0xff]);
+    expect(compacted).toEqual([0xff, 1, 2, 0xff]);
   });
 
   it('are begun anew with when it was stopped in between', async () => {
     let looks = 0;
     expect(await clearing.goOn(storage, () => ++looks > 1)).toBe(false);
     expect(await clearing.goOn(storage, going)).toBe(true);
-    expect(compacted).toEqual([1, 1, 2, 0xff]);
+    expect(compacted).toEqual([0xff, 1, 1, 2, 0xff]);
   });
 });

@@ -5,7 +5,7 @@ export interface DataDirectoryLayout {
   root: string;
   /** Says that this is a data directory, and of which format. */
   identityFile: string;
-  /** LevelDB's files: everything that matters. */
+  /** LevelDB's files and the write-ahead log: everything that matters. */
   store: string;
   /** An empty LevelDB whose lock is taken before anything else is read. */
   lock: string;

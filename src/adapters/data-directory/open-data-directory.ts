@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto';
 import { existsSync, statfsSync } from 'node:fs';
 import { readdir, stat, statfs } from 'node:fs/promises';
 import { join } from 'node:path';
@@ -7,10 +8,12 @@ import type { Storage } from '../../ports/storage.js';
 import { CheckedStorage } from '../checked-storage.js';
 import { LevelDbStore } from '../leveldb/leveldb-store.js';
 import { verifyFiles } from '../leveldb/verify-files.js';
+import { LoggedStorage } from '../logged-storage.js';
 import { directoryError } from './directory-error.js';
 import { lockDirectory } from './directory-lock.js';
 import { ensureIdentity, raiseFormat, readOrUndefined, writeDurably } from './identity-file.js';
 import { type DataDirectoryLayout, layoutOf } from './layout.js';
+import { SegmentFiles, segmentFileName } from './segment-files.js';
 import { finishTakeOver } from './take-over.js';
 
 export interface OpenDataDirectory {
@@ -31,6 +34,8 @@ export interface OpenDataDirectory {
 
 /** Room for the files that LevelDB creates before the first append, on top of what a reopen rewrites. */
 const ROOM_RESERVE_BYTES = 4 * 1024 * 1024;
+
+const SEGMENT_NAMES = [segmentFileName(0), segmentFileName(1)];
 
 /** Whether a node has been there before. */
 export function isDataDirectory(root: string): boolean {
@@ -64,7 +69,7 @@ async function open(root: string, storeCacheBytes: number): Promise<OpenDataDire
     // process, or spread the damage to other partitions' tables under valid checksums.
     if (damage !== undefined)
       throw untrusted(root, `${damage.file} at byte ${damage.offset}: ${damage.what}`);
-    const openStore = () => openCheckedStore(layout, storeCacheBytes);
+    const openStore = () => openStorage(layout, storeCacheBytes);
     const markSuspect = (reason: string) =>
       writeDurably(layout.suspectFile, `${JSON.stringify({ reason })}\n`);
     const hasRoom = () => hasRoomToReopen(layout.store);
@@ -80,16 +85,18 @@ async function open(root: string, storeCacheBytes: number): Promise<OpenDataDire
   }
 }
 
-async function openCheckedStore(
-  { store, root }: DataDirectoryLayout,
-  cacheSizeBytes: number,
-): Promise<Storage> {
+async function openStorage({ store, root }: DataDirectoryLayout, cacheSizeBytes: number): Promise<Storage> {
   const backend = new LevelDbStore({ directory: store, cacheSizeBytes });
   const { unmergedSizeBytesMax } = backend;
-  const { storage, suspicion } = await CheckedStorage.open(backend, { unmergedSizeBytesMax });
-  if (suspicion === undefined) return storage;
-  await storage.close();
-  throw untrusted(root, suspicion);
+  const checked = await CheckedStorage.open(backend, { unmergedSizeBytesMax });
+  if (checked.suspicion !== undefined) {
+    await checked.storage.close();
+    throw untrusted(root, checked.suspicion);
+  }
+  const newLogId = () => randomBytes(4).readUInt32BE();
+  const logged = await LoggedStorage.open(checked.storage, new SegmentFiles(store), { newLogId });
+  if (logged.suspicion !== undefined) throw untrusted(root, logged.suspicion);
+  return logged.storage;
 }
 
 async function refuseSuspect({ suspectFile, root }: DataDirectoryLayout): Promise<void> {
@@ -115,7 +122,7 @@ function freeBytesOf(directory: string): number {
   }
 }
 
-/** At its opening LevelDB writes what is in the write-ahead files into tables. */
+/** At its opening LevelDB writes what is in its write-ahead files into tables, and then gets the rows of our log. */
 async function hasRoomToReopen(store: string): Promise<boolean> {
   try {
     const { bavail, bsize } = await statfs(store);
@@ -128,7 +135,9 @@ async function hasRoomToReopen(store: string): Promise<boolean> {
 }
 
 async function writeAheadBytes(store: string): Promise<number> {
-  const names = (await readdir(store)).filter((name) => name.endsWith('.log'));
+  const names = (await readdir(store)).filter(
+    (name) => name.endsWith('.log') || SEGMENT_NAMES.includes(name),
+  );
   const sizes = await Promise.all(names.map(async (name) => (await stat(join(store, name))).size));
   return sizes.reduce((sum, size) => sum + size, 0);
 }

@@ -77,7 +77,7 @@ export class LevelBatch implements WriteBatch {
   }
 }
 
-function assertKeySize(key: Uint8Array): void {
+export function assertKeySize(key: Uint8Array): void {
   assert(
     key.length <= KEY_SIZE_BYTES_MAX,
     `a key has at most ${KEY_SIZE_BYTES_MAX} bytes, not ${key.length}`,

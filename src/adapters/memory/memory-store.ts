@@ -3,6 +3,8 @@ import { CheckedStorage } from '../checked-storage.js';
 import type { OpenDataDirectory } from '../data-directory/open-data-directory.js';
 import { toStoreError } from '../level/level-errors.js';
 import { type LevelBackend, LevelStore } from '../level/level-store.js';
+import { LoggedStorage } from '../logged-storage.js';
+import { MemoryLogFiles } from './memory-log-files.js';
 
 /** Copies on the way in and out: what a caller does to its bytes must not reach what is stored. */
 const COPIED_BYTES = {
@@ -44,12 +46,18 @@ function memoryBackend(): LevelBackend<MemoryDatabase> {
 
 /** Memory loses nothing silently, so the numbers of old batches need not be kept. */
 const UNMERGED_BYTES_MAX = 64 * 1024;
+/** Large segments save nothing where there is no disk. */
+const SEGMENT_SIZE_BYTES = 1024 * 1024;
 
 /** Storage that ends with the process, in the shape of a data directory. */
 export async function openMemoryStorage(): Promise<OpenDataDirectory> {
   const store = new MemoryStore();
-  const open = async () =>
-    (await CheckedStorage.open(store, { unmergedSizeBytesMax: UNMERGED_BYTES_MAX })).storage;
+  const files = new MemoryLogFiles();
+  const open = async () => {
+    const { storage } = await CheckedStorage.open(store, { unmergedSizeBytesMax: UNMERGED_BYTES_MAX });
+    const options = { newLogId: () => 1, segmentSizeBytes: SEGMENT_SIZE_BYTES };
+    return (await LoggedStorage.open(storage, files, options)).storage;
+  };
   return {
     storage: await open(),
     reopen: open,

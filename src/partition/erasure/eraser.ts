@@ -66,7 +66,7 @@ export class Eraser {
       // The log goes before the files are compacted: what is deleted after that stays in them.
       if (erasures.length === 0 || !(await scope.dropLog())) return 0;
       for (const erasure of erasures) await this.deleteRows(scope, erasure);
-      this.deleted = { erasures, files: new FileClearing(scope, this.rangesOf(scope, erasures)) };
+      this.deleted = { erasures, files: new FileClearing(this.rangesOf(scope, erasures)) };
     }
     const { erasures, files } = this.deleted;
     if (!(await files.goOn(scope))) return 0;

@@ -3,7 +3,7 @@ import type { ByteRange, PartitionScope } from '../scope.js';
 /** The files of a store. A scope offers this, and so does `Storage`. */
 type Files = Pick<PartitionScope, 'scansBegun' | 'scansEnded' | 'compact'>;
 
-/** Compacting this empty range makes the store delete the files that it no longer needs. */
+/** Compacting this empty range clears the write-ahead log, and makes the store delete files that it no longer needs. */
 const NO_ROWS: ByteRange = { start: Buffer.of(0xff), end: Buffer.of(0xff) };
 
 /**
@@ -16,13 +16,12 @@ const NO_ROWS: ByteRange = { start: Buffer.of(0xff), end: Buffer.of(0xff) };
  */
 export class FileClearing {
   private readonly ranges: readonly ByteRange[];
-  private readonly deletedAt: number;
+  private deletedAt: number | undefined;
   private compactedAt: number | undefined;
 
   /** @param ranges where rows were just deleted, durably */
-  constructor(files: Files, ranges: readonly ByteRange[]) {
+  constructor(ranges: readonly ByteRange[]) {
     this.ranges = ranges;
-    this.deletedAt = files.scansBegun;
   }
 
   /**
@@ -30,6 +29,11 @@ export class FileClearing {
    * @param isStopped for a caller without a scope
    */
   async goOn(files: Files, isStopped = () => false): Promise<boolean> {
+    if (this.deletedAt === undefined) {
+      // Until the deletions have left the write-ahead log, even a new scan holds on to the rows in the store.
+      await files.compact(NO_ROWS);
+      this.deletedAt = files.scansBegun;
+    }
     if (this.compactedAt === undefined) {
       if (files.scansEnded < this.deletedAt) return false;
       for (const range of this.ranges) {

@@ -54,5 +54,5 @@ async function deleteLeftovers(scope: PartitionScope): Promise<FileClearing> {
   const expiries = keys.all('expiry');
   await deleteRows(scope, expiries, ({ key }) => !keys.has(hashOfExpiry(key)));
   const derived = DERIVED_ROW_KINDS.map((kind) => keys.all(kind));
-  return new FileClearing(scope, [keys.all('entry'), ...ranges, expiries, ...derived]);
+  return new FileClearing([keys.all('entry'), ...ranges, expiries, ...derived]);
 }

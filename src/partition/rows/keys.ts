@@ -7,8 +7,9 @@
  * | batchSequence | sequence (slot 0) | written by the checked storage |
  * | replica | group (slot 0) | which replica of the group is here, and in which slot |
  * | slots | (slot 0) | slots to be used and to be cleared |
+ * | flushMark | (slot 0) | how much of the write-ahead log the store has |
  * | quarantine | | why the replica is not served |
- * | entry | index | an entry of the log |
+ * | entry | index | an entry of the log, until the store has a write-ahead log |
  * | replicaState | | term, vote, and where the log starts |
  * | configuration | | who belongs to the group, as applied |
  * | applied | | how far the log is applied |

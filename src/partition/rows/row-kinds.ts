@@ -13,6 +13,7 @@ const TABLE = {
   batchSequence: [0x02, 'store',     'other',  'stays',   'stays',   'local', 'layout',    'ignored',  'none'],
   replica:       [0x04, 'store',     'other',  'stays',   'stays',   'local', 'layout',    'ignored',  'none'],
   slots:         [0x05, 'store',     'other',  'stays',   'stays',   'local', 'layout',    'ignored',  'none'],
+  flushMark:     [0x06, 'store',     'other',  'stays',   'stays',   'local', 'layout',    'ignored',  'none'],
 
   quarantine:    [0x03, 'replica',   'other',  'stays',   'stays',   'local', 'layout',    'ignored',  'none'],
   entry:         [0x10, 'replica',   'other',  'log',     'stays',   'local', 'layout',    'ignored',  'none'],

@@ -7,8 +7,10 @@ import { shorten } from '../../../lib/shorten.js';
 import { uuidText } from '../../../lib/uuid.js';
 import { FOUNDING_KEY } from '../../../partition/rows/keys.js';
 import type { Random } from '../../../ports/random.js';
+import type { SalvagedLog } from '../../../ports/recoverable-storage.js';
 import { CLUSTER_GROUP } from '../groups.js';
 import { finishedRestoreOf, restorationOf } from './found-restore.js';
+import { storeLoggedEntries } from './logged-entries.js';
 import { PartitionRecovery } from './partition-recovery.js';
 import { checkRaftRows, mendRaftRows, type Standing } from './raft-rows.js';
 import { Recovery, type RecoveryParts } from './recovery.js';
@@ -24,6 +26,8 @@ export interface StoreRecoveryOptions extends RecoveryParts {
   damagedFiles: { logs: number; tables: number };
   /** If the node belongs to a cluster with other nodes, its data becomes a new cluster. */
   isNewCluster: boolean;
+  /** Writes the rows of the store's write-ahead log into the copy. */
+  salvageLog?: () => Promise<SalvagedLog>;
   random: Random;
 }
 
@@ -40,6 +44,7 @@ export async function recoverStore(options: StoreRecoveryOptions): Promise<Recov
   // This comes first, because a store with missing batches refuses writes.
   await storage.restartSequence();
   const recovery = new Recovery(options);
+  if (options.salvageLog !== undefined) await takeOverLog(recovery, await options.salvageLog());
   const layout = await StoreLayout.read(recovery, options.isNewCluster);
   const standing = standingOf(layout, options.isNewCluster);
   const founding = layout.isEmpty ? undefined : foundingOf(recovery, layout, standing, options);
@@ -95,6 +100,13 @@ async function describeMissingBatches(options: StoreRecoveryOptions): Promise<vo
   log.lose('batches', Math.max(missing, damagedFiles.logs));
   if (suspicion === undefined) return;
   log.damage(WHERE, `acknowledged batches are missing, and not all that was in them is known: ${suspicion}`);
+}
+
+async function takeOverLog(recovery: Recovery, salvaged: SalvagedLog): Promise<void> {
+  const { damage, lostBatchCount } = salvaged;
+  recovery.log.lose('batches', lostBatchCount);
+  if (damage !== undefined) recovery.log.damage(WHERE, damage);
+  await storeLoggedEntries(recovery, salvaged);
 }
 
 /** Returns the store's identity. The founding row is rewritten if it is lost or if the node leaves its cluster. */

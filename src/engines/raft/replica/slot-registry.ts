@@ -98,7 +98,7 @@ export class SlotRegistry {
         if (isStopped()) return false;
         // The rows can belong to a removed customer. After a crash they can be in files even if none was left to
         // delete.
-        this.emptied.set(slot, new FileClearing(this.storage, ranges));
+        this.emptied.set(slot, new FileClearing(ranges));
       }
       if (!(await this.emptied.get(slot)!.goOn(this.storage, isStopped))) continue;
       await this.writes.write((batch) => {

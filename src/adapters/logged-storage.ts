@@ -1,0 +1,273 @@
+import { assert } from '../lib/assert.js';
+import type { EntryLog, LoggedEntry } from '../ports/entry-log.js';
+import type { LogFiles } from '../ports/log-files.js';
+import type {
+  ByteRange,
+  CountedBatch,
+  RowBatch,
+  RowScan,
+  ScanOptions,
+  Storage,
+  StorageState,
+} from '../ports/storage.js';
+import { closedError, openError, writeError } from './checked-storage/storage-errors.js';
+import { readFlushMark } from './logged-storage/flush.js';
+import { LogBatch } from './logged-storage/log-batch.js';
+import { MergedScan } from './logged-storage/merged-scan.js';
+import { findLog, type ReplayedLog, readSegments } from './logged-storage/replay.js';
+import { NO_ROW, type RowCursor } from './logged-storage/row-table.js';
+import { WriteAheadLog, type WriteAheadLogOptions } from './logged-storage/write-ahead-log.js';
+
+/**
+ * A larger batch gets a segment to itself.
+ * @limit node Size of each of the two segments of the write-ahead log, and of the rows that wait in memory for each. Writes wait until LevelDB has the older one.
+ */
+export const SEGMENT_SIZE_BYTES = 16 * 1024 * 1024;
+
+/** The buffer of a batch up to this size serves the next batch too. */
+const REUSED_BUFFER_BYTES_MAX = 1024 * 1024;
+const FIRST_BUFFER_BYTES = 1024;
+
+export interface LoggedStorageOptions {
+  /** Returns 32 random bits. */
+  newLogId: () => number;
+  /** Default: SEGMENT_SIZE_BYTES. */
+  segmentSizeBytes?: number;
+}
+
+export interface OpenedLoggedStorage {
+  storage: LoggedStorage;
+  /** Set if acknowledged batches are missing from the log. The storage is then closed. */
+  suspicion: string | undefined;
+}
+
+/**
+ * Storage with a write-ahead log in front of it (docs/internals/decisions/0040-a-write-ahead-log-of-our-own.md). A commit
+ * writes one record. Its rows wait in memory, where reads find them, and reach the store later in large sorted batches.
+ * Until `begin`, everything passes through to the store.
+ */
+export class LoggedStorage implements Storage, EntryLog {
+  readonly #store: Storage;
+  readonly #logOptions: WriteAheadLogOptions;
+  readonly #newLogId: () => number;
+  #log: WriteAheadLog | undefined;
+  /** The last of the writes that wait for each other. It never rejects. */
+  #turn: Promise<unknown> | undefined;
+  #freeBuffer: Buffer | undefined;
+  /** Batches since the open, and how many of them there were at the last erasure. */
+  #batchCount = 0;
+  #erasedAtCount: number | undefined;
+  #failure: unknown;
+  #closing: Promise<void> | undefined;
+
+  private constructor(store: Storage, files: LogFiles, options: LoggedStorageOptions, found?: ReplayedLog) {
+    this.#store = store;
+    this.#logOptions = { store, files, segmentSizeBytes: options.segmentSizeBytes ?? SEGMENT_SIZE_BYTES };
+    this.#newLogId = options.newLogId;
+    this.#log = found && new WriteAheadLog(this.#logOptions, found);
+  }
+
+  /**
+   * Takes over an open store, and replays its log if it has one. If that fails, the store is closed.
+   * @throws STORAGE_FULL, STORAGE_DAMAGED, STORAGE_FAILED
+   */
+  static async open(
+    store: Storage,
+    files: LogFiles,
+    options: LoggedStorageOptions,
+  ): Promise<OpenedLoggedStorage> {
+    try {
+      const found = findLog(await readSegments(files), readFlushMark(store));
+      if (typeof found !== 'string')
+        return { storage: new LoggedStorage(store, files, options, found), suspicion: undefined };
+      const storage = new LoggedStorage(store, files, options);
+      await storage.close();
+      return { storage, suspicion: found };
+    } catch (thrown) {
+      await files.close();
+      await store.close();
+      throw openError(thrown);
+    }
+  }
+
+  get state(): StorageState {
+    if (this.#closing !== undefined) return 'closed';
+    return (this.#failure ?? this.#log?.failure) === undefined ? this.#store.state : 'stopped';
+  }
+
+  // ---- reads
+
+  getSync(key: Uint8Array): Uint8Array | undefined {
+    if (this.#closing !== undefined) throw closedError();
+    let table = this.#log?.table;
+    let row = table?.find(key) ?? NO_ROW;
+    if (row === NO_ROW) {
+      table = this.#log?.unflushed;
+      row = table?.find(key) ?? NO_ROW;
+    }
+    if (row === NO_ROW) return this.#store.getSync(key);
+    const value = table!.valueAt(row);
+    // A view would keep the whole table in memory for as long as a cache holds the value.
+    return value && Buffer.from(value);
+  }
+
+  scan(range: ByteRange, options?: ScanOptions): RowScan {
+    if (this.#closing !== undefined) throw closedError();
+    const reverse = options?.reverse ?? false;
+    const cursors = [this.#log?.table, this.#log?.unflushed]
+      .map((table) => table?.cursor(range, reverse))
+      .filter((cursor): cursor is RowCursor => cursor !== undefined);
+    if (cursors.length === 0) return this.#store.scan(range, options);
+    return new MergedScan(this.#store.scan(range, { reverse }), cursors, options);
+  }
+
+  get scansBegun(): number {
+    return this.#store.scansBegun;
+  }
+
+  get scansEnded(): number {
+    return this.#store.scansEnded;
+  }
+
+  sizeBytes(range: ByteRange): Promise<number> {
+    return this.#store.sizeBytes(range);
+  }
+
+  // ---- writes
+
+  batch(): CountedBatch {
+    if (this.#closing !== undefined) throw closedError();
+    if (this.#log === undefined) return this.#store.batch();
+    const buffer = this.#freeBuffer ?? Buffer.allocUnsafe(FIRST_BUFFER_BYTES);
+    this.#freeBuffer = undefined;
+    return new LogBatch(buffer);
+  }
+
+  commit(batch: RowBatch): Promise<void> {
+    return this.#inTurn(async () => {
+      if (!(batch instanceof LogBatch)) {
+        assert(this.#batchCount === 0, 'a batch from before the log is committed before any of the log');
+        return this.#store.commit(batch);
+      }
+      await this.#log!.write(batch);
+      this.#batchCount++;
+      if (batch.buffer.length <= REUSED_BUFFER_BYTES_MAX) this.#freeBuffer = batch.buffer;
+    });
+  }
+
+  /** Also clears the log of everything that was overwritten, deleted or released before the call. */
+  async compact(range: ByteRange): Promise<void> {
+    if (this.#log !== undefined && this.#erasedAtCount !== this.#batchCount) await this.#erase(this.#log);
+    if (this.#closing !== undefined) throw closedError();
+    try {
+      this.#refuseAfterFailure();
+      await this.#store.compact(range);
+    } catch (thrown) {
+      throw this.#stop(thrown);
+    }
+  }
+
+  /** Flushes the waiting rows if it can, so that the next start has nothing to replay. */
+  close(): Promise<void> {
+    this.#closing ??= this.#close(this.#flushAll());
+    return this.#closing;
+  }
+
+  // ---- entries
+
+  get entryLog(): EntryLog {
+    return this;
+  }
+
+  get isInUse(): boolean {
+    return this.#log !== undefined;
+  }
+
+  begin(): Promise<void> {
+    return this.#inTurn(async () => {
+      this.#log ??= await WriteAheadLog.begin(this.#logOptions, this.#newLogId());
+    });
+  }
+
+  entriesOf(slot: number): readonly LoggedEntry[] {
+    return this.#log?.entries.of(slot) ?? [];
+  }
+
+  append(batch: RowBatch, slot: number, firstIndex: number, entries: readonly LoggedEntry[]): void {
+    assert(batch instanceof LogBatch, 'entries are appended to a batch of the log');
+    batch.change({ kind: 'append', slot, firstIndex, entries });
+  }
+
+  release(batch: RowBatch, slot: number, index: number): void {
+    assert(batch instanceof LogBatch, 'entries are released in a batch of the log');
+    batch.change({ kind: 'release', slot, index });
+  }
+
+  // ---- private
+
+  /** Zeroes the spare segment, continues in it, and zeroes the other one once it is flushed. Commits go on meanwhile. */
+  async #erase(log: WriteAheadLog): Promise<void> {
+    log.erasureCount++;
+    try {
+      const { generation, batchCount } = await this.#inTurn(async () => {
+        log.zeroSpare();
+        return { generation: log.generation, batchCount: this.#batchCount };
+      });
+      await log.whenSpareIsFree();
+      await this.#inTurn(async () => {
+        if (log.generation === generation) await log.nextGeneration();
+      });
+      await log.whenSpareIsFree();
+      this.#erasedAtCount = batchCount;
+    } catch (thrown) {
+      throw writeError(thrown);
+    } finally {
+      log.erasureCount--;
+    }
+  }
+
+  #flushAll(): Promise<void> {
+    return this.#inTurn(async () => {
+      if (this.#log !== undefined && this.#log.table.rowCount > 0) await this.#log.nextGeneration();
+    });
+  }
+
+  async #close(flushing: Promise<void>): Promise<void> {
+    // The log keeps whatever could not be flushed.
+    await flushing.catch(() => undefined);
+    await this.#turn;
+    await this.#log?.whenSpareIsFree().catch(() => undefined);
+    await this.#logOptions.files.close().finally(() => this.#store.close());
+  }
+
+  /** Runs a write after all earlier ones. Its failure stops the storage. */
+  #inTurn<Result>(write: () => Promise<Result>): Promise<Result> {
+    if (this.#closing !== undefined) return Promise.reject(closedError());
+    const run = async () => {
+      try {
+        this.#refuseAfterFailure();
+        return await write();
+      } catch (thrown) {
+        throw this.#stop(thrown);
+      } finally {
+        if (this.#turn === turn) this.#turn = undefined;
+      }
+    };
+    let turn: Promise<unknown> | undefined;
+    const result = this.#turn === undefined ? run() : this.#turn.then(run);
+    turn = result.catch(() => undefined);
+    this.#turn = turn;
+    return result;
+  }
+
+  /** The first failure determines the error of all later writes. */
+  #stop(thrown: unknown): unknown {
+    this.#failure ??= writeError(thrown);
+    return this.#failure;
+  }
+
+  #refuseAfterFailure(): void {
+    const failure = this.#failure ?? this.#log?.failure;
+    if (failure !== undefined) throw failure;
+  }
+}

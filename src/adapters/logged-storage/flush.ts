@@ -1,0 +1,57 @@
+import { asBuffer } from '../../lib/bytes.js';
+import type { Storage } from '../../ports/storage.js';
+import type { RowTable } from './row-table.js';
+
+/** Format version, kind and slot 0, as `partition/rows/keys.ts` lays keys out. */
+export const FLUSH_MARK_KEY = Uint8Array.of(0x01, 0x06, 0, 0, 0, 0);
+
+/** Filling a batch holds up the event loop for a few milliseconds. */
+const BATCH_ROWS_MAX = 2048;
+const BATCH_SIZE_BYTES_MAX = 1024 * 1024;
+
+/** The row that ties a store to its write-ahead log. */
+export interface FlushMark {
+  readonly logId: number;
+  /** The store has all rows of the generations up to this one. */
+  readonly generation: number;
+}
+
+/** Returns undefined for a store without a log. @throws as `getSync` */
+export function readFlushMark(store: Storage): FlushMark | undefined {
+  const row = store.getSync(FLUSH_MARK_KEY);
+  return row && { logId: asBuffer(row).readUInt32BE(0), generation: asBuffer(row).readUInt32BE(4) };
+}
+
+/**
+ * Writes a table's rows to the store in key order, which makes LevelDB's inserts cheap. The mark comes last. If a crash
+ * comes first, the log still has all rows, and writing some of them twice does no harm.
+ * @param mark undefined deletes the mark, so that the store no longer depends on a log
+ */
+export async function flush(table: RowTable, store: Storage, mark: FlushMark | undefined): Promise<void> {
+  let batch = store.batch();
+  let writing: Promise<void> | undefined;
+  try {
+    for (const row of table.sortedRows()) {
+      const value = table.valueAt(row);
+      if (value === undefined) batch.delete(table.keyAt(row));
+      else batch.put(table.keyAt(row), value);
+      if (batch.rowCount < BATCH_ROWS_MAX && batch.sizeBytes < BATCH_SIZE_BYTES_MAX) continue;
+      await writing;
+      // The next batch is filled while this one is written.
+      writing = store.commit(batch);
+      batch = store.batch();
+    }
+  } finally {
+    await writing;
+  }
+  if (mark === undefined) batch.delete(FLUSH_MARK_KEY);
+  else batch.put(FLUSH_MARK_KEY, encodeFlushMark(mark));
+  await store.commit(batch);
+}
+
+function encodeFlushMark({ logId, generation }: FlushMark): Buffer {
+  const value = Buffer.allocUnsafe(8);
+  value.writeUInt32BE(logId, 0);
+  value.writeUInt32BE(generation, 4);
+  return value;
+}

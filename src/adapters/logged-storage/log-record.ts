@@ -1,0 +1,145 @@
+/**
+ * A record of the write-ahead log holds one batch. All numbers are little-endian.
+ *
+ * | part | fields |
+ * | --- | --- |
+ * | header | u32 CRC32 of the rest, u32 log id, u32 size, u32 generation, f64 sequence, u32 size of the rows |
+ * | each row | u16 key size, u32 value size or `DELETED`, key, value |
+ * | each append | u8 1, u32 slot, f64 first index, u32 count; for each entry f64 term, u8 kind, u32 size, payload |
+ * | each release | u8 2, u32 slot, f64 index |
+ *
+ * The generation counts the uses of segments, which distinguishes a record from a stale one at the same place. The log
+ * id is random and never leaves the disk, so no stored event can pass for a record.
+ */
+import { crc32 } from 'node:zlib';
+import { assert } from '../../lib/assert.js';
+import type { LoggedEntry } from '../../ports/entry-log.js';
+
+export const HEADER_BYTES = 28;
+export const LOG_ID_OFFSET = 4;
+export const ROW_HEADER_BYTES = 6;
+/** The value size of a deleted row. */
+export const DELETED = 0xffffffff;
+
+const APPEND = 1;
+const RELEASE = 2;
+const APPEND_BYTES = 17;
+const RELEASE_BYTES = 13;
+const ENTRY_HEADER_BYTES = 13;
+/** A kind is stored as its position here. */
+const ENTRY_KINDS: readonly LoggedEntry['kind'][] = ['command', 'configuration', 'empty'];
+
+export interface RecordHeader {
+  readonly logId: number;
+  readonly generation: number;
+  /** Numbers the records of all generations, from 1 and without gaps. */
+  readonly sequence: number;
+}
+
+export interface LogRecord extends RecordHeader {
+  readonly sizeBytes: number;
+  readonly rows: Buffer;
+  /** For `readChanges`. */
+  readonly changes: Buffer;
+}
+
+export type EntryChange =
+  | {
+      readonly kind: 'append';
+      readonly slot: number;
+      readonly firstIndex: number;
+      readonly entries: readonly LoggedEntry[];
+    }
+  | { readonly kind: 'release'; readonly slot: number; readonly index: number };
+
+/** Fills in the header of a record whose rows and changes are in place. */
+export function sealRecord(record: Buffer, header: RecordHeader, rowsSizeBytes: number): void {
+  record.writeUInt32LE(header.logId, LOG_ID_OFFSET);
+  record.writeUInt32LE(record.length, 8);
+  record.writeUInt32LE(header.generation, 12);
+  record.writeDoubleLE(header.sequence, 16);
+  record.writeUInt32LE(rowsSizeBytes, 24);
+  record.writeUInt32LE(crc32(record.subarray(LOG_ID_OFFSET)), 0);
+}
+
+/** Returns the record at this position, or undefined if there is no intact one. */
+export function recordAt(segment: Buffer, position: number): LogRecord | undefined {
+  if (position < 0 || position + HEADER_BYTES > segment.length) return undefined;
+  const sizeBytes = segment.readUInt32LE(position + 8);
+  if (sizeBytes < HEADER_BYTES || position + sizeBytes > segment.length) return undefined;
+  const record = segment.subarray(position, position + sizeBytes);
+  if (crc32(record.subarray(LOG_ID_OFFSET)) !== record.readUInt32LE(0)) return undefined;
+  const rowsEnd = HEADER_BYTES + record.readUInt32LE(24);
+  return {
+    logId: record.readUInt32LE(LOG_ID_OFFSET),
+    generation: record.readUInt32LE(12),
+    sequence: record.readDoubleLE(16),
+    sizeBytes,
+    rows: record.subarray(HEADER_BYTES, rowsEnd),
+    changes: record.subarray(rowsEnd),
+  };
+}
+
+export function changeSizeBytes(change: EntryChange): number {
+  if (change.kind === 'release') return RELEASE_BYTES;
+  let sizeBytes = APPEND_BYTES;
+  for (const { payload } of change.entries) sizeBytes += ENTRY_HEADER_BYTES + payload.length;
+  return sizeBytes;
+}
+
+/** Returns the position after the change. */
+export function writeChange(change: EntryChange, target: Buffer, start: number): number {
+  let at = target.writeUInt8(change.kind === 'append' ? APPEND : RELEASE, start);
+  at = target.writeUInt32LE(change.slot, at);
+  if (change.kind === 'release') return target.writeDoubleLE(change.index, at);
+  at = target.writeDoubleLE(change.firstIndex, at);
+  at = target.writeUInt32LE(change.entries.length, at);
+  for (const { term, kind, payload } of change.entries) {
+    at = target.writeDoubleLE(term, at);
+    target[at] = ENTRY_KINDS.indexOf(kind);
+    at = target.writeUInt32LE(payload.length, at + 1);
+    target.set(payload, at);
+    at += payload.length;
+  }
+  return at;
+}
+
+/** The payloads are views of `bytes`. */
+export function readChanges(bytes: Buffer): EntryChange[] {
+  const changes: EntryChange[] = [];
+  for (let at = 0; at < bytes.length; ) {
+    const slot = bytes.readUInt32LE(at + 1);
+    const index = bytes.readDoubleLE(at + 5);
+    if (bytes[at] === RELEASE) {
+      changes.push({ kind: 'release', slot, index });
+      at += RELEASE_BYTES;
+      continue;
+    }
+    assert(bytes[at] === APPEND, 'an intact record has only changes of known kinds');
+    const count = bytes.readUInt32LE(at + 13);
+    const entries: LoggedEntry[] = [];
+    at += APPEND_BYTES;
+    while (entries.length < count) {
+      const start = at + ENTRY_HEADER_BYTES;
+      const end = start + bytes.readUInt32LE(at + 9);
+      entries.push({
+        index: index + entries.length,
+        term: bytes.readDoubleLE(at),
+        kind: ENTRY_KINDS[bytes[at + 8]!]!,
+        payload: bytes.subarray(start, end),
+      });
+      at = end;
+    }
+    changes.push({ kind: 'append', slot, firstIndex: index, entries });
+  }
+  return changes;
+}
+
+export function keySizeAt(rows: Uint8Array, row: number): number {
+  return rows[row]! | (rows[row + 1]! << 8);
+}
+
+/** The size of the value, or `DELETED`. */
+export function valueSizeAt(rows: Uint8Array, row: number): number {
+  return (rows[row + 2]! | (rows[row + 3]! << 8) | (rows[row + 4]! << 16) | (rows[row + 5]! << 24)) >>> 0;
+}

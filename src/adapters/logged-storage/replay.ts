@@ -1,0 +1,123 @@
+import { asBuffer } from '../../lib/bytes.js';
+import type { LogFiles, Segment } from '../../ports/log-files.js';
+import type { FlushMark } from './flush.js';
+import { KeptEntries } from './kept-entries.js';
+import { LOG_ID_OFFSET, type LogRecord, readChanges, recordAt } from './log-record.js';
+import { RowTable } from './row-table.js';
+
+/** The contents of both segments. */
+export type Segments = readonly [Buffer, Buffer];
+
+/** What a log held when it was opened. */
+export interface ReplayedLog {
+  readonly logId: number;
+  readonly generation: number;
+  readonly nextSequence: number;
+  /** Where the generation's last intact record ends. */
+  readonly position: number;
+  readonly table: RowTable;
+  /** The rows of the generation before, if the store does not have all of them. */
+  readonly unflushed: RowTable | undefined;
+  readonly entries: KeptEntries;
+  /** For each segment, the size beyond which it has only zeros. */
+  readonly usedSizeBytes: [number, number];
+}
+
+/** Generations alternate between the segments. */
+export function segmentOf(generation: number): Segment {
+  return (generation % 2) as Segment;
+}
+
+export async function readSegments(files: LogFiles): Promise<Segments> {
+  return [asBuffer(await files.read(0)), asBuffer(await files.read(1))];
+}
+
+/** Returns what a store's log holds, a description of its damage, or undefined for a store without a log. */
+export function findLog(segments: Segments, mark: FlushMark | undefined): ReplayedLog | string | undefined {
+  if (mark !== undefined) return replay(segments, mark);
+  return hasBatches(segments) ? 'the store has lost the row that names its write-ahead log' : undefined;
+}
+
+/**
+ * Records are written one at a time, so only the last one can be torn, and it was never acknowledged. An intact record
+ * after a broken one therefore proves damage.
+ */
+function replay(segments: Segments, { logId, generation: flushed }: FlushMark): ReplayedLog | string {
+  const recordsOf = (generation: number) => chainOf(segments[segmentOf(generation)], logId, generation);
+  // A generation begins before the one before it is flushed, and after the flush of all earlier ones.
+  const [next, afterNext] = [recordsOf(flushed + 1), recordsOf(flushed + 2)];
+  if (next.length === 0) return `generation ${flushed + 1} of the write-ahead log is missing`;
+  const isUnflushed = afterNext.length > 0;
+  const [before, latest] = isUnflushed ? [next, afterNext] : [recordsOf(flushed), next];
+  const isBeforeWhole = before.at(-1)?.sequence === latest[0]!.sequence - 1;
+  if (isUnflushed && !isBeforeWhole) return missingAfter(before.at(-1)!);
+  const last = latest.at(-1)!;
+  const position = sizeOf(latest);
+  const segment = segmentOf(last.generation);
+  const rests = [segments[segment].subarray(position), segments[1 - segment]!.subarray(sizeOf(before))];
+  if (rests.some((rest) => recordsIn(rest, logId).some(({ sequence }) => sequence > last.sequence)))
+    return missingAfter(last);
+
+  const entries = new KeptEntries();
+  // A flushed generation may be partly overwritten. Its remains could hold entries that its lost end has replaced.
+  for (const record of isBeforeWhole ? [...before, ...latest] : latest) {
+    for (const change of readChanges(record.changes)) entries.replay(change);
+  }
+  return {
+    logId,
+    generation: last.generation,
+    nextSequence: last.sequence + 1,
+    position,
+    table: tableOf(latest),
+    unflushed: isUnflushed ? tableOf(before) : undefined,
+    entries,
+    usedSizeBytes: [segments[0].length, segments[1].length],
+  };
+}
+
+/** Whether the segments hold batches. A log that was begun and never marked in the store has only its first record. */
+function hasBatches(segments: Segments): boolean {
+  return segments.some((segment) => {
+    const first = recordAt(segment, 0);
+    return first !== undefined && (first.sequence > 1 || recordAt(segment, first.sizeBytes) !== undefined);
+  });
+}
+
+/** Finds the intact records of a log anywhere in these bytes, whatever lies between them. */
+export function recordsIn(bytes: Buffer, logId: number): LogRecord[] {
+  const id = Buffer.allocUnsafe(4);
+  id.writeUInt32LE(logId);
+  const records: LogRecord[] = [];
+  for (let at = bytes.indexOf(id); at !== -1; ) {
+    const record = recordAt(bytes, at - LOG_ID_OFFSET);
+    if (record !== undefined) records.push(record);
+    at = bytes.indexOf(id, at + (record?.sizeBytes ?? 1));
+  }
+  return records;
+}
+
+export function tableOf(records: readonly LogRecord[]): RowTable {
+  const table = new RowTable();
+  for (const { rows } of records) table.add(rows);
+  return table;
+}
+
+/** Returns the records of a generation, from the segment's start to the first that is broken or stale. */
+function chainOf(segment: Buffer, logId: number, generation: number): LogRecord[] {
+  const records: LogRecord[] = [];
+  for (let position = 0; ; ) {
+    const record = recordAt(segment, position);
+    if (record?.logId !== logId || record.generation !== generation) return records;
+    if (records.length > 0 && record.sequence !== records.at(-1)!.sequence + 1) return records;
+    records.push(record);
+    position += record.sizeBytes;
+  }
+}
+
+function sizeOf(records: readonly LogRecord[]): number {
+  return records.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
+}
+
+function missingAfter({ sequence }: LogRecord): string {
+  return `record ${sequence + 1} of the write-ahead log is damaged, and later records are intact`;
+}

@@ -1,0 +1,277 @@
+import type { ByteRange } from '../../ports/storage.js';
+import { DELETED, keySizeAt, ROW_HEADER_BYTES, valueSizeAt } from './log-record.js';
+
+/** New rows are sorted in runs of about this many, while they are in the processor's cache. */
+const UNSORTED_ROWS_MAX = 2048;
+/** The bytes of a key that fit into one exact number. */
+const PREFIX_BYTES = 6;
+const ROWS_MIN = 256;
+const SIZE_BYTES_MIN = 16 * 1024;
+
+/** A table has no row with this key. */
+export const NO_ROW = -1;
+
+/** The rows of a range in key order, as they were when the cursor was made. */
+export interface RowCursor {
+  readonly table: RowTable;
+  /** Returns the number of the next row, or NO_ROW. */
+  next(): number;
+}
+
+/**
+ * The rows of one generation of the log, while they wait for the store. They lie in one buffer and are named by their
+ * numbers, so they cost the garbage collector nothing.
+ *
+ * A hash table serves lookups. Scans and the flush read sorted runs, which are merged like those of a merge sort. Rows
+ * and runs never change, so a cursor needs no copy.
+ */
+export class RowTable {
+  rowCount = 0;
+  sizeBytes = 0;
+  #bytes: Buffer;
+  #offsets: Uint32Array;
+  /** The row that has replaced each row, or 0. */
+  #successors: Uint32Array;
+  #hashes: Int32Array;
+  /** Two numbers for each row, which hold the start of its key and decide most comparisons. */
+  #prefixes: Float64Array;
+  /** The latest row of each key, plus one. Open addressing; at most half full. */
+  #buckets: Uint32Array;
+  /** Each is less than half as long as the one before it. */
+  readonly #runs: Uint32Array[] = [];
+  #sortedCount = 0;
+
+  /** @param like the table before, whose size is the best guess for this one */
+  constructor(like?: RowTable) {
+    const capacity = 2 ** Math.ceil(Math.log2(Math.max(ROWS_MIN, like?.rowCount ?? 0)));
+    this.#bytes = Buffer.allocUnsafeSlow(Math.max(SIZE_BYTES_MIN, Math.ceil(1.1 * (like?.sizeBytes ?? 0))));
+    this.#offsets = new Uint32Array(capacity);
+    this.#successors = new Uint32Array(capacity);
+    this.#hashes = new Int32Array(capacity);
+    this.#prefixes = new Float64Array(2 * capacity);
+    this.#buckets = new Uint32Array(2 * capacity);
+  }
+
+  /** Copies the rows of a record. */
+  add(rows: Uint8Array): void {
+    const end = this.sizeBytes + rows.length;
+    if (end > this.#bytes.length) this.#growBytes(end);
+    const bytes = this.#bytes;
+    bytes.set(rows, this.sizeBytes);
+    for (let at = this.sizeBytes; at < end; ) {
+      const keyStart = at + ROW_HEADER_BYTES;
+      const keyEnd = keyStart + keySizeAt(bytes, at);
+      const valueSize = valueSizeAt(bytes, at);
+      this.#addRow(at, keyStart, keyEnd);
+      at = valueSize === DELETED ? keyEnd : keyEnd + valueSize;
+    }
+    this.sizeBytes = end;
+    if (this.rowCount - this.#sortedCount >= UNSORTED_ROWS_MAX) this.#sortNewRows();
+  }
+
+  /** Returns the latest row with this key, or NO_ROW. */
+  find(key: Uint8Array): number {
+    if (this.rowCount === 0) return NO_ROW;
+    return this.#buckets[this.#bucketOf(hashOf(key, 0, key.length), key, 0, key.length)]! - 1;
+  }
+
+  /** A view of the table's memory. */
+  keyAt(row: number): Uint8Array {
+    const at = this.#offsets[row]!;
+    return this.#view(at + ROW_HEADER_BYTES, keySizeAt(this.#bytes, at));
+  }
+
+  /** A view of the table's memory, or undefined for a deleted row. */
+  valueAt(row: number): Uint8Array | undefined {
+    const at = this.#offsets[row]!;
+    const valueSize = valueSizeAt(this.#bytes, at);
+    if (valueSize === DELETED) return undefined;
+    return this.#view(at + ROW_HEADER_BYTES + keySizeAt(this.#bytes, at), valueSize);
+  }
+
+  /** Returns the latest row of every key, deleted ones included, in key order. */
+  sortedRows(): Uint32Array {
+    this.#sortNewRows();
+    return this.#runs.reduceRight((later, run) => this.#merged(run, later), new Uint32Array(0));
+  }
+
+  /** Includes deleted rows. Returns undefined if the range has no rows. */
+  cursor({ start, end }: ByteRange, isReverse: boolean): RowCursor | undefined {
+    this.#sortNewRows();
+    const parts: RunPart[] = [];
+    const step = isReverse ? -1 : 1;
+    for (const run of this.#runs) {
+      const first = this.#firstFrom(run, start, 0);
+      const after = this.#firstFrom(run, end, first);
+      if (first < after)
+        parts.push(isReverse ? { run, at: after - 1, end: first - 1 } : { run, at: first, end: after });
+    }
+    if (parts.length === 0) return undefined;
+    const { rowCount } = this;
+    return { table: this, next: () => this.#nextOf(parts, step, rowCount) };
+  }
+
+  #nextOf(parts: readonly RunPart[], step: number, rowCount: number): number {
+    let best: RunPart | undefined;
+    for (const part of parts) {
+      const { run, end } = part;
+      while (part.at !== end && this.#isReplaced(run[part.at]!, rowCount)) part.at += step;
+      if (part.at === end) continue;
+      if (best === undefined || step * this.#compare(run[part.at]!, best.run[best.at]!) < 0) best = part;
+    }
+    if (best === undefined) return NO_ROW;
+    best.at += step;
+    return best.run[best.at - step]!;
+  }
+
+  /** Whether the row was outdated when the table had this many rows. */
+  #isReplaced(row: number, rowCount: number): boolean {
+    const successor = this.#successors[row]!;
+    return successor !== 0 && successor < rowCount;
+  }
+
+  #addRow(offset: number, keyStart: number, keyEnd: number): void {
+    if (this.rowCount === this.#offsets.length) this.#growRows();
+    const row = this.rowCount++;
+    const bytes = this.#bytes;
+    const hash = hashOf(bytes, keyStart, keyEnd);
+    this.#offsets[row] = offset;
+    this.#hashes[row] = hash;
+    this.#prefixes[2 * row] = prefixOf(bytes, keyStart, keyEnd);
+    this.#prefixes[2 * row + 1] = prefixOf(bytes, keyStart + PREFIX_BYTES, keyEnd);
+    const bucket = this.#bucketOf(hash, bytes, keyStart, keyEnd);
+    const before = this.#buckets[bucket]! - 1;
+    if (before !== NO_ROW) this.#successors[before] = row;
+    this.#buckets[bucket] = row + 1;
+  }
+
+  /** Returns the bucket that has the key, or the empty one in which it belongs. */
+  #bucketOf(hash: number, key: Uint8Array, start: number, end: number): number {
+    const buckets = this.#buckets;
+    const mask = buckets.length - 1;
+    for (let bucket = hash & mask; ; bucket = (bucket + 1) & mask) {
+      const row = buckets[bucket]! - 1;
+      if (row === NO_ROW) return bucket;
+      if (this.#hashes[row] === hash && this.#compareWith(row, key, start, end) === 0) return bucket;
+    }
+  }
+
+  #sortNewRows(): void {
+    if (this.#sortedCount === this.rowCount) return;
+    const fresh: number[] = [];
+    for (let row = this.#sortedCount; row < this.rowCount; row++) {
+      if (this.#successors[row] === 0) fresh.push(row);
+    }
+    this.#sortedCount = this.rowCount;
+    let run: Uint32Array = Uint32Array.from(fresh.sort((one, other) => this.#compare(one, other)));
+    const runs = this.#runs;
+    while (runs.length > 0 && runs.at(-1)!.length <= 2 * run.length) run = this.#merged(runs.pop()!, run);
+    runs.push(run);
+  }
+
+  /** Leaves out the rows that were replaced. */
+  #merged(one: Uint32Array, other: Uint32Array): Uint32Array {
+    const successors = this.#successors;
+    const merged = new Uint32Array(one.length + other.length);
+    let count = 0;
+    for (let inOne = 0, inOther = 0; inOne < one.length || inOther < other.length; ) {
+      const isOneNext =
+        inOther === other.length ||
+        (inOne < one.length &&
+          (successors[one[inOne]!] !== 0 || this.#compare(one[inOne]!, other[inOther]!) < 0));
+      const row = isOneNext ? one[inOne++]! : other[inOther++]!;
+      if (successors[row] === 0) merged[count++] = row;
+    }
+    return merged.subarray(0, count);
+  }
+
+  /** Returns the first position from `low` on whose key is not below this one. */
+  #firstFrom(run: Uint32Array, key: Uint8Array, low: number): number {
+    let [first, after] = [low, run.length];
+    while (first < after) {
+      const middle = (first + after) >>> 1;
+      if (this.#compareWith(run[middle]!, key, 0, key.length) < 0) first = middle + 1;
+      else after = middle;
+    }
+    return first;
+  }
+
+  #compare(one: number, other: number): number {
+    const prefixes = this.#prefixes;
+    const difference =
+      prefixes[2 * one]! - prefixes[2 * other]! || prefixes[2 * one + 1]! - prefixes[2 * other + 1]!;
+    if (difference !== 0) return difference < 0 ? -1 : 1;
+    const at = this.#offsets[other]!;
+    const start = at + ROW_HEADER_BYTES;
+    return this.#compareWith(one, this.#bytes, start, start + keySizeAt(this.#bytes, at));
+  }
+
+  #compareWith(row: number, key: Uint8Array, start: number, end: number): number {
+    const bytes = this.#bytes;
+    const at = this.#offsets[row]!;
+    const keySize = keySizeAt(bytes, at);
+    const common = Math.min(keySize, end - start);
+    for (let step = 0; step < common; step++) {
+      const difference = bytes[at + ROW_HEADER_BYTES + step]! - key[start + step]!;
+      if (difference !== 0) return difference;
+    }
+    return keySize - (end - start);
+  }
+
+  /** This is cheaper than `subarray` of a Buffer. */
+  #view(start: number, sizeBytes: number): Uint8Array {
+    return new Uint8Array(this.#bytes.buffer, start, sizeBytes);
+  }
+
+  #growBytes(sizeBytes: number): void {
+    const larger = Buffer.allocUnsafeSlow(Math.max(sizeBytes, 2 * this.#bytes.length));
+    this.#bytes.copy(larger, 0, 0, this.sizeBytes);
+    this.#bytes = larger;
+  }
+
+  #growRows(): void {
+    const capacity = 2 * this.rowCount;
+    this.#offsets = filled(new Uint32Array(capacity), this.#offsets);
+    this.#successors = filled(new Uint32Array(capacity), this.#successors);
+    this.#hashes = filled(new Int32Array(capacity), this.#hashes);
+    this.#prefixes = filled(new Float64Array(2 * capacity), this.#prefixes);
+    const buckets = new Uint32Array(2 * capacity);
+    const mask = buckets.length - 1;
+    for (let row = 0; row < this.rowCount; row++) {
+      if (this.#successors[row] !== 0) continue;
+      let bucket = this.#hashes[row]! & mask;
+      while (buckets[bucket] !== 0) bucket = (bucket + 1) & mask;
+      buckets[bucket] = row + 1;
+    }
+    this.#buckets = buckets;
+  }
+}
+
+/** What a cursor has still to read of a run. */
+interface RunPart {
+  readonly run: Uint32Array;
+  at: number;
+  readonly end: number;
+}
+
+function filled<Numbers extends { set(from: ArrayLike<number>): void }>(
+  target: Numbers,
+  from: ArrayLike<number>,
+): Numbers {
+  target.set(from);
+  return target;
+}
+
+/** FNV-1a, with the high bits folded into the low ones that select a bucket. */
+function hashOf(bytes: Uint8Array, start: number, end: number): number {
+  let hash = 0x811c9dc5 | 0;
+  for (let at = start; at < end; at++) hash = Math.imul(hash ^ bytes[at]!, 0x01000193);
+  return hash ^ (hash >>> 15);
+}
+
+/** Missing bytes count as zeros, so a shorter key is never the larger one. */
+function prefixOf(bytes: Uint8Array, start: number, end: number): number {
+  let prefix = 0;
+  for (let at = start; at < start + PREFIX_BYTES; at++) prefix = prefix * 256 + (at < end ? bytes[at]! : 0);
+  return prefix;
+}

@@ -1,0 +1,132 @@
+import type { LogFiles } from '../../ports/log-files.js';
+import type { Storage } from '../../ports/storage.js';
+import { flush } from './flush.js';
+import { KeptEntries } from './kept-entries.js';
+import { LogBatch } from './log-batch.js';
+import { HEADER_BYTES } from './log-record.js';
+import { type ReplayedLog, segmentOf } from './replay.js';
+import { RowTable } from './row-table.js';
+
+export interface WriteAheadLogOptions {
+  store: Storage;
+  files: LogFiles;
+  segmentSizeBytes: number;
+}
+
+/**
+ * Writes batches to one of two segments, and holds their rows until the store has them.
+ *
+ * One use of a segment is a generation. When the segment is full, the next generation begins in the other one with a
+ * copy of all unreleased entries, and the rows of the old generation are flushed in the background. If the store falls a
+ * whole generation behind, writes wait for it.
+ *
+ * The caller makes one call at a time, and none after a failure.
+ */
+export class WriteAheadLog {
+  readonly entries: KeptEntries;
+  /** The rows of this generation. */
+  table: RowTable;
+  /** The rows of the generation before, until they are flushed. */
+  unflushed: RowTable | undefined;
+  generation: number;
+  /** While this is above 0, each segment is zeroed as soon as it is flushed. */
+  erasureCount = 0;
+  /** The failure of background work. */
+  failure: unknown;
+  readonly #options: WriteAheadLogOptions;
+  readonly #logId: number;
+  readonly #usedSizeBytes: [number, number];
+  #nextSequence: number;
+  #position: number;
+  /** Where the generation's first batch begins. Carried entries do not count towards a segment's size. */
+  #start = 0;
+  /** Resolves when the other segment may be overwritten, or `failure` is set. */
+  #spare: Promise<void> = Promise.resolve();
+
+  constructor(options: WriteAheadLogOptions, replayed: ReplayedLog) {
+    this.#options = options;
+    this.#logId = replayed.logId;
+    this.#usedSizeBytes = replayed.usedSizeBytes;
+    this.#nextSequence = replayed.nextSequence;
+    this.#position = replayed.position;
+    this.entries = replayed.entries;
+    this.table = replayed.table;
+    this.unflushed = replayed.unflushed;
+    this.generation = replayed.generation;
+    if (this.unflushed !== undefined) this.#prepareSpare();
+  }
+
+  /** Starts a log for a store that has none. The store's mark makes it valid. */
+  static async begin(options: WriteAheadLogOptions, logId: number): Promise<WriteAheadLog> {
+    const log = new WriteAheadLog(options, {
+      ...{ logId, generation: 0, nextSequence: 1, position: 0, usedSizeBytes: [0, 0] },
+      ...{ table: new RowTable(), unflushed: undefined, entries: new KeptEntries() },
+    });
+    await log.nextGeneration();
+    await log.whenSpareIsFree();
+    return log;
+  }
+
+  /** Resolves when the batch is durable. Its rows are visible from then on. */
+  async write(batch: LogBatch): Promise<void> {
+    const end = this.#position - this.#start + HEADER_BYTES + batch.sizeBytes;
+    if (end > this.#options.segmentSizeBytes && this.#position > this.#start) await this.nextGeneration();
+    this.#position = await this.#writeRecord(batch, this.generation, this.#position);
+    this.table.add(batch.rows);
+    for (const change of batch.changes) this.entries.apply(change);
+  }
+
+  /** Continues in the other segment, and starts to flush the rows of this one. */
+  async nextGeneration(): Promise<void> {
+    await this.whenSpareIsFree();
+    // All entries share one record, because a later append replaces every entry after its first.
+    const carried = new LogBatch(Buffer.allocUnsafe(HEADER_BYTES));
+    for (const change of this.entries.carryOver()) carried.change(change);
+    this.#position = await this.#writeRecord(carried, this.generation + 1, 0);
+    this.#start = this.#position;
+    this.generation++;
+    this.unflushed = this.table;
+    this.table = new RowTable(this.unflushed);
+    this.#prepareSpare();
+  }
+
+  /** Starts to zero the other segment. `erasureCount` must be above 0. */
+  zeroSpare(): void {
+    this.#prepareSpare();
+  }
+
+  /** It may overlap other calls. @throws the failure of a flush, or of zeroing */
+  async whenSpareIsFree(): Promise<void> {
+    await this.#spare;
+    if (this.failure !== undefined) throw this.failure;
+  }
+
+  /** Returns the position after the record. */
+  async #writeRecord(batch: LogBatch, generation: number, position: number): Promise<number> {
+    const record = batch.seal({ logId: this.#logId, generation, sequence: this.#nextSequence++ });
+    const segment = segmentOf(generation);
+    const end = position + record.length;
+    this.#usedSizeBytes[segment] = Math.max(this.#usedSizeBytes[segment], end);
+    await this.#options.files.write(segment, position, record);
+    return end;
+  }
+
+  #prepareSpare(): void {
+    const generation = this.generation - 1;
+    this.#spare = this.#spare
+      .then(() => (this.failure === undefined ? this.#retire(generation) : undefined))
+      .catch((thrown) => {
+        this.failure = thrown;
+      });
+  }
+
+  async #retire(generation: number): Promise<void> {
+    const { store, files } = this.#options;
+    if (this.unflushed !== undefined) await flush(this.unflushed, store, { logId: this.#logId, generation });
+    this.unflushed = undefined;
+    const segment = segmentOf(generation);
+    if (this.erasureCount === 0 || this.#usedSizeBytes[segment] === 0) return;
+    await files.zero(segment, this.#usedSizeBytes[segment]);
+    this.#usedSizeBytes[segment] = 0;
+  }
+}
