@@ -43,6 +43,7 @@ const CODEC: CommandCodec<string> = {
 export class Words implements ReplicatedMachine<string, string> {
   readonly codec = CODEC;
   readonly waitingMax = 10;
+  mayLag = false;
   quarantine: RingfoldError | undefined;
   retiredBy: RingfoldError | undefined;
   readonly keys: SlotKeys;

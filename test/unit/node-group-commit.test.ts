@@ -31,7 +31,7 @@ beforeEach(async () => {
     storage: { ...current, handleFailure },
     clock,
     batchSizeBytesMax: 1000,
-    frames: { flush: () => undefined },
+    frames: { flush: () => false },
   });
 });
 
@@ -100,7 +100,12 @@ describe('a batch of several members', () => {
       storage: Object.assign(storage!, { handleFailure: () => undefined }),
       clock,
       batchSizeBytesMax: 1000,
-      frames: { flush: () => told.push('sent') },
+      frames: {
+        flush: () => {
+          told.push('sent');
+          return false;
+        },
+      },
     });
     loop.meter = (_ms, _bytes, rowCount) => told.push(`${rowCount} written`);
     new Writer(0, 2);
@@ -109,13 +114,31 @@ describe('a batch of several members', () => {
     expect(told.join(', ')).toBe('sent, 2 written, 0 settled, 1 settled, sent, 1 written, 0 settled, sent');
   });
 
-  it('is load when they are many, until there are few again', async () => {
-    for (let name = 0; name < 8; name++) new Writer(name, name === 0 ? 2 : 1);
-    for (const writer of writers) loop.wake(writer);
-    await clock.advance(1);
-    expect(loop.isUnderLoad).toBe(true);
-    await clock.advance(1);
-    expect([told.length, loop.isUnderLoad]).toEqual([9, false]);
+  it('is written only after its frames have had a turn to leave', async () => {
+    const flush = () => {
+      clock.defer(() => told.push('left'));
+      return true;
+    };
+    loop = new GroupCommit({
+      storage: Object.assign(storage!, { handleFailure: () => undefined }),
+      ...{ clock, batchSizeBytesMax: 1000, frames: { flush } },
+    });
+    store.onWriteStarted = () => told.push('write begun');
+    new Writer(0, 1);
+    await turn();
+    expect(told.slice(0, 2)).toEqual(['left', 'write begun']);
+  });
+
+  it('is load when it follows others closely, until there is a pause', async () => {
+    const writer = new Writer(0, 0);
+    const loads: boolean[] = [];
+    for (const pauseMs of [0, 0, 0, 0, 5, 0]) {
+      writer.left = 1;
+      await turn();
+      await clock.advance(pauseMs);
+      loads.push(loop.isUnderLoad);
+    }
+    expect(loads).toEqual([false, false, false, true, false, false]);
   });
 
   it('that the disk refuses fails everybody once: who is in it, who waits behind it, who has gone meanwhile', async () => {

@@ -146,3 +146,44 @@ describe('reads', () => {
     ]).toEqual([true, false, false]);
   });
 });
+
+describe('a lazy replica', () => {
+  /** The leader has committed one more entry than its follower knows of. */
+  function committedLazily(): RaftGroup {
+    const group = led([1, 2]);
+    group.raft(1).isLazy = true;
+    group.raft(1).propose(['a']);
+    group.stabilize();
+    expect(group.raft(2).commit).toBe(group.raft(1).commit - 1);
+    return group;
+  }
+
+  it('sends its commit index with the next entries', () => {
+    const group = committedLazily();
+    const { commit } = group.raft(1);
+    group.raft(1).propose(['b']);
+    expect(group.raft(1).takeMessages()).toMatchObject([{ kind: 'append_request', commit }]);
+  });
+
+  it('sends its commit index on request, and is asked only once', () => {
+    const group = committedLazily();
+    group.raft(2).requestCommit();
+    group.raft(2).requestCommit();
+    const requests = group.raft(2).takeMessages();
+    expect(requests).toHaveLength(1);
+    group.post(requests);
+    group.stabilize();
+    expect(group.raft(2).commit).toBe(group.raft(1).commit);
+  });
+
+  it('applies nothing while it follows, and everything once it campaigns', () => {
+    const group = led([1, 2]);
+    const follower = group.raft(2);
+    follower.isLazy = true;
+    group.raft(1).propose(['a', 'b']);
+    group.stabilize();
+    expect([follower.backlog, follower.hasReady, follower.takeCommitted()]).toEqual([2, false, []]);
+    follower.campaign();
+    expect(follower.takeCommitted()).toHaveLength(2);
+  });
+});

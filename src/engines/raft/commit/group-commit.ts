@@ -1,6 +1,6 @@
 import { RingfoldError } from '../../../core/errors.js';
 import type { Cancel, Clock } from '../../../ports/clock.js';
-import type { RowBatch, Storage } from '../../../ports/storage.js';
+import type { CountedBatch, RowBatch, Storage } from '../../../ports/storage.js';
 import type { OutgoingFrames } from './outgoing-frames.js';
 import type { StorageSupervisor } from './storage-supervisor.js';
 
@@ -22,7 +22,7 @@ export interface GroupCommitOptions {
   storage: Pick<Storage, 'batch' | 'commit' | 'entryLog'> & Pick<StorageSupervisor, 'handleFailure'>;
   clock: Clock;
   batchSizeBytesMax: number;
-  /** Flushed around each commit, so that messages do not wait for the next event loop turn. */
+  /** Flushed around each commit, so that other nodes work while this one writes. */
   frames: Pick<OutgoingFrames, 'flush'>;
 }
 
@@ -32,6 +32,8 @@ const PATIENCE_MS = 5;
 const BATCHES_PASSED_MAX = 4;
 /** A batch with fewer members also takes all rows that could wait. */
 const SMALL_BATCH_MEMBERS = 3;
+/** This many commits in a row, with pauses shorter than `PATIENCE_MS`, count as load. */
+const LOAD_COMMITS_MIN = 4;
 
 /**
  * The node's single write loop. It collects the work of all members into one batch, makes it durable with one fsync,
@@ -47,7 +49,8 @@ export class GroupCommit {
   /** Members that can wait, in order, each with the batch count at which it started waiting. */
   private readonly patient = new Map<BatchMember, number>();
   private batches = 0;
-  private lastMembers = 0;
+  private commitsInARow = 0;
+  private committedAtMs = Number.NEGATIVE_INFINITY;
   private cancelTimer: Cancel | undefined;
   private isScheduled = false;
   private wantsEntryLog = false;
@@ -78,9 +81,10 @@ export class GroupCommit {
     this.add(member);
   }
 
-  /** Whether batches have many members. Work that no caller waits for is then postponed. */
+  /** Whether commits follow each other closely. Work that no caller waits for is then postponed. */
   get isUnderLoad(): boolean {
-    return this.lastMembers >= SMALL_BATCH_MEMBERS;
+    if (this.commitsInARow < LOAD_COMMITS_MIN) return false;
+    return this.isScheduled || this.options.clock.monotonicMs() - this.committedAtMs < PATIENCE_MS;
   }
 
   /** The error that has stopped writes, if any. */
@@ -118,7 +122,7 @@ export class GroupCommit {
     for (const member of this.patient.keys()) this.due.add(member);
     this.begin();
     while (this.isScheduled) {
-      await new Promise<void>((resolve) => this.options.clock.defer(resolve));
+      await this.nextTurn();
       await this.turn;
     }
     this.failure ??= new RingfoldError('UNAVAILABLE', 'the node has stopped');
@@ -148,26 +152,27 @@ export class GroupCommit {
     while (this.failure === undefined && this.due.size > 0) {
       await this.commitOne();
       // Let requests that arrived meanwhile join the next batch.
-      if (this.due.size > 0) await new Promise<void>((resolve) => this.options.clock.defer(resolve));
+      if (this.due.size > 0) await this.nextTurn();
     }
     this.isScheduled = false;
     this.scheduleNextPatient();
   }
 
   private async commitOne(): Promise<void> {
-    const { storage, clock, batchSizeBytesMax } = this.options;
+    const { storage, clock, frames, batchSizeBytesMax } = this.options;
     const contributors: BatchMember[] = [];
     try {
       if (this.wantsEntryLog && storage.entryLog?.isInUse === false) await storage.entryLog.begin();
       const batch = storage.batch();
       this.collect(batch, batchSizeBytesMax, contributors);
-      this.lastMembers = contributors.length;
-      this.options.frames.flush();
-      const startedAtMs = clock.monotonicMs();
+      const hasSent = frames.flush();
       // An empty batch needs no commit: its decisions depend only on rows that are already durable.
       if (batch.sizeBytes > 0) {
+        // HTTP/2 writes to its socket in the next turn, and a small commit blocks this thread until it is durable.
+        if (hasSent) await this.nextTurn();
+        const startedAtMs = clock.monotonicMs();
         await storage.commit(batch);
-        this.meter?.(clock.monotonicMs() - startedAtMs, batch.sizeBytes, batch.rowCount);
+        this.recordCommit(batch, startedAtMs);
       }
     } catch (error) {
       this.stop(RingfoldError.from(error), contributors);
@@ -175,7 +180,18 @@ export class GroupCommit {
     }
     for (const member of contributors) member.settle();
     // If another batch is due, acknowledgements share a frame with its entries.
-    if (this.due.size === 0) this.options.frames.flush();
+    if (this.due.size === 0) frames.flush();
+  }
+
+  private recordCommit({ sizeBytes, rowCount }: CountedBatch, startedAtMs: number): void {
+    const nowMs = this.options.clock.monotonicMs();
+    this.commitsInARow = startedAtMs - this.committedAtMs < PATIENCE_MS ? this.commitsInARow + 1 : 1;
+    this.committedAtMs = nowMs;
+    this.meter?.(nowMs - startedAtMs, sizeBytes, rowCount);
+  }
+
+  private nextTurn(): Promise<void> {
+    return new Promise((resolve) => this.options.clock.defer(resolve));
   }
 
   private collect(batch: RowBatch, sizeBytesMax: number, contributors: BatchMember[]): void {

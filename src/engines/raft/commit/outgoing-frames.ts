@@ -83,9 +83,15 @@ export class OutgoingFrames {
     if (this.drafts.size > 0) this.schedule();
   }
 
-  /** Sends the urgent drafts now instead of in the next turn. */
-  flush(): void {
-    for (const [nodeId, { isPatient }] of [...this.drafts]) if (!isPatient) this.sendDraft(nodeId);
+  /** Sends the urgent drafts now instead of in the next turn. Returns whether there were any. */
+  flush(): boolean {
+    let hasSent = false;
+    for (const [nodeId, { isPatient }] of this.drafts) {
+      if (isPatient) continue;
+      this.sendDraft(nodeId);
+      hasSent = true;
+    }
+    return hasSent;
   }
 
   private draft(nodeId: string): Draft {

@@ -117,8 +117,12 @@ export class Leadership<Payload> {
       return;
     }
     assert(message.matchIndex <= log.lastIndex, 'a replica acknowledges what its leader has');
-    if (!progress.acknowledge(message.matchIndex, log.start.index)) return;
     this.hasUpdates = true;
+    if (!progress.acknowledge(message.matchIndex, log.start.index)) {
+      // A follower repeats an acknowledgement when a reader waits there.
+      progress.wantsCommit = true;
+      return;
+    }
     if (progress.state === 'snapshot') this.offerSnapshot(progress);
     this.advanceCommit();
     this.askTransferee();
@@ -202,7 +206,8 @@ export class Leadership<Payload> {
       while (progress.state === 'replicating' && progress.nextIndex <= lastIndex && !progress.window.isFull) {
         this.sendAppend(progress, lastIndex);
       }
-      if (sendsCommit && this.commitFor(progress) > progress.sentCommit) this.sendHeartbeat(progress);
+      const isCommitNew = this.commitFor(progress) > progress.sentCommit;
+      if (isCommitNew && (sendsCommit || progress.wantsCommit)) this.sendHeartbeat(progress);
     }
   }
 
@@ -234,6 +239,7 @@ export class Leadership<Payload> {
 
   private sendHeartbeat(progress: Progress): void {
     const commit = this.commitFor(progress);
+    if (commit > progress.sentCommit) progress.wantsCommit = false;
     progress.sentCommit = Math.max(commit, progress.sentCommit);
     const { id, term, outbox } = this.state;
     outbox.send({ kind: 'heartbeat', from: id, to: progress.replica.id, term, commit });

@@ -16,6 +16,8 @@ export class Progress {
   isProbeSent = false;
   /** The highest commit index sent to the replica. */
   sentCommit = 0;
+  /** The replica wants the next commit index without delay. */
+  wantsCommit = false;
   /** In the leader's ticks. -Infinity until the replica first responds. */
   heardAtTick = -Infinity;
   offeredAtTick = 0;

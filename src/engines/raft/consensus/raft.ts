@@ -49,6 +49,13 @@ export class Raft<Payload> {
   private isBatchInFlight = false;
   /** The configuration that the election timeout was drawn for. */
   private timerConfigurationIndex = -1;
+  /** The commit index at the last `requestCommit`. */
+  private requestedAfter = -1;
+  /**
+   * Postpones the work that no proposer waits for. A follower then applies nothing, and a leader sends a new commit
+   * index only with entries, with heartbeats or on request.
+   */
+  isLazy = false;
 
   constructor(options: RaftOptions<Payload>) {
     const { min, max } = options.electionTicks;
@@ -292,7 +299,11 @@ export class Raft<Payload> {
   get hasReady(): boolean {
     const { state } = this;
     if (this.isBatchInFlight) return false;
-    return this.isReadyDue || state.hasUnwrittenRows || state.hasApplicable(this.isDecidingAlone);
+    return (
+      this.isReadyDue ||
+      state.hasUnwrittenRows ||
+      state.unappliedCount(this.applicableIndex(this.isDecidingAlone)) > 0
+    );
   }
 
   /** Whether other replicas wait for the next batch, because it has entries, a term or a vote. */
@@ -306,7 +317,7 @@ export class Raft<Payload> {
    * replica. Their rows belong in the next batch.
    */
   takeCommitted(): readonly Entry<Payload>[] {
-    return this.state.takeApplicable(this.state.applicableIndex(false));
+    return this.state.takeApplicable(this.applicableIndex(false));
   }
 
   /** Returns the next batch. `persisted` must follow before the next call. */
@@ -314,7 +325,7 @@ export class Raft<Payload> {
     assert(!this.isBatchInFlight, 'one batch at a time is on its way to the disk');
     this.isBatchInFlight = true;
     const { state } = this;
-    const applicableIndex = state.applicableIndex(this.isDecidingAlone);
+    const applicableIndex = this.applicableIndex(this.isDecidingAlone);
     const ready = {
       messages: state.outbox.takeWaiting(),
       hardState: state.hardState.take(),
@@ -335,19 +346,29 @@ export class Raft<Payload> {
     this.resignIfRemoved();
   }
 
-  /**
-   * Returns the messages that depend only on durable state, and can be sent at once.
-   * @param sendsCommit if false, a new commit index waits for the next entries or the next call
-   */
-  takeMessages(sendsCommit = true): readonly Message<Payload>[] {
+  /** Returns the messages that depend only on durable state, and can be sent at once. */
+  takeMessages(): readonly Message<Payload>[] {
     if (!this.state.hardState.isOnDisk) return [];
-    this.leadership?.replicate(sendsCommit);
+    this.leadership?.replicate(!this.isLazy);
     return this.state.outbox.take();
   }
 
   /** Whether a follower has entries that it does not yet know to be committed. */
   get hasCommitToSend(): boolean {
     return this.leadership?.hasCommitToSend ?? false;
+  }
+
+  /** The number of entries that could be applied now. */
+  get backlog(): number {
+    return this.state.unappliedCount(this.state.applicableIndex(false));
+  }
+
+  /** Asks a lazy leader for the next commit index, by repeating an acknowledgement. It asks once for each index. */
+  requestCommit(): void {
+    const { leader, commit, outbox, log } = this.state;
+    if (leader === 0 || this.leadership !== undefined || this.requestedAfter === commit) return;
+    this.requestedAfter = commit;
+    outbox.acknowledge(leader, commit, log.durableIndex);
   }
 
   /**
@@ -534,6 +555,10 @@ export class Raft<Payload> {
   /** An only voter is free: the leader that made it one gave up its lease with that change. */
   private get isBoundByPromise(): boolean {
     return this.promise.isInForce && !this.isOnlyVoter;
+  }
+
+  private applicableIndex(isDecidedAlone: boolean): number {
+    return this.isLazy && this.role === 'follower' ? 0 : this.state.applicableIndex(isDecidedAlone);
   }
 
   /** Whether writing an entry also commits it. */

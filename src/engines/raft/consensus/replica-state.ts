@@ -117,8 +117,9 @@ export class ReplicaState<Payload> {
     return isDecidedAlone ? this.log.lastIndex : Math.min(this.commitIndex, this.log.durableIndex);
   }
 
-  hasApplicable(isDecidedAlone: boolean): boolean {
-    return this.applicableIndex(isDecidedAlone) > this.applyingIndex;
+  /** Returns how many entries up to this index are not handed out yet. */
+  unappliedCount(upToIndex: number): number {
+    return Math.max(0, upToIndex - this.applyingIndex);
   }
 
   /** `upToIndex` must be computed before the batch's entries are taken. */

@@ -20,6 +20,7 @@ export const WAITERS_MAX = 10_000;
 export class AppliedWaiters {
   private readonly waiters = new Set<Waiter>();
   private failure: RingfoldError | undefined;
+  private highestAwaited = 0;
   index: number;
 
   constructor(index: number) {
@@ -30,11 +31,17 @@ export class AppliedWaiters {
     return this.waiters.size > 0;
   }
 
+  /** Whether a caller may wait for a later index than this one. */
+  isAwaitedAfter(index: number): boolean {
+    return this.isAwaited && this.highestAwaited > index;
+  }
+
   /** Returns undefined if the index is already applied. */
   when(index: number): Waited | undefined {
     if (index <= this.index) return undefined;
     const refusal = this.failure ?? (this.waiters.size < WAITERS_MAX ? undefined : tooMany());
     if (refusal !== undefined) return { promise: Promise.reject(refusal), giveUp: () => undefined };
+    this.highestAwaited = this.isAwaited ? Math.max(this.highestAwaited, index) : index;
     let giveUp: Waited['giveUp'] = () => undefined;
     const promise = new Promise<void>((resolve, reject) => {
       const waiter = { index, resolve, reject };

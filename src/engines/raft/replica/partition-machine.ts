@@ -32,6 +32,11 @@ export class PartitionMachine implements ReplicatedMachine<LogEntry, Outcome> {
     return this.partition.machine;
   }
 
+  /** The new partition of a split cannot serve until its followers have applied the split. */
+  get mayLag(): boolean {
+    return this.partition.splitting.copy === undefined;
+  }
+
   get quarantine(): RingfoldError | undefined {
     return this.partition.quarantine;
   }

@@ -5,7 +5,7 @@ import type { SnapshotMetadata } from '../../../core/raft/types.js';
 import { assert } from '../../../lib/assert.js';
 import type { SlotKeys } from '../../../partition/rows/keys.js';
 import type { Clock } from '../../../ports/clock.js';
-import type { PartitionLog, StateMachine } from '../../../ports/partition-log.js';
+import type { PartitionLog } from '../../../ports/partition-log.js';
 import type { RowBatch, Storage } from '../../../ports/storage.js';
 import type { GroupCommit } from '../commit/group-commit.js';
 import { Raft } from '../consensus/raft.js';
@@ -15,12 +15,11 @@ import { refuseUnlessReplaceable } from './essential-rows.js';
 import type { LogHost } from './log-host.js';
 import type { RaftTiming } from './raft-timing.js';
 import { ReplicaRows } from './replica-rows.js';
-import { type AnyLog, ReplicatedLog } from './replicated-log.js';
+import { type AnyLog, type DrivenState, ReplicatedLog } from './replicated-log.js';
 
 /** The state in one slot that a group's log drives. */
-export interface ReplicatedMachine<Value, Outcome> {
+export interface ReplicatedMachine<Value, Outcome> extends DrivenState<Value, Outcome> {
   readonly keys: SlotKeys;
-  readonly machine: StateMachine<Value, Outcome>;
   readonly codec: CommandCodec<Value>;
   /** Proposals that can wait in the mailbox. */
   readonly waitingMax: number;
@@ -166,7 +165,7 @@ export class Replica {
   finishSwitch(successor: Replica, rows: ReplicaRows, snapshot: SnapshotMetadata): boolean {
     if (this.phase !== 'switching') return false;
     this.state.retire(new RingfoldError('UNAVAILABLE', 'this copy was replaced by a newer one; try again'));
-    this.log!.switchTo(rows, successor.state.machine, snapshot);
+    this.log!.switchTo(rows, successor.state, snapshot);
     successor.ownLog = this.log;
     successor.run();
     this.reached = 'gone';
@@ -212,7 +211,7 @@ export class Replica {
       configuration,
       codec: state.codec,
       rows,
-      machine: state.machine,
+      state,
       clock: host.clock,
       waitingMax: state.waitingMax,
       tailSizeBytesMax: host.logTailBytesPerGroup,

@@ -18,6 +18,7 @@ import type { BatchMember, GroupCommit } from '../commit/group-commit.js';
 import type { Raft } from '../consensus/raft.js';
 import { AppliedWaiters, type Waited } from './applied-waiters.js';
 import { Command, type CommandCodec } from './command.js';
+import { Laziness } from './laziness.js';
 import type { LogHost } from './log-host.js';
 import { LogTail } from './log-tail.js';
 import { confirmSpans, Proposals, type Results, Run, rejectSpans, type Span } from './proposals.js';
@@ -25,6 +26,13 @@ import { electionUnderWay, fateUnknown, notReached, stoppedBy } from './replica-
 import type { ReplicaRows } from './replica-rows.js';
 import { isStill, type Seen, seenOf } from './seen-raft.js';
 import { WaitingRows } from './waiting-rows.js';
+
+/** The state that a log drives. */
+export interface DrivenState<Value, Outcome> {
+  readonly machine: StateMachine<Value, Outcome>;
+  /** Whether followers may apply a little later under load. Default: false. */
+  readonly mayLag?: boolean;
+}
 
 export interface ReplicatedLogOptions<Value, Outcome> {
   group: number;
@@ -35,7 +43,7 @@ export interface ReplicatedLogOptions<Value, Outcome> {
   configuration: Configuration;
   codec: CommandCodec<Value>;
   rows: ReplicaRows;
-  machine: StateMachine<Value, Outcome>;
+  state: DrivenState<Value, Outcome>;
   clock: Clock;
   /** The capacity of the mailbox. */
   waitingMax: number;
@@ -83,9 +91,10 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
   private readonly proposals: Proposals<Value, Outcome>;
   private readonly applied: AppliedWaiters;
   private readonly tail: LogTail;
+  private readonly laziness: Laziness;
   private readonly listeners = new Set<() => void>();
   private rows: ReplicaRows;
-  private machine: StateMachine<Value, Outcome>;
+  private state: DrivenState<Value, Outcome>;
   private isPaused = false;
   /** The rows of applied entries, for the next batch. */
   private readonly waitingRows = new WaitingRows();
@@ -106,7 +115,8 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
     this.raft = options.raft;
     this.rows = options.rows;
     this.configuration = options.configuration;
-    this.machine = options.machine;
+    this.state = options.state;
+    this.laziness = new Laziness(this.raft, options.clock, () => this.pump());
     this.proposals = new Proposals(options.clock, options.waitingMax);
     this.applied = new AppliedWaiters(this.raft.applied);
     this.tail = new LogTail(options.tailSizeBytesMax);
@@ -180,10 +190,15 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
     await this.await(index)?.promise;
   }
 
-  /** Applied rows are flushed lazily. A reader now waits for them, so request a batch. */
+  /** Entries are applied and their rows are flushed lazily. A reader now waits for them, so request a batch. */
   private await(index: number): Waited | undefined {
     const waited = this.applied.when(index);
-    if (waited !== undefined && this.isBatchDue) this.options.loop.wake(this);
+    if (waited === undefined || this.isAtRest) return waited;
+    if (this.raft.role === 'follower') {
+      this.laziness.decide(false);
+      this.sendMessages();
+    }
+    if (this.isBatchDue) this.options.loop.wake(this);
     return waited;
   }
 
@@ -203,9 +218,11 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
 
   /** Applies committed entries, sends the core's messages, and requests a batch if there is something to write. */
   pump(): void {
-    if (!this.isAtRest) this.stopFor(this.apply(this.raft.takeCommitted()));
-    for (const message of this.raft.takeMessages(!this.options.loop.isUnderLoad))
-      this.options.host.send(this, message);
+    if (!this.isAtRest) {
+      this.laziness.decide(this.mayBeLazy);
+      this.stopFor(this.apply(this.raft.takeCommitted()));
+    }
+    this.sendMessages();
     this.reportChanges();
     if (this.isBatchDue) this.options.loop.wake(this);
     else if (this.hasWork) this.options.loop.wakeSoon(this);
@@ -233,10 +250,10 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
   }
 
   /** Continues from a snapshot that is durable in its own slot. */
-  switchTo(rows: ReplicaRows, machine: StateMachine<Value, Outcome>, metadata: SnapshotMetadata): void {
+  switchTo(rows: ReplicaRows, state: DrivenState<Value, Outcome>, metadata: SnapshotMetadata): void {
     assert(this.isPaused, 'a snapshot is switched on while the log is at rest');
     this.rows = rows;
-    this.machine = machine;
+    this.state = state;
     // The snapshot includes everything that the old rows lack.
     this.waitingRows.clear();
     rejectSpans(this.proposals.takeHeld(), fateUnknown());
@@ -292,6 +309,7 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
   /** Ends the log and fails its waiting callers. */
   close(error: RingfoldError): void {
     this.failure ??= error;
+    this.laziness.close();
     this.proposals.rejectAll(error);
     this.applied.rejectAll(error);
     rejectSpans(this.proposals.takeHeld(), error);
@@ -302,7 +320,7 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
 
   get hasWork(): boolean {
     if (this.isAtRest || this.underWay !== undefined) return false;
-    return this.isBatchDue || this.raft.hasReady || this.raft.hasCommitToSend;
+    return this.isBatchDue || this.raft.hasReady;
   }
 
   /** Whether a caller or another replica waits for the next batch. */
@@ -324,7 +342,7 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
     const ready = this.raft.ready();
     const error = this.apply(ready.committed);
     // A leader can send entries while it writes them. It counts itself only once they are durable.
-    for (const message of this.raft.takeMessages()) this.options.host.send(this, message);
+    this.sendMessages();
     const appliedTo = this.writeRows(batch);
     const isElided = this.isOnlyReplica && appliedTo === this.raft.lastIndex;
     if (ready.truncateFrom !== undefined) {
@@ -361,6 +379,21 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
   }
 
   // ---- private
+
+  private get machine(): StateMachine<Value, Outcome> {
+    return this.state.machine;
+  }
+
+  private get mayBeLazy(): boolean {
+    const isReaderWaiting = this.applied.isAwaited && this.raft.role !== 'leader';
+    return this.state.mayLag === true && !isReaderWaiting && this.options.loop.isUnderLoad;
+  }
+
+  private sendMessages(): void {
+    const { raft } = this;
+    if (this.applied.isAwaitedAfter(raft.commit)) raft.requestCommit();
+    for (const message of raft.takeMessages()) this.options.host.send(this, message);
+  }
 
   private offer(
     values: readonly Value[],
