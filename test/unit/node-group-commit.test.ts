@@ -119,11 +119,11 @@ describe('a batch of several members', () => {
       clock.defer(() => told.push('left'));
       return true;
     };
+    const commit = async () => void told.push('write begun');
     loop = new GroupCommit({
-      storage: Object.assign(storage!, { handleFailure: () => undefined }),
+      storage: { batch: () => storage!.batch(), commit, handleFailure: () => undefined },
       ...{ clock, batchSizeBytesMax: 1000, frames: { flush } },
     });
-    store.onWriteStarted = () => told.push('write begun');
     new Writer(0, 1);
     await turn();
     expect(told.slice(0, 2)).toEqual(['left', 'write begun']);

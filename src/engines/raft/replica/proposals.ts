@@ -62,6 +62,8 @@ export class Proposals<Value, Outcome> {
   private readonly placed = new Queue<Placed<Value, Outcome>>();
   /** Their outcomes wait for the next batch, because no other replica has their entries. */
   private held: Span<Value, Outcome>[] = [];
+  private claimedRun: Run<Value, Outcome> | undefined;
+  private claimedAt = 0;
   /** The number of commands in the mailbox. */
   waitingCount = 0;
 
@@ -111,27 +113,32 @@ export class Proposals<Value, Outcome> {
   }
 
   /**
-   * Whether a committed entry was proposed here. If so, `answer` or `hold` must follow. Rejects proposals whose entries
-   * were replaced.
+   * Takes the proposal of a committed entry, and returns false if it was not proposed here. Only `answer` or `hold` then
+   * ends it, even if applying the entry stops the log. Rejects proposals whose entries were replaced.
    */
-  isAwaited({ index, term }: Position): boolean {
+  claim({ index, term }: Position): boolean {
     for (let placed = this.placed.first; placed !== undefined; placed = this.placed.first) {
       if (placed.index > index) return false;
-      if (placed.index === index && placed.term === term) return true;
+      const isThisEntry = placed.index === index && placed.term === term;
+      this.claimedRun = placed.run;
+      this.claimedAt = placed.from++;
+      placed.index++;
+      if (placed.from === placed.to) this.placed.shift();
+      if (isThisEntry) return true;
       this.answer(superseded());
     }
     return false;
   }
 
-  /** Gives the first proposal in the log its result. */
+  /** Gives the claimed proposal its result. */
   answer(result: Outcome | RingfoldError): void {
-    this.decideFirst(result).confirm(1);
+    this.decide(result).confirm(1);
   }
 
   /** Like `answer`, but the outcome becomes final only when the span that `takeHeld` returns is confirmed. */
   hold(outcome: Outcome): void {
-    const at = this.placed.first!.from;
-    const run = this.decideFirst(outcome);
+    const at = this.claimedAt;
+    const run = this.decide(outcome);
     const last = this.held.at(-1);
     if (last?.run === run && last.to === at) last.to++;
     else this.held.push({ run, from: at, to: at + 1 });
@@ -163,12 +170,11 @@ export class Proposals<Value, Outcome> {
     rejectSpans(waiting, error);
   }
 
-  private decideFirst(result: Outcome | RingfoldError): Run<Value, Outcome> {
-    const placed = this.placed.first!;
-    placed.run.results[placed.from++] = result;
-    placed.index++;
-    if (placed.from === placed.to) this.placed.shift();
-    return placed.run;
+  private decide(result: Outcome | RingfoldError): Run<Value, Outcome> {
+    const run = this.claimedRun!;
+    this.claimedRun = undefined;
+    run.results[this.claimedAt] = result;
+    return run;
   }
 
   private mailboxFull(): RingfoldError {

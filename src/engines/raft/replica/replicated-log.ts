@@ -452,7 +452,7 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
   private apply(committed: readonly Entry<Command<Value>>[]): RingfoldError | undefined {
     const { proposals, machine, waitingRows, rows } = this;
     for (const entry of committed) {
-      const isAwaited = proposals.isAwaited(entry);
+      const isAwaited = proposals.claim(entry);
       let outcome: Outcome | undefined;
       this.applying = entry;
       if (entry.kind === 'command') {
