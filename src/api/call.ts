@@ -4,6 +4,7 @@ import type { Caller } from '../core/access/caller.js';
 import type { GateState } from '../core/access/gate.js';
 import type { CallContext, CustomerStore } from '../core/customer-store.js';
 import type { Model } from '../core/model/model.js';
+import type { Reply } from '../lib/reply.js';
 
 /** How a call answers. Ports budget their memory by it. */
 export type CallKind = UnaryKind | StreamKind;
@@ -38,6 +39,18 @@ export type Answer<Kind extends CallKind, Response> = Kind extends StreamKind
 
 /** Runs a call. It fails with RingfoldError, and may throw before it has returned a promise or a stream. */
 export type Handler<Request = unknown, Result = unknown> = (request: Request, context: CallContext) => Result;
+
+/** Starts a call that has a single answer, and needs no promise for it. The answer or the failure goes to `reply`. */
+export type Submit<Request = unknown, Response = unknown> = (
+  request: Request,
+  context: CallContext,
+  reply: Reply<Response>,
+) => void;
+
+/** The handler of a call that is too frequent for promises. Its `submit` may throw instead of using the reply. */
+export interface Submitter<Request = unknown, Response = unknown> {
+  readonly submit: Submit<Request, Response>;
+}
 
 /** A customer's id, or its hash where the id is not known. */
 export type CustomerKey = string | number;
@@ -174,5 +187,14 @@ export function rowsOf<Name extends string>(calls: Record<Name, { kind: CallKind
 export type HandlersOf<Calls> = {
   readonly [Name in keyof Calls]: Calls[Name] extends Call<infer Kind, infer Request, infer Response>
     ? Handler<Request, Answer<Kind, Response>>
+    : never;
+};
+
+/** One function for each call of a table that has a single answer. None of them throws. */
+export type SubmitsOf<Calls> = {
+  readonly [Name in keyof Calls as Calls[Name] extends { kind: UnaryKind }
+    ? Name
+    : never]: Calls[Name] extends Call<infer _Kind, infer Request, infer Response>
+    ? Submit<Request, Response>
     : never;
 };

@@ -1,5 +1,6 @@
-import type { AnyCall, CallMetric, Handler } from '../api/call.js';
+import type { AnyCall, CallMetric, Handler, Submit } from '../api/call.js';
 import { RingfoldError } from '../core/errors.js';
+import type { Reply } from '../lib/reply.js';
 import type { Clock } from '../ports/clock.js';
 import type { Counter, Gauge, Histogram, MetricDefinition, Metrics } from '../ports/metrics.js';
 import { NODE_METRICS as M } from '../ports/node-metrics.js';
@@ -52,44 +53,51 @@ export class CallMeters {
     this.meters = new Map(Object.entries(SERIES).map(([name, series]) => [name, new Meter(metrics, series)]));
   }
 
-  meter({ metric, responseStream }: AnyCall, next: Handler): Handler {
+  meter({ metric }: AnyCall, next: Submit): Submit {
     if (metric === undefined) return next;
-    const meter = this.meters.get(metric.name)!;
-    return (responseStream ? meteredStream : meteredAnswer)(next, metric, meter, this.clock);
+    const metering = { metric, meter: this.meters.get(metric.name)!, clock: this.clock };
+    return (request, context, reply) => next(request, context, new MeteredReply(metering, reply));
+  }
+
+  meterStream({ metric }: AnyCall, next: Handler): Handler {
+    if (metric === undefined) return next;
+    return meteredStream(next, { metric, meter: this.meters.get(metric.name)!, clock: this.clock });
   }
 }
 
-function meteredAnswer(next: Handler, metric: CallMetric<unknown>, meter: Meter, clock: Clock): Handler {
-  const { result, eventCount } = metric;
-  const [success] = SERIES[metric.name].results;
-  const succeeded = (response: unknown, startedAtMs: number) => {
-    meter.ended(result?.(response) ?? success, clock.monotonicMs() - startedAtMs);
-    if (eventCount !== undefined) meter.events?.add(eventCount(response));
-  };
-  const failed = (thrown: unknown, startedAtMs: number) =>
-    meter.ended(RingfoldError.from(thrown).code, clock.monotonicMs() - startedAtMs);
-  return (request, context) => {
-    const startedAtMs = clock.monotonicMs();
-    let answer: unknown;
-    try {
-      answer = next(request, context);
-    } catch (thrown) {
-      failed(thrown, startedAtMs);
-      throw thrown;
-    }
-    // The caller gets the original promise, so it does not wait for these callbacks' promise.
-    if (answer instanceof Promise)
-      answer.then(
-        (response) => succeeded(response, startedAtMs),
-        (thrown) => failed(thrown, startedAtMs),
-      );
-    else succeeded(answer, startedAtMs);
-    return answer;
-  };
+interface Metering {
+  readonly metric: CallMetric<unknown>;
+  readonly meter: Meter;
+  readonly clock: Clock;
+}
+
+class MeteredReply implements Reply<unknown> {
+  private readonly metering: Metering;
+  private readonly reply: Reply<unknown>;
+  private readonly startedAtMs: number;
+
+  constructor(metering: Metering, reply: Reply<unknown>) {
+    this.metering = metering;
+    this.reply = reply;
+    this.startedAtMs = metering.clock.monotonicMs();
+  }
+
+  resolve(response: unknown): void {
+    const { metric, meter, clock } = this.metering;
+    meter.ended(metric.result?.(response) ?? meter.success, clock.monotonicMs() - this.startedAtMs);
+    if (metric.eventCount !== undefined) meter.events?.add(metric.eventCount(response));
+    this.reply.resolve(response);
+  }
+
+  reject(error: unknown): void {
+    const { meter, clock } = this.metering;
+    meter.ended(RingfoldError.from(error).code, clock.monotonicMs() - this.startedAtMs);
+    this.reply.reject(error);
+  }
 }
 
 /** Measures the time that the node takes, without the time that the caller holds a response. */
-function meteredStream(next: Handler, metric: CallMetric<unknown>, meter: Meter, clock: Clock): Handler {
+function meteredStream(next: Handler, { metric, meter, clock }: Metering): Handler {
   return async function* (request, context) {
     let result = 'abandoned';
     let elapsedMs = 0;
@@ -115,6 +123,8 @@ function meteredStream(next: Handler, metric: CallMetric<unknown>, meter: Meter,
 }
 
 class Meter {
+  /** The label of an answer whose call names none. */
+  readonly success: string;
   readonly events: Counter | undefined;
   private readonly metrics: Metrics;
   private readonly counts: Series['counts'];
@@ -125,6 +135,7 @@ class Meter {
   private readonly counters = new Map<string, Counter>();
 
   constructor(metrics: Metrics, { counts, results, seconds, events, open }: Series) {
+    this.success = results[0];
     this.metrics = metrics;
     this.counts = counts;
     this.seconds = seconds && metrics.histogram(seconds);

@@ -1,33 +1,28 @@
-import { type Access, type AnyCall, type Handler, rowsOf } from '../api/call.js';
+import {
+  type Access,
+  type AnyCall,
+  type Handler,
+  rowsOf,
+  type Submit,
+  type SubmitsOf,
+  type Submitter,
+} from '../api/call.js';
 import { CALLS, type CallName, type Calls } from '../api/calls.js';
 import type { Gate } from '../core/access/gate.js';
-import type { CallContext } from '../core/customer-store.js';
 import type { Model } from '../core/model/model.js';
+import { ReturnedReply, relay } from '../lib/reply.js';
 import type { ReadLog } from '../ports/read-log.js';
 import type { CallMeters } from './call-meters.js';
 import type { Router } from './routing/router.js';
 
-/** What runs each call on this node. A call that answers with a promise may have a `ListHandler`. */
+/** What runs each call on this node. A call that answers with a promise may have a `Submitter`. */
 export type Handlers = {
   readonly [Name in CallName]:
     | Calls[Name]
     | (Calls[Name] extends Handler<infer Request, Promise<infer Response>>
-        ? ListHandler<Request, Response>
+        ? Submitter<Request, Response>
         : never);
 };
-
-/** Gets consecutive calls of one frame together, after each has been authorized. A call outside a frame comes alone. */
-export interface ListHandler<Request = unknown, Response = unknown> {
-  /** Must settle every call. If it throws, the calls that it has not settled yet fail with that error. */
-  runAll(calls: readonly ListedCall<Request, Response>[]): void;
-}
-
-export interface ListedCall<Request = unknown, Response = unknown> {
-  readonly request: Request;
-  readonly context: CallContext;
-  resolve(response: Response): void;
-  reject(error: unknown): void;
-}
 
 export interface AccessControl {
   readonly gate: Gate;
@@ -45,94 +40,125 @@ export interface Steps {
 
 /**
  * Authorizes, meters, routes and runs calls as the table says. It builds one chain of functions for each call at the
- * start, so a call looks nothing up, and an answer that its handler gives synchronously stays synchronous.
+ * start, so a call looks nothing up. The steps pass a single answer on through replies, so they add no promise, and an
+ * answer that its handler gives synchronously stays synchronous.
  */
 export class Dispatcher {
   /** Each of them may throw before it has returned a promise or a stream. */
   readonly calls: Calls;
-  private isInFrame = false;
-  private list:
-    | { readonly name: CallName; readonly handler: ListHandler; readonly calls: ListedCall[] }
-    | undefined;
+  /** The same chains, for ports that take many calls at once. */
+  readonly submit: SubmitsOf<typeof CALLS>;
 
   constructor(handlers: Handlers, { access, meters, router }: Steps) {
-    const unchecked = forEachCall((name, call) => {
-      const handler = handlers[name] as Handler | ListHandler;
-      const run = typeof handler === 'function' ? handler : this.listing(name, handler);
-      const routed = router?.route(call, run) ?? run;
+    const submits = forEachCall(SINGLE_ANSWERS, (name, call) => {
+      const handler = handlers[name] as Handler | Submitter;
+      const local = typeof handler === 'function' ? submitOf(handler) : catching(handler.submit);
+      const routed = router?.route(call, local) ?? local;
       return meters?.meter(call, routed) ?? routed;
     });
-    this.calls =
-      access === undefined
-        ? unchecked
-        : forEachCall((name, call) => authorized(call, unchecked[name] as Handler, access, unchecked));
-  }
-
-  /**
-   * Starts the calls of a frame in their order. Consecutive calls of one kind reach a list handler together, and
-   * before the next call starts.
-   * @param start makes one call through `calls`, and takes its answer
-   */
-  dispatchAll<Call extends { readonly kind: string }>(
-    frame: readonly Call[],
-    start: (call: Call) => void,
-  ): void {
-    this.isInFrame = true;
-    try {
-      for (const call of frame) {
-        if (this.list !== undefined && this.list.name !== call.kind) this.runList();
-        start(call);
-      }
-    } finally {
-      this.isInFrame = false;
-      this.runList();
+    const unchecked = forEachCall(ROWS, (name, call) => {
+      if (!call.responseStream) return handlerOf(submits[name]);
+      const local = handlers[name] as Handler;
+      const routed = router?.routeStream(call, local) ?? local;
+      return meters?.meterStream(call, routed) ?? routed;
+    });
+    if (access === undefined) {
+      this.calls = unchecked as Calls;
+      this.submit = submits;
+      return;
     }
+    const paths = forEachCall(ROWS, (name, call) =>
+      pathsOf(call, unchecked[name], access, unchecked as Calls),
+    );
+    this.calls = forEachCall(ROWS, (name, call) => authorized(call, access, paths[name])) as Calls;
+    this.submit = forEachCall(SINGLE_ANSWERS, (name, call) => {
+      const { plain, filtered, masked } = paths[name];
+      // Only a filter or a mask needs the answer as a value or a promise.
+      const direct = (path: Handler) => (path === plain ? submits[name] : submitOf(path));
+      return catching(
+        authorized(call, access, {
+          plain: direct(plain),
+          filtered: direct(filtered),
+          masked: direct(masked),
+        }),
+      );
+    });
   }
+}
 
-  private listing(name: CallName, handler: ListHandler): Handler {
-    return (request, context) =>
-      new Promise((resolve, reject) => {
-        if (this.list?.name !== name) this.runList();
-        this.list ??= { name, handler, calls: [] };
-        this.list.calls.push({ request, context, resolve, reject });
-        if (!this.isInFrame) this.runList();
-      });
-  }
+const ROWS = rowsOf(CALLS);
+const SINGLE_ANSWERS = ROWS.filter(([, call]) => !call.responseStream);
 
-  private runList(): void {
-    const { list } = this;
-    if (list === undefined) return;
-    this.list = undefined;
+function forEachCall<Value>(
+  rows: typeof ROWS,
+  make: (name: CallName, call: AnyCall) => Value,
+): Record<CallName, Value> {
+  return Object.fromEntries(rows.map(([name, call]) => [name, make(name, call)])) as Record<CallName, Value>;
+}
+
+function handlerOf(submit: Submit): Handler {
+  return (request, context) => {
+    const reply = new ReturnedReply();
+    submit(request, context, reply);
+    return reply.take();
+  };
+}
+
+function submitOf(handler: Handler): Submit {
+  return (request, context, reply) => {
+    let answer: unknown;
     try {
-      list.handler.runAll(list.calls);
+      answer = handler(request, context);
     } catch (thrown) {
-      for (const { reject } of list.calls) reject(thrown);
+      reply.reject(thrown);
+      return;
     }
-  }
+    relay(answer, reply);
+  };
 }
 
-function forEachCall(handlerOf: (name: CallName, call: AnyCall) => Handler): Calls {
-  return Object.fromEntries(rowsOf(CALLS).map(([name, call]) => [name, handlerOf(name, call)])) as Calls;
+function catching(submit: Submit): Submit {
+  return (request, context, reply) => {
+    try {
+      submit(request, context, reply);
+    } catch (thrown) {
+      reply.reject(thrown);
+    }
+  };
 }
 
-function authorized(
-  call: AnyCall,
-  next: Handler,
+/** Where a call goes after the check of its right: that depends on the caller. */
+interface Paths<Next> {
+  readonly plain: Next;
+  readonly filtered: Next;
+  readonly masked: Next;
+}
+
+function pathsOf(
+  { filter, mask }: AnyCall,
+  plain: Handler,
   { gate, model, readLog }: AccessControl,
   unchecked: Calls,
-): Handler {
-  const { right, isExempt, narrow, logAs } = call;
-  if (right === 'any_caller') return next;
+): Paths<Handler> {
   const access: Access = {
     model,
     get: unchecked.get,
     callerOf: (principal) => gate.callerOf(principal),
     logRead: (principal, read) => readLog?.add(principal, ...read),
   };
-  const filtered = (call.filter?.(next as never, access) ?? next) as Handler;
-  const masked = (call.mask?.(filtered as never, access) ?? filtered) as Handler;
-  return (asked, context) => {
-    if (isExempt?.(asked, gate)) return next(asked, context);
+  const filtered = (filter?.(plain as never, access) ?? plain) as Handler;
+  return { plain, filtered, masked: (mask?.(filtered as never, access) ?? filtered) as Handler };
+}
+
+/** The result throws if the caller lacks the right. */
+function authorized<Next extends Submit>(
+  { right, isExempt, narrow, logAs }: AnyCall,
+  { gate, model, readLog }: AccessControl,
+  { plain, filtered, masked }: Paths<Next>,
+): Next {
+  if (right === 'any_caller') return plain;
+  const checked: Submit = (asked, context, reply) => {
+    if (isExempt?.(asked, gate)) return plain(asked, context, reply);
     const caller = gate.callerOf(context.principal);
     let request = asked;
     if (caller !== undefined) {
@@ -141,6 +167,7 @@ function authorized(
     }
     if (readLog !== undefined && logAs !== undefined)
       readLog.add(context.principal, ...logAs(request, context));
-    return caller?.rights.masked ? masked(request, context) : filtered(request, context);
+    return (caller?.rights.masked ? masked : filtered)(request, context, reply);
   };
+  return checked as Next;
 }

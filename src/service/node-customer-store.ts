@@ -1,3 +1,4 @@
+import type { Submitter } from '../api/call.js';
 import { decodeSessionToken, type SessionToken } from '../codec/session-token.js';
 import type {
   AppendRequest,
@@ -29,6 +30,7 @@ import type { Model } from '../core/model/model.js';
 import { checkAggregateType } from '../core/names.js';
 import { checkHistory } from '../core/stream/check-history.js';
 import type { MarkedPosition } from '../core/stream/history-marks.js';
+import { relay } from '../lib/reply.js';
 import type { Semaphore } from '../lib/semaphore.js';
 import type { Partition } from '../partition/partition.js';
 import type { PlacedRead } from '../partition/read/customer-reads.js';
@@ -36,11 +38,11 @@ import { withNewestStates } from '../partition/retention/exported-truncations.js
 import { eventsSizeBytes, writeSizeBytes } from '../partition/write/prepare-append.js';
 import type { Clock } from '../ports/clock.js';
 import type { Logger } from '../ports/logger.js';
-import { RETRY_WHEN_FULL_MS } from '../ports/partition-log.js';
 import { Intake, type IntakeNumbers } from './intake/intake.js';
 import type { PartitionDirectory } from './partition-directory.js';
-import { CustomerPartitions } from './routing/customer-partitions.js';
+import { APPEND, CustomerPartitions, REMOVE, WRITE } from './routing/customer-partitions.js';
 import { subscribe } from './subscribe/subscription.js';
+import { WriteBudget } from './write-budget.js';
 
 /** Roughly the memory of one append id in a restored history. */
 const REMOVED_APPEND_BYTES = 50;
@@ -57,21 +59,22 @@ export interface NodeCustomerStoreOptions {
 
 /**
  * The handlers of calls on one customer. They serve only the partitions on this node, and throw NOT_OWNER otherwise.
- * Each public method with the name of a call is that call's handler.
+ * Each public member with the name of a call is that call's handler.
  */
-export class NodeCustomerStore implements CustomerStore {
+export class NodeCustomerStore implements Omit<CustomerStore, 'append' | 'write' | 'remove'> {
   private readonly options: NodeCustomerStoreOptions;
   private readonly partitions: CustomerPartitions;
   private readonly closing = new AbortController();
   /** Undefined if the model has no stages. */
   private readonly intake: Intake | undefined;
-  private appendBytes = 0;
+  private readonly budget: WriteBudget;
 
   constructor(options: NodeCustomerStoreOptions) {
     this.options = options;
     const { model, clock, logger, directory } = options;
     const partitions = new CustomerPartitions(directory);
     this.partitions = partitions;
+    this.budget = new WriteBudget(options.appendBytesMax);
     if (model.intake.length > 0) this.intake = new Intake({ model, clock, logger, partitions });
   }
 
@@ -80,30 +83,35 @@ export class NodeCustomerStore implements CustomerStore {
   }
 
   get waitingAppendBytes(): number {
-    return this.appendBytes;
+    return this.budget.reservedBytes;
   }
 
-  async append(request: AppendRequest, context: CallContext): Promise<AppendResult> {
-    const place = this.partitions.placeOf(request.customerId);
-    const sizeBytes = this.reserve(eventsSizeBytes(request.events));
-    try {
-      if (this.intake !== undefined) return await this.intake.append(request, context);
-      return await this.partitions.write(place, (writes, hash) => writes.append(request, hash, context));
-    } finally {
-      this.appendBytes -= sizeBytes;
-    }
-  }
+  readonly append: Submitter<AppendRequest, AppendResult> = {
+    submit: (request, context, reply) => {
+      const place = this.partitions.placeOf(request.customerId);
+      const reserved = this.budget.reserve(eventsSizeBytes(request.events), reply);
+      if (this.intake === undefined) this.partitions.write(place, APPEND, request, context, reserved);
+      else relay(this.intake.append(request, context), reserved);
+    },
+  };
 
-  async write(request: WriteRequest, context: CallContext): Promise<WriteResult> {
-    const place = this.partitions.placeOf(request.customerId);
-    const sizeBytes = this.reserve(writeSizeBytes(request));
-    try {
-      if (this.intake !== undefined) return await this.intake.write(request, context);
-      return await this.partitions.write(place, (writes, hash) => writes.write(request, hash, context));
-    } finally {
-      this.appendBytes -= sizeBytes;
-    }
-  }
+  readonly write: Submitter<WriteRequest, WriteResult> = {
+    submit: (request, context, reply) => {
+      const place = this.partitions.placeOf(request.customerId);
+      const reserved = this.budget.reserve(writeSizeBytes(request), reply);
+      if (this.intake === undefined) this.partitions.write(place, WRITE, request, context, reserved);
+      else relay(this.intake.write(request, context), reserved);
+    },
+  };
+
+  readonly remove: Submitter<RemoveRequest, RemoveResult> = {
+    submit: (request, context, reply) => {
+      if (request.aggregateType !== undefined) checkAggregateType(request.aggregateType);
+      const place = this.partitions.placeOf(request.customerId);
+      if (this.intake === undefined) this.partitions.write(place, REMOVE, request, context, reply);
+      else relay(this.intake.remove(request, context), reply);
+    },
+  };
 
   getValues(request: GetValuesRequest, { room }: CallContext): GetValuesResult | Promise<GetValuesResult> {
     const { partition, hash } = this.partitions.placeOf(request.customerId);
@@ -136,13 +144,6 @@ export class NodeCustomerStore implements CustomerStore {
     this.partitions.checkOpen();
   }
 
-  async remove(request: RemoveRequest, context: CallContext): Promise<RemoveResult> {
-    if (request.aggregateType !== undefined) checkAggregateType(request.aggregateType);
-    const place = this.partitions.placeOf(request.customerId);
-    if (this.intake !== undefined) return await this.intake.remove(request, context);
-    return await this.partitions.write(place, (writes) => writes.remove(request, context));
-  }
-
   async explain(request: ExplainRequest, context: CallContext): Promise<Explanation> {
     const { partition, hash } = this.partitions.placeOf(request.customerId);
     return await partition.reads.explain(request, hash, context);
@@ -167,11 +168,12 @@ export class NodeCustomerStore implements CustomerStore {
     const { directory } = this.options;
     const partition = directory.partition(directory.map.numberOf(history.customerHash));
     const appendIds = history.removedAppends.length + (history.knownAppends?.length ?? 0);
-    const sizeBytes = this.reserve(eventsSizeBytes(history.events) + appendIds * REMOVED_APPEND_BYTES);
+    const sizeBytes = eventsSizeBytes(history.events) + appendIds * REMOVED_APPEND_BYTES;
+    this.budget.take(sizeBytes);
     try {
       return await partition.histories.restore(withNewestStates(history, this.options.model), context);
     } finally {
-      this.appendBytes -= sizeBytes;
+      this.budget.giveBack(sizeBytes);
     }
   }
 
@@ -223,20 +225,6 @@ export class NodeCustomerStore implements CustomerStore {
 
   private hasSameRange(token: SessionToken, { range }: Partition): boolean {
     return isSameRange(range, token.range ?? this.options.directory.map.foundedRange(token.partition));
-  }
-
-  /** A partition's queue counts only requests, and each may have a megabyte. The caller gives the bytes back. */
-  private reserve(sizeBytes: number): number {
-    const { appendBytesMax } = this.options;
-    if (this.appendBytes + sizeBytes <= appendBytesMax) {
-      this.appendBytes += sizeBytes;
-      return sizeBytes;
-    }
-    throw new RingfoldError(
-      'RESOURCE_EXHAUSTED',
-      `appends with ${this.appendBytes} bytes are waiting, ${appendBytesMax} may; try again in ${RETRY_WHEN_FULL_MS} ms`,
-      { retryAfterMs: RETRY_WHEN_FULL_MS },
-    );
   }
 
   private checkWanted({ signal, deadlineMs }: CallContext): void {

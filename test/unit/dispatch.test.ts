@@ -1,5 +1,5 @@
 import { describe, expect, expectTypeOf, it, vi } from 'vitest';
-import { call, rowsOf } from '../../src/api/call.js';
+import { call, rowsOf, type Submit } from '../../src/api/call.js';
 import { CALLS, type CallName, type Calls } from '../../src/api/calls.js';
 import { DATA_CALLS } from '../../src/api/data-calls.js';
 import { EXCHANGE, EXCHANGED_CALLS, type ExchangeKind } from '../../src/api/exchange.js';
@@ -8,10 +8,9 @@ import { removeCodec } from '../../src/codec/wire/remove.js';
 import { ALL, type Rights, rightLists } from '../../src/core/access/account.js';
 import { Caller } from '../../src/core/access/caller.js';
 import { type Gate, OPEN_GATE } from '../../src/core/access/gate.js';
-import type { AppendRequest } from '../../src/core/customer-store.js';
 import { builtInModel as model } from '../../src/core/model/built-in-model.js';
 import { NO_BYTES } from '../../src/lib/bytes.js';
-import type { Handlers, ListHandler } from '../../src/service/dispatch.js';
+import type { Handlers } from '../../src/service/dispatch.js';
 import { dispatcherOf } from '../support/fake-dispatcher.js';
 import { anyCall } from '../support/open-node.js';
 import { aGet, anAppend } from '../support/store-requests.js';
@@ -100,50 +99,31 @@ it('answers synchronously when the handler does', () => {
   expect(guarded({ get: () => found }, ALL_RIGHTS).calls.get(aGet('ana'), anyCall)).toBe(found);
 });
 
-describe('a handler that takes a list', () => {
-  function open(runAll?: ListHandler<AppendRequest>['runAll']) {
-    const ran: string[] = [];
-    const append: ListHandler<AppendRequest> = {
-      runAll(calls) {
-        ran.push(calls.map(({ request }) => request.customerId).join('+'));
-        runAll?.(calls);
-        for (const { request, resolve } of calls) resolve(request.customerId);
-      },
-    };
-    const get = vi.fn(() => ran.push('get'));
-    const dispatcher = guarded({ append, get }, { ...ALL_RIGHTS, append: ['customer'] });
-    const send = (...frame: string[]) => {
-      const answers: Promise<unknown>[] = [];
-      const calls = frame.map((id) => ({ kind: id === 'get' ? ('get' as const) : ('append' as const), id }));
-      dispatcher.dispatchAll(calls, ({ kind, id }) => {
-        const request = { ...anAppend(id, []), aggregateType: id === 'denied' ? 'activity' : 'customer' };
-        const answer = async () => dispatcher.calls[kind](request as never, anyCall);
-        answers.push(answer().catch((error) => error.code ?? error.message));
-      });
-      return Promise.all(answers);
-    };
-    return { ran, dispatcher, send };
+describe('a submitted call', () => {
+  function answersTo(submit: Submit, rights: Rights): unknown[] {
+    const answers: unknown[] = [];
+    guarded({ append: { submit } }, rights).submit.append(anAppend('ana', []), anyCall, {
+      resolve: (result) => answers.push(result),
+      reject: (error) => answers.push({ error }),
+    });
+    return answers;
   }
 
-  it('gets the authorized calls of a frame together, and no later call overtakes them', async () => {
-    const { ran, send } = open();
-    const answers = send('ana', 'denied', 'bo', 'get', 'cy');
-    expect(ran).toEqual(['ana+bo', 'get', 'cy']);
-    expect(await answers).toEqual(['ana', 'PERMISSION_DENIED', 'bo', 2, 'cy']);
+  it('gets its answer without waiting for a promise', () => {
+    expect(answersTo((_, __, reply) => reply.resolve('done'), ALL_RIGHTS)).toEqual(['done']);
   });
 
-  it('gets a call outside a frame at once', async () => {
-    const { ran, dispatcher } = open();
-    const answer = dispatcher.calls.append(anAppend('ana', []), anyCall);
-    expect(ran).toEqual(['ana']);
-    expect(await answer).toBe('ana');
+  it('needs its right', () => {
+    const submit = vi.fn();
+    expect(answersTo(submit, NO_RIGHTS)).toMatchObject([{ error: { code: 'PERMISSION_DENIED' } }]);
+    expect(submit).not.toHaveBeenCalled();
   });
 
-  it('fails the calls that it has not settled when it throws', async () => {
-    const { send } = open(([first]) => {
-      first!.resolve('done');
-      throw new Error('broken');
-    });
-    expect(await send('ana', 'bo')).toEqual(['done', 'broken']);
+  it('fails once when its handler throws', () => {
+    const error = new Error('broken');
+    const submit = () => {
+      throw error;
+    };
+    expect(answersTo(submit, ALL_RIGHTS)).toEqual([{ error }]);
   });
 });

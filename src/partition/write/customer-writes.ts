@@ -10,13 +10,13 @@ import type {
 } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
-import { customerHash } from '../../core/hash.js';
 import type { Model } from '../../core/model/model.js';
 import { expectationFailure, IMPOSSIBLE_REVISION } from '../../core/stream/expected-revision.js';
 import type { AppendEntry, RemoveEntry } from '../../core/stream/log-entry.js';
 import { headOf } from '../../core/stream/records.js';
 import { assert } from '../../lib/assert.js';
 import { NO_BYTES } from '../../lib/bytes.js';
+import { promised } from '../../lib/reply.js';
 import { timedUuid } from '../../lib/uuid.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Digest } from '../../ports/digest.js';
@@ -29,6 +29,7 @@ import { movedOn } from '../split/moved-on.js';
 import { hasValueRoom, tooManyValues } from '../values/values.js';
 import { checkEventLevels } from './customer-event-levels.js';
 import { foreseenWrite } from './deferred-write.js';
+import { type Answerer, EntryRuns, type WriteCall } from './entry-runs.js';
 import { IncomingWrite, meetsStages } from './incoming-write.js';
 import type { Outcome } from './outcome.js';
 import { type PrepareOptions, prepareAppend, prepareStaged, prepareWrite } from './prepare-append.js';
@@ -43,45 +44,39 @@ interface WriteEnvironment {
   featureLevel: () => number;
 }
 
-/** Turns write requests into log entries, and their outcomes into answers. */
+/**
+ * Turns write requests into log entries, and their outcomes into answers. A method that takes a call either throws or
+ * answers that call.
+ */
 export class CustomerWrites {
   private readonly environment: WriteEnvironment;
   private readonly copy: PartitionCopy;
   private readonly positions: Positions;
+  private readonly runs: EntryRuns;
+  private lastOptions: PrepareOptions | undefined;
 
   constructor(environment: WriteEnvironment, copy: PartitionCopy, positions: Positions) {
     this.environment = environment;
     this.copy = copy;
     this.positions = positions;
+    this.runs = new EntryRuns(copy);
   }
 
-  async append(request: AppendRequest, hash: number, context: CallContext): Promise<AppendResult> {
+  append(call: WriteCall<AppendRequest, AppendResult>): void {
     this.copy.checkServing();
-    const entry = prepareAppend(request, this.prepareOptions(context));
-    if (request.isImported) this.markAsImported(entry);
-    const { streams, repeated, index, isUnchecked } = await this.proposeAppend(entry, hash, context);
-    if (isUnchecked) this.checkRepeat({ ...request, streams: [request], values: [] }, hash);
-    const { firstRevision, lastRevision, beganStream } = streams[0]!;
-    return {
-      firstRevision,
-      lastRevision,
-      repeated,
-      beganStream,
-      sessionToken: this.positions.writeToken(hash, index),
-    };
+    const entry = prepareAppend(call.request, this.prepareOptions(call.context));
+    if (call.request.isImported) this.markAsImported(entry);
+    this.proposeAppend(entry, call, this.answerAppend);
   }
 
-  async write(request: WriteRequest, hash: number, context: CallContext): Promise<WriteResult> {
+  write(call: WriteCall<WriteRequest, WriteResult>): void {
     this.copy.checkServing();
-    const entry = prepareWrite(request, this.prepareOptions(context));
-    const { isUnchecked, ...result } = await this.proposeWrite(request, entry, hash, context);
-    if (isUnchecked) this.checkRepeat(request, hash);
-    return result;
+    this.proposeWrite(prepareWrite(call.request, this.prepareOptions(call.context)), call, this.answerWrite);
   }
 
-  async remove(request: RemoveRequest, context: CallContext): Promise<RemoveResult> {
+  remove(call: WriteCall<RemoveRequest, RemoveResult>): void {
     this.copy.checkServing();
-    const { customerId, aggregateType, expectedRevision } = request;
+    const { customerId, aggregateType, expectedRevision } = call.request;
     if (expectedRevision !== undefined && aggregateType === undefined) {
       const message = 'an expected revision belongs to one stream: name its aggregate type';
       throw new RingfoldError('INVALID_ARGUMENT', message);
@@ -92,19 +87,13 @@ export class CustomerWrites {
       customerId,
       stampedAtMs: this.environment.clock.nowMs(),
       // Older members would leave the actor out of the tombstone.
-      actor: this.environment.featureLevel() >= FEATURE_LEVELS.accounts ? context.principal : '',
+      actor: this.environment.featureLevel() >= FEATURE_LEVELS.accounts ? call.context.principal : '',
       aggregateType,
       expectedRevision,
       isOfCustomer:
         aggregateType === undefined && this.environment.featureLevel() >= FEATURE_LEVELS.customerValues,
     };
-    const outcome = await this.copy.log.propose(entry, context);
-    if (outcome.kind === 'refused') throw outcome.error;
-    assert(outcome.kind === 'removed', 'a remove entry becomes a removal');
-    const { removedStreams, removedValues, index } = outcome;
-    this.copy.operations++;
-    const sessionToken = this.positions.writeToken(customerHash('', customerId), index);
-    return { removedStreams, removedValues, sessionToken };
+    this.runs.add(entry, call, this.answerRemove);
   }
 
   /**
@@ -186,7 +175,9 @@ export class CustomerWrites {
       throw afterStages(RingfoldError.from(thrown), incoming);
     }
     if (passed.isImported && entry.streams.length === 1) this.markAsImported(entry);
-    const { isUnchecked: _, ...result } = await this.proposeWrite(passed, entry, hash, context);
+    const result = await promised<WriteResult>((reply) =>
+      this.proposeWrite(entry, { ...reply, request: passed, hash, context }, this.writeResult),
+    );
     let keptAt = 0;
     const kept = areKept.map((isKept) => (isKept ? result.streams[keptAt++] : undefined));
     return { ...result, streams: answeredStreams(incoming.request, kept) };
@@ -208,65 +199,74 @@ export class CustomerWrites {
     if (!this.copy.keys.has(hash)) throw movedOn();
   }
 
+  /** The requests of one caller share their options for a millisecond. */
   private prepareOptions({ principal }: Pick<CallContext, 'principal'>): PrepareOptions {
-    const { clock, random, digest, model, featureLevel } = this.environment;
-    const nowMs = clock.nowMs();
+    const nowMs = this.environment.clock.nowMs();
+    const isStamped = this.environment.featureLevel() >= FEATURE_LEVELS.stampedAppends;
+    const last = this.lastOptions;
+    if (last?.nowMs === nowMs && last.principal === principal && last.isStamped === isStamped) return last;
+    this.lastOptions = this.newOptions(nowMs, principal, isStamped);
+    return this.lastOptions;
+  }
+
+  private newOptions(nowMs: number, principal: string, isStamped: boolean): PrepareOptions {
+    const { random, digest, model } = this.environment;
     return {
       aggregate: (type) => model.aggregate(type),
       digest,
       nowMs,
       newAppendId: () => timedUuid(random.uuid(), nowMs),
       principal,
-      isStamped: featureLevel() >= FEATURE_LEVELS.stampedAppends,
+      isStamped,
     };
   }
 
-  private async proposeWrite(
-    request: WriteRequest,
+  // ---- from the entry to the log
+
+  private proposeWrite(
     entry: AppendEntry,
-    hash: number,
-    context: CallContext,
-  ): Promise<WriteResult & { isUnchecked: boolean | undefined }> {
-    const { customerId, streams: asked, values } = request;
-    if (values.length > 0 || asked.length !== 1) {
+    call: WriteCall<WriteRequest, WriteResult>,
+    answer: Answerer<WriteRequest, WriteResult>,
+  ): void {
+    const { streams, values } = call.request;
+    if (values.length > 0 || streams.length !== 1) {
       const what = 'keep values or append to several aggregates at once';
       checkFeatureLevel(this.environment.featureLevel(), FEATURE_LEVELS.customerValues, what);
-      const address = customerAddress('', customerId, hash);
-      const latest = () => this.copy.guard(() => this.copy.customers.latest(address));
-      // A follower that is behind must not refuse what the leader has room for.
-      if (!hasValueRoom(latest(), values)) await this.copy.log.readBarrier();
-      if (!hasValueRoom(latest(), values)) throw tooManyValues(customerId);
     }
-    const { streams, repeated, index, valueVersion, isUnchecked } = await this.proposeAppend(
-      entry,
-      hash,
-      context,
-    );
-    const sessionToken = this.positions.writeToken(hash, index);
-    return {
-      streams,
-      repeated,
-      valueVersion: values.length === 0 ? 0 : valueVersion,
-      sessionToken,
-      isUnchecked,
-    };
+    if (values.length === 0 || this.hasValueRoom(call)) this.proposeAppend(entry, call, answer);
+    else
+      this.refuseWithoutRoom(call)
+        .then(() => this.proposeAppend(entry, call, answer))
+        .catch((error) => call.reject(error));
   }
 
-  private async proposeAppend(
+  private proposeAppend<Request, Result>(
     entry: AppendEntry,
-    hash: number,
-    context: CallContext,
-  ): Promise<Extract<Outcome, { kind: 'appended' }>> {
-    if (!this.copy.keys.has(hash)) throw movedOn();
+    call: WriteCall<Request, Result>,
+    answer: Answerer<Request, Result>,
+  ): void {
+    if (!this.copy.keys.has(call.hash)) throw movedOn();
     checkEventLevels(entry.streams, this.environment.model, this.environment.featureLevel());
     const expected = entry.streams[0]?.expected;
-    if (expected?.kind === 'exact' && expected.revision === IMPOSSIBLE_REVISION)
-      await this.refuseUnlessRepeat(entry, hash);
-    const outcome = await this.copy.log.propose(entry, context);
-    if (outcome.kind === 'refused') throw outcome.error;
-    assert(outcome.kind === 'appended', 'an append entry becomes an append');
-    this.copy.operations++;
-    return outcome;
+    const isDryRun = expected?.kind === 'exact' && expected.revision === IMPOSSIBLE_REVISION;
+    if (!isDryRun) this.runs.add(entry, call, answer);
+    else
+      this.refuseUnlessRepeat(entry, call.hash).then(
+        () => this.runs.add(entry, call, answer),
+        (error) => call.reject(error),
+      );
+  }
+
+  private hasValueRoom({ request, hash }: WriteCall<WriteRequest, WriteResult>): boolean {
+    const address = customerAddress('', request.customerId, hash);
+    const latest = this.copy.guard(() => this.copy.customers.latest(address));
+    return hasValueRoom(latest, request.values);
+  }
+
+  /** A follower that is behind must not refuse what the leader has room for. @throws REQUEST_TOO_LARGE */
+  private async refuseWithoutRoom(call: WriteCall<WriteRequest, WriteResult>): Promise<void> {
+    await this.copy.log.readBarrier();
+    if (!this.hasValueRoom(call)) throw tooManyValues(call.request.customerId);
   }
 
   /** Keeps the data of a dry run out of the log. Only the log can answer a repeat. @throws REVISION_CONFLICT */
@@ -287,6 +287,38 @@ export class CustomerWrites {
     )?.lastRevision;
     throw expectationFailure(expected, actual, { aggregateType, customerId });
   }
+
+  // ---- from the outcome to the answer
+
+  private readonly answerAppend: Answerer<AppendRequest, AppendResult> = ({ request, hash }, outcome) => {
+    const { streams, repeated, index, isUnchecked } = appended(outcome);
+    if (isUnchecked) this.checkRepeat({ ...request, streams: [request], values: [] }, hash);
+    const { firstRevision, lastRevision, beganStream } = streams[0]!;
+    const sessionToken = this.positions.writeToken(hash, index);
+    return { firstRevision, lastRevision, repeated, beganStream, sessionToken };
+  };
+
+  private readonly answerWrite: Answerer<WriteRequest, WriteResult> = (call, outcome) => {
+    if (appended(outcome).isUnchecked) this.checkRepeat(call.request, call.hash);
+    return this.writeResult(call, outcome);
+  };
+
+  private readonly writeResult: Answerer<WriteRequest, WriteResult> = ({ request, hash }, outcome) => {
+    const { streams, repeated, index, valueVersion } = appended(outcome);
+    const sessionToken = this.positions.writeToken(hash, index);
+    return { streams, repeated, valueVersion: request.values.length === 0 ? 0 : valueVersion, sessionToken };
+  };
+
+  private readonly answerRemove: Answerer<RemoveRequest, RemoveResult> = ({ hash }, outcome) => {
+    assert(outcome.kind === 'removed', 'a remove entry becomes a removal');
+    const { removedStreams, removedValues, index } = outcome;
+    return { removedStreams, removedValues, sessionToken: this.positions.writeToken(hash, index) };
+  };
+}
+
+function appended(outcome: Outcome): Extract<Outcome, { kind: 'appended' }> {
+  assert(outcome.kind === 'appended', 'an append entry becomes an append');
+  return outcome;
 }
 
 /** The caller may have sent something else than what the model refuses. */

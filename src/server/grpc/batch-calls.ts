@@ -38,18 +38,29 @@ export function batchHandlers(dispatcher: Dispatcher, environment: CallEnvironme
   };
 }
 
-/** Starts all appends in this turn, so a customer's appends keep their order, and one group commit takes them all. */
+/** Starts all appends in this turn, so a customer's appends keep their order, and each partition gets one run. */
 export function appendBatch(
   { dispatcher, logger }: BatchEnvironment,
   appends: readonly OrError<AppendRequest>[],
   context: CallContext,
 ): Promise<OrError<AppendResult>[]> {
-  const outcomes: Promise<OrError<AppendResult>>[] = [];
-  dispatcher.dispatchAll(
-    appends.map((request) => ({ kind: 'append', request })),
-    ({ request }) => outcomes.push(outcomeOf(dispatcher.calls.append, request, context, logger)),
-  );
-  return Promise.all(outcomes);
+  const outcomes: OrError<AppendResult>[] = new Array(appends.length);
+  let openCount = appends.length;
+  return new Promise((resolve) => {
+    if (openCount === 0) resolve(outcomes);
+    for (const [at, request] of appends.entries()) {
+      const settle = (outcome: OrError<AppendResult>) => {
+        outcomes[at] = outcome;
+        if (--openCount === 0) resolve(outcomes);
+      };
+      if (request instanceof RingfoldError) settle(request);
+      else
+        dispatcher.submit.append(request, context, {
+          resolve: settle,
+          reject: (thrown) => settle(failureOf(thrown, logger)),
+        });
+    }
+  });
 }
 
 /** Makes the call before it first waits. Never rejects. */

@@ -1,12 +1,13 @@
 import type { ServerDuplexStream } from '@grpc/grpc-js';
-import type { Handler } from '../../api/call.js';
+import type { Submit } from '../../api/call.js';
 import type { ExchangeAnswer, ExchangeCall, ExchangeFrame } from '../../api/exchange.js';
-import { EXCHANGED_CALLS, type ExchangedName } from '../../api/exchange.js';
+import { EXCHANGED_CALLS, type ExchangedName, type ExchangeKind } from '../../api/exchange.js';
 import { EXCHANGE_CALLS_MAX } from '../../codec/exchange-frame.js';
-import type { AnswerRoom, CallContext, GetResult } from '../../core/customer-store.js';
+import type { AnswerRoom, CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { Confirmation, ConfirmRequest, StateWatch, StateWatches } from '../../core/state-watch.js';
 import { Cancellation } from '../../lib/cancellation.js';
+import { promised, type Reply, relay } from '../../lib/reply.js';
 import { TimeSlices } from '../../lib/time-slices.js';
 import type { Dispatcher } from '../../service/dispatch.js';
 import { buildBytesOf } from '../answer-size.js';
@@ -41,6 +42,7 @@ const RETRY_UNTAKEN_MS = 50;
 
 type Stream = ServerDuplexStream<EncodedRequest<ExchangeFrame>, readonly ExchangeAnswer[]>;
 type CallOfKind<Kind> = Extract<ExchangeCall, { kind: Kind }>;
+type RunnableCall = Exclude<ExchangeCall, { kind: 'refused' }>;
 
 interface ExchangeEnvironment extends CallEnvironment {
   dispatcher: Dispatcher;
@@ -57,7 +59,8 @@ export function exchange(environment: ExchangeEnvironment): (stream: Stream) => 
 class Exchange {
   private readonly stream: Stream;
   private readonly environment: ExchangeEnvironment;
-  private readonly calls = new Map<number, CallScope>();
+  /** The calls that were not answered at once. */
+  private readonly calls = new Map<number, OpenCall>();
   private readonly slices: TimeSlices;
   private readonly meter: Meter;
   private readonly memory: CallMemory;
@@ -134,12 +137,10 @@ class Exchange {
     const calls = this.withRoom(frame);
     const callBytes = CALL_OVERHEAD_BYTES + Math.ceil(sizeBytes / Math.max(1, frame.calls.length));
     this.addWorking(calls.length * callBytes);
-    const start = (call: ExchangeCall) => {
-      if (this.isOver) return;
-      this.addWorking(-callBytes);
-      this.start(call, principal, nowMs, callBytes);
-    };
-    this.slices.add(calls, (slice) => this.environment.dispatcher.dispatchAll(slice, start));
+    const arrival = { exchange: this, principal, nowMs, room: this.memory.connection, callBytes };
+    this.slices.add(calls, (slice) => {
+      for (const call of slice) this.start(call, arrival);
+    });
     this.refuseInSlices(frame.excess ?? []);
     this.adjustFlow();
   }
@@ -186,66 +187,61 @@ class Exchange {
     for (const id of ids) this.calls.get(id)?.cancel();
   }
 
-  private start(call: ExchangeCall, principal: string, nowMs: number, sizeBytes: number): void {
-    const { id } = call;
-    if (call.kind === 'refused') {
-      this.refuse(id, call.error);
+  private start(call: ExchangeCall, arrival: Arrival): void {
+    if (this.isOver) return;
+    const refusal = call.kind === 'refused' ? call.error : this.refusalOfCall(call.id);
+    if (refusal !== undefined) {
+      this.addWorking(-arrival.callBytes);
+      this.refuse(call.id, refusal);
       return;
     }
-    if (this.closedBy !== undefined) {
-      this.refuse(id, this.closedBy);
-      return;
-    }
-    if (this.calls.size >= EXCHANGE_CALLS_MAX || this.calls.has(id)) {
-      this.refuse(id, this.calls.has(id) ? idInUse(id) : TOO_MANY);
-      return;
-    }
-    const deadlineMs = call.deadlineMs === 0 ? Number.POSITIVE_INFINITY : nowMs + call.deadlineMs;
-    const scope = new CallScope(principal, deadlineMs, !call.passOn, this.memory.connection, sizeBytes);
-    try {
-      if (call.kind === 'watch') this.startWatch(call, scope);
-      else if (call.kind === 'confirm')
-        this.answerLater(id, scope, this.confirm(call.request), (result) => ({
-          id,
-          kind: 'confirm',
-          result,
-        }));
-      else this.dispatch(call, scope);
-    } catch (thrown) {
-      this.refuse(id, thrown);
-    }
+    const open = new OpenCall(call as RunnableCall, arrival);
+    this.submit(call as RunnableCall, open);
+    if (open.state === 'answered') return;
+    open.state = 'waiting';
+    this.calls.set(call.id, open);
   }
 
-  private dispatch({ id, kind, request }: CallOfKind<ExchangedName>, scope: CallScope): void {
-    const run = this.environment.dispatcher.calls[kind] as Handler;
+  private refusalOfCall(id: number): RingfoldError | undefined {
+    if (this.closedBy !== undefined) return this.closedBy;
+    if (this.calls.has(id)) return idInUse(id);
+    return this.calls.size >= EXCHANGE_CALLS_MAX ? TOO_MANY : undefined;
+  }
+
+  private submit(call: RunnableCall, open: OpenCall): void {
+    if (call.kind === 'watch') this.startWatch(call, open);
+    else if (call.kind === 'confirm') relay(this.confirm(call.request), open);
+    else this.dispatch(call, open);
+  }
+
+  private dispatch({ kind, request }: CallOfKind<ExchangedName>, open: OpenCall): void {
+    const submit = this.environment.dispatcher.submit[kind] as Submit;
     const buildBytes = buildBytesOf(EXCHANGED_CALLS[kind].kind, request);
-    const result =
-      buildBytes === undefined
-        ? run(request, scope)
-        : this.memory.build(() => run(request, scope), buildBytes);
-    if (result instanceof Promise)
-      this.answerLater(id, scope, result, (later) => ({ id, kind, result: later }) as ExchangeAnswer);
-    else this.answer({ id, kind, result } as ExchangeAnswer);
+    if (buildBytes === undefined) submit(request, open, open);
+    else relay(this.build(submit, request, open, buildBytes), open);
+  }
+
+  private async build(submit: Submit, request: unknown, open: OpenCall, sizeBytes: number): Promise<unknown> {
+    return await this.memory.build(() => promised((reply) => submit(request, open, reply)), sizeBytes);
   }
 
   /** The watch begins before the state is read, so that no change can fall between the two. */
-  private startWatch({ id, request, watch: number }: CallOfKind<'watch'>, scope: CallScope): void {
-    this.watch ??= this.environment.watches?.open(() => this.scheduleFlush());
-    const { watch } = this;
-    const epoch = watch?.begin(number, request) ?? 0;
-    const answerOf = (found: GetResult): ExchangeAnswer => ({ id, kind: 'watch', result: { found, epoch } });
+  private startWatch({ request, watch: number }: CallOfKind<'watch'>, open: OpenCall): void {
+    let epoch: number;
     try {
-      const result = this.environment.dispatcher.calls.get(request, scope);
-      if (!(result instanceof Promise)) {
-        this.answer(answerOf(result));
-        return;
-      }
-      result.catch(() => watch?.cancel(number));
-      this.answerLater(id, scope, result, answerOf);
+      this.watch ??= this.environment.watches?.open(() => this.scheduleFlush());
+      epoch = this.watch?.begin(number, request) ?? 0;
     } catch (thrown) {
-      watch?.cancel(number);
-      throw thrown;
+      open.reject(thrown);
+      return;
     }
+    this.environment.dispatcher.submit.get(request, open, {
+      resolve: (found) => open.resolve({ found, epoch }),
+      reject: (error) => {
+        this.watch?.cancel(number);
+        open.reject(error);
+      },
+    });
   }
 
   private async confirm(request: ConfirmRequest): Promise<Confirmation> {
@@ -253,31 +249,25 @@ class Exchange {
     return (await this.watch?.confirm(request)) ?? { confirmed: [], lost: request.epochs };
   }
 
-  private answerLater<Result>(
-    id: number,
-    scope: CallScope,
-    result: Promise<Result>,
-    answerOf: (result: Result) => ExchangeAnswer,
-  ): void {
-    this.calls.set(id, scope);
-    this.addWorking(scope.sizeBytes);
-    result.then(
-      (value) => this.settle(scope, answerOf(value)),
-      (thrown) =>
-        this.settle(scope, { id, kind: 'error', error: failureOf(thrown, this.environment.logger) }),
-    );
-  }
-
-  private settle(scope: CallScope, answer: ExchangeAnswer): void {
-    this.calls.delete(answer.id);
+  /** Takes the answer of a call that has started. */
+  settle(open: OpenCall, answer: ExchangeAnswer): void {
+    const hasWaited = open.state === 'waiting';
+    open.state = 'answered';
     if (this.isOver) return;
-    this.addWorking(-scope.sizeBytes);
+    this.addWorking(-open.arrival.callBytes);
     this.answer(answer);
+    // An immediate answer leaves at the end of its slice.
+    if (!hasWaited) return;
+    this.calls.delete(answer.id);
     this.scheduleFlush();
   }
 
+  errorAnswer(id: number, thrown: unknown): ExchangeAnswer {
+    return { id, kind: 'error', error: failureOf(thrown, this.environment.logger) };
+  }
+
   private refuse(id: number, thrown: unknown): void {
-    this.answer({ id, kind: 'error', error: failureOf(thrown, this.environment.logger) });
+    this.answer(this.errorAnswer(id, thrown));
   }
 
   private answer(answer: ExchangeAnswer): void {
@@ -355,7 +345,7 @@ class Exchange {
   private finish(): void {
     if (this.isOver) return;
     this.isOver = true;
-    for (const scope of this.calls.values()) scope.cancel();
+    for (const open of this.calls.values()) open.cancel();
     this.calls.clear();
     this.slices.clear();
     this.watch?.close();
@@ -364,28 +354,45 @@ class Exchange {
   }
 }
 
-/** The context of one call on the stream. */
-class CallScope extends Cancellation implements CallContext {
+/** What the calls of one frame have in common. */
+interface Arrival {
+  readonly exchange: Exchange;
+  readonly principal: string;
+  readonly nowMs: number;
+  readonly room: AnswerRoom;
+  /** Roughly the memory of one call while it is in progress. */
+  readonly callBytes: number;
+}
+
+/** One call on the stream: its context, and the receiver of its answer. */
+class OpenCall extends Cancellation implements CallContext, Reply<unknown> {
   readonly principal: string;
   readonly deadlineMs: number;
   readonly isForOwner: boolean;
   readonly room: AnswerRoom;
-  /** Roughly the memory of the call while it is in progress. */
-  readonly sizeBytes: number;
+  readonly arrival: Arrival;
+  state: 'starting' | 'waiting' | 'answered' = 'starting';
+  private readonly id: number;
+  private readonly kind: ExchangeKind;
 
-  constructor(
-    principal: string,
-    deadlineMs: number,
-    isForOwner: boolean,
-    room: AnswerRoom,
-    sizeBytes: number,
-  ) {
+  constructor({ id, kind, deadlineMs, passOn }: RunnableCall, arrival: Arrival) {
     super();
-    this.room = room;
-    this.sizeBytes = sizeBytes;
-    this.isForOwner = isForOwner;
-    this.principal = principal;
-    this.deadlineMs = deadlineMs;
+    this.principal = arrival.principal;
+    this.deadlineMs = deadlineMs === 0 ? Number.POSITIVE_INFINITY : arrival.nowMs + deadlineMs;
+    this.isForOwner = !passOn;
+    this.room = arrival.room;
+    this.arrival = arrival;
+    this.id = id;
+    this.kind = kind;
+  }
+
+  resolve(result: unknown): void {
+    this.arrival.exchange.settle(this, { id: this.id, kind: this.kind, result } as ExchangeAnswer);
+  }
+
+  reject(error: unknown): void {
+    const { exchange } = this.arrival;
+    exchange.settle(this, exchange.errorAnswer(this.id, error));
   }
 }
 

@@ -12,11 +12,19 @@ import { LIMITS } from '../../core/limits.js';
 import type { Model } from '../../core/model/model.js';
 import type { IncomingEvent, Stage } from '../../core/model/stage.js';
 import { NO_BYTES } from '../../lib/bytes.js';
+import { promised, relay } from '../../lib/reply.js';
+import type { CustomerWrites } from '../../partition/write/customer-writes.js';
 import { type Arrival, IncomingWrite, meetsStages } from '../../partition/write/incoming-write.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Logger } from '../../ports/logger.js';
 import { RETRY_WHEN_FULL_MS } from '../../ports/partition-log.js';
-import type { CustomerPartitions, Write } from '../routing/customer-partitions.js';
+import {
+  APPEND,
+  type CustomerPartitions,
+  REMOVE,
+  WRITE,
+  type Write,
+} from '../routing/customer-partitions.js';
 import { CustomerOrder, type Turn } from './customer-order.js';
 import { StageRunner } from './stage-runner.js';
 
@@ -51,7 +59,7 @@ export class Intake {
     return { waitingEvents: this.waitingEvents, stages };
   }
 
-  append(request: AppendRequest, context: CallContext): Promise<AppendResult> {
+  async append(request: AppendRequest, context: CallContext): Promise<AppendResult> {
     const write = {
       customerId: request.customerId,
       appendId: request.appendId,
@@ -59,22 +67,20 @@ export class Intake {
       values: [],
       isImported: request.isImported,
     };
-    if (!meetsStages(this.options.model, write))
-      return this.unstaged(request, (writes, hash) => writes.append(request, hash, context));
-    return this.admit(request, eventCountOf(write), async (turn) => {
+    if (!meetsStages(this.options.model, write)) return await this.unstaged(APPEND, request, context);
+    return await this.admit(request, eventCountOf(write), async (turn) => {
       const { streams, sessionToken, repeated } = await this.staged(write, turn, context);
       return { sessionToken, repeated, ...streams[0]! };
     });
   }
 
-  write(request: WriteRequest, context: CallContext): Promise<WriteResult> {
-    if (!meetsStages(this.options.model, request))
-      return this.unstaged(request, (writes, hash) => writes.write(request, hash, context));
-    return this.admit(request, eventCountOf(request), (turn) => this.staged(request, turn, context));
+  async write(request: WriteRequest, context: CallContext): Promise<WriteResult> {
+    if (!meetsStages(this.options.model, request)) return await this.unstaged(WRITE, request, context);
+    return await this.admit(request, eventCountOf(request), (turn) => this.staged(request, turn, context));
   }
 
-  remove(request: RemoveRequest, context: CallContext): Promise<RemoveResult> {
-    return this.unstaged(request, (writes) => writes.remove(request, context));
+  async remove(request: RemoveRequest, context: CallContext): Promise<RemoveResult> {
+    return await this.unstaged(REMOVE, request, context);
   }
 
   /** Requests that are in a stage fail with UNAVAILABLE. */
@@ -84,16 +90,25 @@ export class Intake {
   }
 
   /** Finds the partition anew each time, because it may split while a request is in a stage. */
-  private async at<Result>(customerId: string, write: Write<Result>): Promise<Result> {
+  private run<Request extends Addressed, Result>(
+    write: Write<Request, Result>,
+    request: Request,
+    context: CallContext,
+  ): Promise<Result> {
     const { partitions } = this.options;
-    return await partitions.write(partitions.placeOf(customerId), write);
+    return promised((reply) =>
+      partitions.write(partitions.placeOf(request.customerId), write, request, context, reply),
+    );
   }
 
   /** It takes room only if it may have to wait: a stage that is down does not stop other customers. */
-  private unstaged<Result>(request: Addressed, call: Write<Result>): Promise<Result> {
-    const { customerId } = request;
-    const eventCount = this.order.isBusy(customerId) ? 1 : 0;
-    return this.admit(request, eventCount, (turn) => turn.propose(() => this.at(customerId, call)));
+  private unstaged<Request extends Addressed, Result>(
+    write: Write<Request, Result>,
+    request: Request,
+    context: CallContext,
+  ): Promise<Result> {
+    const eventCount = this.order.isBusy(request.customerId) ? 1 : 0;
+    return this.admit(request, eventCount, (turn) => turn.propose(() => this.run(write, request, context)));
   }
 
   private async admit<Result>(
@@ -117,7 +132,12 @@ export class Intake {
   }
 
   private async staged(request: WriteRequest, turn: Turn, context: CallContext): Promise<WriteResult> {
-    const at = <Result>(call: Write<Result>) => this.at(request.customerId, call);
+    const at = <Result>(step: (writes: CustomerWrites, hash: number) => Promise<Result>) =>
+      this.run<WriteRequest, Result>(
+        (writes, call) => relay(step(writes, call.hash), call),
+        request,
+        context,
+      );
     await turn.twinAnswered;
     // Only the owner gets past this, so no stage runs on a node that forwards the request.
     await at((writes, hash) => writes.catchUp(hash));

@@ -1,9 +1,20 @@
+import type {
+  AppendRequest,
+  AppendResult,
+  CallContext,
+  RemoveRequest,
+  RemoveResult,
+  WriteRequest,
+  WriteResult,
+} from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { customerHash } from '../../core/hash.js';
 import { checkCustomerId } from '../../core/names.js';
+import type { Reply } from '../../lib/reply.js';
 import type { Partition } from '../../partition/partition.js';
 import { hasMovedOn } from '../../partition/split/moved-on.js';
 import type { CustomerWrites } from '../../partition/write/customer-writes.js';
+import type { WriteCall } from '../../partition/write/entry-runs.js';
 import type { PartitionDirectory } from '../partition-directory.js';
 
 /** Where a customer is on this node. A split can change it. */
@@ -13,7 +24,12 @@ export interface Place {
   readonly partition: Partition;
 }
 
-export type Write<Result> = (writes: CustomerWrites, hash: number) => Promise<Result>;
+/** Hands a call to a partition. */
+export type Write<Request, Result> = (writes: CustomerWrites, call: WriteCall<Request, Result>) => void;
+
+export const APPEND: Write<AppendRequest, AppendResult> = (writes, call) => writes.append(call);
+export const WRITE: Write<WriteRequest, WriteResult> = (writes, call) => writes.write(call);
+export const REMOVE: Write<RemoveRequest, RemoveResult> = (writes, call) => writes.remove(call);
 
 /** Finds a customer's partition on this node, and follows the customer through splits. */
 export class CustomerPartitions {
@@ -33,11 +49,15 @@ export class CustomerPartitions {
     return { customerId, hash, partition: directory.partition(directory.map.numberOf(hash)) };
   }
 
-  /** A write that a split has overtaken has done nothing, so it is repeated in the customer's new partition. */
-  write<Result>(place: Place, write: Write<Result>): Promise<Result> {
-    return write(place.partition.writes, place.hash).catch((error) =>
-      this.writeAfterSplit(error, place, write),
-    );
+  /** Runs a write in the customer's partition. Every failure goes to `reply`. */
+  write<Request, Result>(
+    place: Place,
+    write: Write<Request, Result>,
+    request: Request,
+    context: CallContext,
+    reply: Reply<Result>,
+  ): void {
+    new PlacedWrite(this, place, write, request, context, reply).start();
   }
 
   /** @throws UNAVAILABLE while the node is joining or stopping */
@@ -50,12 +70,59 @@ export class CustomerPartitions {
   close(): void {
     this.isClosed = true;
   }
+}
 
-  private async writeAfterSplit<Result>(error: unknown, old: Place, write: Write<Result>): Promise<Result> {
-    if (!hasMovedOn(error)) throw error;
-    await old.partition.splitting.opened;
-    const place = this.placeOf(old.customerId);
-    if (place.partition === old.partition) throw error;
-    return await this.write(place, write);
+/** A write that a split has overtaken has done nothing, so it is repeated in the customer's new partition. */
+class PlacedWrite<Request, Result> implements WriteCall<Request, Result> {
+  readonly request: Request;
+  readonly context: CallContext;
+  private readonly partitions: CustomerPartitions;
+  private readonly write: Write<Request, Result>;
+  private readonly reply: Reply<Result>;
+  private place: Place;
+
+  constructor(
+    partitions: CustomerPartitions,
+    place: Place,
+    write: Write<Request, Result>,
+    request: Request,
+    context: CallContext,
+    reply: Reply<Result>,
+  ) {
+    this.partitions = partitions;
+    this.place = place;
+    this.write = write;
+    this.request = request;
+    this.context = context;
+    this.reply = reply;
+  }
+
+  get hash(): number {
+    return this.place.hash;
+  }
+
+  start(): void {
+    try {
+      this.write(this.place.partition.writes, this);
+    } catch (thrown) {
+      this.reject(thrown);
+    }
+  }
+
+  resolve(result: Result): void {
+    this.reply.resolve(result);
+  }
+
+  reject(error: unknown): void {
+    if (hasMovedOn(error)) this.followSplit(error).catch((later) => this.reply.reject(later));
+    else this.reply.reject(error);
+  }
+
+  private async followSplit(error: unknown): Promise<void> {
+    const { partition, customerId } = this.place;
+    await partition.splitting.opened;
+    this.place = this.partitions.placeOf(customerId);
+    if (this.place.partition === partition) throw error;
+    this.start();
   }
 }

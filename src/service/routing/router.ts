@@ -1,6 +1,7 @@
-import type { AnyCall, CustomerKey, Effect, Handler, OwnerRoute } from '../../api/call.js';
+import type { AnyCall, CustomerKey, Effect, Handler, Submit } from '../../api/call.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
+import { promised, type Reply, relay } from '../../lib/reply.js';
 import type { LocalPartitions } from '../../partition/local-partitions.js';
 import { isBeingRestored } from '../../partition/restore/restoration.js';
 import { hasMovedOn } from '../../partition/split/moved-on.js';
@@ -38,10 +39,31 @@ export class Router {
   }
 
   /** Adds the call's route to its local handler. */
-  route(call: AnyCall, local: Handler): Handler {
+  route(call: AnyCall, local: Submit): Submit {
     const { route } = call;
     if (route === 'any_node') return local;
-    if (!call.responseStream) return this.routeAnswer(call, route, local);
+    const routed: Submit = (request, context, reply) =>
+      local(request, context, new RoutedReply(recover, request, context, reply));
+    const recover: Recover = async (failure, request, context) => {
+      const customer = route.customer(request);
+      if (route.followsSplit && hasMovedOn(failure) && (await this.hasMoved(customer)))
+        return await promised((reply) => routed(request, context, reply));
+      try {
+        const owner = this.ownerAfter(failure, customer, route.effect(request), context);
+        return await this.ownerWatch.answer(owner, customer, context, (watched) =>
+          forwardCall(this.engine.peers, owner, call, request, watched),
+        );
+      } catch (error) {
+        throw await this.engine.catalog.confirmRefusal(this.reported(error, customer));
+      }
+    };
+    return routed;
+  }
+
+  /** As `route`, for a call that answers with a stream. */
+  routeStream(call: AnyCall, local: Handler): Handler {
+    const { route } = call;
+    if (route === 'any_node') return local;
     return (request, context) =>
       this.stream(
         call,
@@ -78,31 +100,6 @@ export class Router {
     }
   }
 
-  private routeAnswer(call: AnyCall, route: OwnerRoute<unknown>, local: Handler): Handler {
-    const routed: Handler = (request, context) => {
-      try {
-        const answer = local(request, context);
-        return answer instanceof Promise ? answer.catch((error) => recover(error, request, context)) : answer;
-      } catch (error) {
-        return recover(error, request, context);
-      }
-    };
-    const recover = async (failure: unknown, request: unknown, context: CallContext) => {
-      const customer = route.customer(request);
-      if (route.followsSplit && hasMovedOn(failure) && (await this.hasMoved(customer)))
-        return await routed(request, context);
-      try {
-        const owner = this.ownerAfter(failure, customer, route.effect(request), context);
-        return await this.ownerWatch.answer(owner, customer, context, (watched) =>
-          forwardCall(this.engine.peers, owner, call, request, watched),
-        );
-      } catch (error) {
-        throw await this.engine.catalog.confirmRefusal(this.reported(error, customer));
-      }
-    };
-    return routed;
-  }
-
   /** Waits for the new partition of a split. False: the customer is still in the same partition. */
   private async hasMoved(customer: CustomerKey): Promise<boolean> {
     if (typeof customer !== 'string') return false;
@@ -128,5 +125,30 @@ export class Router {
     return damagedCopyError(thrown, () =>
       this.engine.ownership.hasOtherCopies(this.routes.partitionOf(customer)),
     );
+  }
+}
+
+/** Gets the answer in another way after a local failure. */
+type Recover = (failure: unknown, request: unknown, context: CallContext) => Promise<unknown>;
+
+class RoutedReply implements Reply<unknown> {
+  private readonly recover: Recover;
+  private readonly request: unknown;
+  private readonly context: CallContext;
+  private readonly reply: Reply<unknown>;
+
+  constructor(recover: Recover, request: unknown, context: CallContext, reply: Reply<unknown>) {
+    this.recover = recover;
+    this.request = request;
+    this.context = context;
+    this.reply = reply;
+  }
+
+  resolve(response: unknown): void {
+    this.reply.resolve(response);
+  }
+
+  reject(failure: unknown): void {
+    relay(this.recover(failure, this.request, this.context), this.reply);
   }
 }

@@ -1,0 +1,71 @@
+import type { CallContext } from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
+import type { LogEntry } from '../../core/stream/log-entry.js';
+import type { Reply } from '../../lib/reply.js';
+import type { PartitionCopy } from '../copy.js';
+import type { Outcome } from './outcome.js';
+
+/** A request for one customer of this partition, and the receiver of its answer. */
+export interface WriteCall<Request, Result> extends Reply<Result> {
+  readonly request: Request;
+  readonly hash: number;
+  readonly context: CallContext;
+}
+
+/** Builds the answer from the outcome of an entry that was not refused. If it throws, only that call fails. */
+export type Answerer<Request, Result> = (call: WriteCall<Request, Result>, outcome: Outcome) => Result;
+
+interface Proposal<Request = unknown, Result = unknown> {
+  readonly entry: LogEntry;
+  readonly call: WriteCall<Request, Result>;
+  readonly answer: Answerer<Request, Result>;
+}
+
+/**
+ * Gathers entries into runs. All entries that are added before the running code yields, such as the writes of one
+ * frame, reach the log together and in their order. One promise serves the run, and one loop answers it.
+ */
+export class EntryRuns {
+  private readonly copy: PartitionCopy;
+  private waiting: Proposal[] | undefined;
+
+  constructor(copy: PartitionCopy) {
+    this.copy = copy;
+  }
+
+  add<Request, Result>(
+    entry: LogEntry,
+    call: WriteCall<Request, Result>,
+    answer: Answerer<Request, Result>,
+  ): void {
+    const proposal = { entry, call, answer } as Proposal;
+    if (this.waiting === undefined) void this.propose([proposal]);
+    else this.waiting.push(proposal);
+  }
+
+  private async propose(run: Proposal[]): Promise<void> {
+    this.waiting = run;
+    // The run grows until the running code yields.
+    await undefined;
+    this.waiting = undefined;
+    const outcomes = await this.copy.log.proposeAll(run.map(entryOf), run.map(contextOf));
+    for (let at = 0; at < run.length; at++) this.settle(run[at]!, outcomes[at]!);
+  }
+
+  private settle({ call, answer }: Proposal, outcome: Outcome | RingfoldError): void {
+    let result: unknown;
+    try {
+      if (outcome instanceof RingfoldError) throw outcome;
+      if (outcome.kind === 'refused') throw outcome.error;
+      this.copy.operations++;
+      result = answer(call, outcome);
+    } catch (thrown) {
+      call.reject(thrown);
+      return;
+    }
+    call.resolve(result);
+  }
+}
+
+const entryOf = ({ entry }: Proposal) => entry;
+const contextOf = ({ call }: Proposal) => call.context;
