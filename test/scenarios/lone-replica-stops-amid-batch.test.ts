@@ -25,6 +25,8 @@ test('a lone replica that stops amid a batch accepts the checkpoints and tokens 
   // Two appends share a batch. The first is applied, and a failed read for the second stops the replica.
   const read = a.disk.failReads(({ kind, key }) => kind === 'customer' && key.includes('bob'));
   const applied = placeOrders(a, 'ada', 'second');
+  // In one run they would be answered together.
+  await Promise.resolve();
   await expect(cluster.run(placeOrders(a, 'bob', 'refused'))).rejects.toThrow('Input/output error');
   expect(a.hasLogged('a replica has stopped')).toBe(true);
   expect(a.disk.rows({ kind: 'commit' }), 'the first append was not durable yet').toHaveLength(1);
