@@ -1,6 +1,7 @@
 import type { Mutant, RevertedFix } from './mutant.js';
 import { ORDERED_NODE } from './ordered-node.js';
 import { CONSUMER_BUGS } from './planted/consumers.js';
+import { LEASE_BUGS } from './planted/leases.js';
 import type { PlantedBug } from './planted/planted-bug.js';
 import { RAFT_BUGS } from './planted/raft.js';
 import { READ_BUGS } from './planted/reads.js';
@@ -19,6 +20,7 @@ export const PLANTED_BUGS: readonly PlantedBug[] = [
   ...RAFT_BUGS,
   ...STORAGE_BUGS,
   ...READ_BUGS,
+  ...LEASE_BUGS,
   ...REMOVAL_BUGS,
   ...RETENTION_BUGS,
   ...SUBSCRIPTION_BUGS,

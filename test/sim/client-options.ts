@@ -13,6 +13,8 @@ export interface ClientOptions {
   strayProbability: number;
   /** It removes a stream. 0 where that cannot be done. */
   removeProbability: number;
+  /** Whether it reads the stream on every node after each append. */
+  readsBack?: boolean;
   /** A finished append is sent once more: its answer must be the same. */
   repeatProbability: number;
   /** There may be replicas that have no others: then it is told of disks that are hurt. */

@@ -144,7 +144,12 @@ export class SimClient {
     }
     if (retained.record.outcome !== 'ok') return;
     this.lastAppends.set(retained.append.key, retained);
+    if (this.options.readsBack) await this.readEverywhere(retained.append.key);
     if (this.random.chance(this.options.repeatProbability)) await this.send(retained);
+  }
+
+  private async readEverywhere(key: string): Promise<void> {
+    await Promise.all(this.nodeIds.map((node) => this.read(key, 'linearizable', node)));
   }
 
   /**
@@ -210,20 +215,24 @@ export class SimClient {
     );
   }
 
-  private async read(key: string, consistency: Consistency = 'linearizable'): Promise<boolean> {
+  private async read(
+    key: string,
+    consistency: Consistency = 'linearizable',
+    node?: string,
+  ): Promise<boolean> {
     // Who reads events is told of no position: for a session that is somebody else.
     const isOfEvents = consistency === 'linearizable' && this.random.chance(0.5);
     const record = this.history.read(isOfEvents ? `${this.name}'s reader` : this.name, key, consistency);
     const sessionToken = consistency === 'session' ? this.session.tokenFor(key) : '';
     try {
       const read = { key, of: isOfEvents ? 'events' : 'state', consistency, sessionToken } as const;
-      const found = await this.call<SimFound>({ read });
+      const found = await this.call<SimFound>({ read }, node);
       this.session.note(key, found.sessionToken);
       this.history.answered(record, found.values, found.length, found.removedLength);
       this.network.trace.tell(
         this.name,
         'read',
-        `${found.length} of ${key}, ${consistency}, by ${this.node}`,
+        `${found.length} of ${key}, ${consistency}, by ${node ?? this.node}`,
       );
       return true;
     } catch (thrown) {
@@ -233,11 +242,11 @@ export class SimClient {
     }
   }
 
-  /** Of the node it likes; after a failure it likes another. */
-  private async call<Answer>(request: ClientRequest): Promise<Answer> {
+  /** Calls the given node, or else the one that it prefers. After a failure it may prefer another. */
+  private async call<Answer>(request: ClientRequest, node?: string): Promise<Answer> {
     const { network, clock, name: from } = this;
     if (this.random.chance(this.options.strayProbability)) this.node = this.random.pick(this.nodeIds);
-    const nodeId = ClientPort.nameOf(this.node);
+    const nodeId = ClientPort.nameOf(node ?? this.node);
     const to = { nodeId, address: SimNetwork.addressOf(nodeId) };
     const deadlineMs = clock.monotonicMs() + this.options.timeoutMs * this.patience;
     try {

@@ -3,6 +3,9 @@ import type { FaultKind } from './fault-kinds.js';
 import type { SimMachine } from './sim-machine.js';
 import type { SimNetwork } from './sim-network.js';
 
+/** The share of two-way cuts that reset connections instead of silently dropping packets. */
+const RESET_PROBABILITY = 0.5;
+
 /** Keeps nodes apart for a while: what goes wrong on the wires between them. */
 export class Cuts {
   private readonly network: SimNetwork;
@@ -47,6 +50,7 @@ export class Cuts {
     const otherIds = this.machines.map(({ nodeId }) => nodeId).filter((nodeId) => !sideIds.includes(nodeId));
     this.network.trace.tell('network', 'cut', `${sideIds.join(' ')} | ${otherIds.join(' ')}`);
     this.network.cutBetween(sideIds, otherIds);
+    if (this.random.chance(RESET_PROBABILITY)) this.network.resetCutLinks();
     this.healAfter(durationMs);
   }
 

@@ -46,6 +46,10 @@ export interface FaultProfile {
   clientStrayProbability: number;
   /** How often a client removes a stream; 0: never. */
   clientRemoveProbability: number;
+  /** After each append, a client reads the stream on every node. A leader that was replaced would miss the append. */
+  clientsReadBack?: boolean;
+  /** Operations that begin while faults go on, if a world needs more than the usual number. */
+  operationsBegunMin?: number;
   /** Clients that subscribe. */
   subscriberCount: number;
   /** Clients that put and read values. */

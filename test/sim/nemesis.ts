@@ -181,7 +181,7 @@ export class Nemesis {
   private pause(machine: SimMachine): void {
     const durationMs = this.outageMs();
     if (machine.isUp) this.counts.pause += 1;
-    machine.pause(durationMs);
+    machine.pause(durationMs, this.random.pick(['pause', 'suspension'] as const));
     const isCutOff = this.machines.length > 1 && this.random.chance(0.5);
     if (isCutOff) this.cuts.isolate([machine], 'isolation', durationMs + this.outageMs());
   }

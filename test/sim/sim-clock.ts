@@ -121,6 +121,9 @@ export class SimClock implements Clock {
   private readonly rate: number;
   private readonly gate: ProcessGate | undefined;
   private isStopped = false;
+  /** The time that the monotonic clock has missed. */
+  private missedMs = 0;
+  private suspendedAtMs: number | undefined;
 
   constructor(time: SimTime, options: SimClockOptions = {}) {
     this.time = time;
@@ -135,17 +138,22 @@ export class SimClock implements Clock {
   }
 
   monotonicMs(): number {
-    return this.originMs + this.time.nowMs * this.rate;
+    return this.originMs + ((this.suspendedAtMs ?? this.time.nowMs) - this.missedMs) * this.rate;
   }
 
   schedule(delayMs: number, task: () => void): Cancel {
     let isCancelled = false;
+    const { missedMs } = this;
+    const dueMs = this.monotonicMs() + delayMs;
     const run = () => {
-      if (!this.isStopped && !isCancelled) task();
+      if (this.isStopped || isCancelled) return;
+      // Timers follow the monotonic clock, so a suspension postpones them.
+      if (this.missedMs === missedMs || this.monotonicMs() >= dueMs) task();
+      else cancel = this.schedule(dueMs - this.monotonicMs(), task);
     };
     const { gate } = this;
     const due = gate === undefined ? run : () => gate.pass('timer', run);
-    const cancel = this.time.schedule(delayMs / this.rate, due);
+    let cancel = this.time.schedule(delayMs / this.rate, due);
     return () => {
       isCancelled = true;
       cancel();
@@ -159,6 +167,16 @@ export class SimClock implements Clock {
   /** The wall clock is set, forwards or back. */
   setSkew(skewMs: number): void {
     this.skewMs = skewMs;
+  }
+
+  /** Stops the monotonic clock until `wake`, as a sleeping machine does. The wall clock goes on. */
+  suspend(): void {
+    this.suspendedAtMs ??= this.time.nowMs;
+  }
+
+  wake(): void {
+    this.missedMs += this.time.nowMs - (this.suspendedAtMs ?? this.time.nowMs);
+    this.suspendedAtMs = undefined;
   }
 
   /** The process died: nothing it had planned happens. */

@@ -130,18 +130,20 @@ export class SimMachine {
     this.disks += 1;
   }
 
-  /** It does nothing for a while, and does not notice. */
-  pause(durationMs: number): void {
+  /** It does nothing for a while, and does not notice. In a suspension its monotonic clock stands still too. */
+  pause(durationMs: number, kind: 'pause' | 'suspension' = 'pause'): void {
     const { process } = this;
     if (process === undefined) return;
-    this.world.network.trace.tell(this.nodeId, 'pause', `${(durationMs / 1000).toFixed(3)} s`);
+    this.world.network.trace.tell(this.nodeId, kind, `${(durationMs / 1000).toFixed(3)} s`);
     process.gate.pause();
-    this.world.network.time.schedule(durationMs, () => process.gate.resume());
+    if (kind === 'suspension') process.clock.suspend();
+    this.world.network.time.schedule(durationMs, () => this.resume(process));
   }
 
   /** Whatever was paused goes on. */
-  resume(): void {
-    this.process?.gate.resume();
+  resume(process = this.process): void {
+    process?.clock.wake();
+    process?.gate.resume();
   }
 
   jumpClock(skewMs: number): void {

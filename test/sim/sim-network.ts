@@ -133,6 +133,15 @@ export class SimNetwork {
     }
   }
 
+  /** Breaks the connections across cuts as a firewall does that rejects packets: each side believes the other gone. */
+  resetCutLinks(): void {
+    const endpoints = [...this.endpoints.values()];
+    for (const link of [...this.links].filter(({ from, to }) => this.isCut(from, to))) {
+      link.break();
+      endpoints.find(({ nodeId }) => nodeId === link.to)?.onDisconnected(link.from);
+    }
+  }
+
   get hasCuts(): boolean {
     return this.cuts.size > 0;
   }

@@ -249,7 +249,7 @@ class Simulation {
     const { faultsMin = FAULTS_MIN, operationsBegunMin = OPERATIONS_BEGUN_MIN } = this.options;
     return new Pace({
       faults: faultsMin,
-      operations: operationsBegunMin,
+      operations: this.profile.operationsBegunMin ?? operationsBegunMin,
       faultsSoFar: () => totalOf(this.nemesis.counts),
       operationsSoFar: () => this.history.begun,
     });
@@ -277,6 +277,7 @@ class Simulation {
         timeoutMs: clientTimeoutMs,
         strayProbability: clientStrayProbability,
         removeProbability: clientRemoveProbability,
+        readsBack: this.profile.clientsReadBack,
         keys: this.keys,
         lastKeys: this.keys.filter((_key, place) => place % clientCount === at),
         hasLoneReplicas: this.hasLoneReplicas,

@@ -1,6 +1,6 @@
 // A world changes the faults and clients that a seed drew, so that a rare bug shows within a few seeds.
 // Every export of this file is a world, and `npm run sim -- --world` knows it by its name.
-import type { FaultIntervals, FaultProfile } from './fault-profile.js';
+import { type FaultIntervals, type FaultProfile, LEASE_DRIFT_MAX } from './fault-profile.js';
 import { CALM_NETWORK } from './network-options.js';
 import { CALM_DISK } from './sim-store.js';
 
@@ -119,6 +119,58 @@ export function sleepyWholeNodes(profile: FaultProfile): FaultProfile {
     intervals: { ...NO_FAULTS, pauseMs: 1500 },
     huntProbability: 0,
     outageMsMean: 1500,
+  };
+}
+
+/** Reads keep one partition's lease renewed, and clocks drift as far as leases allow. */
+function underLease(profile: FaultProfile): FaultProfile {
+  return {
+    ...profile,
+    ...THREE_NODES,
+    clientCount: 8,
+    clientThinkMsMean: 40,
+    clientTimeoutMs: 30,
+    clientStrayProbability: 0.5,
+    clientsReadBack: true,
+    operationsBegunMin: 2000,
+    keyCount: 1,
+    network: CALM_NETWORK,
+    disk: CALM_DISK,
+    huntProbability: 0,
+    clockDriftMax: LEASE_DRIFT_MAX,
+    tuning: {
+      ...profile.tuning,
+      logEntriesMax: 1000,
+      inFlightMessagesMax: 64,
+      appendBytesMax: 64 * 1024,
+      confirmEveryRead: false,
+    },
+  };
+}
+
+/** A leader with a lease is cut off, and its followers may see its connections break. */
+export function leasesCutOff(profile: FaultProfile): FaultProfile {
+  return { ...underLease(profile), intervals: { ...NO_FAULTS, isolateMs: 300 }, outageMsMean: 80 };
+}
+
+/** A leader with a lease hands over, and learns late that its successor was elected. */
+export function leasesHandedOver(profile: FaultProfile): FaultProfile {
+  return {
+    ...underLease(profile),
+    network: { ...CALM_NETWORK, frameDelayProbability: 0.2, frameDelayMsMean: 30 },
+    intervals: { ...NO_FAULTS, disturbMs: 200 },
+    outageMsMean: 30,
+  };
+}
+
+/** A leader with a lease pauses or is suspended, often while the answers to its probe are on their way. */
+export function leasesAsleep(profile: FaultProfile): FaultProfile {
+  return {
+    ...underLease(profile),
+    clientTimeoutMs: 100,
+    network: { ...CALM_NETWORK, delayMsMean: 5 },
+    intervals: { ...NO_FAULTS, pauseMs: 800 },
+    outageMsMean: 600,
   };
 }
 
