@@ -10,6 +10,7 @@ import type { ByteRange, Row, RowBatch, RowScan, ScanOptions } from '../ports/st
 import type { PartitionCopy } from './copy.js';
 import type { Tail } from './feed/tail.js';
 import { beingRestored } from './restore/restoration.js';
+import type { CacheUse } from './rows/customer-rows.js';
 import { type CustomerAddress, customerAddress, parseStreamKey, type SlotKeys } from './rows/keys.js';
 import { RowCursor } from './rows/row-cursor.js';
 import { kindsWhere, ROW_KINDS } from './rows/row-kinds.js';
@@ -91,13 +92,15 @@ export class PartitionScope implements RowReader {
   }
 
   /** Undefined also for a customer who has left with a split, although its rows stay on disk for a while. */
-  customer(address: CustomerAddress): CustomerRecord | undefined {
-    return this.read(() => (this.keys.has(address.hash) ? this.copy.customer(address) : undefined));
+  customer(address: CustomerAddress, cacheUse?: CacheUse): CustomerRecord | undefined {
+    return this.read(() =>
+      this.keys.has(address.hash) ? this.copy.customers.published(address, cacheUse) : undefined,
+    );
   }
 
   /** Undefined: the customer has no such stream, or no longer. */
-  head(address: CustomerAddress, aggregateType: string): StreamHead | undefined {
-    return headOf(this.customer(address), aggregateType);
+  head(address: CustomerAddress, aggregateType: string, cacheUse?: CacheUse): StreamHead | undefined {
+    return headOf(this.customer(address, cacheUse), aggregateType);
   }
 
   tombstone(address: CustomerAddress): Tombstone | undefined {

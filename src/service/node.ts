@@ -14,6 +14,7 @@ import { LocalPartitions } from '../partition/local-partitions.js';
 import type { Partition } from '../partition/partition.js';
 import { FoldCache } from '../partition/read/fold-cache.js';
 import { ByteBoundedCache } from '../partition/rows/byte-bounded-cache.js';
+import { SCAN_STEPS_MAX } from '../partition/views/derive-step.js';
 import { SharedTimeSlice } from '../partition/views/shared-time-slice.js';
 import { ViewProblems } from '../partition/views/view-problems.js';
 import type { Clock } from '../ports/clock.js';
@@ -153,6 +154,7 @@ export class RingfoldNode {
         tailSizeBytesMax: settings.tailBytesPerPartition,
         feedStepEventsMax: settings.feedStepEventsMax,
         timeSlice: new SharedTimeSlice(clock),
+        scanSteps: new Semaphore(SCAN_STEPS_MAX),
         deriveIntervalMs: settings.deriveIntervalMs,
         viewProblems,
         finishedRestoreId: () => this.gate.restore?.restoreId,

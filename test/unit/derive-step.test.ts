@@ -3,6 +3,7 @@ import { systemClock } from '../../src/adapters/system-clock.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import { FEATURE_LEVEL } from '../../src/core/feature-levels.js';
 import { customer, customerModel, defineIndex, defineProjection } from '../../src/core/model/index.js';
+import { Semaphore } from '../../src/lib/semaphore.js';
 import { type DeriveContext, type Derived, DeriveStep } from '../../src/partition/views/derive-step.js';
 import { SharedTimeSlice } from '../../src/partition/views/shared-time-slice.js';
 import { ViewProblems } from '../../src/partition/views/view-problems.js';
@@ -24,10 +25,16 @@ it('an event that fails at once for an index and later for a projection leaves n
       if (asOf === undefined) throw outdated;
       return Promise.reject(outdated);
     },
+    foldCommits: () => undefined,
     findInPassing: () => expect.unreachable('no view is being built'),
   };
   const environment = {
-    ...{ model: customerModel, featureLevel: () => FEATURE_LEVEL, deriveIntervalMs: 100 },
+    ...{
+      model: customerModel,
+      featureLevel: () => FEATURE_LEVEL,
+      deriveIntervalMs: 100,
+      scanSteps: new Semaphore(1),
+    },
     ...{ timeSlice: new SharedTimeSlice(systemClock), viewProblems: new ViewProblems(silentLogger) },
   };
   const step = new DeriveStep(
@@ -36,7 +43,7 @@ it('an event that fails at once for an index and later for a projection leaves n
       [byTag, undefined],
       [byName, undefined],
     ]),
-    false,
+    'fill',
   );
   const event = {
     ...{ customerId: 'ada', aggregateType: 'customer', revision: 0, type: 'tagged', version: 1 },
@@ -44,5 +51,5 @@ it('an event that fails at once for an index and later for a projection leaves n
     ...{ occurredAtMs: 0, recordedAtMs: 0, isTimeGiven: false },
   };
   // The test runner fails for a rejection that nobody hears of.
-  await expect((async () => await step.add(event))()).rejects.toBe(outdated);
+  await expect((async () => await step.add(event, []))()).rejects.toBe(outdated);
 });

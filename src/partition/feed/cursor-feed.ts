@@ -4,10 +4,11 @@ import type { Cursor } from '../../core/stream/cursor.js';
 import { NO_BYTES } from '../../lib/bytes.js';
 import type { PartitionScope } from '../scope.js';
 import { Feed } from './feed.js';
-import type { FeedFilter } from './feed-step.js';
+import type { FedCommit, FeedFilter } from './feed-step.js';
 
 export interface FedEvent {
   readonly event: RecordedEvent;
+  readonly commit: FedCommit;
   /** The cursor that continues after this event. */
   readonly after: Cursor;
 }
@@ -32,10 +33,15 @@ export class CursorFeed {
     return this.feed.isBehind;
   }
 
+  /** The next step would read the store. */
+  get needsScan(): boolean {
+    return this.feed.needsScan;
+  }
+
   async step(): Promise<FedEvent[]> {
     this.cursors.length = 0;
-    const { events } = await this.feed.step();
-    return events.map(({ event }, at) => ({ event, after: this.cursors[at]! }));
+    const { events, commits } = await this.feed.step();
+    return events.map(({ event }, at) => ({ event, commit: commits[at]!, after: this.cursors[at]! }));
   }
 
   /** Releases the tail, which a scan holds until the feed has caught up. */

@@ -17,6 +17,17 @@ export interface FeedFilter {
   removals?: boolean;
   /** Events as they were appended, instead of in their newest shape. */
   asStored?: boolean;
+  /**
+   * For views, which pay a log entry for each step, and fold states. A scan gathers many events in a step, and hands
+   * over the unwanted commits that precede a wanted one.
+   */
+  inBulk?: boolean;
+}
+
+/** The commit of an event in a step. */
+export interface FedCommit extends PlacedCommit {
+  /** Commits of the same stream that a scan in bulk has skipped just before this one, oldest first. */
+  skipped?: readonly PlacedCommit[] | undefined;
 }
 
 export interface FeedStepSource {
@@ -35,6 +46,8 @@ const REMOVAL_BYTES = 100;
 
 /** What one step of a feed brings: about one message. Removals come before events. */
 export class FeedStep {
+  /** The commit of each event. */
+  readonly commits: FedCommit[] = [];
   private readonly source: FeedStepSource;
   private readonly filter: FeedFilter;
   private readonly added: SubscribedEvent[] = [];
@@ -72,12 +85,13 @@ export class FeedStep {
   }
 
   /** Adds one event of a commit, if the filter wants it. `cursor` is what it leads to. */
-  add(placed: PlacedCommit, at: number, cursor: Cursor): void {
+  add(placed: FedCommit, at: number, cursor: Cursor): void {
     if (!this.wants(placed.aggregateType, placed.commit.events[at]!.type)) return;
     const stored = recordedEvent(placed, at);
     const event = this.filter.asStored ? stored : this.source.newest(stored);
     const encoded = this.source.encodeCursor(cursor);
     this.added.push({ event, partition: this.source.partition, cursor: encoded });
+    this.commits.push(placed);
     this.sizeBytes += messageSizeBytes(event) + encoded.length;
   }
 

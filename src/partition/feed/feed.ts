@@ -6,7 +6,7 @@ import { asBuffer } from '../../lib/bytes.js';
 import { newestShape } from '../read/newest-shape.js';
 import type { PlacedCommit } from '../read/recorded-event.js';
 import { lastRowKey } from '../read/stream-reader.js';
-import { customerAddress, parseStreamKey } from '../rows/keys.js';
+import { customerAddress, parseStreamKey, type StreamKeyParts } from '../rows/keys.js';
 import type { ByteRange, PartitionScope, Row } from '../scope.js';
 import { type FeedFilter, FeedStep, type FeedStepSource } from './feed-step.js';
 import { PassedBeforeRestore } from './passed-events.js';
@@ -40,7 +40,9 @@ export type EncodeCursor = (cursor: Cursor) => Uint8Array;
 
 /** Commits taken from the tail, or rows from the store, in one step. */
 const STEP_COMMITS_MAX = 256;
-/** Rows that a step passes while it finds no wanted event. */
+/** A scan in bulk reads on until its step has this many events. */
+const BULK_EVENTS_MIN = 192;
+/** Rows that a step passes while it finds too few wanted events. */
 const STEP_PASSED_MAX = 16_384;
 /** How many of those rows are read at a time. */
 const PASSED_PAGE_ROWS = 1024;
@@ -253,8 +255,9 @@ export class Feed {
     const step = new FeedStep(this.source, this.filter);
     const reading = this.scope.scan(await this.scanRange(scan));
     try {
-      // Most of the past may be of no interest: a step that has found nothing yet goes on for a while.
-      for (let passed = 0; step.isEmpty && passed < STEP_PASSED_MAX; ) {
+      // Most of the past may be of no interest: a step that has found too little goes on for a while.
+      const eventsMin = this.filter.inBulk ? BULK_EVENTS_MIN : 1;
+      for (let passed = 0; step.events.length < eventsMin && passed < STEP_PASSED_MAX; ) {
         const rows = await reading.next(passed === 0 ? STEP_COMMITS_MAX : PASSED_PAGE_ROWS);
         // A page may be short for reasons of the store; only an empty one is the end.
         if (rows.length === 0) this.endScan(scan);
@@ -276,7 +279,9 @@ export class Feed {
   /** False when the step was full before the last one's end. */
   private passRows(rows: readonly Row[], toIndex: number, step: FeedStep): boolean {
     const { fromIndex, sentEvents, scan } = this.position;
-    for (const [at, row] of rows.entries()) {
+    let skippedFrom = 0;
+    for (let at = 0; at < rows.length; at++) {
+      const row = rows[at]!;
       if (indexOfCommit(row.value) <= fromIndex || !this.mayHoldWanted(row.value)) {
         this.lastKey = row.key;
         // Only the last row of a page is needed as the place where a scan resumes.
@@ -284,11 +289,12 @@ export class Feed {
         const { customerId, aggregateType, firstRevision } = parseStreamKey(row.key)!;
         const last = { customerId, aggregateType, revision: firstRevision };
         this.position = { fromIndex, sentEvents, scan: { ...scan, toIndex, last } };
-        if (this.hasAggregate(aggregateType) && !this.isRemoved(customerId, aggregateType, firstRevision))
+        if (this.hasAggregate(aggregateType) && firstRevision >= this.streamStart(customerId, aggregateType))
           this.lastShown = last;
         continue;
       }
-      const isWhole = this.passRow(row, toIndex, step);
+      const isWhole = this.passRow(row, rows.slice(skippedFrom, at), toIndex, step);
+      skippedFrom = at + 1;
       // A row that was passed only in part is found again by its last event.
       this.lastKey = isWhole ? row.key : undefined;
       if (!isWhole || step.isFull) return false;
@@ -351,15 +357,18 @@ export class Feed {
     return { start: Buffer.compare(start, all.start) < 0 ? all.start : start, end: all.end };
   }
 
-  /** False when the step was full before the commit's end. */
-  private passRow(row: Row, toIndex: number, step: FeedStep): boolean {
+  /** False when the step was full before the commit's end. @param skippedRows the rows just before it */
+  private passRow(row: Row, skippedRows: readonly Row[], toIndex: number, step: FeedStep): boolean {
     const { fromIndex, sentEvents, scan } = this.position;
     const key = parseStreamKey(row.key)!;
     const { customerId, aggregateType, firstRevision } = key;
     const commit = decodeCommit(row.value);
-    const isRemoved = this.isRemoved(customerId, aggregateType, firstRevision);
+    const streamStart = this.streamStart(customerId, aggregateType);
+    const isRemoved = firstRevision < streamStart;
     const isShown = !isRemoved && this.hasAggregate(aggregateType);
     const isWanted = !isRemoved && commit.index > fromIndex && commit.index <= toIndex;
+    const skipped = isWanted && this.filter.inBulk ? commitsBefore(key, skippedRows, streamStart) : undefined;
+    const placed = { customerId, aggregateType, firstRevision, commit, skipped };
     const last = scan?.last;
     const isLastStream = last?.customerId === customerId && last.aggregateType === aggregateType;
     const passedRevision = isLastStream ? last.revision : -1;
@@ -376,7 +385,7 @@ export class Feed {
       if (step.isFull) return false;
       if (!isWanted || at < alreadySent || !step.wants(aggregateType, commit.events[at]!.type)) continue;
       passUpTo(revision);
-      step.add({ commit, ...key }, at, this.position);
+      step.add(placed, at, this.position);
     }
     passUpTo(Math.max(passedRevision, firstRevision + commit.events.length - 1));
     return true;
@@ -387,16 +396,28 @@ export class Feed {
     return aggregateTypes.size === 0 || aggregateTypes.has(aggregateType);
   }
 
-  /** Rows of removed streams stay on disk for a while, but are never sent. */
-  private isRemoved(customerId: string, aggregateType: string, revision: number): boolean {
-    return revision < (this.firstRevisionOf(customerId, aggregateType) ?? Number.POSITIVE_INFINITY);
+  /** Rows below this revision are removed or truncated. They stay on disk for a while, but are never sent. */
+  private streamStart(customerId: string, aggregateType: string): number {
+    return this.firstRevisionOf(customerId, aggregateType) ?? Number.POSITIVE_INFINITY;
   }
 
   /** Undefined when nothing of the stream is left. */
   private firstRevisionOf(customerId: string, aggregateType: string): number | undefined {
     const address = customerAddress('', customerId, customerHash('', customerId));
-    return this.scope.head(address, aggregateType)?.firstRevision;
+    return this.scope.head(address, aggregateType, 'peek')?.firstRevision;
   }
+}
+
+/** Decodes the last of `rows`, as far as they belong to the stream of `next` and are not below `streamStart`. */
+function commitsBefore(next: StreamKeyParts, rows: readonly Row[], streamStart: number): PlacedCommit[] {
+  const commits: PlacedCommit[] = [];
+  for (let at = rows.length - 1, end = next.firstRevision; at >= 0 && end > streamStart; at--) {
+    const { customerId, aggregateType, firstRevision } = parseStreamKey(rows[at]!.key)!;
+    if (customerId !== next.customerId || aggregateType !== next.aggregateType) break;
+    commits.push({ customerId, aggregateType, firstRevision, commit: decodeCommit(rows[at]!.value) });
+    end = firstRevision;
+  }
+  return commits.reverse();
 }
 
 function after(index: number): Cursor {

@@ -5,9 +5,11 @@ import type { Aggregate } from '../../core/model/aggregate.js';
 import { type FoldedState, headOf, type StreamHead } from '../../core/stream/records.js';
 import type { PartitionCopy } from '../copy.js';
 import { inNewestVersion, notRetained, stateBefore } from '../retention/truncated-states.js';
+import type { CacheUse } from '../rows/customer-rows.js';
 import type { CustomerAddress } from '../rows/keys.js';
 import { CachedState, type SlotFoldCache } from './fold-cache.js';
 import type { FoldedStatesJob } from './folded-states-job.js';
+import type { PlacedCommit } from './recorded-event.js';
 import { type FoldStart, type FoldTarget, StreamFold } from './stream-fold.js';
 
 /** A lookup's answer, before it becomes a GetResult. */
@@ -20,6 +22,10 @@ export type Found =
 const COMMITS_PER_TURN = 128;
 /** A lookup starts over when a removal overtakes it, up to this many attempts. */
 const ATTEMPTS_MAX = 3;
+const TO_THE_END: FoldTarget = {
+  lastRevision: Number.POSITIVE_INFINITY,
+  recordedAtMsMax: Number.POSITIVE_INFINITY,
+};
 
 /**
  * Finds a state that the cache does not have: reads the stored state, folds the later commits, and caches the result.
@@ -45,7 +51,7 @@ export class Lookups {
    * that callers ask for, unless the stream is long enough to be met again.
    */
   findInPassing(address: CustomerAddress, aggregate: Aggregate): Found | Promise<Found> {
-    const head = this.head(address, aggregate);
+    const head = this.head(address, aggregate, 'peek');
     const isShort = head !== undefined && head.lastRevision - head.firstRevision < COMMITS_PER_TURN;
     return this.find(
       address,
@@ -54,13 +60,39 @@ export class Lookups {
     );
   }
 
+  /**
+   * Folds commits that the caller has read already, and reads none itself. Returns the state after the last of them,
+   * or a later one if that is cached. Returns undefined if they neither begin the stream nor continue its cached state,
+   * or are too many for one turn.
+   * @param commits in the order of their revisions; at least one
+   * @throws FOLD_FAILED, MODEL_OUTDATED
+   */
+  foldCommits(
+    address: CustomerAddress,
+    aggregate: Aggregate,
+    commits: readonly PlacedCommit[],
+    cacheUse: CacheUse,
+  ): unknown {
+    if (commits.length > COMMITS_PER_TURN) return undefined;
+    const from = this.cache.peek(address.customerId, aggregate.type);
+    const start = { nextRevision: from === undefined ? 0 : from.revision + 1, from };
+    const fold = new StreamFold(this.copy, address, aggregate, start, TO_THE_END);
+    for (const { firstRevision, commit } of commits) {
+      if (firstRevision > fold.nextRevision) return undefined;
+      if (firstRevision === fold.nextRevision) fold.add(commit);
+    }
+    if (cacheUse === 'fill' && fold.foldedEvents > 0)
+      this.remember(address, aggregate, fold.result(), fold.foldedEvents, this.head(address, aggregate));
+    return fold.value();
+  }
+
   private attempt(
     address: CustomerAddress,
     aggregate: Aggregate,
     asOf: GetRequest['asOf'],
     attemptNumber: number,
   ): Found | Promise<Found> {
-    const head = this.head(address, aggregate);
+    const head = this.head(address, aggregate, asOf === undefined ? 'fill' : 'peek');
     if (head === undefined) return this.absent(address, aggregate);
     const outside = asOf?.kind === 'revision' ? this.outsideOf(head, asOf.revision, address) : undefined;
     if (outside !== undefined) return outside;
@@ -109,8 +141,8 @@ export class Lookups {
     return { status: 'removed', revision: head.firstRevision - 1 };
   }
 
-  private head(address: CustomerAddress, aggregate: Aggregate): StreamHead | undefined {
-    return headOf(this.copy.customers.published(address), aggregate.type);
+  private head(address: CustomerAddress, aggregate: Aggregate, cacheUse?: CacheUse): StreamHead | undefined {
+    return headOf(this.copy.customers.published(address, cacheUse), aggregate.type);
   }
 
   private absent(address: CustomerAddress, aggregate: Aggregate): Found {

@@ -69,7 +69,7 @@ export class StreamFold {
       if (row === undefined) return 'missing';
       const commit = decodeCommit(row);
       if (commit.recordedAtMs > this.target.recordedAtMsMax) return 'done';
-      this.foldCommit(commit);
+      this.add(commit);
     }
     return this.nextRevision > this.target.lastRevision ? 'done' : 'more';
   }
@@ -77,6 +77,13 @@ export class StreamFold {
   /** There was nothing to begin with, and no event. */
   get isEmpty(): boolean {
     return this.from === undefined && this.foldedEvents === 0;
+  }
+
+  /** The state so far. It must not be changed. */
+  value(): unknown {
+    if (this.state === undefined && this.from !== undefined)
+      this.state = JSON.parse(utf8Text(this.from.state));
+    return this.state;
   }
 
   /** The state so far, encoded. */
@@ -110,13 +117,12 @@ export class StreamFold {
     }
   }
 
-  private foldCommit(commit: Commit): void {
+  /** Folds the commit that begins at `nextRevision`. @throws FOLD_FAILED, MODEL_OUTDATED */
+  add(commit: Commit): void {
     this.recordedAtMs = commit.recordedAtMs;
-    if (this.state === undefined && this.from !== undefined)
-      this.state = JSON.parse(utf8Text(this.from.state));
     for (const event of commit.events) {
       if (this.nextRevision > this.target.lastRevision) return;
-      this.state = this.aggregate.fold(this.state, {
+      this.state = this.aggregate.fold(this.value(), {
         type: event.type,
         version: event.version,
         data: JSON.parse(utf8Text(event.data)),

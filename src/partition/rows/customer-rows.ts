@@ -33,6 +33,9 @@ interface KnownCustomer {
 /** Decoded customer rows, by slot and customer id. */
 export type CustomerRecordCache = ByteBoundedCache<KnownCustomer>;
 
+/** A pass over many customers only peeks into a cache. Filling it would displace the customers that callers ask for. */
+export type CacheUse = 'fill' | 'peek';
+
 /** About what a cached record occupies besides its texts. */
 const RECORD_OVERHEAD_BYTES = 320;
 const STREAM_OVERHEAD_BYTES = 100;
@@ -118,22 +121,23 @@ export class CustomerRows {
   }
 
   /** What readers may see: durable rows only. */
-  published(address: CustomerAddress): CustomerRecord | undefined {
+  published(address: CustomerAddress, cacheUse: CacheUse = 'fill'): CustomerRecord | undefined {
     const cacheKey = this.cacheKeyOf(address.customerId);
     const cached = this.cache.get(cacheKey);
     if (cached !== undefined) return recordOf(cached, address);
     const row = this.storage.getSync(this.keys.customer(address));
     const record = row === undefined ? null : decodeCustomerRecord(row);
-    this.cache.set(cacheKey, { record, digest: digestText(address) }, recordSizeBytes(address, record));
+    if (cacheUse === 'fill')
+      this.cache.set(cacheKey, { record, digest: digestText(address) }, recordSizeBytes(address, record));
     return record ?? undefined;
   }
 
   /** What the next decision must see. */
-  latest(address: CustomerAddress): CustomerRecord | undefined {
+  latest(address: CustomerAddress, cacheUse: CacheUse = 'fill'): CustomerRecord | undefined {
     const { customerId } = address;
     const known = this.staged.customers.get(customerId) ?? this.sealed.customers.get(customerId);
     if (known !== undefined) return recordOf(known, address);
-    if (!this.staged.hasRestored && !this.sealed.hasRestored) return this.published(address);
+    if (!this.staged.hasRestored && !this.sealed.hasRestored) return this.published(address, cacheUse);
     const row = this.latestRow(this.keys.customer(address));
     return row === undefined ? undefined : decodeCustomerRecord(row);
   }

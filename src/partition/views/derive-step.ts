@@ -1,30 +1,29 @@
-import { decodeCustomerKeys } from '../../codec/derived-rows.js';
 import type { RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { customerHash } from '../../core/hash.js';
+import type { Aggregate } from '../../core/model/aggregate.js';
 import type { Index, ProjectedEvent, Projection } from '../../core/model/derived.js';
 import type { Model } from '../../core/model/model.js';
-import { encodeKey } from '../../core/model/ordered-key.js';
 import { projectedEvent } from '../../core/model/projected-event.js';
 import type { CheckpointRecord } from '../../core/stream/checkpoints.js';
 import type { CheckpointDefinition } from '../../core/stream/checkpoints-chunk.js';
-import type { CheckpointChange, CustomerKeysChange } from '../../core/stream/log-entry.js';
-import { asBuffer, utf8Text } from '../../lib/bytes.js';
+import type { CheckpointChange } from '../../core/stream/log-entry.js';
+import { utf8Text } from '../../lib/bytes.js';
+import type { Semaphore } from '../../lib/semaphore.js';
 import type { Found, Lookups } from '../read/lookup.js';
-import { customerAddress } from '../rows/keys.js';
+import type { PlacedCommit } from '../read/recorded-event.js';
+import type { CacheUse } from '../rows/customer-rows.js';
+import { type CustomerAddress, customerAddress } from '../rows/keys.js';
 import type { PartitionScope } from '../scope.js';
-import { customerPart } from '../write/apply-set.js';
 import { ExpiringTotals } from './derive-expiring-totals.js';
+import { EventKeys, StateKeys } from './derive-keys.js';
 import { Totals } from './derive-totals.js';
 import type { SharedTimeSlice } from './shared-time-slice.js';
 import type { ViewProblems } from './view-problems.js';
 
 /** A view. */
 export type Derived = Index | Projection;
-
-/** A customer's state as JSON. Undefined: the customer has none. */
-type EncodedState = Uint8Array | undefined;
 
 /** What the views of all partitions on a node share. */
 export interface ViewEnvironment {
@@ -33,12 +32,14 @@ export interface ViewEnvironment {
   /** The time between two rounds of counting. */
   deriveIntervalMs: number;
   timeSlice: SharedTimeSlice;
+  /** Has `SCAN_STEPS_MAX` permits. */
+  scanSteps: Semaphore;
   viewProblems: ViewProblems;
 }
 
 export interface DeriveContext {
   scope: PartitionScope;
-  lookups: Pick<Lookups, 'find' | 'findInPassing'>;
+  lookups: Pick<Lookups, 'find' | 'findInPassing' | 'foldCommits'>;
   environment: ViewEnvironment;
 }
 
@@ -49,27 +50,31 @@ export interface DeriveContext {
 const DERIVE_MS_MAX = 50;
 /** The event that takes an entry past this size is its last one. */
 const ENTRY_BYTES_MAX = 512 * 1024;
+/** Likewise for keys of indexes. Each reads and writes rows when the entry is applied, while all requests wait. */
+const ENTRY_KEYS_MAX = 1024;
+/**
+ * Steps on a node that scan the store at a time, until their entries are applied. So a build takes the same memory, and
+ * the same share of a batch, with any number of partitions. With two, one computes while the other waits for the disk.
+ */
+export const SCAN_STEPS_MAX = 2;
 
 /** Collects what some events change in the views of a partition, for one log entry. */
 export class DeriveStep {
   private readonly context: DeriveContext;
   private readonly views: ReadonlyMap<Derived, CheckpointRecord | undefined>;
-  private readonly isBuilding: boolean;
-  private readonly indexes: IndexChanges[] = [];
+  private readonly cacheUse: CacheUse;
+  private readonly indexes: StateKeys[] = [];
   private readonly counters: DefinedCounter[] = [];
 
-  /**
-   * @param views with their checkpoints; a new view has none
-   * @param isBuilding the step is part of a pass over all customers, whose states should stay out of the cache
-   */
+  /** @param views with their checkpoints; a new view has none */
   constructor(
     context: DeriveContext,
     views: ReadonlyMap<Derived, CheckpointRecord | undefined>,
-    isBuilding: boolean,
+    cacheUse: CacheUse,
   ) {
     this.context = context;
     this.views = views;
-    this.isBuilding = isBuilding;
+    this.cacheUse = cacheUse;
     const { scope, environment } = context;
     for (const [definition, record] of views) {
       const rowsOf = (kind: 'total' | 'customerKeys') => (key: Uint8Array) =>
@@ -87,13 +92,13 @@ export class DeriveStep {
       } else if (definition.keysOfEvent !== undefined) {
         this.counters.push({ definition, counter: new EventKeys(definition) });
       } else {
-        this.indexes.push(new IndexChanges(definition, rowsOf('customerKeys')));
+        this.indexes.push(new StateKeys(definition, rowsOf('customerKeys')));
       }
     }
   }
 
   get isFull(): boolean {
-    return this.sizeBytes >= ENTRY_BYTES_MAX;
+    return this.sizeBytes >= ENTRY_BYTES_MAX || this.keyCount >= ENTRY_KEYS_MAX;
   }
 
   /** The entry is too large even to finish the current append. */
@@ -108,46 +113,54 @@ export class DeriveStep {
     return sizeBytes;
   }
 
+  private get keyCount(): number {
+    let keyCount = 0;
+    for (const index of this.indexes) keyCount += index.keyCount;
+    for (const { counter } of this.counters) keyCount += counter.keyCount ?? 0;
+    return keyCount;
+  }
+
   isOfInterest({ aggregateType, type }: RecordedEvent): boolean {
     for (const definition of this.views.keys()) if (takes(definition, aggregateType, type)) return true;
     return false;
   }
 
-  /** Returns a promise only if a state has to be waited for. @throws MODEL_OUTDATED if the model does not know the event */
-  add(event: RecordedEvent): Promise<void> | undefined {
+  /**
+   * Returns a promise only if a state has to be waited for.
+   * @param commits all that the step has read of the event's stream, in order
+   * @throws MODEL_OUTDATED if the model does not know the event
+   */
+  add(event: RecordedEvent, commits: readonly PlacedCommit[]): Promise<void> | undefined {
     const { aggregateType, type, customerId } = event;
     const counters = this.counters.filter(({ definition }) => takes(definition, aggregateType, type));
     const counted = counters.length > 0 ? this.count(event, counters) : undefined;
-    const indexes = this.indexes.filter(({ definition }) => takes(definition, aggregateType, type));
-    const waited = indexes.length > 0 ? this.index(customerId, aggregateType, indexes) : undefined;
+    // A customer is indexed once per step, with the state after all of its commits.
+    const indexes = this.indexes.filter(
+      (index) => takes(index.definition, aggregateType, type) && index.begin(customerId),
+    );
+    const waited = indexes.length > 0 ? this.index(event, commits, indexes) : undefined;
     return waited === undefined ? counted : Promise.all([counted, waited]).then(() => undefined);
   }
 
-  /**
-   * Indexes a customer once per step, because only the newest state counts. Never throws synchronously: the caller may
-   * hold another promise, whose rejection would go unhandled.
-   */
+  /** Never throws synchronously: the caller may hold another promise, whose rejection would go unhandled. */
   private index(
-    customerId: string,
-    aggregateType: string,
-    indexes: readonly IndexChanges[],
+    { customerId, aggregateType }: RecordedEvent,
+    commits: readonly PlacedCommit[],
+    indexes: readonly StateKeys[],
   ): Promise<void> | undefined {
-    const left = indexes.filter((index) => index.begin(customerId));
-    if (left.length === 0) return undefined;
-    const indexState = (state: EncodedState) => {
+    const indexState = (state: unknown) => {
       // The customer was removed meanwhile, and its keys with it.
       if (state === undefined) return;
-      const value: unknown = JSON.parse(utf8Text(state));
-      for (const index of left) this.orLeaveOut(index.definition, () => index.update(customerId, value));
+      for (const index of indexes) this.orLeaveOut(index.definition, () => index.update(customerId, state));
     };
     // A customer whose state cannot be folded loses its earlier keys.
     const leaveOut = (thrown: unknown) => {
-      for (const index of left) this.orLeaveOut(index.definition, () => index.fail(customerId, thrown));
+      for (const index of indexes) this.orLeaveOut(index.definition, () => index.fail(customerId, thrown));
     };
     try {
-      const found = this.stateOf(customerId, aggregateType, undefined);
-      if (found instanceof Promise) return found.then(indexState, leaveOut);
-      indexState(found);
+      const state = this.stateAfter(customerId, aggregateType, commits);
+      if (state instanceof Promise) return state.then(indexState, leaveOut);
+      indexState(state);
       return undefined;
     } catch (thrown) {
       return Promise.reject(thrown).catch(leaveOut);
@@ -165,22 +178,30 @@ export class DeriveStep {
     }));
   }
 
-  /** The state after the event at `revision`, or the current one. */
-  private stateOf(
-    customerId: string,
-    aggregateType: string,
-    revision: number | undefined,
-  ): EncodedState | Promise<EncodedState> {
+  /**
+   * The state after `commits` or a later one, perhaps as a promise. Either will do, because every later event that
+   * changes a key indexes the customer again. Undefined: the stream was removed.
+   */
+  private stateAfter(customerId: string, aggregateType: string, commits: readonly PlacedCommit[]): unknown {
     const { scope, lookups, environment } = this.context;
-    const address = customerAddress('', customerId, customerHash('', customerId));
+    const address = addressOf(customerId);
     const aggregate = environment.model.aggregate(aggregateType);
-    const found = scope.read(() => {
-      if (revision !== undefined) return lookups.find(address, aggregate, { kind: 'revision', revision });
-      return this.isBuilding
-        ? lookups.findInPassing(address, aggregate)
-        : lookups.find(address, aggregate, undefined);
+    return scope.read(() => {
+      const state = lookups.foldCommits(address, aggregate, commits, this.cacheUse);
+      if (state !== undefined) return state;
+      return stateIn(
+        this.cacheUse === 'peek'
+          ? lookups.findInPassing(address, aggregate)
+          : lookups.find(address, aggregate, undefined),
+      );
     });
-    return found instanceof Promise ? found.then(stateIn) : stateIn(found);
+  }
+
+  /** The state just after an event, in the same forms. */
+  private stateAt({ customerId, revision }: RecordedEvent, aggregate: Aggregate): unknown {
+    const { scope, lookups } = this.context;
+    const address = addressOf(customerId);
+    return stateIn(scope.read(() => lookups.find(address, aggregate, { kind: 'revision', revision })));
   }
 
   /**
@@ -191,20 +212,18 @@ export class DeriveStep {
     const aggregate = this.context.environment.model.aggregate(event.aggregateType);
     const data: unknown = JSON.parse(utf8Text(event.data));
     const metadata = event.metadata.length === 0 ? NO_METADATA : JSON.parse(utf8Text(event.metadata));
-    let late: Promise<EncodedState> | undefined;
-    const stateOf = () => this.stateOf(event.customerId, aggregate.type, event.revision);
-    const project = (find: () => EncodedState | Promise<EncodedState>): ProjectedEvent =>
+    let late: Promise<unknown> | undefined;
+    const project = (find: () => unknown): ProjectedEvent =>
       projectedEvent(aggregate, { ...event, data, metadata }, () => {
         const state = find();
-        if (!(state instanceof Promise))
-          return state === undefined ? aggregate.initial : JSON.parse(utf8Text(state));
+        if (!(state instanceof Promise)) return state === undefined ? aggregate.initial : state;
         late = state;
         throw new RingfoldError('UNAVAILABLE', 'the state is not folded yet');
       });
-    const projected = project(stateOf);
+    const projected = project(() => this.stateAt(event, aggregate));
     for (const [at, counter] of counters.entries()) {
       if (this.countOne(counter, projected, () => late !== undefined)) continue;
-      const countLeft = (find: () => EncodedState) => {
+      const countLeft = (find: () => unknown) => {
         const again = project(find);
         for (const left of counters.slice(at)) this.countOne(left, again, () => false);
       };
@@ -252,6 +271,8 @@ export class DeriveStep {
 /** Collects the changes of a view that depends on each event, not only on the newest state. */
 interface EventCounter {
   readonly sizeBytes: number;
+  /** Only an index has it. */
+  readonly keyCount?: number;
   count(event: ProjectedEvent): void;
   changes(): Partial<CheckpointChange>;
 }
@@ -261,82 +282,15 @@ interface DefinedCounter {
   readonly counter: EventCounter;
 }
 
-/** Keys that events add to their customers. */
-class EventKeys implements EventCounter {
-  private readonly definition: Index;
-  private readonly added = new Map<string, Uint8Array[]>();
-  sizeBytes = 0;
-
-  constructor(definition: Index) {
-    this.definition = definition;
-  }
-
-  count(event: ProjectedEvent): void {
-    const keys = this.definition.keysOfEvent!(event).map(encodeKey);
-    if (keys.length === 0) return;
-    const known = this.added.get(event.customerId) ?? [];
-    const isNew = (key: Uint8Array) => !known.some((one) => asBuffer(one).equals(key));
-    this.added.set(event.customerId, [...known, ...keys.filter(isNew)]);
-    this.sizeBytes += keys.reduce((sum, key) => sum + key.length, event.customerId.length);
-  }
-
-  changes(): Partial<CheckpointChange> {
-    return { customers: [...this.added].map(([customerId, keys]) => ({ customerId, keys, areAdded: true })) };
-  }
-}
-
-/** The customers whose keys in one index have changed. */
-class IndexChanges {
-  readonly definition: Index;
-  readonly changes: CustomerKeysChange[] = [];
-  sizeBytes = 0;
-  private readonly seen = new Set<string>();
-  private readonly keysRowOf: (who: Uint8Array) => Uint8Array | undefined;
-
-  constructor(definition: Index, keysRowOf: (who: Uint8Array) => Uint8Array | undefined) {
-    this.definition = definition;
-    this.keysRowOf = keysRowOf;
-  }
-
-  /** Returns false if this step has indexed the customer already. */
-  begin(customerId: string): boolean {
-    if (this.seen.has(customerId)) return false;
-    this.seen.add(customerId);
-    return true;
-  }
-
-  /** @throws FOLD_FAILED when the author's function fails for the state. The customer then has no keys. */
-  update(customerId: string, state: unknown): void {
-    try {
-      this.set(customerId, this.definition.keysOf(state, customerId).map(encodeKey));
-    } catch (thrown) {
-      this.fail(customerId, thrown);
-    }
-  }
-
-  fail(customerId: string, thrown: unknown): never {
-    if (RingfoldError.from(thrown).code === 'FOLD_FAILED') this.set(customerId, []);
-    throw thrown;
-  }
-
-  private set(customerId: string, keys: readonly Uint8Array[]): void {
-    const row = this.keysRowOf(customerPart(customerId));
-    const before = row === undefined ? [] : decodeCustomerKeys(row);
-    const isSame =
-      keys.length === before.length && keys.every((key, at) => asBuffer(key).equals(before[at]!));
-    if (!isSame) this.record({ customerId, keys, areAdded: false });
-  }
-
-  private record(change: CustomerKeysChange): void {
-    this.changes.push(change);
-    this.sizeBytes += change.keys.reduce((sum, key) => sum + key.length, change.customerId.length);
-  }
-}
-
 const NO_METADATA = Object.freeze({});
 
-function stateIn(found: Found): EncodedState {
-  return found.status === 'found' ? found.folded.state : undefined;
+function addressOf(customerId: string): CustomerAddress {
+  return customerAddress('', customerId, customerHash('', customerId));
+}
+
+function stateIn(found: Found | Promise<Found>): unknown {
+  if (found instanceof Promise) return found.then(stateIn);
+  return found.status === 'found' ? JSON.parse(utf8Text(found.folded.state)) : undefined;
 }
 
 function takes(definition: Derived, aggregateType: string, eventType: string): boolean {

@@ -162,12 +162,19 @@ export class Deriver {
     const { tracks } = this;
     const track = this.nextTrack(tracks, index);
     if (track !== undefined) {
-      await this.advance(track);
+      await (track.needsScan ? this.advanceInTurn(track) : this.advance(track));
       return true;
     }
     if (await this.deleteMoved(tracks)) return true;
     // A query for another view may have unloaded the tracks meanwhile.
     return this.tracks !== tracks || (await this.deleteExpired(tracks));
+  }
+
+  private advanceInTurn(track: Track): Promise<void> {
+    return this.context.environment.scanSteps.run(async () => {
+      // The track may have been closed while it waited.
+      if (this.tracks?.includes(track)) await this.advance(track);
+    });
   }
 
   private async advance(track: Track): Promise<void> {

@@ -10,6 +10,8 @@ import { assert } from '../../lib/assert.js';
 import { CursorFeed, type FedEvent } from '../feed/cursor-feed.js';
 import type { FeedFilter } from '../feed/feed-step.js';
 import { checkFeatureLevel } from '../history/restore-history.js';
+import type { PlacedCommit } from '../read/recorded-event.js';
+import type { CacheUse } from '../rows/customer-rows.js';
 import { saveCheckpoints } from '../write/save-checkpoints.js';
 import { type DeriveContext, type Derived, DeriveStep, idOf, noChangeOf } from './derive-step.js';
 
@@ -67,6 +69,11 @@ export class Track {
     return !this.feed.isBehind;
   }
 
+  /** The next step reads the store, because its events are not in the tail. */
+  get needsScan(): boolean {
+    return this.feed.needsScan;
+  }
+
   isBehind(index: number): boolean {
     return this.feed.isBehind && (this.feed.cursor.scan !== undefined || this.readIndex < index);
   }
@@ -84,11 +91,12 @@ export class Track {
     const { scope } = this.context;
     const derivedAtIndex = scope.appliedIndex;
     const wasCaughtUp = this.isCaughtUp;
+    const cacheUse = this.needsScan ? 'peek' : 'fill';
     const events = await this.feed.step();
     // Readers see an append whole or not at all, however many steps it takes.
     while (isAmidAppend(this.feed.cursor)) events.push(...(await this.feed.step()));
     this.putBackAfter(derivedAtIndex, events);
-    const changes = await this.derive(events);
+    const changes = await this.derive(events, cacheUse);
     if (events.length > 0) this.changedAtMs = scope.clock.monotonicMs();
     const hasChanges = changes.some((change) => changesRows(change) || change.counter === 0);
     this.unsavedSteps++;
@@ -133,14 +141,16 @@ export class Track {
   }
 
   /** Returns what the events change. Events that do not fit into one entry are left to the next step. */
-  private async derive(events: readonly FedEvent[]): Promise<CheckpointChange[]> {
+  private async derive(events: readonly FedEvent[], cacheUse: CacheUse): Promise<CheckpointChange[]> {
     const { scope, environment } = this.context;
-    const step = new DeriveStep(this.context, this.views, this.progress < 1);
-    for (const [at, { event, after }] of events.entries()) {
+    const step = new DeriveStep(this.context, this.views, cacheUse);
+    const commits = commitsOfStreams(events);
+    for (let at = 0; at < events.length; at++) {
+      const { event, after } = events[at]!;
       if (!step.isOfInterest(event)) continue;
       if (at === 0 || environment.timeSlice.isOver) await scope.wait(environment.timeSlice.next());
       try {
-        const added = step.add(event);
+        const added = step.add(event, commits[at]!);
         if (added !== undefined) await added;
       } catch (thrown) {
         const error = RingfoldError.from(thrown);
@@ -204,6 +214,19 @@ function changesRows({ customers, totals }: CheckpointChange): boolean {
   return customers.length > 0 || totals.length > 0;
 }
 
+/** Returns, for each event, all commits that the events have brought of its stream. */
+function commitsOfStreams(events: readonly FedEvent[]): PlacedCommit[][] {
+  const byStream = new Map<string, PlacedCommit[]>();
+  return events.map(({ commit }) => {
+    const stream = `${commit.aggregateType}\0${commit.customerId}`;
+    const commits = byStream.get(stream) ?? [];
+    if (commits.length === 0) byStream.set(stream, commits);
+    if (commits.at(-1)?.firstRevision !== commit.firstRevision)
+      commits.push(...(commit.skipped ?? []), commit);
+    return commits;
+  });
+}
+
 /** A scan of a single entry is amid a write to several streams. A longer scan is not visible to readers until it ends. */
 function isAmidAppend({ fromIndex, sentEvents, scan }: Cursor): boolean {
   return scan === undefined ? sentEvents > 0 : scan.toIndex === fromIndex + 1;
@@ -215,5 +238,6 @@ function filterOf(views: readonly Derived[]): FeedFilter {
     aggregateTypes: new Set(views.map(({ aggregateType }) => aggregateType)),
     eventTypes: new Set(wantsAllTypes ? [] : views.flatMap(({ eventTypes }) => [...eventTypes])),
     asStored: true,
+    inBulk: true,
   };
 }

@@ -166,7 +166,7 @@ class GoneCustomers {
       this.hasLeavers = true;
       return void this.isGone.set(name, true);
     }
-    const customer = this.rows.latest(address);
+    const customer = this.rows.latest(address, 'peek');
     const isThere = headOf(customer, aggregateType) !== undefined;
     const streams = isThere && !customer!.hasTombstone ? [] : this.rows.latestTombstone(address)?.streams;
     const removed = streams?.find((stream) => stream.aggregateType === aggregateType);

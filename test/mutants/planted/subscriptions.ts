@@ -32,7 +32,7 @@ export const SUBSCRIPTION_BUGS: readonly PlantedBug[] = [
     patches: [
       insertAfter(
         'src/partition/feed/feed.ts',
-        'passRow(row: Row, toIndex: number, step: FeedStep): boolean {',
+        'passRow(row: Row, skippedRows: readonly Row[], toIndex: number, step: FeedStep): boolean {',
         'toIndex = this.scope.appliedIndex;',
       ),
     ],

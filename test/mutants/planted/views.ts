@@ -50,7 +50,7 @@ export const VIEW_BUGS: readonly PlantedBug[] = [
     patches: [
       replace(
         'src/partition/write/apply-set.ts',
-        'const customer = this.rows.latest(address);',
+        "const customer = this.rows.latest(address, 'peek');",
         "const customer = { streams: [{ aggregateType: 'customer' }], hasTombstone: false };",
       ),
     ],

@@ -48,8 +48,8 @@ export const REVERTED_STORY_FIXES: readonly RevertedFix[] = [
     patches: [
       {
         file: 'src/partition/scope.ts',
-        find: 'this.keys.has(address.hash) ? this.copy.customer(address) : undefined',
-        replace: 'this.copy.customer(address)',
+        find: 'this.keys.has(address.hash) ? this.copy.customers.published(address, cacheUse) : undefined',
+        replace: 'this.copy.customers.published(address, cacheUse)',
       },
     ],
   },

@@ -1,0 +1,101 @@
+import { decodeCustomerKeys } from '../../codec/derived-rows.js';
+import { RingfoldError } from '../../core/errors.js';
+import type { Index, ProjectedEvent } from '../../core/model/derived.js';
+import { encodeKey } from '../../core/model/ordered-key.js';
+import type { CustomerKeysChange } from '../../core/stream/log-entry.js';
+import { compareBytes } from '../../lib/bytes.js';
+import { customerPart } from '../write/apply-set.js';
+
+/** After this many changed customers in a row, the next ones are taken to have changed too. */
+const STREAK_MIN = 8;
+/** One in this many is compared all the same, to notice the end of the streak. */
+const STREAK_SAMPLE = 32;
+
+/** The customers whose keys change in an index of states, while some events are counted. */
+export class StateKeys {
+  readonly definition: Index;
+  readonly changes: CustomerKeysChange[] = [];
+  sizeBytes = 0;
+  keyCount = 0;
+  private readonly seen = new Set<string>();
+  private readonly keysRowOf: (who: Uint8Array) => Uint8Array | undefined;
+  private streak = 0;
+
+  constructor(definition: Index, keysRowOf: (who: Uint8Array) => Uint8Array | undefined) {
+    this.definition = definition;
+    this.keysRowOf = keysRowOf;
+  }
+
+  /** Returns false if this step has indexed the customer already. */
+  begin(customerId: string): boolean {
+    if (this.seen.has(customerId)) return false;
+    this.seen.add(customerId);
+    return true;
+  }
+
+  /** @throws FOLD_FAILED when the author's function fails for the state. The customer then has no keys. */
+  update(customerId: string, state: unknown): void {
+    try {
+      this.set(customerId, this.definition.keysOf(state, customerId).map(encodeKey));
+    } catch (thrown) {
+      this.fail(customerId, thrown);
+    }
+  }
+
+  fail(customerId: string, thrown: unknown): never {
+    if (RingfoldError.from(thrown).code === 'FOLD_FAILED') this.set(customerId, []);
+    throw thrown;
+  }
+
+  /**
+   * Applying the entry compares the keys with the stored ones in any case. Comparing them here only keeps the entry
+   * small, which is not worth a read while all customers change: in a build, or in an index by the last order.
+   */
+  private set(customerId: string, keys: readonly Uint8Array[]): void {
+    const isCompared = this.streak < STREAK_MIN || this.streak % STREAK_SAMPLE === 0;
+    if (isCompared && this.areStored(customerId, keys)) {
+      this.streak = 0;
+      return;
+    }
+    this.streak++;
+    this.changes.push({ customerId, keys, areAdded: false });
+    this.sizeBytes += sizeOf(customerId, keys);
+    this.keyCount += keys.length;
+  }
+
+  private areStored(customerId: string, keys: readonly Uint8Array[]): boolean {
+    const row = this.keysRowOf(customerPart(customerId));
+    const stored = row === undefined ? [] : decodeCustomerKeys(row);
+    return keys.length === stored.length && keys.every((key, at) => compareBytes(key, stored[at]!) === 0);
+  }
+}
+
+/** The keys that some events add to their customers. */
+export class EventKeys {
+  private readonly definition: Index;
+  private readonly added = new Map<string, Uint8Array[]>();
+  sizeBytes = 0;
+  keyCount = 0;
+
+  constructor(definition: Index) {
+    this.definition = definition;
+  }
+
+  count(event: ProjectedEvent): void {
+    const keys = this.definition.keysOfEvent!(event).map(encodeKey);
+    if (keys.length === 0) return;
+    const known = this.added.get(event.customerId) ?? [];
+    const isNew = (key: Uint8Array) => !known.some((one) => compareBytes(one, key) === 0);
+    this.added.set(event.customerId, [...known, ...keys.filter(isNew)]);
+    this.sizeBytes += sizeOf(event.customerId, keys);
+    this.keyCount += keys.length;
+  }
+
+  changes(): { customers: CustomerKeysChange[] } {
+    return { customers: [...this.added].map(([customerId, keys]) => ({ customerId, keys, areAdded: true })) };
+  }
+}
+
+function sizeOf(customerId: string, keys: readonly Uint8Array[]): number {
+  return keys.reduce((sum, key) => sum + key.length, customerId.length);
+}
