@@ -93,8 +93,8 @@ export class Histories {
     }
     const scope = new PartitionScope(copy);
     try {
-      const { index, ...counts } = await restoreCustomer(history, options);
-      return { ...counts, sessionToken: this.positions.writeToken(history.customerHash, index) };
+      const counts = await restoreCustomer(history, options);
+      return resultOf(counts, this.positions.writeToken(history.customerHash, counts.index));
     } catch (thrown) {
       throw scope.report(thrown);
     }
@@ -103,11 +103,28 @@ export class Histories {
 
 async function restoreCustomer(history: CustomerHistory, options: RestoreOptions): Promise<RestoredCounts> {
   const customerId = history.customerId || (await livingCustomerOf(history, options));
-  const result = await restoreHistory({ ...history, customerId }, options);
-  if (customerId !== '') return { ...result, ...(await restoreValues(history, options)) };
+  const result = await restoreHistory(history, customerId, options);
+  if (customerId !== '')
+    return history.values === undefined ? result : { ...result, ...(await restoreValues(history, options)) };
   // An append may have come between the lookup and the removal, and the removal must not apply to it.
   const appended = await livingCustomerOf(history, options);
-  return appended === '' ? result : await restoreHistory({ ...history, customerId: appended }, options);
+  return appended === '' ? result : await restoreHistory(history, appended, options);
+}
+
+function resultOf(counts: RestoredCounts, sessionToken: string): RestoreResult {
+  const { events, repeatedEvents, movedEvents, removedEvents, removals } = counts;
+  const { values, repeatedValues, removedValues } = counts;
+  return {
+    events,
+    repeatedEvents,
+    movedEvents,
+    removedEvents,
+    removals,
+    values,
+    repeatedValues,
+    removedValues,
+    sessionToken,
+  };
 }
 
 /** A customer who was removed elsewhere may exist here, and then its id is known after all. Empty if it does not. */

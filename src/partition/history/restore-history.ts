@@ -23,6 +23,7 @@ import { checkStoredEvent } from '../write/prepare-append.js';
 
 /** Each id is looked up when the entry is applied, which blocks the node. */
 const REMOVED_APPENDS_PER_ENTRY = 1000;
+const NONE: readonly never[] = [];
 
 /** `index` is that of the last entry. */
 export type RestoredCounts = Omit<RestoreResult, 'sessionToken'> & { index: number };
@@ -37,31 +38,41 @@ export interface RestoreOptions {
 }
 
 /**
- * Proposes a customer's history entry by entry. An entry takes effect only after all before it. After a failure, the next
+ * Proposes a customer's history in runs of entries. An entry takes effect only after all before it. After a failure, the next
  * attempt recognises what is stored already.
  *
+ * @param customerId this store may know it although the history does not; empty if neither does
  * @throws INVALID_ARGUMENT, INVALID_EVENT, and what proposing fails with
  */
 export async function restoreHistory(
   history: CustomerHistory,
+  customerId: string,
   options: RestoreOptions,
 ): Promise<RestoredCounts> {
-  const { customerId, removedAppends, knownAppends = [] } = history;
+  const { customerHash, removedAppends, knownAppends = [] } = history;
   const removals =
     options.featureLevel >= FEATURE_LEVELS.accounts
       ? history.removals
       : history.removals.map(({ audit: _, ...removal }) => removal);
   const digest = customerId === '' ? history.customerDigest : customerDigest(options.digest, '', customerId);
-  const common = {
-    ...{ kind: 'restore' as const, space: '', customerId, customerHash: history.customerHash },
-    ...{ customerDigest: digest, stampedAtMs: options.stampedAtMs, actor: options.context.principal },
-  };
+  const entryOf = (commit?: RestoredCommit): RestoreEntry => ({
+    kind: 'restore',
+    space: '',
+    customerId,
+    customerHash,
+    customerDigest: digest,
+    stampedAtMs: options.stampedAtMs,
+    actor: options.context.principal,
+    commit,
+    removals: NONE,
+    removedAppends: NONE,
+  });
   const entries: RestoreEntry[] = [];
   const hasRemovals = removals.length + removedAppends.length > 0;
   for (let at = 0; hasRemovals && (at === 0 || at < removedAppends.length); at += REMOVED_APPENDS_PER_ENTRY) {
     const appends = removedAppends.slice(at, at + REMOVED_APPENDS_PER_ENTRY);
     const streams = at === 0 ? lastOfEach(removals) : [];
-    const entry = { ...common, commit: undefined, removals: streams, removedAppends: appends };
+    const entry = { ...entryOf(), removals: streams, removedAppends: appends };
     // Without a removal, only the newer entry makes the ids of a customer who has nothing left count.
     entries.push(
       options.featureLevel >= FEATURE_LEVELS.keptVersions && removals.length === 0
@@ -70,20 +81,28 @@ export async function restoreHistory(
     );
   }
   for (const commit of commitsOf(history, options.featureLevel >= FEATURE_LEVELS.importedEvents))
-    entries.push({ commit, removals: [], removedAppends: [], ...common });
+    entries.push(entryOf(commit));
   for (let at = 0; at < knownAppends.length; at += REMOVED_APPENDS_PER_ENTRY) {
     const appends = knownAppends.slice(at, at + REMOVED_APPENDS_PER_ENTRY);
-    entries.push({ ...common, commit: undefined, removals: [], ...appendIdsOf(appends, options) });
+    entries.push({ ...entryOf(), ...appendIdsOf(appends, options) });
   }
 
-  const address = customerAddress('', customerId, history.customerHash);
+  const address = customerAddress('', customerId, customerHash);
   const result = {
-    ...{ events: 0, repeatedEvents: 0, movedEvents: 0, removedEvents: 0, removals: 0, index: 0 },
-    ...{ values: 0, repeatedValues: 0, removedValues: 0 },
+    events: 0,
+    repeatedEvents: 0,
+    movedEvents: 0,
+    removedEvents: 0,
+    removals: 0,
+    values: 0,
+    repeatedValues: 0,
+    removedValues: 0,
+    index: 0,
   };
   for (let at = 0; at < entries.length; ) {
     const offered = entries.slice(at, at + LIMITS.restoredAtATimeMax);
-    const outcomes = await proposeInOrder(offered, options);
+    const contexts = offered.map(() => options.context);
+    const outcomes = acceptedOutcomes(await options.copy.log.proposeAll(offered, contexts));
     for (const [place, outcome] of outcomes.entries()) {
       const { commit } = offered[place]!;
       if (commit !== undefined) checkSame(commit, outcome, options.copy, address);
@@ -106,22 +125,14 @@ function appendIdsOf(
   return { removedAppends };
 }
 
-/** Proposes as many entries as the mailbox has room for, and at least one. @throws what proposing fails with */
-async function proposeInOrder(
-  entries: readonly RestoreEntry[],
-  { copy, context }: RestoreOptions,
-): Promise<Outcome[]> {
-  const answers = await Promise.allSettled(entries.map((entry) => copy.log.propose(entry, context)));
+/** Returns the outcomes of the entries that the mailbox had room for, at least one. @throws what proposing failed with */
+function acceptedOutcomes(answers: readonly (Outcome | RingfoldError)[]): Outcome[] {
   const outcomes: Outcome[] = [];
   for (const answer of answers) {
-    if (answer.status === 'fulfilled') {
-      outcomes.push(answer.value);
-      continue;
-    }
+    if (!(answer instanceof RingfoldError)) outcomes.push(answer);
     // The mailbox is full. Starting the history again would only fill it with the same entries.
-    const isFull = RingfoldError.from(answer.reason).code === 'RESOURCE_EXHAUSTED';
-    if (isFull && outcomes.length > 0) break;
-    throw answer.reason;
+    else if (answer.code === 'RESOURCE_EXHAUSTED' && outcomes.length > 0) break;
+    else throw answer;
   }
   return outcomes;
 }
