@@ -19,6 +19,7 @@ const DAY = String.raw`((?:\d{4}|[+-]\d{6})-\d{2}-\d{2})`;
 const TIME = String.raw`(\d{2}:\d{2})(?::(\d{2})(?:\.(\d+))?)?`;
 const ZONE = String.raw` ?(Z|UTC|[+-]\d{2}(?::?\d{2})?)`;
 const MOMENT = new RegExp(`^${DAY}(?:[T ]${TIME}(?:${ZONE})?)?$`, 'i');
+const UTC_MOMENT = /^[1-9]\d{3}-\d{2}-\d{2}T\d{2}:\d{2}:\d{2}(?:\.\d{3})?Z$/;
 
 /**
  * Parses an RFC 3339 time, to the millisecond. Seconds are optional. A space may replace the `T` and precede the
@@ -29,6 +30,18 @@ const MOMENT = new RegExp(`^${DAY}(?:[T ]${TIME}(?:${ZONE})?)?$`, 'i');
  * @throws MomentError also for dates and times that do not exist, or that occur twice in the zone
  */
 export function parseMoment(text: string, zone?: TimeZone): Date {
+  return utcMoment(text) ?? anyMoment(text, zone);
+}
+
+/** Parses the form that programs write, `2026-01-31T10:15:00Z` with or without milliseconds. Undefined for other texts. */
+export function utcMoment(text: string): Date | undefined {
+  if (!UTC_MOMENT.test(text)) return undefined;
+  const date = new Date(text);
+  // JavaScript moves February 31st and 24:00 to another day.
+  return date.getUTCDate() === Number(text.slice(8, 10)) ? date : undefined;
+}
+
+function anyMoment(text: string, zone: TimeZone | undefined): Date {
   const parts = MOMENT.exec(text);
   if (parts === null) throw new MomentError();
   const [, day, time, second = '00', fraction = '', offset] = parts as unknown as [

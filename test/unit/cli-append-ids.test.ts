@@ -1,5 +1,7 @@
+import { createHash } from 'node:crypto';
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { uuidText } from '../../src/lib/uuid.js';
 import { AppendIds } from '../../src/tools/import/append-ids.js';
 import { canonicalJson } from '../../src/tools/import/canonical-json.js';
 import { OccurrenceCounter } from '../../src/tools/import/occurrence-counter.js';
@@ -9,6 +11,15 @@ describe('AppendIds', () => {
     const ids = new AppendIds('');
     expect(ids.next('a')).toEqual({ appendId: expect.stringMatching(UUID_VERSION_8), occurrence: 1 });
     expect(new AppendIds('').next('a').appendId).toBe(KNOWN_ID);
+  });
+
+  it('have the bits of their digest, except for version and variant', () => {
+    for (let number = 0; number < 100; number++) {
+      const digest = createHash('sha256').update(`ringfold key\0shop\0cart\0größe-${number}`).digest();
+      digest[6] = (digest[6]! & 0x0f) | 0x80;
+      digest[8] = (digest[8]! & 0x3f) | 0x80;
+      expect(new AppendIds('shop').ofKey('cart', `größe-${number}`)).toBe(uuidText(digest.subarray(0, 16)));
+    }
   });
 
   it('follow from the content and its occurrence, whatever else is in the file', () => {
@@ -52,16 +63,16 @@ describe('OccurrenceCounter', () => {
       digest.writeUInt32BE(step % 5, 5);
       const key = digest.toString('hex');
       oracle.set(key, (oracle.get(key) ?? 0) + 1);
-      expect(counter.next(digest)).toBe(oracle.get(key));
+      expect(counter.next(digest.toString('latin1'))).toBe(oracle.get(key));
     }
   });
 
   it('has a bound', () => {
     const counter = new OccurrenceCounter(2);
-    counter.next(Buffer.alloc(9, 1));
-    counter.next(Buffer.alloc(9, 2));
-    expect(counter.next(Buffer.alloc(9, 1))).toBe(2);
-    expect(() => counter.next(Buffer.alloc(9, 3))).toThrow(
+    counter.next('1'.repeat(9));
+    counter.next('2'.repeat(9));
+    expect(counter.next('1'.repeat(9))).toBe(2);
+    expect(() => counter.next('3'.repeat(9))).toThrow(
       'more than 2 different lines without an append id; give each line its own "appendId"',
     );
   });

@@ -23,6 +23,26 @@ describe('parseMoment', () => {
     expect(iso(text)).toBe('2024-07-09T18:05:00.000Z');
   });
 
+  it('reads the form that programs write like any other form, or refuses both for the same reason', () => {
+    const digits = (max: number, length = 2) =>
+      fc.integer({ min: 0, max }).map((number) => String(number).padStart(length, '0'));
+    const outcomeOf = (text: string) => {
+      try {
+        return iso(text);
+      } catch (thrown) {
+        return String(thrown);
+      }
+    };
+    const day = fc.tuple(digits(9999, 4), digits(13), digits(32)).map((parts) => parts.join('-'));
+    const time = fc.tuple(digits(25), digits(60), digits(60)).map((parts) => parts.join(':'));
+    fc.assert(
+      fc.property(day, time, fc.constantFrom('', '.000', '.042'), (day, time, fraction) => {
+        expect(outcomeOf(`${day}T${time}${fraction}Z`)).toBe(outcomeOf(`${day} ${time}${fraction} UTC`));
+      }),
+      { seed: 1, numRuns: 2000 },
+    );
+  });
+
   it('begins a day alone at midnight UTC', () => {
     expect(iso('2024-02-29')).toBe('2024-02-29T00:00:00.000Z');
   });

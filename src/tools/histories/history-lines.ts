@@ -15,6 +15,7 @@ import type {
 } from '../../core/customer-store.js';
 import { customerHash } from '../../core/hash.js';
 import { asBuffer, hexText, NO_BYTES, utf8Bytes, utf8Text } from '../../lib/bytes.js';
+import { utcMoment } from '../../lib/moment.js';
 import { uuidBytes, uuidText } from '../../lib/uuid.js';
 import { jsonFields } from './json-fields.js';
 
@@ -123,6 +124,8 @@ function compact(json: string): string {
 
 /** A time as `toISOString` writes it, in any year. */
 const time = z.string().transform((text, context) => {
+  const usual = text.includes('.') ? utcMoment(text) : undefined;
+  if (usual !== undefined) return usual.getTime();
   const timeMs = Date.parse(text);
   if (!Number.isNaN(timeMs) && textOf(timeMs) === text) return timeMs;
   context.addIssue('it is no time of an export');
@@ -139,13 +142,15 @@ const uuid = z.string().transform((text, context) => {
   return z.NEVER;
 });
 
-const EVENT = z.strictObject({
-  ...{ customerId: z.string().min(1), aggregate: z.string(), revision, type: z.string() },
-  ...{ version: z.int().min(1), occurredAt: time, recordedAt: time, appendId: uuid },
-  actor: z.string().optional(),
-  imported: z.boolean().optional(),
-  isTimeGiven: z.literal(false).optional(),
-});
+const EVENT = z.compile(
+  z.strictObject({
+    ...{ customerId: z.string().min(1), aggregate: z.string(), revision, type: z.string() },
+    ...{ version: z.int().min(1), occurredAt: time, recordedAt: time, appendId: uuid },
+    actor: z.string().optional(),
+    imported: z.boolean().optional(),
+    isTimeGiven: z.literal(false).optional(),
+  }),
+);
 const STATE_BEFORE = z.strictObject({ stateVersion: z.int().min(1), recordedAt: time });
 const AUDIT = z.strictObject({ actor: z.string(), at: time });
 const REMOVED = z.strictObject({
@@ -183,6 +188,9 @@ const VALUE = z.strictObject({
   base64: z.base64().optional(),
 });
 
+/** Most other lines fail this quick test. An escape may spell any name. */
+const EXPORT_FIELD = /"(?:recordedAt|removed|value|appends)"|\\u/;
+
 /** The events of the following lines can be added to it. */
 type ParsedHistory = CustomerHistory & { events: RecordedEvent[] };
 
@@ -191,6 +199,7 @@ type ParsedHistory = CustomerHistory & { events: RecordedEvent[] };
  * @returns undefined for any other line, such as a new event to append
  */
 export function parseHistoryLine(text: string): ParsedHistory | undefined {
+  if (!EXPORT_FIELD.test(text)) return undefined;
   const fields = jsonFields(text);
   if (fields?.has('removed')) return parseRemoval(text);
   if (fields?.size === 1 && fields.has('value')) return parseValue(fields.get('value')!);
@@ -206,21 +215,34 @@ export function parseHistoryLine(text: string): ParsedHistory | undefined {
   const stateBefore = state === undefined ? undefined : parseState(state);
   if (data === undefined || !parsed.success || (state !== undefined && stateBefore === undefined))
     return undefined;
-  const { customerId, aggregate, occurredAt, recordedAt, isTimeGiven, imported, ...event } = parsed.data;
+  const { customerId, occurredAt, recordedAt, actor, imported } = parsed.data;
+  const event: RecordedEvent = {
+    customerId,
+    aggregateType: parsed.data.aggregate,
+    revision: parsed.data.revision,
+    type: parsed.data.type,
+    version: parsed.data.version,
+    data: utf8Bytes(data),
+    metadata: metadata === '{}' ? NO_BYTES : utf8Bytes(metadata),
+    occurredAtMs: occurredAt,
+    isTimeGiven: parsed.data.isTimeGiven ?? occurredAt !== recordedAt,
+    recordedAtMs: recordedAt,
+    appendId: parsed.data.appendId,
+  };
+  if (actor !== undefined) event.actor = actor;
+  if (imported) event.isImported = true;
+  if (stateBefore !== undefined) event.stateBefore = stateBefore;
+  return historyOf(customerId, [event]);
+}
+
+function historyOf(customerId: string, events: RecordedEvent[]): ParsedHistory {
   return {
-    ...{ customerId, customerHash: customerHash('', customerId), customerDigest: NO_BYTES },
-    ...{ removals: [], removedAppends: [] },
-    events: [
-      {
-        ...event,
-        ...{ customerId, aggregateType: aggregate, occurredAtMs: occurredAt, recordedAtMs: recordedAt },
-        data: utf8Bytes(data),
-        metadata: metadata === '{}' ? NO_BYTES : utf8Bytes(metadata),
-        isTimeGiven: isTimeGiven ?? occurredAt !== recordedAt,
-        ...(imported && { isImported: true }),
-        ...(stateBefore && { stateBefore }),
-      },
-    ],
+    customerId,
+    customerHash: customerHash('', customerId),
+    customerDigest: NO_BYTES,
+    removals: [],
+    removedAppends: [],
+    events,
   };
 }
 
@@ -235,8 +257,12 @@ function parseState(text: string): StateBefore | undefined {
 }
 
 function valuesOf(fields: ReadonlyMap<string, string>): Record<string, unknown> | undefined {
+  // No export has such a field, and assigning it would set the prototype.
+  if (fields.has('__proto__')) return undefined;
   try {
-    return Object.fromEntries([...fields].map(([name, written]) => [name, JSON.parse(written)]));
+    const values: Record<string, unknown> = {};
+    for (const [name, written] of fields) values[name] = JSON.parse(written);
+    return values;
   } catch {
     return undefined;
   }
@@ -250,10 +276,7 @@ function parseValue(text: string): ParsedHistory | undefined {
   if (!parsed.success || (json === undefined) === (parsed.data.base64 === undefined)) return undefined;
   const { customerId, name, version, expiresAt: expiresAtMs = 0, base64 = '' } = parsed.data;
   const value = json === undefined ? Buffer.from(base64, 'base64') : utf8Bytes(json);
-  return {
-    ...{ customerId, customerHash: customerHash('', customerId), customerDigest: NO_BYTES },
-    ...{ removals: [], removedAppends: [], events: [], values: [{ name, value, version, expiresAtMs }] },
-  };
+  return { ...historyOf(customerId, []), values: [{ name, value, version, expiresAtMs }] };
 }
 
 function parseAppends(fields: ReadonlyMap<string, string>): ParsedHistory | undefined {

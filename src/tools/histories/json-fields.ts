@@ -1,6 +1,7 @@
 const QUOTE = 0x22;
 const BACKSLASH = 0x5c;
 const COMMA = 0x2c;
+const PLAIN_NAME = /^"\w+"$/;
 
 /**
  * Splits a JSON object into its fields without parsing their values, so no number is rounded. The caller must check
@@ -26,6 +27,7 @@ export function jsonFields(text: string): Map<string, string> | undefined {
 }
 
 function nameOf(written: string): string | undefined {
+  if (PLAIN_NAME.test(written)) return written.slice(1, -1);
   try {
     const name: unknown = JSON.parse(written);
     return typeof name === 'string' ? name : undefined;

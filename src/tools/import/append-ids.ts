@@ -1,6 +1,7 @@
-import { createHash } from 'node:crypto';
-import { uuidText } from '../../lib/uuid.js';
-import { OccurrenceCounter } from './occurrence-counter.js';
+import { hash } from 'node:crypto';
+import { digestOf, OccurrenceCounter } from './occurrence-counter.js';
+
+const DIGEST_BYTES = 32;
 
 export interface DerivedId {
   appendId: string;
@@ -23,6 +24,8 @@ export interface DerivedId {
 export class AppendIds {
   readonly source: string;
   readonly #occurrences = new OccurrenceCounter();
+  /** A content digest and its occurrence. Every line reuses it. */
+  readonly #numbered = Buffer.alloc(DIGEST_BYTES + 4);
 
   /** @param source keeps equal lines of different files apart; may be empty */
   constructor(source: string) {
@@ -30,16 +33,16 @@ export class AppendIds {
   }
 
   next(content: string): DerivedId {
-    const digest = createHash('sha256').update(`ringfold import\0${this.source}\0${content}`).digest();
+    const digest = digestOf(`ringfold import\0${this.source}\0${content}`);
     const occurrence = this.#occurrences.next(digest);
-    const number = Buffer.alloc(4);
-    number.writeUInt32BE(occurrence);
-    return { appendId: uuidOf(createHash('sha256').update(digest).update(number).digest()), occurrence };
+    this.#numbered.write(digest, 'latin1');
+    this.#numbered.writeUInt32BE(occurrence, DIGEST_BYTES);
+    return { appendId: uuidOf(this.#numbered), occurrence };
   }
 
   /** @param key names an event of a customer, such as `order-1001` */
   ofKey(aggregate: string, key: string): string {
-    return uuidOfText(`ringfold key\0${this.source}\0${aggregate}\0${key}`);
+    return uuidOf(`ringfold key\0${this.source}\0${aggregate}\0${key}`);
   }
 }
 
@@ -49,7 +52,7 @@ export function followingId(
   purpose: 'correction' | 'restored' | 'list',
   number: number,
 ): string {
-  return uuidOfText(`ringfold ${purpose}\0${appendId}\0${number}`);
+  return uuidOf(`ringfold ${purpose}\0${appendId}\0${number}`);
 }
 
 /** Whether an import derived the id. Clients use other UUID versions. */
@@ -57,13 +60,9 @@ export function isDerivedId(appendId: string): boolean {
   return appendId[14] === '8';
 }
 
-function uuidOfText(text: string): string {
-  return uuidOf(createHash('sha256').update(text).digest());
-}
-
-/** RFC 9562 version 8: the application defines all bits except the version and variant. */
-function uuidOf(digest: Buffer): string {
-  digest[6] = (digest[6]! & 0x0f) | 0x80;
-  digest[8] = (digest[8]! & 0x3f) | 0x80;
-  return uuidText(digest.subarray(0, 16));
+/** RFC 9562 version 8: the application defines all bits except the version and variant. Ours come from SHA-256. */
+function uuidOf(name: string | Uint8Array): string {
+  const hex = hash('sha256', name, 'hex');
+  const variant = '89ab'[Number.parseInt(hex[16]!, 16) % 4];
+  return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-8${hex.slice(13, 16)}-${variant}${hex.slice(17, 20)}-${hex.slice(20, 32)}`;
 }

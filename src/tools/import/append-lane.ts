@@ -27,17 +27,19 @@ export class AppendLane {
     this.#send = send;
   }
 
-  /** Waits while the lane is full. @throws the error of a failed batch */
-  async add(append: NumberedAppend): Promise<void> {
-    while (this.#waiting.length >= WAITING_APPENDS_MAX || this.#waitingBytes >= WAITING_BYTES_MAX) {
-      await this.#answered;
-    }
-    if (append.lineNumber >= this.#endLine) return;
+  /** Returns a promise only if the append must wait for room. It rejects with the error of a failed batch. */
+  add(append: NumberedAppend): Promise<void> | undefined {
+    if (this.#waiting.length >= WAITING_APPENDS_MAX || this.#waitingBytes >= WAITING_BYTES_MAX)
+      return this.#answered.then(() => this.add(append));
+    if (append.lineNumber >= this.#endLine) return undefined;
     this.#waiting.push(append);
     this.#waitingBytes += append.sizeBytes;
-    this.#sending ??= this.#sendAll();
-    // A failure is thrown by the next `add` that has to wait, or by `end`.
-    this.#sending.catch(() => undefined);
+    if (this.#sending === undefined) {
+      this.#sending = this.#sendAll();
+      // A failure is thrown by the next `add` that has to wait, or by `end`.
+      this.#sending.catch(() => undefined);
+    }
+    return undefined;
   }
 
   /** Resolves when everything was answered. */

@@ -28,14 +28,11 @@ export class AppendSender implements ImportTarget {
     this.#lanes = Array.from({ length: LANE_COUNT }, () => new AppendLane((batch) => this.#send(batch)));
   }
 
-  /**
-   * Waits while too much is in flight. Ignores appends after a line that stops the import.
-   * @throws if the import cannot continue
-   */
-  async add(append: NumberedAppend): Promise<void> {
+  /** Ignores appends after a line that stops the import. */
+  add(append: NumberedAppend): Promise<void> | undefined {
     // A removed customer has a hash but may have no id.
     const hash = append.stored?.customerHash ?? customerHash('', append.customerId);
-    await this.#lanes[hash % LANE_COUNT]!.add(append);
+    return this.#lanes[hash % LANE_COUNT]!.add(append);
   }
 
   /**

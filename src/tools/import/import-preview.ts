@@ -1,6 +1,5 @@
-import { createHash } from 'node:crypto';
 import type { NumberedAppend } from './imported-append.js';
-import { OccurrenceCounter } from './occurrence-counter.js';
+import { digestOf, OccurrenceCounter } from './occurrence-counter.js';
 
 const EVENTS_SHOWN_MAX = 10;
 const TYPES_MAX = 1000;
@@ -26,7 +25,7 @@ export class ImportPreview {
   readonly #seen = new OccurrenceCounter();
 
   add({ customerId, aggregate, events, lineNumber }: NumberedAppend): void {
-    if (this.#seen.next(createHash('sha256').update(customerId).digest()) === 1) this.customers++;
+    if (this.#seen.next(digestOf(customerId)) === 1) this.customers++;
     for (const { type, data, occurredAt, metadata } of events) {
       if (this.#counts.size < TYPES_MAX || this.#counts.has(type)) {
         this.#counts.set(type, (this.#counts.get(type) ?? 0) + 1);

@@ -2,6 +2,7 @@ import type { AppendItem, CustomerHistory, NewEvent } from '../../client/types.j
 import type { RecordedEvent } from '../../core/customer-store.js';
 import type { ListRow } from './lists/list-row.js';
 import type { Person } from './people/person.js';
+import type { Movement } from './reconciliation/money-sums.js';
 
 /** The append that one line, or several export lines, ask for. */
 export interface ImportedAppend extends AppendItem {
@@ -34,6 +35,8 @@ export interface ImportedAppend extends AppendItem {
 /** The rows of a table that produced one or more appends. Those appends share this object. */
 export interface SourceRecord {
   readonly rowCount: number;
+  /** The money that it has added to the file's sums. It is subtracted if the store refuses the record. */
+  movements?: Movement[];
 }
 
 /** An append with its position in the file. */

@@ -43,19 +43,23 @@ const APPEND_SHAPE = {
 };
 
 /** Several events that belong to one append. */
-const APPEND_LINE = z.strictObject({
-  ...APPEND_SHAPE,
-  events: z.array(EVENT_INPUT).min(1, 'there are none'),
-});
+const APPEND_LINE = z.compile(
+  z.strictObject({
+    ...APPEND_SHAPE,
+    events: z.array(EVENT_INPUT).min(1, 'there are none'),
+  }),
+);
 /** One event. Also accepts the fields that `export` writes. */
-const EVENT_LINE = z.strictObject({
-  ...APPEND_SHAPE,
-  ...EVENT_INPUT_SHAPE,
-  revision: revision.optional(),
-  recordedAt: z.string().optional(),
-  actor: z.string().optional(),
-  imported: z.boolean().optional(),
-});
+const EVENT_LINE = z.compile(
+  z.strictObject({
+    ...APPEND_SHAPE,
+    ...EVENT_INPUT_SHAPE,
+    revision: revision.optional(),
+    recordedAt: z.string().optional(),
+    actor: z.string().optional(),
+    imported: z.boolean().optional(),
+  }),
+);
 
 /** JSON lines: an append with its events, a single event, or a line of an export. docs/reference/import-formats.md describes them. */
 export function jsonlParser(appendIds: AppendIds, dates: DateRules = {}): LineParser {
@@ -115,27 +119,24 @@ function identityOf(append: Unidentified, value: object, appendIds: AppendIds): 
 }
 
 function fromAppendLine(value: object, dates: DateRules): Unidentified {
-  const { events, ...append } = checked(APPEND_LINE, value, dates);
-  return { ...append, events: events.map(newEventOf) };
-}
-
-function fromEventLine(value: object, dates: DateRules): Unidentified {
-  const line = checked(EVENT_LINE, value, dates);
-  const {
+  const { customerId, aggregate, appendId, key, expected, events } = checked(APPEND_LINE, value, dates);
+  return {
     customerId,
     aggregate,
     appendId,
     key,
     expected,
-    revision,
-    recordedAt: _,
-    actor: __,
-    imported: ___,
-    ...event
-  } = line;
+    events: events.map(newEventOf),
+    exportedRevision: undefined,
+  };
+}
+
+function fromEventLine(value: object, dates: DateRules): Unidentified {
+  const line = checked(EVENT_LINE, value, dates);
+  const { customerId, aggregate, appendId, key, expected, revision } = line;
   // Without an append id this is not an export line, even if it has a revision.
   const exportedRevision = appendId === undefined ? undefined : revision;
-  return { customerId, aggregate, appendId, key, expected, events: [newEventOf(event)], exportedRevision };
+  return { customerId, aggregate, appendId, key, expected, events: [newEventOf(line)], exportedRevision };
 }
 
 function checked<Schema extends z.ZodType>(

@@ -1,3 +1,4 @@
+import { hash } from 'node:crypto';
 import { RingfoldError } from '../../core/errors.js';
 import { assert } from '../../lib/assert.js';
 
@@ -10,6 +11,11 @@ const SEGMENT_COUNT = 256;
 const SLOTS_INITIAL = 16;
 /** A slot holds 64 bits of the digest and a count. A count of 0 marks a free slot. */
 const SLOT_WORDS = 3;
+
+/** SHA-256 with one byte in each character, which Node.js returns sooner than a buffer. */
+export function digestOf(text: string): string {
+  return hash('sha256', text, 'binary');
+}
 
 /**
  * Counts how often each digest was seen. Each takes about 20 bytes outside the JavaScript heap, so files with many
@@ -26,14 +32,13 @@ export class OccurrenceCounter {
   }
 
   /**
-   * @param digest at least 9 evenly distributed bytes
+   * @param digest at least 9 evenly distributed bytes, in the form of `digestOf`
    * @returns 1 the first time
    * @throws REQUEST_TOO_LARGE beyond the limit
    */
-  next(digest: Uint8Array): number {
+  next(digest: string): number {
     assert(digest.length >= 9, 'a digest has at least 9 bytes');
-    const view = new DataView(digest.buffer, digest.byteOffset, digest.byteLength);
-    const count = this.#segments[digest[0]!]!.increment(view.getUint32(1), view.getUint32(5));
+    const count = this.#segments[digest.charCodeAt(0)]!.increment(wordAt(digest, 1), wordAt(digest, 5));
     if (count === 1) this.#contents++;
     if (this.#contents > this.#contentsMax) {
       const bound = this.#contentsMax.toLocaleString('en-US');
@@ -42,6 +47,12 @@ export class OccurrenceCounter {
     }
     return count;
   }
+}
+
+function wordAt(digest: string, start: number): number {
+  let word = 0;
+  for (let at = start; at < start + 4; at++) word = word * 256 + digest.charCodeAt(at);
+  return word;
 }
 
 /** A hash table with open addressing. Segments grow separately, so growing needs little extra memory at a time. */

@@ -1,4 +1,5 @@
 import type { NewEvent } from '../../client/types.js';
+import { utcMoment } from '../../lib/moment.js';
 import { shorten } from '../../lib/shorten.js';
 import { BadLine } from './imported-append.js';
 import { DateError, type DateRules, parseDate } from './mapping/dates.js';
@@ -52,9 +53,14 @@ export function withPlainTimes(value: object, events: readonly NewEvent[]): obje
 }
 
 function withPlainTime<Line extends { occurredAt?: unknown }>(line: Line, { occurredAt }: NewEvent): Line {
-  if (!(occurredAt instanceof Date)) return line;
+  if (!(occurredAt instanceof Date) || isPlainTime(line.occurredAt)) return line;
   const plain = occurredAt.toISOString().replace('.000Z', 'Z');
   return plain === line.occurredAt ? line : { ...line, occurredAt: plain };
+}
+
+/** Spares most lines `toISOString`, which is slow. */
+function isPlainTime(written: unknown): boolean {
+  return typeof written === 'string' && !written.endsWith('.000Z') && utcMoment(written) !== undefined;
 }
 
 function isObject(value: unknown): value is Fields {

@@ -10,8 +10,11 @@ import type { TimeOrder } from './time-order.js';
 
 /** Receives the appends of a file. */
 export interface ImportTarget {
-  /** Waits while too much is in flight. @throws if the import cannot continue */
-  add(append: NumberedAppend): Promise<void>;
+  /**
+   * @returns a promise only while too much is in flight; the caller must then wait for it
+   * @throws through that promise, if the import cannot continue
+   */
+  add(append: NumberedAppend): Promise<void> | undefined;
   /** Resolves when everything in flight is done. */
   settle(): Promise<void>;
   /** Resolves when the whole file is done. */
@@ -34,7 +37,7 @@ export interface ImportParts {
 export async function runImport(options: FileOptions, parts: ImportParts): Promise<{ failure?: unknown }> {
   const { target } = parts;
   try {
-    for await (const append of appendsOf(options, parts)) await target.add(append);
+    await addAppends(options, parts);
     await target.end();
     await parts.leftOutOrders.flush();
     return {};
@@ -45,9 +48,9 @@ export async function runImport(options: FileOptions, parts: ImportParts): Promi
   }
 }
 
-/** Yields the appends in file order. Stops at the first bad line, unless the import keeps going. */
-async function* appendsOf(options: FileOptions, parts: ImportParts): AsyncGenerator<NumberedAppend> {
-  const { tally, notes, times } = parts;
+/** Adds the appends to the target in file order. Stops at the first bad line, unless the import keeps going. */
+async function addAppends(options: FileOptions, parts: ImportParts): Promise<void> {
+  const { target, tally, notes, times } = parts;
   const grouper = new AppendGrouper();
   for await (const { items, lineCount } of readFile(options, notes)) {
     for (const item of items) {
@@ -63,7 +66,10 @@ async function* appendsOf(options: FileOptions, parts: ImportParts): AsyncGenera
       } else {
         tally.account.use(item);
         if (item.exportedRevision === undefined) times.add(item, notes.mapping !== undefined);
-        yield* grouper.add(item);
+        for (const append of grouper.add(item)) {
+          const room = target.add(append);
+          if (room !== undefined) await room;
+        }
       }
       if (tally.stoppedAt !== undefined) break;
     }
@@ -73,5 +79,5 @@ async function* appendsOf(options: FileOptions, parts: ImportParts): AsyncGenera
     await setImmediate(undefined, { signal: options.stopped });
   }
   const stoppedAt = tally.stoppedAt?.lineNumber ?? Number.POSITIVE_INFINITY;
-  for (const append of grouper.end()) if (append.lineNumber < stoppedAt) yield append;
+  for (const append of grouper.end()) if (append.lineNumber < stoppedAt) await target.add(append);
 }

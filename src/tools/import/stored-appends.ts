@@ -43,10 +43,14 @@ function checkVersions({ values = [], knownAppends = [] }: CustomerHistory): voi
 
 /** Used if the cluster cannot restore histories yet, or if the event is to be appended again. */
 function newEventOf({ type, version, data, metadata, occurredAtMs }: RecordedEvent): NewEvent {
-  return {
-    ...{ type, version, data: JSON.parse(utf8Text(data)), occurredAt: new Date(occurredAtMs) },
-    ...(metadata.length > 0 && { metadata: JSON.parse(utf8Text(metadata)) }),
+  const event: NewEvent = {
+    type,
+    version,
+    data: JSON.parse(utf8Text(data)),
+    occurredAt: new Date(occurredAtMs),
   };
+  if (metadata.length > 0) event.metadata = JSON.parse(utf8Text(metadata));
+  return event;
 }
 
 /** Restores export lines unchanged, if the cluster can. */

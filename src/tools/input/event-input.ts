@@ -32,14 +32,11 @@ function isJsonObject(value: unknown): boolean {
 
 /** Omits absent fields, so that the same event gives the same request however it was written. */
 export function newEventOf({ type, data, version, metadata, occurredAt }: EventInput): NewEvent {
-  const hasMetadata = metadata !== undefined && Object.keys(metadata).length > 0;
-  return {
-    type,
-    data,
-    ...(version !== undefined && { version }),
-    ...(hasMetadata && { metadata }),
-    ...(occurredAt !== undefined && { occurredAt }),
-  };
+  const event: NewEvent = { type, data };
+  if (version !== undefined) event.version = version;
+  if (metadata !== undefined && Object.keys(metadata).length > 0) event.metadata = metadata;
+  if (occurredAt !== undefined) event.occurredAt = occurredAt;
+  return event;
 }
 
 /** Describes the first problem as `path: reason`. */

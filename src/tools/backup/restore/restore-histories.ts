@@ -79,7 +79,8 @@ async function restoreRange(
   for await (const history of mergedHistories({ chain, removals: removals?.(), window, untilMs })) {
     await rate.take(sizeBytesOf(history), callOptions.signal);
     const isStored = await writer.add(history);
-    if (isStored) nextHashes[at] = history.customerHash;
+    if (!isStored) continue;
+    nextHashes[at] = history.customerHash;
     onProgress(shareOf(nextHashes), totals.events + totals.repeatedEvents);
   }
   await writer.flush();

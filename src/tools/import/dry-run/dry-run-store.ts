@@ -22,7 +22,7 @@ import { isSame } from '../known/event-difference.js';
 import { question } from '../known/impossible-revision.js';
 import { streamOf } from '../known/removed-streams.js';
 import { asRecorded, type StoredStream, StoredStreams } from '../known/stored-streams.js';
-import { OccurrenceCounter } from '../occurrence-counter.js';
+import { digestOf, OccurrenceCounter } from '../occurrence-counter.js';
 
 const NOTHING = {
   ...{ events: 0, repeatedEvents: 0, movedEvents: 0, removedEvents: 0, removals: 0 },
@@ -146,8 +146,7 @@ export class DryRunStore implements ImportStore {
       aggregateType,
     });
     if (error !== undefined) return { ok: false, error };
-    if (planned.length === 0 && this.#begun.next(createHash('sha256').update(stream).digest()) > 1)
-      this.hasForgotten = true;
+    if (planned.length === 0 && this.#begun.next(digestOf(stream)) > 1) this.hasForgotten = true;
     const events = asRecorded(item, last + 1n).map((event) => Object.assign(event, { digest }));
     this.#planned.add(stream, events);
     return answer(events, false, !isLive);

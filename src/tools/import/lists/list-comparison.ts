@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto';
 import type { CallOptions, NewEvent, RecordedEvent } from '../../../client/types.js';
 import { UNDATED_AT_MS } from '../../../lib/undated.js';
 import { followingId } from '../append-ids.js';
@@ -9,7 +8,7 @@ import type { NumberedAppend } from '../imported-append.js';
 import type { Comparison, Decision, WritePolicy } from '../known/comparison.js';
 import { isKnownIn, question } from '../known/impossible-revision.js';
 import { asRecorded, type StoredStreams } from '../known/stored-streams.js';
-import { OccurrenceCounter } from '../occurrence-counter.js';
+import { digestOf, OccurrenceCounter } from '../occurrence-counter.js';
 import { compareConsents, GIVEN, WITHDRAWN } from './consent-difference.js';
 import { isAboutProfile, ListHistory } from './list-history.js';
 import { NOT_COMPARED, UNDATED } from './list-remarks.js';
@@ -77,7 +76,7 @@ export class ListComparison implements Comparison {
   /** Two rows of one customer get separate histories. Otherwise each import would undo one row with the other. */
   #markRepeat({ customerId, row }: NumberedAppend): void {
     const name = JSON.stringify([customerId, row!.metadata.customerNumber]);
-    const occurrence = this.#occurrences.next(createHash('sha256').update(name).digest());
+    const occurrence = this.#occurrences.next(digestOf(name));
     if (occurrence > 1) row!.list.repeat = occurrence;
   }
 

@@ -42,17 +42,18 @@ export class JoiningTarget implements ImportTarget {
     this.#resolver = new PersonResolver(tally.remarks, onRemoved === 'restore');
   }
 
-  async add(append: NumberedAppend): Promise<void> {
+  add(append: NumberedAppend): Promise<void> | undefined {
     const { person } = append;
-    if (person === undefined) return await this.#target.add(append);
+    if (person === undefined) return this.#target.add(append);
     if (this.#waiting.at(-1)?.person !== person) {
       if (this.#waiting.length >= WINDOW_RECORDS_MAX || this.#waitingBytes >= WINDOW_BYTES_MAX)
-        await this.#flush();
+        return this.#flush().then(() => this.add(append));
       this.#waiting.push({ person, appends: [] });
       this.#waitingBytes += append.text.length;
     }
     this.#waiting.at(-1)!.appends.push(append);
     this.#waitingBytes += append.sizeBytes;
+    return undefined;
   }
 
   async settle(): Promise<void> {

@@ -1,9 +1,8 @@
-import { createHash } from 'node:crypto';
 import { moneyText } from '../../../lib/money.js';
 import type { NumberedAppend, SourceRecord } from '../imported-append.js';
-import { OccurrenceCounter } from '../occurrence-counter.js';
+import { digestOf, OccurrenceCounter } from '../occurrence-counter.js';
 import type { LeftOut, RefusedLine } from '../read-lines.js';
-import { MoneySums, type Movement, movementOf } from './money-sums.js';
+import { MoneySums, movementOf } from './money-sums.js';
 import { OrderBalances } from './order-balances.js';
 
 const REASONS_MAX = 20;
@@ -32,8 +31,6 @@ export class FileAccount {
   readonly #balances = new OrderBalances();
   readonly #keys = new OccurrenceCounter();
   #keyCount = 0;
-  /** Kept while the store may still refuse the record. */
-  readonly #movements = new WeakMap<SourceRecord, Movement[]>();
   readonly #refused = new WeakSet<SourceRecord>();
   #last: SourceRecord | undefined;
 
@@ -58,9 +55,8 @@ export class FileAccount {
       if (movement === undefined) continue;
       this.sums.addMovement(movement, 1n);
       this.#balances.add(customerId, movement, lineNumber);
-      const movements = this.#movements.get(record);
-      if (movements === undefined) this.#movements.set(record, [movement]);
-      else movements.push(movement);
+      record.movements ??= [];
+      record.movements.push(movement);
     }
   }
 
@@ -85,7 +81,7 @@ export class FileAccount {
     if (this.#refused.has(record)) return false;
     this.#refused.add(record);
     this.rowsBad += record.rowCount;
-    for (const movement of this.#movements.get(record) ?? []) this.sums.addMovement(movement, -1n);
+    for (const movement of record.movements ?? []) this.sums.addMovement(movement, -1n);
     return true;
   }
 
@@ -107,7 +103,7 @@ export class FileAccount {
     // The lines of one exported append share their id.
     if (!isNamed || stored !== undefined || exportedRevision !== undefined || this.#keyCount === KEYS_MAX)
       return false;
-    if (this.#keys.next(createHash('sha256').update(`${customerId}\0${appendId}`).digest()) > 1) return true;
+    if (this.#keys.next(digestOf(`${customerId}\0${appendId}`)) > 1) return true;
     this.#keyCount++;
     return false;
   }
