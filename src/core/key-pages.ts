@@ -70,7 +70,7 @@ export function mergePages(
   return { rows: merged, hasMore: end !== undefined };
 }
 
-const NO_PAGE: KeyPage = { rows: [], hasMore: false };
+export const NO_PAGE: KeyPage = { rows: [], hasMore: false };
 
 /** A projection has the same keys in many partitions, so there are far fewer positions to sort than rows. */
 function byPlace(pages: readonly KeyPage[]): [KeyRow, ...KeyRow[]][] {

@@ -77,15 +77,12 @@ export class QueryClient {
       checkOneOf(states, [true, false], 'states');
       const named = typeof index === 'object' ? index : { name: index, aggregateType: undefined };
       if (named.name !== undefined) checkText(named.name, 'the name of an index');
-      return {
-        ...{ name: named.name, aggregate: named.aggregateType, states },
-        ...keysRequest(keys, options),
-      };
+      return { name: named.name, aggregate: named.aggregateType, states, ...keysRequest(keys, options) };
     });
     const { find } = CUSTOMER_STORE_SERVICE;
     const pageItemsMax = states ? PAGE_STATES_MAX : LIMITS.pageItemsMax;
     return new PageReading(request, pageItemsMax, async (part) => {
-      const encoded = find.requestSerialize({ ...part, index: name });
+      const encoded = find.requestSerialize({ index: name, ...part });
       const { customers, nextPageToken } = await this.call('find', find, encoded, part, bounds);
       if (!states) return { items: customers, nextPageToken };
       const ids = customers.map(({ customerId }) => customerId);
@@ -105,7 +102,7 @@ export class QueryClient {
       });
       const { readProjection } = CUSTOMER_STORE_SERVICE;
       return new PageReading(request, LIMITS.pageItemsMax, async (part) => {
-        const encoded = readProjection.requestSerialize({ ...part, projection: name });
+        const encoded = readProjection.requestSerialize({ projection: name, ...part });
         const page = await this.call('readProjection', readProjection, encoded, part, bounds);
         const items = page.entries.map(({ key, value }) => ({
           key,
@@ -241,10 +238,11 @@ class PageReading<Item> implements Pages<Item> {
     pageItemsMax: number,
     pageOf: (request: KeysRequest) => Promise<Page<Item>>,
   ): AsyncGenerator<Item, void, undefined> {
+    const { keys, isDescending } = request;
     let { limit, pageToken } = request;
     do {
-      const page = await pageOf({ ...request, limit: Math.min(limit, pageItemsMax), pageToken });
-      yield* page.items;
+      const page = await pageOf({ keys, limit: Math.min(limit, pageItemsMax), pageToken, isDescending });
+      for (const item of page.items) yield item;
       limit -= page.items.length;
       pageToken = page.nextPageToken;
     } while (limit > 0 && pageToken !== '');

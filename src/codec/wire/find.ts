@@ -21,11 +21,11 @@ const PARTS = ['equals', 'prefix', 'from', 'to'] as const;
 
 /** @throws INVALID_ARGUMENT */
 function findRequestFromWire(message: ringfold.v1.FindRequest): FindRequest {
-  return { ...keysRequestFromWire(message), index: message.index || undefined };
+  return { index: message.index || undefined, ...keysRequestFromWire(message) };
 }
 
-function findRequestToWire({ index, ...request }: FindRequest): ringfold.v1.IFindRequest {
-  return { ...keysRequestToWire(request), index };
+function findRequestToWire(request: FindRequest): ringfold.v1.IFindRequest {
+  return { index: request.index, ...keysRequestToWire(request) };
 }
 
 function findPageToWire({ customers, nextPageToken }: FindPage): ringfold.v1.IFindResponse {
@@ -47,14 +47,11 @@ function findPageFromWire({ customers, nextPageToken }: ringfold.v1.FindResponse
 
 /** @throws INVALID_ARGUMENT */
 function projectionRequestFromWire(message: ringfold.v1.ReadProjectionRequest): ProjectionRequest {
-  return { ...keysRequestFromWire(message), projection: message.projection };
+  return { projection: message.projection, ...keysRequestFromWire(message) };
 }
 
-function projectionRequestToWire({
-  projection,
-  ...request
-}: ProjectionRequest): ringfold.v1.IReadProjectionRequest {
-  return { ...keysRequestToWire(request), projection };
+function projectionRequestToWire(request: ProjectionRequest): ringfold.v1.IReadProjectionRequest {
+  return { projection: request.projection, ...keysRequestToWire(request) };
 }
 
 function projectionPageToWire(page: ProjectionPage): ringfold.v1.IReadProjectionResponse {
@@ -87,8 +84,14 @@ function keysRequestFromWire({ keys, limit, pageToken, descending, space }: Keys
 }
 
 function keysRequestToWire({ keys, limit, pageToken, isDescending }: KeysRequest) {
-  const parts = PARTS.map((part) => [part, keyToWire(keys[part])]);
-  return { keys: Object.fromEntries(parts), limit, pageToken, descending: isDescending };
+  const { equals, prefix, from, to } = keys;
+  const selection = {
+    equals: keyToWire(equals),
+    prefix: keyToWire(prefix),
+    from: keyToWire(from),
+    to: keyToWire(to),
+  };
+  return { keys: selection, limit, pageToken, descending: isDescending };
 }
 
 function keyToWire(key: Key | undefined): Uint8Array | undefined {

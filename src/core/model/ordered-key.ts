@@ -55,7 +55,9 @@ export function decodeKey(bytes: Uint8Array): { key: Key; length: number } {
  * @throws INVALID_ARGUMENT for a key that `checkKey` refuses, and for a prefix that is a number
  */
 export function selectKeys(...selections: readonly KeySelection[]): EncodedKeyRange {
-  return selections.flatMap(rangesOf).reduce(intersection, { start: NO_BYTES, end: undefined });
+  let range: EncodedKeyRange = { start: NO_BYTES, end: undefined };
+  for (const selection of selections) range = rangesOf(selection).reduce(intersection, range);
+  return range;
 }
 
 function rangesOf({ equals, prefix, from, to }: KeySelection): EncodedKeyRange[] {
@@ -155,6 +157,16 @@ function putText(text: string, at: number): number | undefined {
   // No character takes less than a byte.
   if (at + 1 + text.length >= scratch.length) return undefined;
   scratch[at] = TEXT;
+  // Nearly all keys are ASCII, which needs neither escapes nor the encoder.
+  for (let i = 0; i < text.length; i++) {
+    const unit = text.charCodeAt(i);
+    if (unit <= 0x01 || unit > 0x7f) return putEscapedText(text, at);
+    scratch[at + 1 + i] = unit;
+  }
+  return putEnd(at + 1 + text.length);
+}
+
+function putEscapedText(text: string, at: number): number | undefined {
   const escaped = text.replaceAll('\x01', '\x01\x02').replaceAll('\x00', '\x01\x01');
   const { read, written } = encoder.encodeInto(escaped, scratch.subarray(at + 1));
   return read === escaped.length ? putEnd(at + 1 + written) : undefined;
@@ -192,12 +204,12 @@ function encodePrefix(prefix: Key): Uint8Array {
 }
 
 function startingWith(start: Uint8Array): EncodedKeyRange {
-  const end = start.slice();
-  let last = end.length - 1;
-  while (end[last] === 0xff) last--;
+  let last = start.length - 1;
+  while (start[last] === 0xff) last--;
+  const end = start.slice(0, last + 1);
   // Every key begins with a byte below 0xff.
   end[last]!++;
-  return { start, end: end.subarray(0, last + 1) };
+  return { start, end };
 }
 
 function intersection(one: EncodedKeyRange, other: EncodedKeyRange): EncodedKeyRange {

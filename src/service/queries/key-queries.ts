@@ -5,7 +5,6 @@ import {
   encodeKeyPage,
   encodeKeyQuery,
   encodePageToken,
-  type RemoteKeyQuery,
   tokenOfOthers,
 } from '../../codec/key-query.js';
 import type {
@@ -20,7 +19,7 @@ import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { HASH_SPACE_SIZE } from '../../core/hash.js';
-import { type KeyPage, type KeyPlace, type KeyRow, mergePages } from '../../core/key-pages.js';
+import { type KeyPage, type KeyPlace, type KeyRow, mergePages, NO_PAGE } from '../../core/key-pages.js';
 import type { KeyRange } from '../../core/key-range.js';
 import { isInUse } from '../../core/model/built-in-versions.js';
 import type { EncodedKeyRange, Index, Key, KeySelection, Projection } from '../../core/model/derived.js';
@@ -39,11 +38,12 @@ import { similarName } from '../../lib/similar-name.js';
 import { checkFeatureLevel } from '../../partition/history/restore-history.js';
 import type { LocalPartitions } from '../../partition/local-partitions.js';
 import { type Derived, idOf } from '../../partition/views/derive-step.js';
+import type { ViewQuery } from '../../partition/views/views-job.js';
 import { type Clock, sleep } from '../../ports/clock.js';
 import type { Engine } from '../../ports/engine.js';
 import { damagedCopyError } from '../damaged-copy.js';
 import type { OwnerWatch } from '../routing/owner-watch.js';
-import { liveTotals, mergeTotals, STORED_PAGE_ROWS, withLastPlace } from './merge-totals.js';
+import { liveTotals, mergeTotals, type PagePart, STORED_PAGE_ROWS, withLastPlace } from './merge-totals.js';
 
 export interface KeyQueriesOptions {
   model: Model;
@@ -55,9 +55,6 @@ export interface KeyQueriesOptions {
 
 /** The method of the call between nodes. */
 const KEY_QUESTION = 'KeyQuery';
-
-/** The part of a query that is the same for all partitions. */
-type Question = Omit<RemoteKeyQuery, 'partitions' | 'rangeEnds' | 'definition' | 'patienceMs'>;
 
 /** The pause and the time limit for asking again where a leader has just changed. */
 const RETRY_MS = 20;
@@ -73,9 +70,11 @@ export class KeyQueries implements CustomerQueries {
 
   constructor(options: KeyQueriesOptions) {
     this.options = options;
-    options.engine.peers.handle(KEY_QUESTION, async (request, principal, peer) =>
-      encodeKeyPage(await this.readHere(decodeKeyQuery(request), { ...peer, principal })),
-    );
+    options.engine.peers.handle(KEY_QUESTION, async (request, principal, peer) => {
+      const { partitions, rangeEnds, definition: id, ...asked } = decodeKeyQuery(request);
+      const query = { definition: id === '' ? undefined : this.definitionOf(id), ...asked };
+      return encodeKeyPage(await this.readHere(partitions, rangeEnds, query, { ...peer, principal }));
+    });
   }
 
   async find(request: FindRequest, context: CallContext): Promise<FindPage> {
@@ -99,24 +98,22 @@ export class KeyQueries implements CustomerQueries {
   }
 
   /** A page of the index's keys for the customers with these hashes. @throws UNAVAILABLE also while the index is being built */
-  async keysOf(index: Index, hashes: KeyRange, after: KeyPlace | undefined, limit: number): Promise<KeyPage> {
-    const ask = { range: EVERYTHING, equals: undefined, after, limit, isDescending: false };
-    return await this.gather(
-      hashes,
-      { ...ask, definition: idOf(index), patienceMs: BUILD_PATIENCE_MS },
-      { principal: '', deadlineMs: Number.POSITIVE_INFINITY },
-      noMerge,
-    );
+  keysOf(index: Index, hashes: KeyRange, after: KeyPlace | undefined, limit: number): Promise<KeyPage> {
+    const context = { principal: '', deadlineMs: Number.POSITIVE_INFINITY };
+    return this.gather(hashes, queryOfAll(index, after, limit, BUILD_PATIENCE_MS), context);
   }
 
   /** The next keys of a projection as partitions store them, expired ones too. @throws UNAVAILABLE */
-  async runsOf(projection: Projection, after: KeyPlace | undefined, signal: AbortSignal): Promise<KeyPage> {
-    const ask = { range: EVERYTHING, equals: undefined, after, limit: STORED_PAGE_ROWS, isDescending: false };
-    return await this.gather(
+  runsOf(projection: Projection, after: KeyPlace | undefined, signal: AbortSignal): Promise<KeyPage> {
+    const context = {
+      principal: '',
+      deadlineMs: this.options.clock.monotonicMs() + RUNS_DEADLINE_MS,
+      signal,
+    };
+    return this.gather(
       ALL_HASHES,
-      { ...ask, definition: idOf(projection), patienceMs: BUILD_PATIENCE_MS },
-      { principal: '', deadlineMs: this.options.clock.monotonicMs() + RUNS_DEADLINE_MS, signal },
-      this.mergeOf(projection),
+      queryOfAll(projection, after, STORED_PAGE_ROWS, BUILD_PATIENCE_MS),
+      context,
     );
   }
 
@@ -138,25 +135,21 @@ export class KeyQueries implements CustomerQueries {
 
   /** Lists all customers, partition by partition in the order of their ranges. */
   private async list(request: FindRequest, context: CallContext): Promise<FindPage> {
-    const { keys, isDescending, pageToken } = request;
+    const { keys, limit, isDescending, pageToken } = request;
     if (isDescending || Object.values(keys).some((key) => key !== undefined))
       throw new RingfoldError('INVALID_ARGUMENT', 'only an index has keys and their order: name one');
-    const token = decodePageToken([CUSTOMERS], pageToken);
-    const question = questionOf(EVERYTHING, request, token?.last);
+    let after = decodePageToken([CUSTOMERS], pageToken)?.last;
     const { map } = this;
-    const start = question.after === undefined ? 0 : asBuffer(question.after.who).readUInt32BE();
+    const start = after === undefined ? 0 : asBuffer(after.who).readUInt32BE();
     const rows: KeyRow[] = [];
-    let { after } = question;
     for (const partition of map.inOrder) {
       const range = map.ranges[partition]!;
       if (range.end <= start) continue;
-      const limit = question.limit - rows.length;
-      const ask = { ...question, after, limit, definition: '', patienceMs: 0 };
-      const page = await this.gather(range, ask, context, noMerge);
+      const page = await this.gather(range, queryOfAll(undefined, after, limit - rows.length, 0), context);
       rows.push(...page.rows);
       after = undefined;
       const isLast = partition === map.inOrder.at(-1) && !page.hasMore;
-      if (rows.length === question.limit && !isLast)
+      if (rows.length === limit && !isLast)
         return { customers: rows.map(found), nextPageToken: encodePageToken(CUSTOMERS, rows.at(-1)!) };
     }
     return { customers: rows.map(found), nextPageToken: '' };
@@ -173,34 +166,36 @@ export class KeyQueries implements CustomerQueries {
       FEATURE_LEVELS.views,
       'keep indexes and projections',
     );
-    const token = decodePageToken(versions.map(idOf), request.pageToken);
+    const { keys, limit, isDescending, pageToken } = request;
+    const token = pageToken === '' ? undefined : decodePageToken(versions.map(idOf), pageToken);
     // Later pages come from the same version as the first.
-    const asked = versions.filter((definition) => token === undefined || idOf(definition) === token.of);
+    const asked = token === undefined ? versions : versions.filter((version) => idOf(version) === token.of);
     for (const [at, definition] of asked.entries()) {
-      const id = idOf(definition);
       const earlier = asked[at + 1];
       // An author's earlier version answers until the newest one is built. An earlier built-in one would miss customers, so
       // it answers only while a leader of an earlier release has nothing else.
       const hasStandIn = earlier !== undefined && earlier.retiredAtLevel === undefined;
       const patienceMs = hasStandIn ? 0 : BUILD_PATIENCE_MS;
       try {
-        const { keys } = request;
-        const range = definition.kind === 'index' ? definition.select(keys) : selectKeys(keys);
-        const hasLists = areListItems(keys) && (await this.hasListKeys(definition, patienceMs, context));
-        const question = hasLists
-          ? { ...questionOf(withFirstItem(range), request, token?.last), equals: undefined }
-          : questionOf(range, request, token?.last);
-        const ask = { ...question, definition: id, patienceMs };
-        const pageOf = (part: Pick<Question, 'after' | 'limit'>) =>
-          this.gather(ALL_HASHES, { ...ask, ...part }, context, this.mergeOf(definition));
+        const selected = definition.kind === 'index' ? definition.select(keys) : selectKeys(keys);
+        const hasLists =
+          areListItems(keys) &&
+          (this.listKeyed.get(definition) ?? (await this.hasListKeys(definition, patienceMs, context)));
+        const range = hasLists ? withFirstItem(selected) : selected;
+        const after = token?.last;
+        if (after !== undefined && !isWithin(after.key, range)) throw tokenOfOthers();
+        const equals = hasLists ? undefined : oneKeyOf(keys, range);
+        const query = { definition, range, equals, after, limit, isDescending, patienceMs };
+        const pageOf = (part: PagePart) => this.gather(ALL_HASHES, { ...query, ...part }, context);
         const { rows, last } =
           definition.kind === 'index'
-            ? withLastPlace(await pageOf(ask))
-            : await liveTotals(definition, ask, pageOf, this.options.clock);
-        return { rows, nextPageToken: last === undefined ? '' : encodePageToken(id, last), definition };
+            ? withLastPlace(await this.gather(ALL_HASHES, query, context))
+            : await liveTotals(definition, { after, limit }, pageOf, this.options.clock);
+        const nextPageToken = last === undefined ? '' : encodePageToken(idOf(definition), last);
+        return { rows, nextPageToken, definition };
       } catch (error) {
         if (earlier === undefined || !(error instanceof RingfoldError)) throw error;
-        const isUnknown = error.code === 'MODEL_OUTDATED' && error.details.definition === id;
+        const isUnknown = error.code === 'MODEL_OUTDATED' && error.details.definition === idOf(definition);
         if (hasStandIn ? error.details.isBeingBuilt === undefined : !isUnknown) throw error;
       }
     }
@@ -209,11 +204,7 @@ export class KeyQueries implements CustomerQueries {
 
   /** Whether the keys of a definition are lists, judged by its first key. */
   private async hasListKeys(definition: Derived, patienceMs: number, context: CallContext): Promise<boolean> {
-    const known = this.listKeyed.get(definition);
-    if (known !== undefined) return known;
-    const all = { range: EVERYTHING, equals: undefined, after: undefined };
-    const ask = { ...all, limit: 1, isDescending: false, definition: idOf(definition), patienceMs };
-    const { rows } = await this.gather(ALL_HASHES, ask, context, this.mergeOf(definition));
+    const { rows } = await this.gather(ALL_HASHES, queryOfAll(definition, undefined, 1, patienceMs), context);
     const [first] = rows;
     if (first === undefined) return false;
     this.listKeyed.set(definition, isListKey(first.key));
@@ -238,76 +229,96 @@ export class KeyQueries implements CustomerQueries {
   }
 
   /** Asks the leaders of the partitions with these hashes, and asks again where a leader has just changed. */
-  private async gather(
-    hashes: KeyRange,
-    ask: Omit<RemoteKeyQuery, 'partitions' | 'rangeEnds'>,
-    context: CallContext,
-    combine: Combine,
-  ): Promise<KeyPage> {
-    const { clock, engine, ownerWatch } = this.options;
-    const { ownership, peers } = engine;
+  private async gather(hashes: KeyRange, query: ViewQuery, context: CallContext): Promise<KeyPage> {
+    const { clock, engine } = this.options;
     const untilMs = Math.min(context.deadlineMs, clock.monotonicMs() + RETRY_FOR_MS);
     const pages: KeyPage[] = [];
     let left: readonly KeyRange[] = [hashes];
     for (;;) {
       // A partition may have been split meanwhile. Its leader refuses a query that names the old range.
       const { map } = this;
-      const partitions = new Set(left.flatMap((range) => map.numbersIn(range)));
-      const asked = groupBy(partitions, (partition) => ownership.ownerOf(partition) ?? '');
-      const answers = await Promise.all(
-        [...asked].map(async ([nodeId, own]) => {
-          try {
-            const rangeEnds = own.map((partition) => map.ranges[partition]!.end);
-            const query = { ...ask, partitions: own, rangeEnds };
-            if (nodeId === '')
-              throw new RingfoldError('UNAVAILABLE', 'a partition has no leader at the moment');
-            if (nodeId === engine.nodeId) return await this.readHere(query, context);
-            const { start } = map.ranges[own[0]!]!;
-            const answer = await ownerWatch.answer(nodeId, start, context, (watched) =>
-              peers.call(nodeId, KEY_QUESTION, encodeKeyQuery(query), watched),
-            );
-            return decodeKeyPage(answer);
-          } catch (thrown) {
-            const error = damagedCopyError(thrown, () => own.every((one) => ownership.hasOtherCopies(one)));
-            const isOver = clock.monotonicMs() >= untilMs || context.signal?.aborted === true;
-            const { isBeingBuilt, isBeingRestored } = error.details;
-            const takesLong = isBeingBuilt !== undefined || isBeingRestored !== undefined;
-            if (!error.retryable || takesLong || isOver) throw error;
-            return own.map((partition) => map.ranges[partition]!);
-          }
-        }),
-      );
-      pages.push(...answers.filter((answer): answer is KeyPage => 'rows' in answer));
-      left = answers.flatMap((answer) => ('rows' in answer ? [] : answer));
-      if (left.length === 0) return mergePages(pages, ask, combine);
+      const partitions = left.length === 1 ? map.numbersIn(left[0]!) : numbersInAny(map, left);
+      const failed: KeyRange[] = [];
+      const answers: (KeyPage | Promise<KeyPage>)[] = [];
+      for (const [nodeId, own] of groupBy(partitions, (number) => engine.ownership.ownerOf(number))) {
+        const askLater = (thrown: unknown) => {
+          this.checkRetry(thrown, own, untilMs, context);
+          failed.push(...own.map((number) => map.ranges[number]!));
+          return NO_PAGE;
+        };
+        const answer = this.askOwner(nodeId, map, own, query, context);
+        answers.push(answer instanceof Promise ? answer.catch(askLater) : answer);
+      }
+      pages.push(...(areRead(answers) ? answers : await Promise.all(answers)));
+      if (failed.length === 0) return this.merge(pages, query);
+      left = failed;
       await sleep(clock, RETRY_MS);
     }
   }
 
-  private async readHere(query: RemoteKeyQuery, context: CallContext): Promise<KeyPage> {
-    const definition = query.definition === '' ? undefined : this.definitionOf(query.definition);
-    const asked = { ...query, definition };
-    const read = query.partitions.map((number, at) => {
+  /** @throws the failure of these partitions, unless it is worth asking them again */
+  private checkRetry(thrown: unknown, partitions: number[], untilMs: number, context: CallContext): void {
+    const { clock, engine } = this.options;
+    const hasOtherCopies = () => partitions.every((number) => engine.ownership.hasOtherCopies(number));
+    const error = damagedCopyError(thrown, hasOtherCopies);
+    const isOver = clock.monotonicMs() >= untilMs || context.signal?.aborted === true;
+    const { isBeingBuilt, isBeingRestored } = error.details;
+    const takesLong = isBeingBuilt !== undefined || isBeingRestored !== undefined;
+    if (!error.retryable || takesLong || isOver) throw error;
+  }
+
+  /** Never throws: a failure is a rejected promise. */
+  private askOwner(
+    nodeId: string | undefined,
+    map: PartitionMap,
+    partitions: number[],
+    query: ViewQuery,
+    context: CallContext,
+  ): KeyPage | Promise<KeyPage> {
+    const { engine, ownerWatch } = this.options;
+    try {
+      if (nodeId === undefined)
+        throw new RingfoldError('UNAVAILABLE', 'a partition has no leader at the moment');
+      const rangeEnds = partitions.map((number) => map.ranges[number]!.end);
+      if (nodeId === engine.nodeId) return this.readHere(partitions, rangeEnds, query, context);
+      const definition = query.definition === undefined ? '' : idOf(query.definition);
+      const request = encodeKeyQuery({ partitions, rangeEnds, ...query, definition });
+      return ownerWatch
+        .answer(nodeId, map.ranges[partitions[0]!]!.start, context, (watched) =>
+          engine.peers.call(nodeId, KEY_QUESTION, request, watched),
+        )
+        .then(decodeKeyPage);
+    } catch (error) {
+      return Promise.reject(error);
+    }
+  }
+
+  /** Synchronous if no partition has to wait. */
+  private readHere(
+    partitions: readonly number[],
+    rangeEnds: readonly number[],
+    query: ViewQuery,
+    context: CallContext,
+  ): KeyPage | Promise<KeyPage> {
+    const pages = partitions.map((number, at) => {
       try {
         const partition = this.options.partitions.partition(number);
-        if ((query.rangeEnds[at] ?? partition.range.end) !== partition.range.end)
-          throw dividedOtherwise(number);
-        return partition.views.read(asked, context);
+        if ((rangeEnds[at] ?? partition.range.end) !== partition.range.end) throw dividedOtherwise(number);
+        return partition.views.read(query, context);
       } catch (error) {
         // Throwing here would leave the rejections of earlier partitions unhandled.
         return Promise.reject(error);
       }
     });
-    const pages = read.some((page) => page instanceof Promise)
-      ? await Promise.all(read)
-      : (read as KeyPage[]);
-    return mergePages(pages, query, definition === undefined ? noMerge : this.mergeOf(definition));
+    return areRead(pages)
+      ? this.merge(pages, query)
+      : Promise.all(pages).then((all) => this.merge(all, query));
   }
 
-  private mergeOf(definition: Derived): Combine {
-    return definition.kind === 'index'
-      ? noMerge
-      : (rows) => mergeTotals(definition, rows, this.options.clock.nowMs());
+  private merge(pages: readonly KeyPage[], query: ViewQuery): KeyPage {
+    const { definition } = query;
+    if (definition?.kind !== 'projection') return mergePages(pages, query, firstRow);
+    return mergePages(pages, query, (rows) => mergeTotals(definition, rows, this.options.clock.nowMs()));
   }
 
   private definitionOf(id: string): Derived {
@@ -329,32 +340,42 @@ function dividedOtherwise(partition: number): RingfoldError {
 
 /** Whether the keys are plain texts and numbers, which may stand for the first item of a list. */
 function areListItems(keys: KeySelection): boolean {
-  const asked = Object.values(keys).filter((key) => key !== undefined);
-  return asked.length > 0 && asked.every((key) => typeof key !== 'object');
+  const asked = Object.values(keys);
+  return asked.some((key) => key !== undefined) && asked.every((key) => typeof key !== 'object');
 }
-
-type Combine = (rows: readonly KeyRow[]) => KeyRow;
 
 const CUSTOMERS = 'customers';
 
 /** Each customer is in one partition, but one that has just moved may be found twice. */
-const noMerge: Combine = ([row]) => row!;
+function firstRow(rows: readonly KeyRow[]): KeyRow {
+  return rows[0]!;
+}
 
-/** @throws INVALID_ARGUMENT when the previous page belongs to another query */
-function questionOf(
-  range: EncodedKeyRange,
-  { keys, limit, isDescending }: KeysRequest,
+function areRead(pages: readonly (KeyPage | Promise<KeyPage>)[]): pages is readonly KeyPage[] {
+  return !pages.some((page) => page instanceof Promise);
+}
+
+function numbersInAny(map: PartitionMap, ranges: readonly KeyRange[]): Set<number> {
+  return new Set(ranges.flatMap((range) => map.numbersIn(range)));
+}
+
+/** A query for the next rows of a whole view, or of the list of customers. */
+function queryOfAll(
+  definition: Derived | undefined,
   after: KeyPlace | undefined,
-): Question {
-  if (after !== undefined && !isWithin(after.key, range)) throw tokenOfOthers();
-  const { equals, ...others } = keys;
-  const isOneKey = equals !== undefined && Object.values(others).every((part) => part === undefined);
-  return {
-    range,
-    // An index may take one key for several that it has stored.
-    equals: isOneKey && !isTextPrefix(range.start) ? range.start : undefined,
-    ...{ after, limit, isDescending },
-  };
+  limit: number,
+  patienceMs: number,
+): ViewQuery {
+  return { definition, range: EVERYTHING, equals: undefined, after, limit, isDescending: false, patienceMs };
+}
+
+/** The stored key, if the selection names exactly one. An index may take one key for several that it has stored. */
+function oneKeyOf(
+  { equals, prefix, from, to }: KeySelection,
+  { start }: EncodedKeyRange,
+): Uint8Array | undefined {
+  const isOneKey = equals !== undefined && prefix === undefined && from === undefined && to === undefined;
+  return isOneKey && !isTextPrefix(start) ? start : undefined;
 }
 
 function isWithin(key: Uint8Array, { start, end }: EncodedKeyRange): boolean {

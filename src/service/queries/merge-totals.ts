@@ -17,7 +17,7 @@ export interface AnswerPage {
   readonly last: KeyPlace | undefined;
 }
 
-interface PagePart {
+export interface PagePart {
   readonly after: KeyPlace | undefined;
   readonly limit: number;
 }
