@@ -15,6 +15,7 @@ export const JOBS = {
   erasure: 'clearing removed streams failed',
   splitCopy: 'copying a part of a partition failed, and begins again',
   views: 'indexes and projections do not go on',
+  postingFilters: 'the keys of an index could not be read into memory',
   expirySweep: 'expired totals could not be deleted yet',
   consumer: "a partition's events are not handed out",
 } as const;

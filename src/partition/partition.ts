@@ -136,7 +136,16 @@ export class Partition {
       erasure,
     });
     this.splitCopy = new SplitCopyJob(splitting, this.machine);
-    this.jobs = [views, expiry, foldedStates, retention, erasure, this.splitCopy, ...environment.sharedJobs];
+    this.jobs = [
+      views,
+      views.filters,
+      expiry,
+      foldedStates,
+      retention,
+      erasure,
+      this.splitCopy,
+      ...environment.sharedJobs,
+    ];
   }
 
   /** The hashes that it has. A split narrows it. */

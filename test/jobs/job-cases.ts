@@ -8,7 +8,7 @@ import { anyCall } from '../support/open-node.js';
 import { anAppend, anEvent, aWrite, eventsOf, stateOf, valuesOf } from '../support/store-requests.js';
 import { CONSUMING } from './consumer-case.js';
 import type { JobCase, Trial } from './trial.js';
-import { BUILDING_VIEWS, SWEEPING_TOTALS } from './view-cases.js';
+import { BUILDING_VIEWS, FILLING_FILTERS, SWEEPING_TOTALS } from './view-cases.js';
 
 const ERASED = STAYING[2]!;
 const HIGHEST = LEAVING.slice(1).toSorted(
@@ -110,6 +110,7 @@ export const JOB_CASES: Partial<Record<JobName, readonly JobCase[]>> = {
         (await eventsOf(node.node.store, LEAVING[1]!)).length === 1,
     },
   ],
+  postingFilters: [FILLING_FILTERS],
   views: [BUILDING_VIEWS],
   expirySweep: [SWEEPING_TOTALS],
   consumer: [CONSUMING],

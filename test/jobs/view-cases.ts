@@ -3,7 +3,7 @@ import { decodeTotal } from '../../src/codec/derived-rows.js';
 import { createModel, customer, defineProjection } from '../../src/core/model/index.js';
 import { utf8Text } from '../../src/lib/bytes.js';
 import { sleep } from '../../src/ports/clock.js';
-import { MODEL_WITH_EMAIL_INDEX, register, tracesOf } from '../scenarios/support/customers.js';
+import { findByEmail, MODEL_WITH_EMAIL_INDEX, register, tracesOf } from '../scenarios/support/customers.js';
 import { SimClock } from '../sim/sim-clock.js';
 import type { JobCase, Trial } from './trial.js';
 
@@ -33,6 +33,22 @@ export const BUILDING_VIEWS: JobCase = {
     // A customer that is gone counts if the job has read its event before.
     expect(total).toBeOneOf([customers.length, 3]);
     return true;
+  },
+};
+
+export const FILLING_FILTERS: JobCase = {
+  work: 'spares a search the reading of absent keys',
+  options: { model: MODEL_WITH_EMAIL_INDEX },
+  prepare: registerAll,
+  async isDone(trial) {
+    // A search would wake the job again, and so change the number of its steps.
+    await sleep(new SimClock(trial.cluster.time), 10);
+    const { node, leader, customers } = trial;
+    if (leader === undefined) return false;
+    for (const id of customers) expect(await findByEmail(node, `${id}@example.com`)).toEqual([id]);
+    const reads = leader.disk.watchReads(({ kind, isScan }) => kind === 'posting' && !isScan);
+    expect(await findByEmail(node, 'nobody@example.com')).toEqual([]);
+    return reads.length === 0;
   },
 };
 

@@ -1,6 +1,7 @@
 import { decodeCheckpoints, encodeCheckpoints } from '../../codec/derived-rows.js';
 import { type CheckpointRecord, type Checkpoints, NO_CHECKPOINTS } from '../../core/stream/checkpoints.js';
 import { latin1Text } from '../../lib/bytes.js';
+import type { Cancel } from '../../ports/clock.js';
 import type { RowBatch, Storage } from '../../ports/storage.js';
 import type { SlotKeys } from './keys.js';
 
@@ -24,6 +25,7 @@ export class CheckpointRows {
   private readonly keys: SlotKeys;
   private staged = new StagedRows();
   private sealed = new StagedRows();
+  private readonly putListeners = new Set<(key: Uint8Array) => void>();
   private durable: Checkpoints | undefined;
   /** There may be rows of dropped views or consumers. */
   hasDropped = true;
@@ -67,6 +69,18 @@ export class CheckpointRows {
     if (value === null) batch.delete(key);
     else batch.put(key, value);
     this.staged.rows.set(latin1Text(key), value);
+    if (value !== null) for (const listener of this.putListeners) listener(key);
+  }
+
+  /**
+   * Calls `listener` with the key of each row that a scan may miss if it begins now: at once for the rows that are not
+   * durable yet, and for later rows when they are put.
+   */
+  followPuts(listener: (key: Uint8Array) => void): Cancel {
+    for (const { rows } of [this.sealed, this.staged])
+      for (const [text, value] of rows) if (value !== null) listener(Buffer.from(text, 'latin1'));
+    this.putListeners.add(listener);
+    return () => this.putListeners.delete(listener);
   }
 
   /** What was put so far is in the batch that is written next. */

@@ -5,6 +5,7 @@ import {
   type KeyPage,
   type KeyQuery,
   type KeyRow,
+  NO_PAGE,
   PAGE_BYTES_MAX,
   rowSizeBytes,
 } from '../../core/key-pages.js';
@@ -21,6 +22,7 @@ import {
 } from '../rows/keys.js';
 import type { ByteRange, PartitionScope, Row } from '../scope.js';
 import { customerPart } from '../write/apply-set.js';
+import type { PostingFiltersJob } from './posting-filters-job.js';
 
 /** The most rows that one read of a scan returns. */
 const PAGE_ROWS = 64;
@@ -28,12 +30,21 @@ const PAGE_ROWS = 64;
 const ONE_MORE = Buffer.of(0);
 
 /** Finds the customer of one key without a scan. Returns undefined if the key has several. */
-export function findOne(scope: PartitionScope, checkpoint: number, key: Uint8Array): KeyPage | undefined {
+export function findOne(
+  scope: PartitionScope,
+  filters: PostingFiltersJob,
+  checkpoint: number,
+  key: Uint8Array,
+): KeyPage | undefined {
+  if (!filters.mayHave(checkpoint, key)) return NO_PAGE;
   const row = scope.get(scope.keys.ofCheckpoint('posting', checkpoint, key));
-  if (row === undefined) return { rows: [], hasMore: false };
+  if (row === undefined) {
+    filters.recordMiss(checkpoint);
+    return NO_PAGE;
+  }
   const { customerId, more } = decodePosting(row);
   if (more > 0) return undefined;
-  if (!scope.keys.has(customerHash('', customerId))) return { rows: [], hasMore: false };
+  if (!scope.keys.has(customerHash('', customerId))) return NO_PAGE;
   return { rows: [{ key, who: customerPart(customerId), value: NO_BYTES }], hasMore: false };
 }
 

@@ -9,6 +9,7 @@ import type { Lookups } from '../read/lookup.js';
 import { PartitionScope } from '../scope.js';
 import type { Derived, ViewEnvironment } from './derive-step.js';
 import { Deriver } from './deriver.js';
+import { PostingFiltersJob } from './posting-filters-job.js';
 import { findOne, listCustomers, readPostings, readTotals } from './read-keys.js';
 import type { KeyLifetime } from './stale-rows.js';
 
@@ -26,12 +27,15 @@ export class ViewsJob implements Job {
   readonly name = 'views';
   readonly on = 'leader';
   readonly retryMs = 100;
+  /** The partition runs it beside this job. */
+  readonly filters: PostingFiltersJob;
   private readonly copy: PartitionCopy;
   private readonly lookups: Lookups;
   private readonly environment: ViewEnvironment;
   private latest: Deriver | undefined;
 
   constructor(copy: PartitionCopy, lookups: Lookups, environment: ViewEnvironment) {
+    this.filters = new PostingFiltersJob(copy.checkpoints);
     this.copy = copy;
     this.lookups = lookups;
     this.environment = environment;
@@ -71,7 +75,7 @@ export class ViewsJob implements Job {
       const record =
         oneKey && typeof index === 'number' ? this.deriver.counted(definition!, index) : undefined;
       return (
-        (record && findOne(scope, record.number, oneKey!)) ??
+        (record && findOne(scope, this.filters, record.number, oneKey!)) ??
         this.readPage(scope, query, oneKey, context, index)
       );
     });
@@ -117,7 +121,8 @@ export class ViewsJob implements Job {
     const record = await this.deriver.reach(definition, index, untilMs);
     if (definition.kind === 'projection') return await readTotals(scope, record, query);
     return (
-      (oneKey && findOne(scope, record.number, oneKey)) ?? (await readPostings(scope, record.number, query))
+      (oneKey && findOne(scope, this.filters, record.number, oneKey)) ??
+      (await readPostings(scope, record.number, query))
     );
   }
 }
