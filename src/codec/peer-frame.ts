@@ -16,6 +16,9 @@ import {
 const messages = ringfold.internal;
 const kinds = messages.MessageKind;
 
+/** The payloads of a message keep at most this multiple of their size in memory. */
+const SHARED_BUFFER_FACTOR_MAX = 4;
+
 /** A payload that travels as bytes. */
 export interface EncodedPayload {
   readonly encoded: Uint8Array;
@@ -207,7 +210,7 @@ function bodyFromWire<Payload>(
       return { from, to, term, kind: 'vote_response', isPreVote: flag, isGranted };
     }
     case kinds.MESSAGE_KIND_APPEND_REQUEST: {
-      const entries = (wire.entries ?? []).map((entry) => entryFromWire(entry, payloadOf));
+      const entries = entriesFromWire(wire.entries ?? [], payloadOf);
       const commit = wire.commit ?? 0;
       return { from, to, term, kind: 'append_request', previous: position, commit, entries };
     }
@@ -239,12 +242,20 @@ export function encodedContent(entry: Entry<EncodedPayload>): Uint8Array | undef
   return entry.mark === undefined ? undefined : encodeMark(entry.mark);
 }
 
-function entryFromWire<Payload>(
-  wire: ringfold.internal.ILogEntry,
+/**
+ * The entries of a run share the buffer of their frame. They are copied only if they are a small part of it, because a
+ * quiet group keeps its entries for a long time.
+ */
+function entriesFromWire<Payload>(
+  wires: readonly ringfold.internal.ILogEntry[],
   payloadOf: (encoded: Uint8Array) => Payload,
-): Entry<Payload> {
-  const { index, term, kind, payload } = wire;
-  return entryOf(index ?? 0, term ?? 0, entryKindOf(kind ?? 0), payload ?? NO_BYTES, payloadOf);
+): Entry<Payload>[] {
+  const sizeBytes = wires.reduce((sum, { payload }) => sum + (payload?.length ?? 0), 0);
+  const keep = (view: Uint8Array) =>
+    payloadOf(view.buffer.byteLength > sizeBytes * SHARED_BUFFER_FACTOR_MAX ? Buffer.from(view) : view);
+  return wires.map(({ index, term, kind, payload }) =>
+    entryOf(index ?? 0, term ?? 0, entryKindOf(kind ?? 0), payload?.length ? payload : NO_BYTES, keep),
+  );
 }
 
 /** Builds an entry from its encoded content. */

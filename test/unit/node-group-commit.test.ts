@@ -31,7 +31,7 @@ beforeEach(async () => {
     storage: { ...current, handleFailure },
     clock,
     batchSizeBytesMax: 1000,
-    frames: { flush: () => false },
+    frames: { flush: () => false, hold: () => undefined },
   });
 });
 
@@ -101,6 +101,7 @@ describe('a batch of several members', () => {
       clock,
       batchSizeBytesMax: 1000,
       frames: {
+        hold: () => told.push('held'),
         flush: () => {
           told.push('sent');
           return false;
@@ -111,7 +112,9 @@ describe('a batch of several members', () => {
     new Writer(0, 2);
     new Writer(1, 1);
     await turn();
-    expect(told.join(', ')).toBe('sent, 2 written, 0 settled, 1 settled, sent, 1 written, 0 settled, sent');
+    expect(told.join(', ')).toBe(
+      'sent, 2 written, 0 settled, 1 settled, held, sent, 1 written, 0 settled, sent',
+    );
   });
 
   it('is written only after its frames have had a turn to leave', async () => {
@@ -122,7 +125,7 @@ describe('a batch of several members', () => {
     const commit = async () => void told.push('write begun');
     loop = new GroupCommit({
       storage: { batch: () => storage!.batch(), commit, handleFailure: () => undefined },
-      ...{ clock, batchSizeBytesMax: 1000, frames: { flush } },
+      ...{ clock, batchSizeBytesMax: 1000, frames: { flush, hold: () => undefined } },
     });
     new Writer(0, 1);
     await turn();

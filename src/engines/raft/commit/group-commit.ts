@@ -23,7 +23,7 @@ export interface GroupCommitOptions {
   clock: Clock;
   batchSizeBytesMax: number;
   /** Flushed around each commit, so that other nodes work while this one writes. */
-  frames: Pick<OutgoingFrames, 'flush'>;
+  frames: Pick<OutgoingFrames, 'flush' | 'hold'>;
 }
 
 /** Rows that no caller waits for get their own batch after this long without another write. */
@@ -149,11 +149,15 @@ export class GroupCommit {
   }
 
   private async run(): Promise<void> {
+    const { frames } = this.options;
     while (this.failure === undefined && this.due.size > 0) {
       await this.commitOne();
-      // Let requests that arrived meanwhile join the next batch.
-      if (this.due.size > 0) await this.nextTurn();
+      if (this.due.size === 0 && !this.isUnderLoad) break;
+      // Requests that arrived meanwhile join the next batch, and acknowledgements share a frame with its entries.
+      frames.hold();
+      await this.nextTurn();
     }
+    frames.flush();
     this.isScheduled = false;
     this.scheduleNextPatient();
   }
@@ -162,7 +166,11 @@ export class GroupCommit {
     const { storage, clock, frames, batchSizeBytesMax } = this.options;
     const contributors: BatchMember[] = [];
     try {
-      if (this.wantsEntryLog && storage.entryLog?.isInUse === false) await storage.entryLog.begin();
+      if (this.wantsEntryLog && storage.entryLog?.isInUse === false) {
+        // Heartbeats must not be held while the log's files are created.
+        frames.flush();
+        await storage.entryLog.begin();
+      }
       const batch = storage.batch();
       this.collect(batch, batchSizeBytesMax, contributors);
       const hasSent = frames.flush();
@@ -179,8 +187,6 @@ export class GroupCommit {
       return;
     }
     for (const member of contributors) member.settle();
-    // If another batch is due, acknowledgements share a frame with its entries.
-    if (this.due.size === 0) frames.flush();
   }
 
   private recordCommit({ sizeBytes, rowCount }: CountedBatch, startedAtMs: number): void {

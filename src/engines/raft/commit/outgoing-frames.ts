@@ -35,6 +35,7 @@ export class OutgoingFrames {
   private readonly drafts = new Map<string, Draft>();
   private readonly unsentListeners: ((message: GroupMessage<EncodedPayload>) => void)[] = [];
   private isScheduled = false;
+  private isHeld = false;
 
   constructor(options: OutgoingFramesOptions) {
     this.options = options;
@@ -83,8 +84,14 @@ export class OutgoingFrames {
     if (this.drafts.size > 0) this.schedule();
   }
 
+  /** Keeps the drafts until the next `flush`, which the caller must not delay for more than a turn. */
+  hold(): void {
+    this.isHeld = true;
+  }
+
   /** Sends the urgent drafts now instead of in the next turn. Returns whether there were any. */
   flush(): boolean {
+    this.isHeld = false;
     let hasSent = false;
     for (const [nodeId, { isPatient }] of this.drafts) {
       if (isPatient) continue;
@@ -117,7 +124,7 @@ export class OutgoingFrames {
     this.isScheduled = true;
     this.options.clock.defer(() => {
       this.isScheduled = false;
-      this.flush();
+      if (!this.isHeld) this.flush();
     });
   }
 

@@ -15,20 +15,23 @@ export class Command<Value> {
   private readonly codec: CommandCodec<Value>;
   private known: Value | undefined;
   private bytes: Uint8Array | undefined;
+  /** Exact if the command came as bytes, else an estimate. */
+  readonly sizeBytes: number;
 
   private constructor(codec: CommandCodec<Value>, known: Value | undefined, bytes: Uint8Array | undefined) {
     this.codec = codec;
     this.known = known;
     this.bytes = bytes;
+    this.sizeBytes = bytes?.length ?? codec.sizeBytes(known!);
   }
 
   static of<Value>(value: Value, codec: CommandCodec<Value>): Command<Value> {
     return new Command(codec, value, undefined);
   }
 
+  /** The command keeps the whole buffer of `bytes` in memory for as long as it is in the log. */
   static fromBytes<Value>(bytes: Uint8Array, codec: CommandCodec<Value>): Command<Value> {
-    // Copy the bytes: they are a view into a larger packet, which would otherwise live as long as the log.
-    return new Command(codec, undefined, Buffer.from(bytes));
+    return new Command(codec, undefined, bytes);
   }
 
   /** @throws as the codec's `decode` */
@@ -51,9 +54,5 @@ export class Command<Value> {
   get encoded(): Uint8Array {
     this.bytes ??= this.codec.encode(this.known!);
     return this.bytes;
-  }
-
-  get sizeBytes(): number {
-    return this.bytes?.length ?? this.codec.sizeBytes(this.known!);
   }
 }

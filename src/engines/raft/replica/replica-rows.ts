@@ -63,7 +63,8 @@ export class ReplicaRows {
     // An entry that was applied in the batch that appended it was never stored.
     const mayHaveGone = stored.length === 0 || this.entries.dropsApplied;
     const logStart = mayHaveGone ? startAmong(stored, state.logStart, applied) : state.logStart;
-    const commandOf = (bytes: Uint8Array) => Command.fromBytes(bytes, codec);
+    // A payload can be a view of a whole segment of the write-ahead log.
+    const commandOf = (bytes: Uint8Array) => Command.fromBytes(Buffer.from(bytes), codec);
     const entries = stored
       .filter(({ index }) => index > logStart.index)
       .map(({ index, term, kind, payload }) => entryOf(index, term, kind, payload, commandOf));
