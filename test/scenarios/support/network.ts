@@ -1,7 +1,13 @@
 import { decodePeerFrame, type EncodedPayload, encodePeerFrame } from '../../../src/codec/peer-frame.js';
 import { decodePeerRequest, type PeerRequest } from '../../../src/codec/peer-request.js';
 import { RingfoldError } from '../../../src/core/errors.js';
-import type { LeaderUpdate, PeerFrame, ReplicaFailure } from '../../../src/core/raft/frame.js';
+import type {
+  LeaderUpdate,
+  PeerFrame,
+  ReadConfirmation,
+  ReadProbe,
+  ReplicaFailure,
+} from '../../../src/core/raft/frame.js';
 import type { Message } from '../../../src/core/raft/types.js';
 import type { Clock } from '../../../src/ports/clock.js';
 import type { PeerHandlers, PeerTransport } from '../../../src/ports/peer-transport.js';
@@ -20,6 +26,8 @@ export interface Sent {
   message?: Message<EncodedPayload>;
   leaderUpdate?: LeaderUpdate;
   failure?: ReplicaFailure;
+  readProbe?: ReadProbe;
+  readConfirmation?: ReadConfirmation;
   request?: PeerRequest;
   /** Set with `request` for an answer of a stream, which counts from 0. It goes from the server to the caller. */
   answerNumber?: number;
@@ -34,6 +42,7 @@ export class Network {
   private readonly links: MemoryPeerNetwork;
   private readonly held = new Traps<Sent>();
   private readonly dropped = new Traps<Sent>();
+  private readonly handlers = new Map<string, PeerHandlers>();
 
   constructor(time: SimTime) {
     this.links = new MemoryPeerNetwork({ clock: new LinkClock(time) });
@@ -64,6 +73,11 @@ export class Network {
     return this.drop(({ from, to }) => from === nodeId || to === nodeId);
   }
 
+  /** Lets a running node see its connection from another break, although that one lives on. */
+  reset({ from, to }: Pick<Sent, 'from' | 'to'>): void {
+    this.handlers.get(to)?.onDisconnected(from);
+  }
+
   /** Returns the transport of one process, whose clock decides whether it still receives. */
   transport(nodeId: string, clock: Clock): PeerTransport {
     const inner = this.links.transport(nodeId, `${nodeId}:7000`);
@@ -79,6 +93,7 @@ export class Network {
   }
 
   private trapped(to: string, handlers: PeerHandlers, clock: Clock): PeerHandlers {
+    this.handlers.set(to, handlers);
     const pass = async (sent: Sent) => {
       if (this.dropped.catches(sent)) throw new RingfoldError('UNAVAILABLE', 'the connection broke');
       await this.held.pass(sent);
@@ -129,6 +144,7 @@ function partsOf({ leaders, messages, troubles, readProbe, readConfirmation }: F
     ...leaders.map((one) => part({ group: one.group, leaderUpdate: one }, { leaders: [one] })),
     ...messages.map((one) => part({ group: one.group, message: one.message }, { messages: [one] })),
     ...troubles.map((one) => part({ group: one.group, failure: one }, { troubles: [one] })),
-    ...((readProbe ?? readConfirmation) ? [part({}, { readProbe, readConfirmation })] : []),
+    ...(readProbe ? [part({ readProbe }, { readProbe })] : []),
+    ...(readConfirmation ? [part({ readConfirmation }, { readConfirmation })] : []),
   ];
 }

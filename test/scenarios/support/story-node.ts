@@ -1,6 +1,6 @@
 import { CheckedStorage } from '../../../src/adapters/checked-storage.js';
 import { sha256Digest } from '../../../src/adapters/sha256-digest.js';
-import { encodeFounding } from '../../../src/codec/rows.js';
+import { encodeFounding, type Founding } from '../../../src/codec/rows.js';
 import type { RingfoldError } from '../../../src/core/errors.js';
 import { FOUNDING_KEY } from '../../../src/partition/rows/keys.js';
 import type { KeyValueStore } from '../../../src/ports/key-value-store.js';
@@ -15,7 +15,10 @@ import type { Network } from './network.js';
 
 type Node = Awaited<ReturnType<typeof openTestNode>>;
 
-export type StoryNodeOptions = Pick<TestNodeOptions, 'settings' | 'model' | 'parts'>;
+export type StoryNodeOptions = Pick<TestNodeOptions, 'settings' | 'model' | 'parts'> & {
+  /** What the node finds on its disk at its first start. */
+  founding?: Partial<Founding>;
+};
 
 interface Surroundings {
   time: SimTime;
@@ -49,6 +52,12 @@ export class StoryNode {
   get node(): Node {
     if (this.process?.node === undefined) throw new Error(`node ${this.id} is not running`);
     return this.process.node;
+  }
+
+  /** The clocks of the running process. */
+  get clock(): SimClock {
+    if (this.process === undefined) throw new Error(`node ${this.id} is not running`);
+    return this.process.clock;
   }
 
   /** All log lines so far, as `level: message`. */
@@ -108,7 +117,7 @@ export class StoryNode {
     const { storage } = await CheckedStorage.open(store, { unmergedSizeBytesMax: 1024 * 1024 });
     const batch = storage.batch();
     const identity = { clusterId: '', nodeId: this.id, partitionCount: 0, foundedAtMs: clock.nowMs() };
-    batch.put(FOUNDING_KEY, encodeFounding(identity));
+    batch.put(FOUNDING_KEY, encodeFounding({ ...identity, ...this.options.founding }));
     await storage.commit(batch);
     await storage.close();
   }
