@@ -1,28 +1,29 @@
 /** Entries of a partition's log ↔ bytes: proto/ringfold/internal/log.proto. */
 import { auditOf } from '../core/access/actor.js';
-import type { ExpectedRevision, KnownAppend, RemovedAppend } from '../core/customer-store.js';
+import type { KnownAppend, RemovedAppend } from '../core/customer-store.js';
 import { RingfoldError } from '../core/errors.js';
 import type {
   AppendEntry,
   EntryBase,
+  EntryEvent,
   LogEntry,
   RemoveEntry,
   RestoredRemoval,
   RestoreEntry,
   SplitEntry,
-  StreamAppend,
   TruncationEntry,
-  ValueWrite,
 } from '../core/stream/log-entry.js';
+import { decodeAppendEntry, encodeAppendEntry } from './append-entry.js';
 import { ringfold } from './generated/messages.js';
 import { restorationFromMessage, restorationSizeBytes, restorationToMessage } from './restoration.js';
 import { decodeCommit, encodeCommit } from './rows.js';
 import { setFromMessage, setSizeBytes, setToMessage } from './set-entry.js';
 import { knownAppendFromWire } from './wire/history.js';
 
-const { CustomerCommand, ExpectedKind } = ringfold.internal;
+const { CustomerCommand } = ringfold.internal;
 
 export function encodeLogEntry(entry: LogEntry): Uint8Array {
+  if (entry.kind === 'append') return encodeAppendEntry(entry);
   const { space, customerId, stampedAtMs, actor } = entry;
   return CustomerCommand.encode({
     space: space || undefined,
@@ -34,10 +35,8 @@ export function encodeLogEntry(entry: LogEntry): Uint8Array {
   }).finish();
 }
 
-function contentToMessage(entry: LogEntry): ringfold.internal.ICustomerCommand {
+function contentToMessage(entry: Exclude<LogEntry, AppendEntry>): ringfold.internal.ICustomerCommand {
   switch (entry.kind) {
-    case 'append':
-      return appendToMessage(entry);
     case 'remove':
       return entry.isOfCustomer
         ? { removeCustomer: removeToMessage(entry) }
@@ -60,28 +59,12 @@ function contentToMessage(entry: LogEntry): ringfold.internal.ICustomerCommand {
 
 /** @throws INTERNAL for a kind that this version does not know, RangeError for invalid bytes */
 export function decodeLogEntry(bytes: Uint8Array): LogEntry {
+  return decodeAppendEntry(bytes) ?? decodeOtherEntry(bytes);
+}
+
+function decodeOtherEntry(bytes: Uint8Array): LogEntry {
   const message = CustomerCommand.decode(bytes);
   const { space, customerId, stampedAtMs, actor } = message;
-  const write = message.write ?? message.restoredWrite;
-  const append = message.stampedAppend ?? message.append ?? write?.append ?? message.importedAppend;
-  if (append != null) {
-    const { appendId, requestDigest, streams } = append;
-    const entry: AppendEntry = {
-      space,
-      customerId,
-      stampedAtMs,
-      actor,
-      kind: 'append',
-      appendId: appendId ?? NO_BYTES,
-      requestDigest: requestDigest ?? NO_BYTES,
-      streams: (streams ?? []).map(streamFromMessage),
-      values: (write?.values ?? []).map(valueFromMessage),
-      isStamped: message.append == null,
-    };
-    if (message.importedAppend != null) entry.isImported = true;
-    if (write?.restoredVersion) entry.restoredVersion = write.restoredVersion;
-    return entry;
-  }
   if (message.set != null) return { space, customerId, stampedAtMs, actor, ...setFromMessage(message.set) };
   if (message.redefine != null)
     return { space, customerId, stampedAtMs, actor, ...setFromMessage(message.redefine), isRedefining: true };
@@ -129,69 +112,48 @@ export function decodeLogEntry(bytes: Uint8Array): LogEntry {
 
 /** Estimates an entry's size without encoding it. */
 export function logEntrySizeBytes(entry: LogEntry): number {
-  let sizeBytes = OVERHEAD_BYTES + entry.customerId.length;
-  if (entry.kind === 'remove' || entry.kind === 'split') return sizeBytes;
-  if (entry.kind === 'set') return sizeBytes + setSizeBytes(entry);
-  if (entry.kind === 'restoration') return sizeBytes + restorationSizeBytes(entry);
-  if (entry.kind === 'cut') return sizeBytes + entry.before.state.length;
-  if (entry.kind === 'restore')
-    sizeBytes += (entry.removedAppends.length + (entry.knownAppends?.length ?? 0)) * REMOVED_APPEND_BYTES;
-  if (entry.kind === 'append')
-    for (const { name, value } of entry.values)
-      sizeBytes += EVENT_OVERHEAD_BYTES + name.length + (value?.length ?? 0);
-  const streams = entry.kind === 'append' ? entry.streams : [entry.commit?.commit ?? NO_COMMIT];
-  for (const { events } of streams) {
-    for (const { type, data, metadata } of events)
-      sizeBytes += EVENT_OVERHEAD_BYTES + type.length + data.length + metadata.length;
+  return OVERHEAD_BYTES + entry.customerId.length + contentSizeBytes(entry);
+}
+
+function contentSizeBytes(entry: LogEntry): number {
+  switch (entry.kind) {
+    case 'append':
+      return appendSizeBytes(entry);
+    case 'remove':
+    case 'split':
+      return 0;
+    case 'set':
+      return setSizeBytes(entry);
+    case 'restoration':
+      return restorationSizeBytes(entry);
+    case 'cut':
+      return entry.before.state.length;
+    case 'restore': {
+      const idCount = entry.removedAppends.length + (entry.knownAppends?.length ?? 0);
+      return idCount * REMOVED_APPEND_BYTES + eventsSizeBytes(entry.commit?.commit.events ?? []);
+    }
   }
+}
+
+function appendSizeBytes({ streams, values }: AppendEntry): number {
+  let sizeBytes = 0;
+  for (const { events } of streams) sizeBytes += eventsSizeBytes(events);
+  for (const { name, value } of values)
+    sizeBytes += EVENT_OVERHEAD_BYTES + name.length + (value?.length ?? 0);
+  return sizeBytes;
+}
+
+function eventsSizeBytes(events: readonly EntryEvent[]): number {
+  let sizeBytes = 0;
+  for (const { type, data, metadata } of events)
+    sizeBytes += EVENT_OVERHEAD_BYTES + type.length + data.length + metadata.length;
   return sizeBytes;
 }
 
 const OVERHEAD_BYTES = 80;
 const EVENT_OVERHEAD_BYTES = 16;
 const REMOVED_APPEND_BYTES = 45;
-const NO_COMMIT = { events: [] };
 const NO_BYTES = new Uint8Array(0);
-
-/** An append to one stream without values keeps the form that older versions can read. */
-function appendToMessage(entry: AppendEntry): ringfold.internal.ICustomerCommand {
-  const append = eventsToMessage(entry);
-  const { restoredVersion } = entry;
-  if (restoredVersion)
-    return { restoredWrite: { append, values: entry.values as ValueWrite[], restoredVersion } };
-  if (entry.values.length > 0 || entry.streams.length !== 1)
-    return { write: { append, values: entry.values as ValueWrite[] } };
-  if (entry.isImported) return { importedAppend: append };
-  return entry.isStamped ? { stampedAppend: append } : { append };
-}
-
-function valueFromMessage(message: ringfold.internal.WriteCommand.IValue): ValueWrite {
-  return {
-    name: message.name ?? '',
-    value: message.value ?? undefined,
-    expectedVersion: message.expectedVersion ?? undefined,
-    expiresAtMs: message.expiresAtMs ?? 0,
-  };
-}
-
-function eventsToMessage({ appendId, requestDigest, streams }: AppendEntry) {
-  return {
-    appendId,
-    requestDigest,
-    streams: streams.map(({ aggregateType, expected, events }) => ({
-      aggregateType,
-      expected: EXPECTED_KINDS[expected.kind],
-      expectedRevision: expected.kind === 'exact' ? expected.revision : undefined,
-      events: events.map(({ type, version, data, metadata, occurredAtMs }) => ({
-        type,
-        version,
-        data,
-        metadata: metadata.length === 0 ? undefined : metadata,
-        occurredAtMs,
-      })),
-    })),
-  };
-}
 
 function splitToMessage({ child, atHash, ready, leader }: SplitEntry) {
   return { child, atHash, ready: ready as number[], leader };
@@ -276,44 +238,4 @@ function truncationFromMessage(
 
 function removeToMessage({ aggregateType, expectedRevision }: RemoveEntry) {
   return { aggregateType, expectedRevision };
-}
-
-const EXPECTED_KINDS = {
-  any: ExpectedKind.EXPECTED_KIND_ANY,
-  no_stream: ExpectedKind.EXPECTED_KIND_NO_STREAM,
-  stream_exists: ExpectedKind.EXPECTED_KIND_STREAM_EXISTS,
-  exact: ExpectedKind.EXPECTED_KIND_EXACT,
-} as const;
-
-function streamFromMessage(stream: ringfold.internal.AppendCommand.IStream): StreamAppend {
-  return {
-    aggregateType: stream.aggregateType ?? '',
-    expected: expectedFromMessage(stream),
-    events: (stream.events ?? []).map((event) => ({
-      type: event.type ?? '',
-      version: event.version ?? 0,
-      data: event.data ?? NO_BYTES,
-      metadata: event.metadata ?? NO_BYTES,
-      occurredAtMs: event.occurredAtMs ?? undefined,
-    })),
-  };
-}
-
-function expectedFromMessage(stream: ringfold.internal.AppendCommand.IStream): ExpectedRevision {
-  switch (stream.expected ?? ExpectedKind.EXPECTED_KIND_ANY) {
-    case ExpectedKind.EXPECTED_KIND_ANY:
-      return { kind: 'any' };
-    case ExpectedKind.EXPECTED_KIND_NO_STREAM:
-      return { kind: 'no_stream' };
-    case ExpectedKind.EXPECTED_KIND_STREAM_EXISTS:
-      return { kind: 'stream_exists' };
-    case ExpectedKind.EXPECTED_KIND_EXACT:
-      return { kind: 'exact', revision: stream.expectedRevision ?? 0 };
-    default:
-      throw new RingfoldError(
-        'INTERNAL',
-        `a log entry expects a revision in a way (${stream.expected}) that this version of Ringfold does not know; ` +
-          "upgrade this node's software",
-      );
-  }
 }

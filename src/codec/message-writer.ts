@@ -6,8 +6,12 @@ const FIRST_BYTES = 4096;
  */
 const SHORT_TEXT_MAX = 64;
 const SHORT_BYTES_MAX = 24;
+/** `copy` allocates a view of its source, so messages up to this size are copied by a loop. */
+const SHORT_MESSAGE_MAX = 160;
 const ONE_BYTE_MAX = 0x7f;
 const VARINT_BYTES_MAX = 10;
+const WIRE_VARINT = 0;
+const WIRE_LENGTH = 2;
 
 /**
  * Writes protobuf messages front to back into one reused buffer. protobufjs allocates an object for every field, which
@@ -32,12 +36,23 @@ export class MessageWriter {
   finish(): Buffer {
     const { buffer, at } = this;
     const message = Buffer.allocUnsafe(at);
-    buffer.copy(message, 0, 0, at);
+    if (at > SHORT_MESSAGE_MAX) buffer.copy(message, 0, 0, at);
+    else for (let index = 0; index < at; index++) message[index] = buffer[index]!;
     if (buffer.length <= KEPT_BYTES_MAX) {
       this.at = 0;
       MessageWriter.idle = this;
     }
     return message;
+  }
+
+  /** Begins an integer, boolean or enum field. Its value must follow. */
+  varintField(fieldNumber: number): this {
+    return this.uint32((fieldNumber << 3) | WIRE_VARINT);
+  }
+
+  /** Begins a string, bytes or message field. Its value must follow. */
+  lengthField(fieldNumber: number): this {
+    return this.uint32((fieldNumber << 3) | WIRE_LENGTH);
   }
 
   uint32(value: number): this {
@@ -151,7 +166,7 @@ export class MessageWriter {
   private putVarint(value: number): void {
     let rest = value;
     while (rest >= 2 ** 32) {
-      this.buffer[this.at++] = (rest % 128) | 0x80;
+      this.buffer[this.at++] = (rest & ONE_BYTE_MAX) | 0x80;
       rest = Math.floor(rest / 128);
     }
     this.putUint32(rest >>> 0);

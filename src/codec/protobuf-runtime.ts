@@ -2,6 +2,10 @@ import { isUtf8 } from 'node:buffer';
 import protobuf from 'protobufjs/minimal.js';
 import { MessageWriter } from './message-writer.js';
 
+/** The length of such a name fits one byte. */
+const NAME_BYTES_MAX = 0x7f;
+const recentNames = new Array<string>(256).fill('');
+
 /**
  * The runtime of the generated code: protobufjs with local changes. Its own settings are global to the process, and
  * would affect other users of the library.
@@ -10,6 +14,8 @@ import { MessageWriter } from './message-writer.js';
  * - A string that is not UTF-8 is an error, as proto3 demands. So is a string that is shorter than its length says.
  */
 class StrictReader extends protobuf.BufferReader {
+  private tag = 0;
+
   static override create(bytes: Uint8Array): StrictReader {
     const buffer = Buffer.isBuffer(bytes)
       ? bytes
@@ -50,6 +56,44 @@ class StrictReader extends protobuf.BufferReader {
     return text;
   }
 
+  /** Reads a string that keeps recurring, such as an event type. It usually returns the string of an earlier call. */
+  name(): string {
+    const { buf, pos } = this;
+    const length = buf[pos] ?? 0;
+    if (length === 0 || length > NAME_BYTES_MAX || pos + length >= this.len) return this.string();
+    const slot = (length * 31 + buf[pos + 1]! * 7 + buf[pos + length]!) % recentNames.length;
+    if (isAsciiAt(buf, pos + 1, length, recentNames[slot]!)) this.pos += 1 + length;
+    else recentNames[slot] = this.string();
+    return recentNames[slot]!;
+  }
+
+  /** Returns the number of the next field. Read its value next, or call `skipField`. */
+  field(): number {
+    this.tag = this.uint32();
+    return this.tag >>> 3;
+  }
+
+  skipField(): void {
+    this.skipType(this.tag & 7);
+  }
+
+  /** Limits reading to the nested message that comes next. Returns the end of the outer message, for `hasField`. */
+  enter(): number {
+    const outerEnd = this.len;
+    const end = this.uint32() + this.pos;
+    if (end > outerEnd) throw new RangeError(`index out of range: ${end} > ${outerEnd}`);
+    this.len = end;
+    return outerEnd;
+  }
+
+  /** Whether the nested message has another field. If not, reading continues in the outer message. */
+  hasField(outerEnd: number): boolean {
+    if (this.pos < this.len) return true;
+    if (this.pos > this.len) throw new RangeError(`index out of range: ${this.pos} > ${this.len}`);
+    this.len = outerEnd;
+    return false;
+  }
+
   /** An unsigned varint; a bigint only where a number could not hold it. */
   private varint(): number | bigint {
     let value = 0;
@@ -85,6 +129,15 @@ class StrictReader extends protobuf.BufferReader {
   }
 }
 
+function isAsciiAt(bytes: Uint8Array, start: number, length: number, text: string): boolean {
+  if (text.length !== length) return false;
+  for (let at = 0; at < length; at++) {
+    const byte = bytes[start + at]!;
+    if (byte > 0x7f || byte !== text.charCodeAt(at)) return false;
+  }
+  return true;
+}
+
 function unzigzag(value: number): number {
   return value % 2 === 0 ? value / 2 : -(value + 1) / 2;
 }
@@ -95,7 +148,7 @@ function toSafeNumber(value: number | bigint): number {
   return number;
 }
 
-export const Reader = StrictReader;
+export { StrictReader as Reader };
 export const Writer = MessageWriter;
 /** Without `Long`, so that defaults of 64-bit fields are the number 0. */
 export const util = { ...protobuf.util, Long: undefined };

@@ -1,4 +1,9 @@
-/** Row values ↔ domain records: proto/ringfold/internal/storage.proto. Decoding throws on invalid bytes. */
+/**
+ * Row values ↔ domain records: proto/ringfold/internal/storage.proto. Decoding throws on invalid bytes.
+ *
+ * The three rows of every append are written field by field, which spares each replica a copy of them as messages.
+ * test/property/written-fields.test.ts compares the bytes with those of the generated code.
+ */
 import { auditOf } from '../core/access/actor.js';
 import type { StoredEvent } from '../core/customer-store.js';
 import type {
@@ -11,27 +16,31 @@ import type {
   Tombstone,
 } from '../core/stream/records.js';
 import { ringfold } from './generated/messages.js';
+import { MessageWriter } from './message-writer.js';
 
 const messages = ringfold.internal;
 
 export function encodeCommit(commit: Commit): Uint8Array {
-  return messages.Commit.encode({
-    index: commit.index,
-    recordedAtMs: commit.recordedAtMs,
-    appendId: commit.appendId,
+  const writer = MessageWriter.create();
+  writer.varintField(1).uint64(commit.index);
+  writer.varintField(2).int64(commit.recordedAtMs);
+  writer.lengthField(3).bytes(commit.appendId);
+  for (const event of commit.events) {
+    const occurredBeforeMs = commit.recordedAtMs - event.occurredAtMs;
+    writer.lengthField(4).fork();
+    writer.lengthField(1).string(event.type);
+    writer.varintField(2).uint32(event.version);
+    writer.lengthField(3).bytes(event.data);
     // Omit empty fields, because they would cost as much to read as full ones.
-    actor: commit.actor || undefined,
-    isImported: commit.isImported || undefined,
-    originIndex: commit.originIndex,
-    events: commit.events.map((event) => ({
-      type: event.type,
-      version: event.version,
-      data: event.data,
-      metadata: event.metadata.length === 0 ? undefined : event.metadata,
-      occurredBeforeMs: commit.recordedAtMs - event.occurredAtMs || undefined,
-      isTimeStamped: (!event.isTimeGiven && event.occurredAtMs !== commit.recordedAtMs) || undefined,
-    })),
-  }).finish();
+    if (event.metadata.length > 0) writer.lengthField(4).bytes(event.metadata);
+    if (occurredBeforeMs !== 0) writer.varintField(5).sint64(occurredBeforeMs);
+    if (occurredBeforeMs !== 0 && !event.isTimeGiven) writer.varintField(6).bool(true);
+    writer.ldelim();
+  }
+  if (commit.actor) writer.lengthField(5).string(commit.actor);
+  if (commit.isImported) writer.varintField(8).bool(true);
+  if (commit.originIndex !== undefined) writer.varintField(9).uint64(commit.originIndex);
+  return writer.finish();
 }
 
 export function decodeCommit(value: Uint8Array): Commit {
@@ -71,11 +80,24 @@ export function indexOfCommit(value: Uint8Array): number {
 const INDEX_TAG = 0x08;
 
 export function encodeCustomerRecord(record: CustomerRecord): Uint8Array {
-  return messages.CustomerRow.encode({
-    streams: record.streams as CustomerRecord['streams'][number][],
-    hasTombstone: record.hasTombstone,
-    values: record.values as CustomerRecord['values'][number][],
-  }).finish();
+  const writer = MessageWriter.create();
+  for (const stream of record.streams) {
+    writer.lengthField(1).fork();
+    writer.lengthField(1).string(stream.aggregateType);
+    writer.varintField(2).uint64(stream.firstRevision);
+    writer.varintField(3).uint64(stream.lastRevision);
+    writer.varintField(4).int64(stream.lastRecordedAtMs);
+    writer.ldelim();
+  }
+  writer.varintField(2).bool(record.hasTombstone);
+  for (const value of record.values) {
+    writer.lengthField(3).fork();
+    writer.lengthField(1).string(value.name);
+    writer.varintField(2).uint64(value.version);
+    writer.varintField(3).int64(value.expiresAtMs);
+    writer.ldelim();
+  }
+  return writer.finish();
 }
 
 export function decodeCustomerRecord(value: Uint8Array): CustomerRecord {
@@ -146,7 +168,15 @@ function removedStream(stream: ringfold.internal.TombstoneRow.IStream): RemovedS
 }
 
 export function encodeAppendRecord(record: AppendRecord): Uint8Array {
-  return messages.AppendIdRow.encode(record).finish();
+  const writer = MessageWriter.create();
+  writer.varintField(1).uint64(record.firstRevision);
+  writer.varintField(2).uint64(record.lastRevision);
+  writer.varintField(3).uint64(record.index);
+  writer.lengthField(4).bytes(record.requestDigest);
+  if (record.beganStream !== undefined) writer.varintField(5).bool(record.beganStream);
+  if (record.hasNoEvents !== undefined) writer.varintField(6).bool(record.hasNoEvents);
+  if (record.valueVersion !== undefined) writer.varintField(7).uint64(record.valueVersion);
+  return writer.finish();
 }
 
 export function decodeAppendRecord(value: Uint8Array): AppendRecord {

@@ -2,6 +2,8 @@ import { crc32 } from 'node:zlib';
 import { asBuffer } from '../lib/bytes.js';
 
 const CHECKSUM_BYTES = 4;
+/** Short texts, such as session tokens, are put together here. */
+const scratch = Buffer.allocUnsafeSlow(256);
 
 /**
  * Opaque text for callers to keep: the bytes and a checksum, in base64url. The checksum gives no secrecy. It detects
@@ -20,10 +22,11 @@ export function seal(name: string): Seal {
   const checksumOf = (bytes: Uint8Array) => (bytes.length === 0 ? seed : crc32(asBuffer(bytes), seed));
   return {
     close(bytes) {
-      const sealed = Buffer.allocUnsafe(bytes.length + CHECKSUM_BYTES);
+      const sizeBytes = bytes.length + CHECKSUM_BYTES;
+      const sealed = sizeBytes <= scratch.length ? scratch : Buffer.allocUnsafe(sizeBytes);
       sealed.set(bytes);
       sealed.writeUInt32LE(checksumOf(bytes), bytes.length);
-      return sealed.toString('base64url');
+      return sealed.toString('base64url', 0, sizeBytes);
     },
     open(text) {
       const sealed = Buffer.from(text, 'base64url');

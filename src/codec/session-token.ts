@@ -1,6 +1,7 @@
 import { RingfoldError } from '../core/errors.js';
 import type { KeyRange } from '../core/key-range.js';
 import { ringfold } from './generated/messages.js';
+import { MessageWriter } from './message-writer.js';
 import { seal } from './sealed-text.js';
 
 const message = ringfold.internal.SessionToken;
@@ -22,17 +23,16 @@ export interface SessionToken {
 
 export function encodeSessionToken(token: SessionToken): string {
   const { clusterId, partition, generation, index, mark, range } = token;
-  // One literal without spreads, because every append gets a token.
-  const encoded = message.encode({
-    clusterId,
-    partition,
-    generation,
-    index,
-    mark: mark || undefined,
-    rangeStart: range?.start || undefined,
-    rangeEnd: range?.end,
-  });
-  return tokenSeal.close(encoded.finish());
+  // Every append gets a token, so it is written field by field, like the rows of an append (rows.ts).
+  const writer = MessageWriter.create();
+  writer.lengthField(1).string(clusterId);
+  writer.varintField(2).uint32(partition);
+  writer.varintField(3).uint32(generation);
+  writer.varintField(4).uint64(index);
+  if (mark) writer.varintField(5).uint64(mark);
+  if (range?.start) writer.varintField(6).uint64(range.start);
+  if (range !== undefined) writer.varintField(7).uint64(range.end);
+  return tokenSeal.close(writer.finish());
 }
 
 /** @throws INVALID_SESSION_TOKEN for invalid text */

@@ -11,7 +11,7 @@ export type EncodeSessionToken = (range: KeyRange, position: MarkedPosition) => 
 export class Positions {
   private readonly copy: PartitionCopy;
   private readonly encode: EncodeSessionToken;
-  private last = { index: -1, token: '' };
+  private readonly last = { index: -1, token: '' };
 
   constructor(copy: PartitionCopy, encode: EncodeSessionToken) {
     this.copy = copy;
@@ -20,8 +20,12 @@ export class Positions {
 
   /** Returns a read's session token. */
   sessionToken(index = this.copy.log.appliedIndex): string {
-    if (this.last.index !== index) this.last = { index, token: this.tokenOf(this.copy.keys.range, index) };
-    return this.last.token;
+    const { last } = this;
+    if (last.index !== index) {
+      last.token = this.tokenOf(this.copy.keys.range, index);
+      last.index = index;
+    }
+    return last.token;
   }
 
   /** Returns a write's session token. If a split has moved the customer since, the token names the earlier range. */
