@@ -7,6 +7,47 @@ export function utf8Bytes(text: string): Uint8Array {
   return Buffer.from(text, 'utf8');
 }
 
+/** Texts up to this length are handled by a loop, which is cheaper than a call into Node. */
+const SHORT_TEXT_MAX = 64;
+
+function isShortAscii(text: string): boolean {
+  if (text.length > SHORT_TEXT_MAX) return false;
+  for (let at = 0; at < text.length; at++) if (text.charCodeAt(at) > 0x7f) return false;
+  return true;
+}
+
+export function utf8SizeBytes(text: string): number {
+  return isShortAscii(text) ? text.length : Buffer.byteLength(text);
+}
+
+/** Writes a text whose `utf8SizeBytes` is `sizeBytes`. Returns the offset after it. */
+export function writeUtf8(target: Buffer, start: number, text: string, sizeBytes: number): number {
+  if (sizeBytes === text.length && sizeBytes <= SHORT_TEXT_MAX) writeLatin1(target, start, text);
+  else target.write(text, start);
+  return start + sizeBytes;
+}
+
+/** The inverse of `latin1Text`, for short texts. */
+export function writeLatin1(target: Uint8Array, start: number, text: string): void {
+  for (let at = 0; at < text.length; at++) target[start + at] = text.charCodeAt(at);
+}
+
+/** Like `Buffer.concat`, but also takes texts, as UTF-8. */
+export function joinBytes(parts: readonly (string | Uint8Array)[]): Buffer {
+  let sizeBytes = 0;
+  for (const part of parts) sizeBytes += typeof part === 'string' ? utf8SizeBytes(part) : part.length;
+  const joined = Buffer.allocUnsafe(sizeBytes);
+  let at = 0;
+  for (const part of parts) {
+    if (typeof part === 'string') at = writeUtf8(joined, at, part, utf8SizeBytes(part));
+    else if (part.length > 0) {
+      joined.set(part, at);
+      at += part.length;
+    }
+  }
+  return joined;
+}
+
 /** The same memory as a Buffer. */
 export function asBuffer(bytes: Uint8Array): Buffer {
   return Buffer.isBuffer(bytes) ? bytes : Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);

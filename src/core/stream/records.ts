@@ -53,8 +53,13 @@ export interface CustomerRecord {
 }
 
 /** A customer's stream of a type, when it has events. */
-export function headOf(customer: CustomerRecord | undefined, aggregateType: string): StreamHead | undefined {
-  return customer?.streams.find((head) => head.aggregateType === aggregateType);
+export function headOf(
+  customer: Pick<CustomerRecord, 'streams'> | undefined,
+  aggregateType: string,
+): StreamHead | undefined {
+  if (customer === undefined) return undefined;
+  for (const head of customer.streams) if (head.aggregateType === aggregateType) return head;
+  return undefined;
 }
 
 /** A stream that was removed. No revision up to `lastRevision` is ever used again. */

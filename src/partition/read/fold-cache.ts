@@ -82,6 +82,8 @@ export class SlotFoldCache {
 
   /** New events follow the cached state. */
   outdate(customerId: string, aggregateType: string): void {
+    // Building the key is not free, and a node that serves no lookups has nothing cached.
+    if (this.states.count === 0) return;
     const state = this.states.get(this.keyOf(customerId, aggregateType));
     if (state !== undefined) state.current = false;
   }

@@ -22,6 +22,9 @@ import { type CustomerAddress, customerDigest, type SlotKeys } from './keys.js';
 import { ROW_KINDS } from './row-kinds.js';
 
 interface KnownCustomer {
+  /** Slots are never reused, so what a late reader of a replaced copy caches is never read. */
+  readonly slot: number;
+  readonly customerId: string;
   /** Null: there is no row. */
   readonly record: CustomerRecord | null;
   /**
@@ -30,7 +33,7 @@ interface KnownCustomer {
   readonly digest: string | undefined;
 }
 
-/** Decoded customer rows, by slot and customer id. */
+/** Decoded customer rows, by customer id. */
 export type CustomerRecordCache = ByteBoundedCache<KnownCustomer>;
 
 /** A pass over many customers only peeks into a cache. Filling it would displace the customers that callers ask for. */
@@ -44,6 +47,7 @@ const VALUE_OVERHEAD_BYTES = 80;
 /** Rows that were put and are not durable yet. */
 class StagedRows {
   readonly customers = new Map<string, KnownCustomer>();
+  /** By digest, since a restored removal knows its customer by nothing else. */
   readonly tombstones = new Map<string, Tombstone>();
   /** Nearly all append ids are known to be new, so these are indexed only when one is looked for. */
   private appends: { key: Buffer; record: AppendRecord }[] = [];
@@ -79,7 +83,7 @@ class StagedRows {
   }
 
   clear(): void {
-    this.appends = [];
+    if (this.appends.length > 0) this.appends = [];
     if (this.restored.length > 0) this.restored = [];
     // Clearing a map makes a new table, even if it is empty.
     for (const rows of [this.customers, this.tombstones, this.indexedAppends, this.indexedRestored])
@@ -122,13 +126,13 @@ export class CustomerRows {
 
   /** What readers may see: durable rows only. */
   published(address: CustomerAddress, cacheUse: CacheUse = 'fill'): CustomerRecord | undefined {
-    const cacheKey = this.cacheKeyOf(address.customerId);
-    const cached = this.cache.get(cacheKey);
-    if (cached !== undefined) return recordOf(cached, address);
+    const { customerId } = address;
+    const { slot } = this.keys;
+    const cached = this.cache.get(customerId);
+    if (cached?.slot === slot) return recordOf(cached, address);
     const row = this.storage.getSync(this.keys.customer(address));
     const record = row === undefined ? null : decodeCustomerRecord(row);
-    if (cacheUse === 'fill')
-      this.cache.set(cacheKey, { record, digest: digestText(address) }, recordSizeBytes(address, record));
+    if (cacheUse === 'fill') this.keep({ slot, customerId, record, digest: address.digest });
     return record ?? undefined;
   }
 
@@ -149,7 +153,7 @@ export class CustomerRows {
   }
 
   latestTombstone(address: CustomerAddress): Tombstone | undefined {
-    const key = this.digestKey(address);
+    const key = this.digestTextOf(address);
     const known = this.staged.tombstones.get(key) ?? this.sealed.tombstones.get(key);
     if (known !== undefined) return known;
     const row = this.latestRow(this.keys.tombstone(address.hash, this.digestOf(address)));
@@ -163,7 +167,7 @@ export class CustomerRows {
 
   /** Returns the key of the row that remembers an append id. Make it once, for both the lookup and the write. */
   appendKey(address: CustomerAddress, appendId: Uint8Array): Buffer {
-    return this.keys.appendId(address.hash, this.digestOf(address), appendId);
+    return this.keys.appendId(address.hash, this.digestTextOf(address), appendId);
   }
 
   /**
@@ -190,7 +194,8 @@ export class CustomerRows {
     const key = this.keys.customer(address);
     if (record === null) batch.delete(key);
     else batch.put(key, encodeCustomerRecord(record));
-    this.staged.customers.set(address.customerId, { record, digest: digestText(address) });
+    const { customerId, digest } = address;
+    this.staged.customers.set(customerId, { slot: this.keys.slot, customerId, record, digest });
   }
 
   /** As `putCustomer`. A customer with nothing left keeps a tombstone, so that late retries bring nothing back. */
@@ -229,7 +234,7 @@ export class CustomerRows {
 
   putTombstone(batch: RowBatch, address: CustomerAddress, tombstone: Tombstone): void {
     batch.put(this.keys.tombstone(address.hash, this.digestOf(address)), encodeTombstone(tombstone));
-    this.staged.tombstones.set(this.digestKey(address), tombstone);
+    this.staged.tombstones.set(this.digestTextOf(address), tombstone);
   }
 
   putAppend(batch: RowBatch, key: Buffer, record: AppendRecord): void {
@@ -262,9 +267,7 @@ export class CustomerRows {
     // The cache may hold "no such customer" for a restored one. Clearing it is cheap: it is nearly empty during a
     // restore.
     if (this.sealed.hasRestored) this.cache.clear();
-    for (const [customerId, known] of this.sealed.customers) {
-      this.cache.set(this.cacheKeyOf(customerId), known, recordSizeBytes({ customerId }, known.record));
-    }
+    for (const known of this.sealed.customers.values()) this.keep(known);
     this.sealed.clear();
   }
 
@@ -275,35 +278,29 @@ export class CustomerRows {
     this.versions.forget();
   }
 
-  /** Slots are never reused, so what a late reader of a replaced copy caches is never read. */
-  private cacheKeyOf(customerId: string): string {
-    return `${this.keys.slot}\0${customerId}`;
-  }
-
-  /** A restored removal knows its customer only by the digest. */
-  private digestKey(address: CustomerAddress): string {
-    return latin1Text(this.digestOf(address));
-  }
-
   digestOf(address: CustomerAddress): Uint8Array {
-    address.digest ??= customerDigest(this.digest, address.space, address.customerId);
+    return Buffer.from(this.digestTextOf(address), 'latin1');
+  }
+
+  private digestTextOf(address: CustomerAddress): string {
+    address.digest ??= latin1Text(customerDigest(this.digest, address.space, address.customerId));
     return address.digest;
+  }
+
+  private keep(known: KnownCustomer): void {
+    this.cache.set(known.customerId, known, sizeBytesOf(known));
   }
 }
 
 function recordOf({ record, digest }: KnownCustomer, address: CustomerAddress): CustomerRecord | undefined {
-  if (digest !== undefined) address.digest ??= Buffer.from(digest, 'latin1');
+  address.digest ??= digest;
   return record ?? undefined;
 }
 
-function digestText({ digest }: CustomerAddress): string | undefined {
-  return digest === undefined ? undefined : latin1Text(digest);
-}
-
-function recordSizeBytes(address: { customerId: string }, record: CustomerRecord | null): number {
+function sizeBytesOf({ customerId, record }: KnownCustomer): number {
   return (
     RECORD_OVERHEAD_BYTES +
-    address.customerId.length +
+    customerId.length +
     (record?.streams.length ?? 0) * STREAM_OVERHEAD_BYTES +
     (record?.values.length ?? 0) * VALUE_OVERHEAD_BYTES
   );

@@ -43,7 +43,7 @@
 import { HASH_SPACE_SIZE } from '../../core/hash.js';
 import type { KeyRange } from '../../core/key-range.js';
 import { APPEND_ID_BYTES } from '../../core/limits.js';
-import { asBuffer } from '../../lib/bytes.js';
+import { asBuffer, utf8SizeBytes, writeLatin1, writeUtf8 } from '../../lib/bytes.js';
 import type { Digest } from '../../ports/digest.js';
 import type { ByteRange } from '../../ports/storage.js';
 import { cellOf, type DerivedRowKind, ROW_KINDS, type RowKind } from './row-kinds.js';
@@ -56,6 +56,7 @@ const PREFIX_BYTES = 6;
 const HASH_BYTES = 4;
 const GROUP_BYTES = 4;
 const CHECKPOINT_NUMBER_BYTES = 4;
+const LENGTH_BYTES = 2;
 const DIGEST_BYTES = 16;
 const REVISION_BYTES = 8;
 const TIME_BYTES = 8;
@@ -69,22 +70,17 @@ export interface CustomerAddress {
   space: string;
   customerId: string;
   hash: number;
-  /** `hash · space · customer`, with lengths: what follows the prefix in keys by customer. */
-  path: Buffer;
-  /** The digest of space and customer, kept once it is computed. */
-  digest?: Uint8Array;
+  /** The sizes of `space` and `customerId` in UTF-8. */
+  spaceBytes: number;
+  customerBytes: number;
+  /** The digest of space and customer as `latin1Text`, kept once it is known. */
+  digest: string | undefined;
 }
 
 export function customerAddress(space: string, customerId: string, hash: number): CustomerAddress {
-  const spaceBytes = Buffer.byteLength(space);
-  const customerBytes = Buffer.byteLength(customerId);
-  const path = Buffer.allocUnsafe(HASH_BYTES + 2 + spaceBytes + 2 + customerBytes);
-  path.writeUInt32BE(hash, 0);
-  path.writeUInt16BE(spaceBytes, HASH_BYTES);
-  path.write(space, HASH_BYTES + 2);
-  path.writeUInt16BE(customerBytes, HASH_BYTES + 2 + spaceBytes);
-  path.write(customerId, HASH_BYTES + 2 + spaceBytes + 2);
-  return { space, customerId, hash, path };
+  const spaceBytes = utf8SizeBytes(space);
+  const customerBytes = utf8SizeBytes(customerId);
+  return { space, customerId, hash, spaceBytes, customerBytes, digest: undefined };
 }
 
 /** Names a customer in rows that outlive a removal, since ids may be e-mail addresses. It is part of the format. */
@@ -244,7 +240,8 @@ export class SlotKeys {
     return { start, end: this.endOf('expiry') };
   }
 
-  appendId(hash: number, customerDigest: Uint8Array, appendId: Uint8Array): Buffer {
+  /** @param customerDigest its bytes, or their `latin1Text` */
+  appendId(hash: number, customerDigest: Uint8Array | string, appendId: Uint8Array): Buffer {
     const key = this.digestKey('appendId', hash, customerDigest, appendId.length);
     key.set(appendId, CUSTOMER_START + DIGEST_BYTES);
     return key;
@@ -341,8 +338,11 @@ export class SlotKeys {
   }
 
   private customerKey(kind: RowKind, address: CustomerAddress, moreBytes: number): Buffer {
-    const key = this.key(kind, address.path.length + moreBytes);
-    key.set(address.path, PREFIX_BYTES);
+    const { spaceBytes, customerBytes } = address;
+    const key = this.key(kind, HASH_BYTES + 2 * LENGTH_BYTES + spaceBytes + customerBytes + moreBytes);
+    key.writeUInt32BE(address.hash, PREFIX_BYTES);
+    const spaceEnd = writeUtf8(key, key.writeUInt16BE(spaceBytes, CUSTOMER_START), address.space, spaceBytes);
+    writeUtf8(key, key.writeUInt16BE(customerBytes, spaceEnd), address.customerId, customerBytes);
     return key;
   }
 
@@ -352,18 +352,19 @@ export class SlotKeys {
     aggregateType: string,
     moreBytes: number,
   ): Buffer {
-    const typeBytes = Buffer.byteLength(aggregateType);
+    const typeBytes = utf8SizeBytes(aggregateType);
     const key = this.customerKey(kind, address, 1 + typeBytes + moreBytes);
-    const at = PREFIX_BYTES + address.path.length;
-    key[at] = typeBytes;
-    key.write(aggregateType, at + 1);
+    const typeStart = key.length - moreBytes - typeBytes;
+    key[typeStart - 1] = typeBytes;
+    writeUtf8(key, typeStart, aggregateType, typeBytes);
     return key;
   }
 
-  private digestKey(kind: RowKind, hash: number, customerDigest: Uint8Array, moreBytes: number): Buffer {
+  private digestKey(kind: RowKind, hash: number, digest: Uint8Array | string, moreBytes: number): Buffer {
     const key = this.key(kind, HASH_BYTES + DIGEST_BYTES + moreBytes);
     key.writeUInt32BE(hash, PREFIX_BYTES);
-    key.set(customerDigest, CUSTOMER_START);
+    if (typeof digest === 'string') writeLatin1(key, CUSTOMER_START, digest);
+    else key.set(digest, CUSTOMER_START);
     return key;
   }
 }
@@ -536,7 +537,7 @@ export function parseDigestKey(bytes: Uint8Array): { hash: number; customerDiges
 
 function writeRevision(key: Buffer, revision: number, at: number): void {
   key.writeUInt32BE(Math.floor(revision / 2 ** 32), at);
-  key.writeUInt32BE(revision % 2 ** 32, at + 4);
+  key.writeUInt32BE(revision >>> 0, at + 4);
 }
 
 function readRevision(key: Buffer, at: number): number {

@@ -9,6 +9,7 @@ import {
   goneOf,
   headOf,
   type RemovedStream,
+  type StreamHead,
   type Tombstone,
   valueVersionOf,
 } from '../../core/stream/records.js';
@@ -58,42 +59,37 @@ export function applyAppend(
   batch: RowBatch,
 ): AppendDecision {
   const customer = rows.latest(address);
-  const readTombstone = () =>
-    customer === undefined || customer.hasTombstone ? rows.latestTombstone(address) : undefined;
   // The tombstone does not matter for new events of a stream that exists.
-  const livesOn = ({ aggregateType }: StreamAppend) => headOf(customer, aggregateType) !== undefined;
-  const tombstone = customer !== undefined && entry.streams.every(livesOn) ? undefined : readTombstone();
+  const tombstone = hasAllStreams(customer, entry) ? undefined : tombstoneOf(customer, address, rows);
   // Append ids outlive removals, so only a customer that never existed cannot have any.
   const isKnown = customer !== undefined || tombstone !== undefined;
-  const isRemembered = entry.appendId.length > 0;
-  const appendKeys = isRemembered ? appendKeysOf(entry, address, rows) : [];
-  const earlier = isKnown && isRemembered ? rows.latestAppend(appendKeys[0]!) : undefined;
-  if (earlier !== undefined) {
-    const others = appendKeys.slice(1).map((key) => rows.latestAppend(key));
-    return answerAgain(entry, [earlier, ...others], customer, tombstone ?? readTombstone());
-  }
+  const appendKeys = appendKeysOf(entry, address, rows);
+  const earlier = isKnown ? earlierAppends(appendKeys, rows) : undefined;
+  if (earlier !== undefined)
+    return answerAgain(entry, earlier, customer, tombstone ?? tombstoneOf(customer, address, rows));
 
   const refusal = firstRefusal(entry, customer, address);
   if (refusal !== undefined) {
     return { outcome: { kind: 'refused', error: refusal }, commits: [] };
   }
 
-  const commits = entry.streams.map((stream, at) => {
-    const appendId = at === 0 ? entry.appendId : rows.furtherAppendId(entry.appendId, stream.aggregateType);
-    return newCommit(entry, stream, index, appendId, customer, tombstone);
-  });
+  // Every replica runs this for every append, so it makes no closures, and no arrays that have to grow.
+  const commits = new Array<NewCommit>(entry.streams.length);
+  const streams = new Array<AppendedStream>(entry.streams.length);
+  for (let at = 0; at < commits.length; at++) {
+    const stream = entry.streams[at]!;
+    const commit = newCommit(entry, stream, index, appendIdOf(entry, at, rows), customer, tombstone);
+    const beganStream = headOf(customer, stream.aggregateType) === undefined;
+    commits[at] = commit;
+    streams[at] = { firstRevision: commit.firstRevision, lastRevision: lastRevisionOf(commit), beganStream };
+  }
   const version = entry.values.length === 0 ? index : (entry.restoredVersion ?? rows.versions.at(index));
   if (entry.restoredVersion !== undefined) rows.versions.raise(batch, index, version);
-  const values = rows.putValues(batch, address, customer?.values ?? NO_VALUES, entry.values, {
-    index,
-    version,
-  });
+  let values = customer?.values ?? NO_VALUES;
+  if (entry.values.length > 0)
+    values = rows.putValues(batch, address, values, entry.values, { index, version });
   rows.putRecord(batch, address, advance(customer, tombstone, commits, values));
   const { requestDigest } = entry;
-  const streams = commits.map((commit): AppendedStream => {
-    const beganStream = headOf(customer, commit.aggregateType) === undefined;
-    return { firstRevision: commit.firstRevision, lastRevision: lastRevisionOf(commit), beganStream };
-  });
   for (let at = 0; at < appendKeys.length; at++) {
     const { firstRevision = 0, lastRevision = 0, beganStream = false } = streams[at] ?? {};
     const record: AppendRecord = { firstRevision, lastRevision, index, requestDigest };
@@ -114,15 +110,38 @@ function firstExpiryMs({ values }: AppendEntry): number | undefined {
   return firstMs;
 }
 
-/** Returns one key for each stream, or one for an entry that has only values. */
+function hasAllStreams(customer: CustomerRecord | undefined, { streams }: AppendEntry): boolean {
+  for (const { aggregateType } of streams) if (headOf(customer, aggregateType) === undefined) return false;
+  return customer !== undefined;
+}
+
+function tombstoneOf(
+  customer: CustomerRecord | undefined,
+  address: CustomerAddress,
+  rows: CustomerRows,
+): Tombstone | undefined {
+  return customer === undefined || customer.hasTombstone ? rows.latestTombstone(address) : undefined;
+}
+
+/** Returns the id of the entry's commit to its stream at this place. */
+function appendIdOf({ appendId, streams }: AppendEntry, at: number, rows: CustomerRows): Uint8Array {
+  return at === 0 ? appendId : rows.furtherAppendId(appendId, streams[at]!.aggregateType);
+}
+
+/** Returns one key for each stream, one for an entry that has only values, and none for an entry without an id. */
 function appendKeysOf(entry: AppendEntry, address: CustomerAddress, rows: CustomerRows): Buffer[] {
-  const first = rows.appendKey(address, entry.appendId);
-  if (entry.streams.length < 2) return [first];
-  const others = entry.streams.slice(1).map(({ aggregateType }) => {
-    const appendId = rows.furtherAppendId(entry.appendId, aggregateType);
-    return rows.appendKey(address, appendId);
-  });
-  return [first, ...others];
+  if (entry.appendId.length === 0) return [];
+  const keys = new Array<Buffer>(Math.max(1, entry.streams.length));
+  for (let at = 0; at < keys.length; at++) keys[at] = rows.appendKey(address, appendIdOf(entry, at, rows));
+  return keys;
+}
+
+/** The first answer for each stream. The first stream's answer makes an entry a repeat; the others may be missing. */
+type EarlierAppends = readonly [AppendRecord, ...(AppendRecord | undefined)[]];
+
+function earlierAppends(appendKeys: readonly Buffer[], rows: CustomerRows): EarlierAppends | undefined {
+  const first = appendKeys.length === 0 ? undefined : rows.latestAppend(appendKeys[0]!);
+  return first && [first, ...appendKeys.slice(1).map(rows.latestAppend, rows)];
 }
 
 /** Returns the stream of an earlier append, if it was removed since. */
@@ -142,7 +161,7 @@ export function removedStream(
 /** A repeat gets the first answer, however late, and whatever has become of the customer since. */
 function answerAgain(
   entry: AppendEntry,
-  earlier: readonly [AppendRecord, ...(AppendRecord | undefined)[]],
+  earlier: EarlierAppends,
   customer: CustomerRecord | undefined,
   tombstone: Tombstone | undefined,
 ): AppendDecision {
@@ -244,16 +263,13 @@ function newCommit(
   const before = lastOf(stream.aggregateType, customer, tombstone);
   // Time in a stream never goes back, even when a new leader's clock does.
   const recordedAtMs = Math.max(entry.stampedAtMs, before?.lastRecordedAtMs ?? 0);
-  const events = stream.events.map(
-    ({ type, version, data, metadata, occurredAtMs }): StoredEvent => ({
-      type,
-      version,
-      data,
-      metadata,
-      occurredAtMs: occurredAtMs ?? (entry.isStamped ? entry.stampedAtMs : recordedAtMs),
-      isTimeGiven: occurredAtMs !== undefined,
-    }),
-  );
+  const takenAtMs = entry.isStamped ? entry.stampedAtMs : recordedAtMs;
+  const events = new Array<StoredEvent>(stream.events.length);
+  for (let at = 0; at < events.length; at++) {
+    const { type, version, data, metadata, occurredAtMs } = stream.events[at]!;
+    const isTimeGiven = occurredAtMs !== undefined;
+    events[at] = { type, version, data, metadata, occurredAtMs: occurredAtMs ?? takenAtMs, isTimeGiven };
+  }
   const commit: Commit = { index, recordedAtMs, appendId, actor: entry.actor, events };
   if (entry.isImported) commit.isImported = true;
   return {
@@ -278,17 +294,17 @@ export function advance(
   commits: readonly NewCommit[],
   values = customer?.values ?? NO_VALUES,
 ): CustomerRecord {
-  const streams = customer?.streams.slice() ?? [];
+  let streams = customer?.streams ?? [];
   for (const commit of commits) {
-    const { aggregateType, firstRevision } = commit;
-    const known = streams.findIndex((head) => head.aggregateType === aggregateType);
-    const at = known === -1 ? streams.length : known;
-    streams[at] = {
-      aggregateType,
-      firstRevision: streams[at]?.firstRevision ?? firstRevision,
+    const before = headOf({ streams }, commit.aggregateType);
+    const head: StreamHead = {
+      aggregateType: before?.aggregateType ?? commit.aggregateType,
+      firstRevision: before?.firstRevision ?? commit.firstRevision,
       lastRevision: lastRevisionOf(commit),
       lastRecordedAtMs: commit.commit.recordedAtMs,
     };
+    // The record is cached, and these calls leave no spare room in the array.
+    streams = before === undefined ? streams.concat(head) : streams.with(streams.indexOf(before), head);
   }
   const hasTombstone = customer?.hasTombstone === true || tombstone !== undefined;
   return { streams, values, hasTombstone };

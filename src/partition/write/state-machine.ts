@@ -12,6 +12,7 @@ import type {
   SplitEntry,
 } from '../../core/stream/log-entry.js';
 import type { RemovedStream, StreamHead } from '../../core/stream/records.js';
+import { latin1Text } from '../../lib/bytes.js';
 import type { StateMachine } from '../../ports/partition-log.js';
 import type { RowBatch } from '../../ports/storage.js';
 import type { PartitionCopy } from '../copy.js';
@@ -48,7 +49,7 @@ export interface StateMachineOptions {
 
 /** What was applied, but is not yet shown to readers. */
 type Applied =
-  | { kind: 'commit'; entry: TailCommit }
+  | ({ kind: 'commit' } & TailCommit)
   /** Something is to be cleared from disk. */
   | { kind: 'erasure' }
   /** A value was put that expires at this time. */
@@ -172,7 +173,7 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
     // This happens on every replica, since any of them may lead next.
     if (changed !== undefined) this.copy.tail.keepAfter(changed.keepers.map(indexInTail));
     for (const applied of sealed) {
-      if (applied.kind === 'commit') this.publishCommit(applied.entry);
+      if (applied.kind === 'commit') this.publishCommit(applied);
       else if (applied.kind === 'removal') this.publishRemoval(applied.removal);
       else if (applied.kind === 'expiry') expiry.expect(applied.atMs);
       else if (applied.kind === 'leftover') erasure.leftovers.expect();
@@ -221,7 +222,7 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
   }
 
   private putCommits(
-    { outcome, commits, erasures = [], removals = [], expiresAtMs }: AppendDecision,
+    { outcome, commits, erasures, removals, expiresAtMs }: AppendDecision,
     address: CustomerAddress,
     index: number,
     batch: RowBatch,
@@ -232,15 +233,15 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
     for (const { aggregateType, firstRevision, commit } of commits) {
       const row = encodeCommit(commit);
       batch.put(keys.commit(address, aggregateType, firstRevision), row);
-      const tailCommit = { customerId, aggregateType, firstRevision, index, row, isHistory };
-      this.applied.push({ kind: 'commit', entry: tailCommit });
+      this.applied.push({ kind: 'commit', customerId, aggregateType, firstRevision, index, row, isHistory });
       if (
         this.options.retention.isDue(aggregateType, firstRevision, firstRevision + commit.events.length - 1)
       )
         this.applied.push({ kind: 'growth', address, aggregateType });
     }
-    this.recordRemovals(removals, address, index);
-    for (const erasure of erasures) this.putErasure(erasure, address, index, batch);
+    if (removals !== undefined) this.recordRemovals(removals, address, index);
+    if (erasures !== undefined)
+      for (const erasure of erasures) this.putErasure(erasure, address, index, batch);
     if (expiresAtMs !== undefined) this.applied.push({ kind: 'expiry', atMs: expiresAtMs });
     return outcome;
   }
@@ -328,7 +329,7 @@ function addressOf(entry: Exclude<LogEntry, SetEntry | SplitEntry | RestorationE
   if (entry.kind === 'restore') {
     const { space, customerId, customerHash: hash, customerDigest: digest } = entry;
     const address = customerAddress(space, customerId, hash);
-    address.digest = digest;
+    address.digest = latin1Text(digest);
     return address;
   }
   return customerAddress(entry.space, entry.customerId, customerHash(entry.space, entry.customerId));
