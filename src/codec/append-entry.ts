@@ -7,7 +7,6 @@
 import type { ExpectedRevision } from '../core/customer-store.js';
 import { RingfoldError } from '../core/errors.js';
 import type { AppendEntry, EntryEvent, StreamAppend, ValueWrite } from '../core/stream/log-entry.js';
-import { NO_BYTES } from '../lib/bytes.js';
 import { ringfold } from './generated/messages.js';
 import { MessageWriter } from './message-writer.js';
 import { Reader } from './protobuf-runtime.js';
@@ -25,6 +24,7 @@ const EXPECTED_KINDS = {
 } as const;
 
 const NONE: readonly never[] = [];
+const NO_BYTES = Buffer.alloc(0);
 
 export function encodeAppendEntry(entry: AppendEntry): Uint8Array {
   const writer = MessageWriter.create();
