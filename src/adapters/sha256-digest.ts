@@ -7,5 +7,8 @@ const DIGEST_BYTES = 16;
  * in two thirds of the time that it needs for a buffer.
  */
 export function sha256Digest(bytes: Uint8Array): Uint8Array {
-  return Buffer.from(hash('sha256', bytes, 'binary').slice(0, DIGEST_BYTES), 'latin1');
+  const whole = hash('sha256', bytes, 'binary');
+  const digest = Buffer.allocUnsafe(DIGEST_BYTES);
+  for (let at = 0; at < DIGEST_BYTES; at++) digest[at] = whole.charCodeAt(at);
+  return digest;
 }

@@ -3,7 +3,10 @@
  * data is JSON in UTF-8 bytes.
  */
 
-/** An event as proposed: `data` and `metadata` are bytes of JSON, checked by the node. */
+/**
+ * An event as proposed: `data` and `metadata` are bytes of JSON, checked by the node. A node in the caller's process
+ * may keep them without a copy, so never change them afterwards.
+ */
 export interface ProposedEvent {
   type: string;
   /** Schema version; undefined: the newest the model knows. */

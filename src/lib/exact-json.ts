@@ -38,7 +38,7 @@ export function parseExactJson(text: string): unknown {
  */
 export function checkWholeCharacters(text: string): void {
   // Every escaped surrogate begins like this, whether alone or in a pair.
-  if (text.includes('\\ud') || text.includes('\\uD')) checkParts(text, checkString);
+  if (/\\u[dD]/.test(text)) checkParts(text, checkString);
 }
 
 /**
@@ -58,6 +58,7 @@ export function hasLongNumber(text: string): boolean {
 
 /** Whether a JSON text nests arrays and objects deeper than `depthMax`. Takes linear time for any text. */
 export function isNestedDeeper(text: string, depthMax: number): boolean {
+  if (text.length <= depthMax) return false;
   if (countUpTo(text, '[', depthMax + 1) + countUpTo(text, '{', depthMax + 1) <= depthMax) return false;
   let depth = 0;
   let isInString = false;

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { shorten } from '../../lib/shorten.js';
 import { similarName } from '../../lib/similar-name.js';
 import { RingfoldError } from '../errors.js';
+import { compiledSchema } from './compiled-schema.js';
 import { type JsonValue, NotJsonError, toJson } from './json.js';
 import {
   EVENT_NAME,
@@ -97,7 +98,7 @@ function upcastChecked(events: KnownEvents, known: KnownEvent, version: number, 
 function parse(events: KnownEvents, known: KnownEvent, data: unknown): JsonValue {
   let issues: readonly Issue[];
   try {
-    const parsed = known.schema.safeParse(data);
+    const parsed = compiledSchema(known.schema).safeParse(data);
     if (parsed.success) return toJson(parsed.data);
     issues = parsed.error.issues;
   } catch (thrown) {

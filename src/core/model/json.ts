@@ -54,8 +54,7 @@ function copy(value: unknown, depth: number): JsonValue {
   if (typeof value === 'number') return copyNumber(value);
   // One extra level passes: earlier releases stored such data, and it must still fold. Appends are checked as text.
   if (depth > JSON_DEPTH_MAX) throw new NotJsonError(`is nested more than ${JSON_DEPTH_MAX} levels deep`);
-  // `map` would skip holes.
-  if (Array.isArray(value)) return Array.from(value, (item, index) => copyWithin(item, index, depth + 1));
+  if (Array.isArray(value)) return copyArray(value, depth);
   if (typeof value === 'object' && isPlainObject(value)) return copyObject(value, depth);
   throw new NotJsonError(`is ${describe(value)}, which JSON cannot hold`);
 }
@@ -63,6 +62,13 @@ function copy(value: unknown, depth: number): JsonValue {
 function copyNumber(value: number): number {
   if (!Number.isFinite(value)) throw new NotJsonError(`is ${value}, which JSON cannot hold`);
   return value === 0 ? 0 : value;
+}
+
+function copyArray(items: readonly unknown[], depth: number): JsonValue {
+  const copied: JsonValue[] = [];
+  // `map` would skip holes.
+  for (let at = 0; at < items.length; at++) copied.push(copyWithin(items[at], at, depth + 1));
+  return copied;
 }
 
 function copyObject(value: object, depth: number): JsonValue {

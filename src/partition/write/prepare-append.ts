@@ -1,4 +1,5 @@
 import { isUtf8 } from 'node:buffer';
+import { isUint8Array } from 'node:util/types';
 import type {
   AppendRequest,
   ProposedEvent,
@@ -12,8 +13,8 @@ import { APPEND_ID_BYTES, LIMITS } from '../../core/limits.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
 import { JSON_DEPTH_MAX, NotJsonError, toJson } from '../../core/model/json.js';
 import { checkAggregateType, checkEventType, checkValueName } from '../../core/names.js';
-import type { AppendEntry, EntryEvent, ValueWrite } from '../../core/stream/log-entry.js';
-import { utf8Bytes, utf8Text } from '../../lib/bytes.js';
+import type { AppendEntry, EntryEvent, StreamAppend, ValueWrite } from '../../core/stream/log-entry.js';
+import { joinBytes, utf8Bytes, utf8Text } from '../../lib/bytes.js';
 import {
   checkWholeCharacters,
   hasLongNumber,
@@ -76,10 +77,9 @@ export function prepareStaged(
 
 function entryOf(request: WriteRequest, digest: Uint8Array, options: PrepareOptions): AppendEntry {
   const { nowMs } = options;
-  const streams = request.streams.map(({ aggregateType, expected, events }) => {
-    const aggregate = options.aggregate(aggregateType);
-    return { aggregateType, expected, events: events.map((event, at) => checkedEvent(event, at, aggregate)) };
-  });
+  // Every append passes here, so there are loops instead of closures.
+  const streams = new Array<StreamAppend>(request.streams.length);
+  for (let at = 0; at < streams.length; at++) streams[at] = checkedStream(request.streams[at]!, options);
   return {
     kind: 'append',
     space: '',
@@ -89,19 +89,35 @@ function entryOf(request: WriteRequest, digest: Uint8Array, options: PrepareOpti
     appendId: request.appendId.length === 0 ? options.newAppendId() : request.appendId,
     requestDigest: digest,
     streams,
-    values: request.values.length === 0 ? NO_VALUES : request.values.map((value) => valueWrite(value, nowMs)),
+    values: request.values.length === 0 ? NO_VALUES : valueWrites(request.values, nowMs),
     isStamped: options.isStamped,
   };
 }
 
-function valueWrite({ name, value, expectedVersion, ttlMs }: ValueChange, nowMs: number): ValueWrite {
-  return { name, value, expectedVersion, expiresAtMs: ttlMs === 0 ? 0 : nowMs + ttlMs };
+function checkedStream(
+  { aggregateType, expected, events }: StreamEvents,
+  options: PrepareOptions,
+): StreamAppend {
+  const aggregate = options.aggregate(aggregateType);
+  const checked = new Array<EntryEvent>(events.length);
+  for (let at = 0; at < events.length; at++) checked[at] = checkedEvent(events[at]!, at, aggregate);
+  return { aggregateType, expected, events: checked };
+}
+
+function valueWrites(values: readonly ValueChange[], nowMs: number): ValueWrite[] {
+  return values.map(({ name, value, expectedVersion, ttlMs }) => ({
+    name,
+    value,
+    expectedVersion,
+    expiresAtMs: ttlMs === 0 ? 0 : nowMs + ttlMs,
+  }));
 }
 
 const EXPECTED_KINDS: readonly string[] = ['any', 'no_stream', 'stream_exists', 'exact'];
 
 /** Also checks the types, which an embedded caller may get wrong, since every entry must be applicable. */
-export function checkBounds({ appendId, streams, values }: WriteRequest): void {
+export function checkBounds(request: WriteRequest): void {
+  const { appendId, streams, values } = request;
   if (appendId.length !== 0 && appendId.length !== APPEND_ID_BYTES) {
     const message = `an append id has ${APPEND_ID_BYTES} bytes (a UUID), this one has ${appendId.length}`;
     throw new RingfoldError('INVALID_ARGUMENT', message);
@@ -122,12 +138,13 @@ export function checkBounds({ appendId, streams, values }: WriteRequest): void {
       values.map(({ name }) => name),
       'value',
     );
-  const eventCount = streams.reduce((sum, { events }) => sum + events.length, 0);
+  let eventCount = 0;
+  for (const { events } of streams) eventCount += events.length;
   if (eventCount > LIMITS.eventsPerAppendMax) {
     const message = `an append has at most ${LIMITS.eventsPerAppendMax} events, this one has ${eventCount}; split it`;
     throw new RingfoldError('REQUEST_TOO_LARGE', message);
   }
-  const sizeBytes = writeSizeBytes({ streams, values });
+  const sizeBytes = writeSizeBytes(request);
   if (sizeBytes > LIMITS.requestBytesMax) {
     const message = `an append has at most ${LIMITS.requestBytesMax} bytes of data, this one has ${sizeBytes}; split it`;
     throw new RingfoldError('REQUEST_TOO_LARGE', message);
@@ -146,7 +163,7 @@ function checkStream({ expected, events }: StreamEvents): void {
 function checkValue({ name, value, expectedVersion, ttlMs }: ValueChange): void {
   checkValueName(name);
   const what = `the value ${JSON.stringify(name)}`;
-  if (value !== undefined && !ArrayBuffer.isView(value))
+  if (value !== undefined && !isUint8Array(value))
     throw new RingfoldError('INVALID_ARGUMENT', `${what} must be bytes, or undefined to delete it`);
   if (value !== undefined) checkValueJson(value, what);
   if (expectedVersion !== undefined && !isRevision(expectedVersion))
@@ -179,7 +196,7 @@ export function writeSizeBytes({ streams, values }: Pick<WriteRequest, 'streams'
 export function eventsSizeBytes(events: readonly ProposedEvent[]): number {
   let sizeBytes = 0;
   for (const { type, data, metadata } of events) {
-    if (!ArrayBuffer.isView(data) || !ArrayBuffer.isView(metadata)) {
+    if (!isUint8Array(data) || !isUint8Array(metadata)) {
       const message = `data and metadata of an event (${type}) must be bytes of JSON; metadata may be empty`;
       throw new RingfoldError('INVALID_ARGUMENT', message);
     }
@@ -203,13 +220,21 @@ export function checkTime(event: ProposedEvent, at: number): void {
 function checkedEvent(event: ProposedEvent, at: number, aggregate: Aggregate): EntryEvent {
   checkEventType(event.type);
   checkTime(event, at);
-  const data = parseJson(event.data, `data of event ${at} (${event.type})`);
+  let sentText: string;
+  let data: unknown;
+  try {
+    sentText = strictText(event.data);
+    data = parseWholeJson(sentText);
+  } catch (error) {
+    throw invalidJson(error, `data of event ${at} (${event.type})`);
+  }
   const checked = aggregate.check(event.type, event.version, data);
+  const storedText = JSON.stringify(checked.data);
   checkMetadata(event, at);
   return {
     type: event.type,
     version: checked.version,
-    data: utf8Bytes(JSON.stringify(checked.data)),
+    data: storedText === sentText ? event.data : utf8Bytes(storedText),
     metadata: event.metadata,
     occurredAtMs: event.occurredAtMs,
   };
@@ -276,41 +301,45 @@ export function parseJson(
   what: string,
   parse: (text: string) => unknown = parseWholeJson,
 ): unknown {
-  const text = utf8Text(bytes);
-  // Invalid UTF-8 would be stored differently from how it was sent.
-  if (text.includes('�') && !isUtf8(bytes)) throw new RingfoldError('INVALID_EVENT', `${what} is not UTF-8`);
   try {
-    return parse(text);
+    return parse(strictText(bytes));
   } catch (error) {
-    if (error instanceof InexactJsonError) {
-      const { path, reason } = error;
-      throw new RingfoldError('INVALID_EVENT', `${what}: ${error.message}`, {
-        details: { path, reason },
-        cause: error,
-      });
-    }
-    throw new RingfoldError('INVALID_EVENT', `${what} is not JSON: ${(error as Error).message}`, {
-      cause: error,
-    });
+    throw invalidJson(error, what);
   }
+}
+
+class NotUtf8Error extends Error {}
+
+/** Refuses invalid UTF-8, which would be stored differently from how it was sent. @throws NotUtf8Error */
+function strictText(bytes: Uint8Array): string {
+  const text = utf8Text(bytes);
+  if (text.includes('�') && !isUtf8(bytes)) throw new NotUtf8Error();
+  return text;
+}
+
+function invalidJson(cause: unknown, what: string): RingfoldError {
+  if (cause instanceof NotUtf8Error) return new RingfoldError('INVALID_EVENT', `${what} is not UTF-8`);
+  if (cause instanceof InexactJsonError) {
+    const details = { path: cause.path, reason: cause.reason };
+    return new RingfoldError('INVALID_EVENT', `${what}: ${cause.message}`, { details, cause });
+  }
+  return new RingfoldError('INVALID_EVENT', `${what} is not JSON: ${(cause as Error).message}`, { cause });
 }
 
 /** Digests what the caller sent, not what the model made of it: a retry must match after the model has changed. */
 export function requestDigest({ streams, values }: WriteRequest, digest: Digest): Uint8Array {
-  const parts: Uint8Array[] = [];
+  const parts: (string | Uint8Array)[] = [];
   for (const { aggregateType, events } of streams) {
-    parts.push(utf8Bytes(parts.length === 0 ? aggregateType : `\0${aggregateType}`));
+    parts.push(parts.length === 0 ? aggregateType : `\0${aggregateType}`);
     for (const { type, version, data, metadata, occurredAtMs } of events) {
       // Lengths keep neighbouring parts apart.
-      parts.push(
-        utf8Bytes(`\n${type} ${version ?? ''} ${occurredAtMs ?? ''} ${data.length} ${metadata.length}\n`),
-      );
-      parts.push(data, metadata);
+      const head = `\n${type} ${version ?? ''} ${occurredAtMs ?? ''} ${data.length} ${metadata.length}\n`;
+      parts.push(head, data, metadata);
     }
   }
   for (const { name, value, ttlMs } of values) {
-    parts.push(utf8Bytes(`\0\0${name.length} ${value?.length ?? ''} ${ttlMs}\n${name}`));
+    parts.push(`\0\0${name.length} ${value?.length ?? ''} ${ttlMs}\n`, name);
     if (value !== undefined) parts.push(value);
   }
-  return digest(Buffer.concat(parts));
+  return digest(joinBytes(parts));
 }
