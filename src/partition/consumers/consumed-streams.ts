@@ -19,11 +19,14 @@ interface StreamChange extends StreamName {
   revision: number;
   /** The applied index when the change was computed. */
   derivedAtIndex: number;
-  readonly onWritten: ((fate: ChangeFate) => void)[];
+  readonly onWritten: OnDecided[];
 }
 
 /** `removed`: the stream was removed, so nothing is stored. `unknown`: the run has ended. */
 export type ChangeFate = 'written' | 'removed' | 'unknown';
+
+/** Called once, when a change is durable or will never be. It must not throw. */
+export type OnDecided = (fate: ChangeFate) => void;
 
 const CHANGE_OVERHEAD_BYTES = 64;
 
@@ -62,19 +65,21 @@ export class ConsumedStreams {
     return row === undefined ? UNKNOWN_STREAM : decodeConsumedStream(row);
   }
 
-  /** Resolves when the change is durable, or will never be. */
   set(
     name: StreamName,
     stream: ConsumedStream | undefined,
     { revision, derivedAtIndex }: { revision: number; derivedAtIndex: number },
-  ): Promise<ChangeFate> {
-    return new Promise((resolve) => {
-      if (this.isClosed) return resolve('unknown');
-      const id = idOf(name);
-      const onWritten = [...(this.changed.get(id)?.onWritten ?? []), resolve];
-      const { customerId, aggregateType } = name;
-      this.changed.set(id, { customerId, aggregateType, stream, revision, derivedAtIndex, onWritten });
-    });
+    onDecided?: OnDecided,
+  ): void {
+    if (this.isClosed) {
+      onDecided?.('unknown');
+      return;
+    }
+    const id = idOf(name);
+    const onWritten = this.changed.get(id)?.onWritten ?? [];
+    if (onDecided !== undefined) onWritten.push(onDecided);
+    const { customerId, aggregateType } = name;
+    this.changed.set(id, { customerId, aggregateType, stream, revision, derivedAtIndex, onWritten });
   }
 
   /** Takes the changes for the next entry. Call `written` when it is applied. */
@@ -103,18 +108,21 @@ export class ConsumedStreams {
     for (const [id, change] of this.underWay) {
       const { value, revision, onWritten, customerId, aggregateType } = change;
       const isWritten = value === undefined || this.rowOf(change)?.equals(value) === true;
-      if (!isWritten && !isGone(this.scope, change, revision)) {
-        // The stream has returned since its removal. The change was dropped because the entry held an older one.
-        const newer = this.changed.get(id);
-        if (newer !== undefined) newer.onWritten.unshift(...onWritten);
-        else {
-          const { stream } = change;
-          const derivedAtIndex = this.scope.appliedIndex;
-          this.changed.set(id, { customerId, aggregateType, stream, revision, derivedAtIndex, onWritten });
-        }
-      } else for (const notify of onWritten) notify(isWritten ? 'written' : 'removed');
+      const isDecided = isWritten || isGone(this.scope, change, revision);
       // Only now: if a read above fails, `close` must still find the change and answer its waiters.
       this.underWay.delete(id);
+      if (isDecided) {
+        for (const notify of onWritten) notify(isWritten ? 'written' : 'removed');
+        continue;
+      }
+      // The stream has returned since its removal. The change was dropped because the entry held an older one.
+      const newer = this.changed.get(id);
+      if (newer !== undefined) newer.onWritten.unshift(...onWritten);
+      else {
+        const { stream } = change;
+        const derivedAtIndex = this.scope.appliedIndex;
+        this.changed.set(id, { customerId, aggregateType, stream, revision, derivedAtIndex, onWritten });
+      }
     }
   }
 

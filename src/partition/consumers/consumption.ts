@@ -6,7 +6,7 @@ import type { Cursor } from '../../core/stream/cursor.js';
 import { messageSizeBytes } from '../read/message-size.js';
 import { ConsumedStreams, storedStreams } from './consumed-streams.js';
 import type { ConsumerContext } from './consumer-context.js';
-import { Dispatcher, type Task } from './dispatcher.js';
+import { Dispatcher, type OnFinished, type Task } from './dispatcher.js';
 import { EventReader } from './event-reader.js';
 import { FailedEvents } from './failed-events.js';
 import { Ledger } from './ledger.js';
@@ -132,15 +132,16 @@ export class Consumption {
     }
   }
 
-  /** As `Dispatcher.finish`. If it throws and this run has not ended, the outcome was refused. */
-  async finish(task: Task, outcome: DeliveryDone | DeliveryFailed): Promise<void> {
+  /** As `Dispatcher.finish`, but it never throws. An error while this run goes on means that the outcome was refused. */
+  finish(task: Task, outcome: DeliveryDone | DeliveryFailed, onFinished: OnFinished): void {
     try {
-      await this.dispatcher!.finish(task, outcome);
+      this.dispatcher!.finish(task, outcome, onFinished);
     } catch (thrown) {
-      const { code } = RingfoldError.from(thrown);
+      const error = RingfoldError.from(thrown);
+      const { code } = error;
       // A failed read is the node's fault, and must not count as a failed attempt.
       if (code === 'STORAGE_FAILED' || code === 'STORAGE_DAMAGED') this.context.pacer.fail(thrown);
-      throw thrown;
+      onFinished(error);
     }
   }
 
@@ -184,7 +185,9 @@ export class Consumption {
       revision < stream.nextRevision
     )
       return undefined;
-    const written = this.ledger.change(name, { ...stream, nextRevision: revision + 1 });
+    const written = new Promise((resolve) =>
+      this.ledger.change(name, { ...stream, nextRevision: revision + 1 }, resolve),
+    );
     this.ledger.forgetLater(name, place);
     return written;
   }
@@ -224,7 +227,7 @@ export class Consumption {
   private async resumeAll(): Promise<void> {
     const { scope, pacer } = this.context;
     for await (const { name, hasMoved } of storedStreams(scope, this.saved.records)) {
-      if (hasMoved) void this.ledger.change(name, undefined);
+      if (hasMoved) this.ledger.change(name, undefined);
       else if (!this.streams.isChanging(name)) this.resume(name);
     }
     pacer.wake();

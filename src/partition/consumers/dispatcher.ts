@@ -3,6 +3,7 @@ import type { Delivery, DeliveryDone, DeliveryFailed } from '../../core/consumer
 import type { RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { ConsumedStream } from '../../core/stream/consumed-stream.js';
+import type { ChangeFate } from './consumed-streams.js';
 import type { ConsumerContext } from './consumer-context.js';
 import { DueWork, type DueWorkParts, timerBefore } from './due-work.js';
 import { chainOf, effectsOf } from './effects.js';
@@ -36,6 +37,9 @@ export interface Task {
   readonly item: WorkItem;
   readonly beganAtIndex: number;
 }
+
+/** Called once: without an error when a task's outcome is durable, or with the reason why it is not. */
+export type OnFinished = (error?: RingfoldError) => void;
 
 const NO_ROOM = `${TRACKED_STREAMS_MAX} streams of the partition have timers or failed events, the most there may be`;
 
@@ -97,19 +101,28 @@ export class Dispatcher {
     this.release(lane);
   }
 
-  /** Resolves when the outcome is durable. @throws why the outcome is refused, or why the run has ended */
-  async finish(task: Task, outcome: DeliveryDone | DeliveryFailed): Promise<void> {
+  /**
+   * Stores an outcome. All outcomes that arrive together share the next log entry.
+   * @throws why the outcome is refused, or why the run has ended; `onFinished` is then not called
+   */
+  finish(task: Task, outcome: DeliveryDone | DeliveryFailed, onFinished: OnFinished): void {
+    this.context.pacer.check();
+    const stream = this.takeOutcome(task, outcome);
+    if (stream === undefined) onFinished();
+    else this.keep(task, stream, onFinished);
+  }
+
+  /** Returns the stream's new row. Where there is nothing to store, it deals with the task itself. */
+  private takeOutcome(task: Task, outcome: DeliveryDone | DeliveryFailed): ConsumedStream | undefined {
     const { ledger } = this.parts;
-    const { scope, pacer } = this.context;
-    pacer.check();
     const { name, item } = task;
-    if (item.kind === 'event' && isPlain(outcome)) return this.complete(task);
+    if (item.kind === 'event' && isPlain(outcome)) return void this.complete(task);
     const before = ledger.get(name);
-    if (outcome.kind === 'done') return await this.keep(task, this.afterSuccess(before, task, outcome));
+    if (outcome.kind === 'done') return this.afterSuccess(before, task, outcome);
     // An operator has skipped it during the attempt.
-    if (isSettled(item, before)) return this.complete(task);
-    if (!ledger.tracked.hasRoomFor(name)) return this.holdUp(task, before, outcome);
-    await this.keep(task, failed(before, item, outcome, scope.clock.nowMs()));
+    if (isSettled(item, before)) return void this.complete(task);
+    if (!ledger.tracked.hasRoomFor(name)) return void this.holdUp(task, before, outcome);
+    return failed(before, item, outcome, this.context.scope.clock.nowMs());
   }
 
   /** Returns undefined if the lane has no task for this process now. */
@@ -130,7 +143,7 @@ export class Dispatcher {
         continue;
       }
       if (item.kind !== 'timer' && !reader.isWanted(item.event)) {
-        if (item.kind === 'again') void ledger.change(name, dropped(stream, item, scope.clock.nowMs()));
+        if (item.kind === 'again') ledger.change(name, dropped(stream, item, scope.clock.nowMs()));
         this.advance(lane, name, item);
         continue;
       }
@@ -198,22 +211,38 @@ export class Dispatcher {
     this.context.consumer.notifyReady();
   }
 
-  private async keep(task: Task, stream: ConsumedStream): Promise<void> {
-    const { ledger, outbox } = this.parts;
-    const { pacer } = this.context;
+  private keep(task: Task, stream: ConsumedStream, onFinished: OnFinished): void {
     const { name, item, beganAtIndex: derivedAtIndex } = task;
-    const fate = await ledger.change(name, stream, {
-      revision: originOf(item, stream).revision,
-      derivedAtIndex,
-    });
-    pacer.check();
-    if (fate === 'removed') ledger.tracked.forget(name);
+    const { pacer } = this.context;
+    const onDecided = (fate: ChangeFate) => {
+      let error: RingfoldError | undefined;
+      try {
+        pacer.check();
+        if (fate === 'removed') this.parts.ledger.tracked.forget(name);
+        this.completeAfterWrites(task);
+      } catch (thrown) {
+        pacer.fail(thrown);
+        error = RingfoldError.from(thrown);
+      }
+      onFinished(error);
+    };
+    const cause = { revision: originOf(item, stream).revision, derivedAtIndex };
+    this.parts.ledger.change(name, stream, onDecided, cause);
+  }
+
+  /**
+   * The customer's next event waits for the writes. So does the position: the window bounds the writes in progress.
+   * The tasks of one log entry all come here in one loop, so their first writes form one run for each partition.
+   */
+  private completeAfterWrites(task: Task): void {
+    const { ledger, outbox } = this.parts;
+    const { name, item } = task;
     const goOn = () => {
       if (item.kind === 'event') ledger.forgetLater(name, item.place);
       this.complete(task);
     };
-    // The customer's next event waits for the writes. So does the position: the window bounds the writes in progress.
-    outbox.flush(name).then(goOn).catch(pacer.fail);
+    if (ledger.get(name).writes.length === 0) goOn();
+    else outbox.flush(name).then(goOn).catch(this.context.pacer.fail);
   }
 
   private afterSuccess(

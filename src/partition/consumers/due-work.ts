@@ -46,7 +46,7 @@ export class DueWork {
     if (writes.length > 0) {
       // The handler has succeeded: another call would change its state twice.
       const parked = before.parked.filter((one) => one !== due);
-      void ledger.change(name, {
+      ledger.change(name, {
         ...before,
         parked,
         writes,
@@ -62,7 +62,7 @@ export class DueWork {
     const parked = stream.parked.map((one) =>
       one.isDue && one.revision === revision ? { ...one, ...gone } : one,
     );
-    void ledger.change(name, { ...stream, parked });
+    ledger.change(name, { ...stream, parked });
     return [];
   }
 
@@ -75,7 +75,7 @@ export class DueWork {
     const event = await reader.nextEvent(name, nextRevision, waiting.attempts > 0 ? 'any' : 'wanted');
     if (event !== undefined) return [{ kind: 'again', event, isParked: false, attempts: waiting.attempts }];
     // Later events come from the feed.
-    void ledger.change(name, { ...ledger.get(name), waiting: undefined });
+    ledger.change(name, { ...ledger.get(name), waiting: undefined });
     return [];
   }
 
@@ -97,7 +97,7 @@ export class DueWork {
     const earlier = due.filter(({ dueAtMs }) => dueAtMs < event.recordedAtMs);
     if (earlier.length > 0) return earlier.map((timer) => timerItem(name.aggregateType, timer));
     // Other customers may hold up the feed for long, so the stream's events are read ahead of it.
-    void ledger.change(name, { ...stream, nextRevision: event.revision, waiting: NEXT_FROM_STREAM });
+    ledger.change(name, { ...stream, nextRevision: event.revision, waiting: NEXT_FROM_STREAM });
     return [{ kind: 'again', event, isParked: false, attempts: 0 }];
   }
 }

@@ -85,10 +85,8 @@ export class FailedEvents {
     const before = this.ledger.get(name);
     const count = this.eventsOf(name, before).length;
     if (count === 0) return 0;
-    const isDecided = this.ledger.change(
-      name,
-      action === 'retry' ? retried(before, this.scope.clock.nowMs()) : skipped(before),
-    );
+    const stream = action === 'retry' ? retried(before, this.scope.clock.nowMs()) : skipped(before);
+    const isDecided = new Promise((resolve) => this.ledger.change(name, stream, resolve));
     this.ledger.forgetLater(name);
     return (await isDecided) === 'written' ? count : 0;
   }

@@ -2,7 +2,7 @@ import { type ConsumedStream, isForgettable } from '../../core/stream/consumed-s
 import type { Cursor } from '../../core/stream/cursor.js';
 import { Queue } from '../../lib/queue.js';
 import type { PartitionScope } from '../scope.js';
-import type { ChangeFate, ConsumedStreams } from './consumed-streams.js';
+import type { ConsumedStreams, OnDecided } from './consumed-streams.js';
 import type { Pacer } from './pacer.js';
 import type { StreamName } from './stream-reads.js';
 import { TRACKED_STREAMS_MAX, TrackedStreams } from './tracked-streams.js';
@@ -36,17 +36,17 @@ export class Ledger {
     return this.streams.get(name);
   }
 
-  /** Takes effect for `get` at once, and resolves when it is decided. @param cause the event that caused the change */
+  /** Takes effect for `get` at once. @param cause the event that caused the change */
   change(
     name: StreamName,
     stream: ConsumedStream | undefined,
+    onDecided?: OnDecided,
     cause = this.causeOf(stream),
-  ): Promise<ChangeFate> {
-    const isDecided = this.streams.set(name, stream, cause);
+  ): void {
+    this.streams.set(name, stream, cause, onDecided);
     if (stream === undefined) this.tracked.forget(name);
     else this.tracked.update(name, stream);
     this.pacer.wake();
-    return isDecided;
   }
 
   /**
@@ -71,7 +71,7 @@ export class Ledger {
   private forget({ name, nextRevision }: SpentRow): void {
     const stream = this.get(name);
     // By now the row may cover a later event, which the position has not passed.
-    if (stream.nextRevision === nextRevision && isForgettable(stream)) void this.change(name, undefined);
+    if (stream.nextRevision === nextRevision && isForgettable(stream)) this.change(name, undefined);
   }
 
   private causeOf(stream: ConsumedStream | undefined): { revision: number; derivedAtIndex: number } {

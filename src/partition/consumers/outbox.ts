@@ -65,11 +65,11 @@ export class Outbox {
       const [first] = stream.writes;
       // The customer was removed meanwhile.
       if (first === undefined || !asBuffer(first.appendId).equals(write.appendId)) return;
-      if (error === undefined) return void ledger.change(name, withoutFirstWrite(stream));
+      if (error === undefined) return ledger.change(name, withoutFirstWrite(stream));
       const message: string = `what it led to was refused: ${error.message}`;
       const parked =
         REFUSALS.has(error.code) && ledger.tracked.hasRoomFor(name) && withParkedWrite(stream, message);
-      if (parked) return void ledger.change(name, parked);
+      if (parked) return ledger.change(name, parked);
       const delayMs = Math.min(RETRY_MS_MIN * 2 ** (attempts - 1), RETRY_MS_MAX);
       // A stage may throw for one event every time, and then only an operator can end the waiting.
       if (error.retryable && error.code !== 'STAGE_UNAVAILABLE') {

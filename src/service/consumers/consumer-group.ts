@@ -16,7 +16,7 @@ import { LIMITS } from '../../core/limits.js';
 import type { Consumer } from '../../partition/consumers/consumer-context.js';
 import type { Consumption } from '../../partition/consumers/consumption.js';
 import type { Demand } from '../../partition/consumers/demand.js';
-import type { Task } from '../../partition/consumers/dispatcher.js';
+import type { OnFinished, Task } from '../../partition/consumers/dispatcher.js';
 import { isSuspect } from '../../partition/consumers/lanes.js';
 import type { ServedConsumer } from '../../partition/consumers/partition-consumers.js';
 import { startTimeMs } from '../../partition/consumers/saved-position.js';
@@ -167,13 +167,23 @@ export class ConsumerGroup implements Consumer {
   }
 
   /** Resolves with one error or undefined per delivery, in order. */
-  async finish({
+  finish({
     sessionId,
     deliveries,
   }: Pick<FinishRequest, 'sessionId' | 'deliveries'>): Promise<(RingfoldError | undefined)[]> {
     const session = this.sessions.get(sessionId);
     if (session !== undefined) session.endsAtMs = this.options.clock.monotonicMs() + SILENCE_MS_MAX;
-    return await Promise.all(deliveries.map((delivery) => this.finishOne(session, sessionId, delivery)));
+    const errors = new Array<RingfoldError | undefined>(deliveries.length);
+    let openCount = deliveries.length;
+    return new Promise((resolve) => {
+      if (openCount === 0) resolve(errors);
+      deliveries.forEach((delivery, at) => {
+        this.finishOne(session, sessionId, delivery, (error) => {
+          errors[at] = error;
+          if (--openCount === 0) resolve(errors);
+        });
+      });
+    });
   }
 
   get progress(): ConsumerProgress {
@@ -350,25 +360,27 @@ export class ConsumerGroup implements Consumer {
     });
   }
 
-  private async finishOne(
+  private finishOne(
     session: Session | undefined,
     sessionId: string,
     { id, outcome }: FinishedDelivery,
-  ): Promise<RingfoldError | undefined> {
+    onFinished: OnFinished,
+  ): void {
     const held = session?.held.get(id);
-    if (session === undefined || held === undefined) return takenBack();
+    if (session === undefined || held === undefined) {
+      onFinished(takenBack());
+      return;
+    }
     session.held.delete(id);
-    try {
-      await held.consumption.finish(held.task, outcome);
-      return undefined;
-    } catch (thrown) {
-      const error = RingfoldError.from(thrown);
-      if (held.consumption.isEnded) return takenBack(error);
+    const { consumption, task } = held;
+    consumption.finish(task, outcome, (error) => {
+      if (error === undefined) return onFinished();
+      if (consumption.isEnded) return onFinished(takenBack(error));
       // The outcome was refused. The process still has the event, and may report another outcome.
       if (this.sessions.get(sessionId) === session) session.held.set(id, held);
-      else held.consumption.giveBack(held.task, true);
-      return error;
-    }
+      else consumption.giveBack(task, true);
+      onFinished(error);
+    });
   }
 
   private endSilent(): void {
@@ -396,7 +408,9 @@ function finishUnanswered(session: Session, id: number): void {
   if (held === undefined) return;
   session.held.delete(id);
   const { consumption, task } = held;
-  consumption.finish(task, NO_EFFECTS).catch(() => consumption.giveBack(task, false));
+  consumption.finish(task, NO_EFFECTS, (error) => {
+    if (error !== undefined) consumption.giveBack(task, false);
+  });
 }
 
 /** Makes the session's waiting call return no deliveries. */

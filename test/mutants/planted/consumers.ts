@@ -64,7 +64,7 @@ export const CONSUMER_BUGS: readonly PlantedBug[] = [
     patches: [
       insertAfter(
         'src/partition/consumers/dispatcher.ts',
-        'keep(task: Task, stream: ConsumedStream): Promise<void> {',
+        'keep(task: Task, stream: ConsumedStream, onFinished: OnFinished): void {',
         'if (stream.waiting?.attempts > 0) stream = { ...stream, nextRevision: stream.nextRevision + 1 };',
       ),
     ],
