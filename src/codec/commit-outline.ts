@@ -21,7 +21,11 @@ export interface CommitOutline {
 export function outlineOfCommit(value: Uint8Array): CommitOutline {
   const reader = Reader.create(value);
   const runs: Uint8Array[] = [];
-  let [index, originIndex, recordedAtMs, eventCount, runStart] = [0, 0, 0, 0, 0];
+  let index = 0;
+  let originIndex = 0;
+  let recordedAtMs = 0;
+  let eventCount = 0;
+  let runStart = 0;
   while (reader.pos < reader.len) {
     const fieldStart = reader.pos;
     const tag = reader.uint32();

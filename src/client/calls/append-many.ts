@@ -10,7 +10,6 @@ import type { CallBounds } from '../transport/call-bounds.js';
 import type { ClusterConnections } from '../transport/cluster-connections.js';
 import { placesByOwner } from '../transport/places-by-owner.js';
 import type { AppendItem, AppendOutcome } from '../types.js';
-import { answer } from './answer.js';
 import { appendRequest } from './append-request.js';
 import { appendResult } from './results.js';
 
@@ -19,6 +18,7 @@ const REQUESTS_AT_ONCE_MAX = 4;
 /** Fewer items are not worth a separate request. */
 const ITEMS_PER_LANE_MIN = 250;
 const ITEM_FIELDS = ['customerId', 'events', 'aggregate', 'appendId', 'expected', 'imported'];
+const SUCCEEDED = { ok: true } as const;
 
 /**
  * Sends the items to the nodes that own their customers. Each node gets several lanes, each with one request at a time.
@@ -35,7 +35,7 @@ export async function appendMany(
   };
   const settle = ({ at }: BatchItem, result: OrError<AppendResult>) => {
     if (result instanceof RingfoldError) fail(at, result);
-    else outcomes[at] = answer({ ok: true, ...appendResult(result, items[at]?.appendId) });
+    else outcomes[at] = Object.assign(appendResult(result, items[at]?.appendId), SUCCEEDED);
   };
   const call = {
     ...{ nodes, bounds, settle, toSendAgain: appendsToSendAgain },
@@ -50,8 +50,9 @@ export async function appendMany(
 }
 
 /** Divides the positions of one node's items among lanes. */
-function lanesOf(items: readonly AppendItem[], owned: readonly number[]): number[][] {
+function lanesOf(items: readonly AppendItem[], owned: readonly number[]): (readonly number[])[] {
   const count = Math.min(REQUESTS_AT_ONCE_MAX, Math.ceil(owned.length / ITEMS_PER_LANE_MIN));
+  if (count === 1) return [owned];
   const lanes = Array.from({ length: count }, (): number[] => []);
   for (const at of owned) lanes[crc32(customerIdOf(items[at]!)) % count]!.push(at);
   return lanes;

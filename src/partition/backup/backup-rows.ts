@@ -74,7 +74,8 @@ export function unpackRows(bytes: Uint8Array): BackupRow[] {
     const valueStart = keyStart + packed.readUInt16BE(at + 1);
     at = valueStart + packed.readUInt32BE(at + 3);
     if (valueStart - keyStart < HASH_BYTES || at > packed.length) throw new RangeError('a row is cut off');
-    const [key, value] = [packed.subarray(keyStart, valueStart), packed.subarray(valueStart, at)];
+    const key = packed.subarray(keyStart, valueStart);
+    const value = packed.subarray(valueStart, at);
     rows.push({ kind, hash: packed.readUInt32BE(keyStart), key, value });
   }
   return rows;

@@ -33,7 +33,10 @@ const STAMPS: Record<BackupRowKind, Stamp> = {
   appendId(value, index) {
     const record = decodeAppendRecord(value);
     // Index 0 marks an append whose events were removed elsewhere.
-    if (record.index > 0) [record.valueVersion, record.index] = [valueVersionOf(record), index];
+    if (record.index > 0) {
+      record.valueVersion = valueVersionOf(record);
+      record.index = index;
+    }
     return encodeAppendRecord(record);
   },
 };

@@ -111,10 +111,11 @@ function announcementOf(
 
 /** Skips appends that expect an impossible revision, because they write nothing. */
 function eventsOf(items: readonly AppendItem[]): FilteredEvent[] {
-  return items.flatMap(({ aggregate: aggregateType = 'customer', events, expected }) => {
+  const filtered: FilteredEvent[] = [];
+  for (const { aggregate: aggregateType = 'customer', events, expected } of items) {
+    if (expected === IMPOSSIBLE_REVISION) continue;
     const all: readonly NewEvent[] = Array.isArray(events) ? events : [events];
-    return expected === IMPOSSIBLE_REVISION
-      ? []
-      : all.map(({ type }) => ({ aggregateType, type, isImported: true }));
-  });
+    for (const { type } of all) filtered.push({ aggregateType, type, isImported: true });
+  }
+  return filtered;
 }

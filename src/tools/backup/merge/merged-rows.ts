@@ -75,7 +75,7 @@ async function* rowsInFiles(
   for (const part of backup.manifest.parts) {
     if (window !== undefined && (part.end <= window.first || part.start > window.last)) continue;
     for await (const rows of readRows(backup, part, window))
-      yield rows.filter(({ hash }) => isWithin(window, hash));
+      yield window === undefined ? rows : rows.filter(({ hash }) => isWithin(window, hash));
   }
 }
 
