@@ -72,7 +72,8 @@ describe('a recovery of a data directory', () => {
     const kept = accepted.findings.at(-1)!;
     expect(kept).toMatchObject({ severity: 'note', where: expect.stringContaining('store-damaged-2') });
     expect(await readFile(join(kept.where, log))).toEqual(content);
-    expect(await orderIds()).toEqual(['1']);
+    // The write-ahead log still had the rows of LevelDB's damaged batch.
+    expect(await orderIds()).toEqual(['1', '2']);
     expect(await recoverQuietly(false)).toMatchObject({ healthy: true, findings: [] });
   });
 

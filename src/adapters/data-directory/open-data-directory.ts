@@ -126,7 +126,9 @@ function freeBytesOf(directory: string): number {
 async function hasRoomToReopen(store: string): Promise<boolean> {
   try {
     const { bavail, bsize } = await statfs(store);
-    return bavail * bsize >= 2 * (await writeAheadBytes(store)) + ROOM_RESERVE_BYTES;
+    const levelLogBytes = await sizeOfFiles(store, (name) => name.endsWith('.log'));
+    const segmentBytes = await sizeOfFiles(store, (name) => SEGMENT_NAMES.includes(name));
+    return bavail * bsize >= 2 * levelLogBytes + segmentBytes + ROOM_RESERVE_BYTES;
   } catch (thrown) {
     // The check itself needs a file descriptor.
     if (systemFailureOf(thrown)?.kind === 'outOfFiles') return false;
@@ -134,10 +136,8 @@ async function hasRoomToReopen(store: string): Promise<boolean> {
   }
 }
 
-async function writeAheadBytes(store: string): Promise<number> {
-  const names = (await readdir(store)).filter(
-    (name) => name.endsWith('.log') || SEGMENT_NAMES.includes(name),
-  );
+async function sizeOfFiles(store: string, isCounted: (name: string) => boolean): Promise<number> {
+  const names = (await readdir(store)).filter(isCounted);
   const sizes = await Promise.all(names.map(async (name) => (await stat(join(store, name))).size));
   return sizes.reduce((sum, size) => sum + size, 0);
 }

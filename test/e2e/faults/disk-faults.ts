@@ -1,7 +1,8 @@
-import { readdirSync, rmSync, statSync, truncateSync } from 'node:fs';
+import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { damageSomewhere, dataFileNames } from '../../support/leveldb-files.js';
+import { damageSomewhere } from '../../support/leveldb-files.js';
 import type { LocalNode } from '../../support/local-cluster.js';
+import { changeRecord, latestRecords } from '../../support/segment-files.js';
 import { fillDisk } from '../../support/small-disk.js';
 import { waitUntil } from '../../support/wait-until.js';
 import type { Fault, Scene } from './fault.js';
@@ -14,6 +15,7 @@ const TORN_BYTES_MAX = 512;
 /** Of one node, which is down meanwhile. */
 export const DISK_FAULTS: readonly Fault[] = [
   whileDown('torn tail of the write-ahead log', tearTail),
+  whileDown('flipped bit in the write-ahead log', flipInLog),
   whileDown('flipped bit', (store, scene) => hurt(store, scene, 'flipped bit')),
   whileDown('page of zeros', (store, scene) => hurt(store, scene, 'page of zeros')),
   {
@@ -89,10 +91,16 @@ async function hurt(
 }
 
 async function tearTail(store: string, { random }: Scene): Promise<string> {
-  const logs = (await dataFileNames(store)).filter((name) => name.endsWith('.log'));
-  const file = join(store, logs.at(-1)!);
-  const { size } = statSync(file);
-  const tornBytes = Math.min(size, random.between(1, TORN_BYTES_MAX));
-  truncateSync(file, size - tornBytes);
-  return `${tornBytes} bytes torn off ${logs.at(-1)}`;
+  const last = (await latestRecords(store)).at(-1)!;
+  const tornBytes = Math.min(last.sizeBytes, random.between(1, TORN_BYTES_MAX));
+  await changeRecord(last, (record) => record.fill(0, record.length - tornBytes));
+  return `${tornBytes} bytes torn off record ${last.sequence}`;
+}
+
+async function flipInLog(store: string, { random }: Scene): Promise<string> {
+  const chosen = random.pick(await latestRecords(store));
+  await changeRecord(chosen, (record) => {
+    record[random.below(record.length)]! ^= 1 << random.below(8);
+  });
+  return `a flipped bit in record ${chosen.sequence}`;
 }
