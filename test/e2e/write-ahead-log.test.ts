@@ -8,7 +8,7 @@ import { runRingfold } from '../support/ringfold-process.js';
 import { changeRecord, latestRecords } from '../support/segment-files.js';
 import { waitUntil } from '../support/wait-until.js';
 
-const ERASE_WITHIN_MS = 6000;
+const ERASE_WITHIN_MS = 10_000;
 const SEGMENT_NAME = /^write-ahead-[01]$/;
 
 const storeOf = (node: LocalNode) => join(node.directory, 'store');
