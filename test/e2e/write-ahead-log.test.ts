@@ -53,8 +53,8 @@ describe('a node that is killed', () => {
     await node.restart();
     expect(await tagsOf(node.client, 'ada')).toEqual(['the-last-one']);
     for (const customerId of customerIds) {
-      const { revision } = await node.client.get(customerId, { aggregate: 'activity' });
-      expect(revision, customerId).toBe(0n);
+      const lookup = await node.client.get(customerId, { aggregate: 'activity' });
+      expect(lookup, customerId).toMatchObject({ revision: 0n });
     }
   });
 
