@@ -34,9 +34,14 @@ export function checkedArguments<Result>(read: () => Result): Result {
   try {
     return read();
   } catch (thrown) {
-    if (thrown instanceof RingfoldError) throw thrown;
-    throw invalid(`an argument cannot be read: ${reasonOf(thrown)}`, thrown);
+    throw argumentError(thrown);
   }
+}
+
+/** The error for anything that was thrown while arguments were read. */
+export function argumentError(thrown: unknown): RingfoldError {
+  if (thrown instanceof RingfoldError) return thrown;
+  return invalid(`an argument cannot be read: ${reasonOf(thrown)}`, thrown);
 }
 
 /** Describes any thrown value for a message. */

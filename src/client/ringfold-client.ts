@@ -17,7 +17,7 @@ import { getMany } from './calls/get-many.js';
 import { readHistories, restoreHistories } from './calls/histories.js';
 import { KeyedLock } from './calls/keyed-lock.js';
 import { getRequest, readRequest } from './calls/lookup-request.js';
-import { CALL_OPTIONS, prepareCall } from './calls/prepared-call.js';
+import { CALL_OPTIONS, checkRequest, prepareCall } from './calls/prepared-call.js';
 import { StreamReading } from './calls/read-events.js';
 import { callRemoval, removeRequest } from './calls/removal.js';
 import { appendResult, lookup } from './calls/results.js';
@@ -39,9 +39,9 @@ import type {
   ProjectionClient,
 } from './query-types.js';
 import { type CallBounds, callBounds } from './transport/call-bounds.js';
-import type { ClusterConnections, Route } from './transport/cluster-connections.js';
+import type { ClusterConnections } from './transport/cluster-connections.js';
 import { hedged } from './transport/hedge.js';
-import { callAt, exchangeWithOwner } from './transport/owner-calls.js';
+import { type CheckedRequest, callAt, callOwner, exchangeWithOwner } from './transport/owner-calls.js';
 import { withRetries } from './transport/retry.js';
 import type {
   AppendItem,
@@ -115,25 +115,25 @@ export class RingfoldClient implements Client {
     return undefined;
   }
 
-  async append(
+  // `append` and `get` are not async, which would add promises to every call.
+  append(
     customerId: string,
     events: NewEvent | readonly NewEvent[],
     options: AppendOptions = {},
   ): Promise<AppendResult> {
-    const { nodes, deadlineMs } = this;
-    const { bounds, attempt } = prepareCall({
-      options,
-      known: APPEND_OPTIONS,
-      deadlineMs,
-      request: () => {
+    try {
+      const checked = checkRequest(options, APPEND_OPTIONS, this.deadlineMs, () => {
         const { aggregate, appendId, expected } = options;
         return CUSTOMER_STORE_SERVICE.append.requestSerialize(
           appendRequest({ customerId, events, aggregate, appendId, expected }),
         );
-      },
-      send: (request, within) => exchangeWithOwner(nodes, customerId, 'append', request, within),
-    });
-    return appendResult(await withRetries(nodes, bounds, attempt), options.appendId);
+      });
+      return callOwner(this.nodes, customerId, 'append', checked, (result) =>
+        appendResult(result, options.appendId),
+      );
+    } catch (thrown) {
+      return Promise.reject(thrown);
+    }
   }
 
   async write(customerId: string, changes: CustomerChanges, options?: WriteOptions): Promise<WriteResult> {
@@ -145,36 +145,30 @@ export class RingfoldClient implements Client {
     return appendMany(this.nodes, items, bounds);
   }
 
-  // Not async, which would add a promise to every lookup.
   get<State = unknown>(customerId: string, options: GetOptions = {}): Promise<Lookup<State>> {
     try {
-      return this.lookUp(customerId, options).then(lookup<State>);
+      const checked = checkRequest(options, GET_OPTIONS, this.deadlineMs, () => {
+        checkHedging(options);
+        return CUSTOMER_STORE_SERVICE.get.requestSerialize(getRequest(customerId, options));
+      });
+      if (isLinearizable(options)) return callOwner(this.nodes, customerId, 'get', checked, lookup<State>);
+      return this.getFromReplica(customerId, checked, options.hedgeAfterMs).then(lookup<State>);
     } catch (thrown) {
       return Promise.reject(thrown);
     }
   }
 
-  /** @throws INVALID_ARGUMENT, synchronously */
-  private lookUp(customerId: string, options: GetOptions): Promise<GetResult> {
-    const { nodes, deadlineMs } = this;
-    const { bounds, attempt } = prepareCall({
-      options,
-      known: GET_OPTIONS,
-      deadlineMs,
-      request: () => {
-        checkHedging(options);
-        return CUSTOMER_STORE_SERVICE.get.requestSerialize(getRequest(customerId, options));
-      },
-      send: (request, within) => {
-        const ask = (bounds: CallBounds, route: Route) =>
-          exchangeWithOwner(nodes, customerId, 'get', request, bounds, route);
-        if (isLinearizable(options)) return ask(within, nodes.routeTo(customerId));
-        const askReplica = (bounds: CallBounds) => ask(bounds, nodes.routeToReplica(customerId));
-        const { hedgeAfterMs } = options;
-        return hedgeAfterMs === undefined ? askReplica(within) : hedged(hedgeAfterMs, within, askReplica);
-      },
-    });
-    return withRetries(nodes, bounds, attempt);
+  private getFromReplica(
+    customerId: string,
+    { request, bounds }: CheckedRequest,
+    hedgeAfterMs: number | undefined,
+  ): Promise<GetResult> {
+    const { nodes } = this;
+    const ask = (within: CallBounds) =>
+      exchangeWithOwner(nodes, customerId, 'get', request, within, nodes.routeToReplica(customerId));
+    return withRetries(nodes, bounds, () =>
+      hedgeAfterMs === undefined ? ask(bounds) : hedged(hedgeAfterMs, bounds, ask),
+    );
   }
 
   async getMany<State = unknown>(

@@ -5,6 +5,7 @@ import { CUSTOMER_STORE_SERVICE } from '../../src/api/customer-store-service.js'
 import { ExchangeStream } from '../../src/client/transport/exchange-stream.js';
 import type { CallContext, CustomerStore, GetRequest, GetResult } from '../../src/core/customer-store.js';
 import { RingfoldError } from '../../src/core/errors.js';
+import { promised } from '../../src/lib/reply.js';
 import { ExchangePipe } from '../support/exchange-pipe.js';
 import { serveExchange } from '../support/served-exchange.js';
 import { aGet } from '../support/store-requests.js';
@@ -89,7 +90,9 @@ async function run(all: readonly Step[], delays: readonly number[]): Promise<voi
     const request = CUSTOMER_STORE_SERVICE.get.requestSerialize(aGet(customerId));
     const bounds = { deadlineAtMs: Number.POSITIVE_INFINITY, ...(signal && { signal }) };
     try {
-      const result = await stream.call({ kind: 'get', customerId, request, passOn: false }, bounds);
+      const result = await promised<GetResult>((reply) =>
+        stream.send({ kind: 'get', customerId, request, passOn: false }, bounds, reply),
+      );
       const told = result.status === 'found' ? Buffer.from(result.state).toString() : result.status;
       if (told !== customerId) wrong.push(`${customerId} was told ${told}`);
     } catch (thrown) {

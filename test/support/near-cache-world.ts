@@ -12,6 +12,7 @@ import type { CustomerStore, GetResult } from '../../src/core/customer-store.js'
 import { RingfoldError } from '../../src/core/errors.js';
 import { utf8Bytes } from '../../src/lib/bytes.js';
 import type { Prng } from '../../src/lib/prng.js';
+import { promised } from '../../src/lib/reply.js';
 import type { Partition } from '../../src/partition/partition.js';
 import { Interests } from '../../src/partition/read/interests.js';
 import { OpenCalls } from '../../src/server/call-environment.js';
@@ -147,7 +148,9 @@ class WorldConnection {
     });
   }
 
-  readonly exchange: Connection['exchange'] = (request, bounds) => this.exchanges.call(request, bounds);
+  readonly send: Connection['send'] = (request, bounds, reply) => this.exchanges.send(request, bounds, reply);
+  readonly exchange: Connection['exchange'] = (request, bounds) =>
+    promised((reply) => this.send(request, bounds, reply));
 
   break(): void {
     this.breakStream();

@@ -1,10 +1,21 @@
 import { EventEmitter } from 'node:events';
 import type { Client } from '@grpc/grpc-js';
 import { beforeEach, describe, expect, it } from 'vitest';
-import type { EncodedExchangeFrame, ExchangeAnswer } from '../../src/api/exchange.js';
-import { ExchangeStream, UNDER_WAY_MAX } from '../../src/client/transport/exchange-stream.js';
+import type {
+  EncodedExchangeFrame,
+  ExchangeAnswer,
+  ExchangeKind,
+  ExchangeResults,
+} from '../../src/api/exchange.js';
+import type { CallBounds } from '../../src/client/transport/call-bounds.js';
+import {
+  type ExchangeRequest,
+  ExchangeStream,
+  UNDER_WAY_MAX,
+} from '../../src/client/transport/exchange-stream.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import { NO_BYTES } from '../../src/lib/bytes.js';
+import { promised } from '../../src/lib/reply.js';
 import { waitUntil } from '../support/wait-until.js';
 
 /** A node's side of a stream that answers when told, if at all. */
@@ -70,10 +81,13 @@ beforeEach(() => {
   stream = new ExchangeStream(client, () => new RingfoldError('UNAVAILABLE', 'broken'), cache);
 });
 
+const send = <Kind extends ExchangeKind>(request: ExchangeRequest<Kind>, bounds: CallBounds) =>
+  promised<ExchangeResults[Kind]>((reply) => stream.send(request, bounds, reply));
+
 const get = async (signal?: AbortSignal) => {
   const request = { kind: 'get', customerId: 'ada', request: Buffer.alloc(3), passOn: false } as const;
   const bounds = { deadlineAtMs: Number.POSITIVE_INFINITY, ...(signal && { signal }) };
-  const result = await stream.call(request, bounds);
+  const result = await send(request, bounds);
   return result.status === 'found' ? Buffer.from(result.state).toString() : result.status;
 };
 
@@ -126,12 +140,10 @@ describe('a call that was given up', () => {
 
 describe('a node that does not answer', () => {
   const ask = (kind: 'get' | 'append', passOn: boolean, customerId = 'ada') =>
-    stream
-      .call({ kind, customerId, request: NO_BYTES, passOn }, { deadlineAtMs: Number.POSITIVE_INFINITY })
-      .then(
-        () => 'answered',
-        ({ code }) => code as string,
-      );
+    send({ kind, customerId, request: NO_BYTES, passOn }, { deadlineAtMs: Number.POSITIVE_INFINITY }).then(
+      () => 'answered',
+      ({ code }) => code as string,
+    );
   const notNow = () => new RingfoldError('UNAVAILABLE', 'not now');
 
   it('is silent from when it was asked until it says something, and not while it owes nothing', async () => {
@@ -227,7 +239,7 @@ describe('many answers in one message', () => {
   it('are told even when deadlines pass before all of them were', async () => {
     const deadlineAtMs = performance.now() + 100;
     const request = { kind: 'get', customerId: 'ada', request: Buffer.alloc(3), passOn: false } as const;
-    const all = Array.from({ length: COUNT }, () => stream.call(request, { deadlineAtMs }));
+    const all = Array.from({ length: COUNT }, () => send(request, { deadlineAtMs }));
     const settled = Promise.allSettled(all);
     await waitUntil(() => nodeSides[0]?.ids.length === COUNT, 'all sent');
     nodeSides[0]!.answerAll();

@@ -16,7 +16,8 @@ export function answer<Fields extends object>(fields: Fields): Fields {
   return Object.setPrototypeOf(fields, Answer.prototype);
 }
 
-/** Faster to build than with `answer`, because lookups are the most common call. */
+// The results of the two most common calls have classes, which are faster to build than with `answer`.
+
 export class FoundLookup<State> extends Answer {
   readonly status = 'found';
   readonly state: State;
@@ -35,5 +36,28 @@ export class FoundLookup<State> extends Answer {
   }
 }
 
+export class Appended extends Answer {
+  readonly firstRevision: bigint;
+  readonly lastRevision: bigint;
+  readonly sessionToken: string;
+  readonly repeated: boolean;
+  readonly beganStream: boolean;
+
+  constructor(
+    firstRevision: bigint,
+    lastRevision: bigint,
+    sessionToken: string,
+    repeated: boolean,
+    beganStream: boolean,
+  ) {
+    super();
+    this.firstRevision = firstRevision;
+    this.lastRevision = lastRevision;
+    this.sessionToken = sessionToken;
+    this.repeated = repeated;
+    this.beganStream = beganStream;
+  }
+}
+
 // Their constructor is then `Object`, which many equality checks require.
-for (const { prototype } of [Answer, FoundLookup]) Reflect.deleteProperty(prototype, 'constructor');
+for (const { prototype } of [Answer, FoundLookup, Appended]) Reflect.deleteProperty(prototype, 'constructor');

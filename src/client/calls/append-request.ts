@@ -52,26 +52,36 @@ export function aggregateType(aggregate: string | undefined): string {
 
 /** A plain loop: `map` skips holes, and `Array.from` takes as long as all the rest. */
 function proposedEvents(events: readonly NewEvent[]): ProposedEvent[] {
-  const proposed: ProposedEvent[] = [];
-  for (let at = 0; at < events.length; at++) proposed.push(proposedEvent(events[at] as NewEvent, at));
+  const proposed: ProposedEvent[] = new Array(events.length);
+  for (let at = 0; at < events.length; at++)
+    proposed[at] = proposedEvent(events[at] as NewEvent, at === 0 ? FIRST_PLACES : placesOf(at));
   return proposed;
 }
 
 const EVENT_FIELDS = ['type', 'data', 'version', 'metadata', 'occurredAt'];
 
-function proposedEvent(event: NewEvent, at: number): ProposedEvent {
-  const place = `events[${at}]`;
+/** How errors name an event and its fields. */
+function placesOf(at: number) {
+  const event = `events[${at}]`;
+  return { event, type: `${event}.type`, data: `${event}.data`, metadata: `${event}.metadata` };
+}
+
+/** Built once, because most appends have one event. */
+const FIRST_PLACES = placesOf(0);
+
+function proposedEvent(event: NewEvent, places: typeof FIRST_PLACES): ProposedEvent {
+  const place = places.event;
   if (typeof event !== 'object' || event === null) {
     throw invalid(`${place} must be an object like { type, data }, not ${shown(event)}`);
   }
   checkFieldNames(event, EVENT_FIELDS, place);
-  checkText(event.type, `${place}.type`);
+  checkText(event.type, places.type);
   checkEventType(event.type);
   return {
     type: event.type,
     version: eventVersion(event.version, place),
-    data: jsonBytes(event.data, `${place}.data`),
-    metadata: metadataBytes(event.metadata, `${place}.metadata`),
+    data: jsonBytes(event.data, places.data),
+    metadata: metadataBytes(event.metadata, places.metadata),
     occurredAtMs:
       event.occurredAt === undefined ? undefined : timeMs(event.occurredAt, `${place}.occurredAt`),
   };

@@ -6,7 +6,7 @@ import { utf8Text } from '../../lib/bytes.js';
 import { parseKeepingDigits } from '../../lib/exact-json.js';
 import { checkOneOf, checkText, reasonOf } from '../check-arguments.js';
 import type { ClusterConnections } from '../transport/cluster-connections.js';
-import { exchangeWithOwner } from '../transport/owner-calls.js';
+import { callOwner, exchangeWithOwner } from '../transport/owner-calls.js';
 import { withRetries } from '../transport/retry.js';
 import type {
   CustomerChanges,
@@ -23,7 +23,7 @@ import type {
 } from '../value-types.js';
 import { answer } from './answer.js';
 import { freshness } from './lookup-request.js';
-import { CALL_OPTIONS, prepareCall } from './prepared-call.js';
+import { CALL_OPTIONS, checkRequest, prepareCall } from './prepared-call.js';
 import { isCallersRepeat } from './results.js';
 import { writeRequest } from './write-request.js';
 
@@ -132,16 +132,13 @@ export class CustomerValues implements Values {
     options: WriteOptions,
     known: readonly string[],
   ): Promise<domain.WriteResult> {
-    const { nodes, deadlineMs } = this;
-    const { bounds, attempt } = prepareCall({
-      ...{ options, known, deadlineMs },
-      request: () =>
-        CUSTOMER_STORE_SERVICE.write.requestSerialize(writeRequest(customerId, changes(), options.appendId)),
-      send: (request, within) => exchangeWithOwner(nodes, customerId, 'write', request, within),
+    const checked = checkRequest(options, known, this.deadlineMs, () =>
+      CUSTOMER_STORE_SERVICE.write.requestSerialize(writeRequest(customerId, changes(), options.appendId)),
+    );
+    return await callOwner(this.nodes, customerId, 'write', checked, (result) => {
+      this.session?.record(result.sessionToken);
+      return { ...result, repeated: isCallersRepeat(result, options.appendId) };
     });
-    const result = await withRetries(nodes, bounds, attempt);
-    this.session?.record(result.sessionToken);
-    return { ...result, repeated: isCallersRepeat(result, options.appendId) };
   }
 
   private async read(
@@ -153,7 +150,8 @@ export class CustomerValues implements Values {
     const { nodes, deadlineMs, session } = this;
     let wanted = options;
     const { bounds, attempt } = prepareCall({
-      ...{ options, deadlineMs },
+      options,
+      deadlineMs,
       known: session === undefined ? known : known.filter((name) => !FRESHNESS_OPTIONS.includes(name)),
       request: () => {
         checkText(customerId, 'the customer id');

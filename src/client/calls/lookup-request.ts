@@ -77,6 +77,8 @@ function notModifiedSince(since: GetOptions['notModifiedSince']): GetRequest['no
   };
 }
 
+const CONSISTENCIES: readonly Consistency[] = ['linearizable', 'session', 'eventual'];
+
 /** The default consistency is `session` with a token, and `linearizable` without. */
 export function freshness(options: {
   consistency?: Consistency | undefined;
@@ -88,6 +90,6 @@ export function freshness(options: {
   const { sessionToken = '' } = options;
   checkText(sessionToken, 'sessionToken');
   const consistency = options.consistency ?? (sessionToken === '' ? 'linearizable' : 'session');
-  checkOneOf(consistency, ['linearizable', 'session', 'eventual'], 'consistency');
+  checkOneOf(consistency, CONSISTENCIES, 'consistency');
   return { consistency, sessionToken };
 }

@@ -1,6 +1,7 @@
 import { checkRequestSize } from '../../codec/wire/checks.js';
-import { checkedArguments, checkOptionNames } from '../check-arguments.js';
+import { argumentError, checkOptionNames } from '../check-arguments.js';
 import { type CallBounds, callBounds } from '../transport/call-bounds.js';
+import type { CheckedRequest } from '../transport/owner-calls.js';
 import type { CallOptions } from '../types.js';
 
 /** The options that every call takes. */
@@ -31,11 +32,24 @@ export function prepareCall<Response>({
   request,
   send,
 }: CallToPrepare<Response>): PreparedCall<Response> {
-  return checkedArguments(() => {
+  const checked = checkRequest(options, known, deadlineMs, request);
+  return { bounds: checked.bounds, attempt: () => send(checked.request, checked.bounds) };
+}
+
+/** The checks of `prepareCall`, for a call that `callOwner` sends. @throws INVALID_ARGUMENT, REQUEST_TOO_LARGE */
+export function checkRequest(
+  options: CallOptions,
+  known: readonly string[],
+  deadlineMs: number,
+  encode: () => Buffer,
+): CheckedRequest {
+  try {
     checkOptionNames(options, known);
-    const encoded = request();
+    const request = encode();
     const bounds = callBounds(options, deadlineMs);
-    checkRequestSize(encoded);
-    return { bounds, attempt: () => send(encoded, bounds) };
-  });
+    checkRequestSize(request);
+    return { request, bounds };
+  } catch (thrown) {
+    throw argumentError(thrown);
+  }
 }

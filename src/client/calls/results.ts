@@ -2,7 +2,7 @@ import type * as domain from '../../core/customer-store.js';
 import { parseKeepingDigits } from '../../lib/exact-json.js';
 import { uuidText } from '../../lib/uuid.js';
 import type { AppendResult, Lookup, RecordedEvent } from '../types.js';
-import { answer, FoundLookup } from './answer.js';
+import { Appended, answer, FoundLookup } from './answer.js';
 import { parsedJson } from './json-bytes.js';
 
 /** Converts results to their public form: revisions as bigint, times as Date, data as parsed values. */
@@ -15,15 +15,15 @@ export function isCallersRepeat({ repeated }: { repeated: boolean }, givenId: st
 /** @param givenId the caller's append id */
 export function appendResult(result: domain.AppendResult, givenId?: string): AppendResult {
   const { sessionToken, beganStream = false, filteredEvents } = result;
-  const appended: AppendResult = {
-    firstRevision: BigInt(result.firstRevision),
-    lastRevision: BigInt(result.lastRevision),
+  const appended: AppendResult = new Appended(
+    BigInt(result.firstRevision),
+    BigInt(result.lastRevision),
     sessionToken,
-    repeated: isCallersRepeat(result, givenId),
+    isCallersRepeat(result, givenId),
     beganStream,
-  };
+  );
   if (filteredEvents !== undefined) appended.filteredEvents = filteredEvents;
-  return answer(appended);
+  return appended;
 }
 
 /** The caller's `State` type is not checked. */

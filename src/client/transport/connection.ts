@@ -13,6 +13,7 @@ import type { ExchangeKind, ExchangeResults } from '../../api/exchange.js';
 import type { Method } from '../../codec/method.js';
 import { RingfoldError } from '../../core/errors.js';
 import { formatHostPort, type HostPort } from '../../lib/host-port.js';
+import { promised, type Reply } from '../../lib/reply.js';
 import { type CallBounds, endOf, remainingMs } from './call-bounds.js';
 import { CallsUnderWay, closedError, type Pauses } from './calls-under-way.js';
 import { CHANNEL_OPTIONS } from './channel-options.js';
@@ -154,10 +155,22 @@ export class Connection implements Pauses {
     request: ExchangeRequest<Kind>,
     bounds: CallBounds,
   ): Promise<ExchangeResults[Kind]> {
+    return promised((reply) => this.send(request, bounds, reply));
+  }
+
+  /** As `exchange`, with a reply as `ExchangeStream.send` takes it. */
+  send<Kind extends ExchangeKind>(
+    request: ExchangeRequest<Kind>,
+    bounds: CallBounds,
+    reply: Reply<ExchangeResults[Kind]>,
+  ): void {
     const { closedBy } = this.underWay;
-    if (closedBy !== undefined) return Promise.reject(closedBy);
+    if (closedBy !== undefined) {
+      reply.reject(closedBy);
+      return;
+    }
     this.exchanges ??= this.newExchanges();
-    return this.exchanges.call(request, bounds);
+    this.exchanges.send(request, bounds, reply);
   }
 
   /**

@@ -9,6 +9,7 @@ import {
 } from '../../api/exchange.js';
 import { RingfoldError } from '../../core/errors.js';
 import { NO_BYTES } from '../../lib/bytes.js';
+import type { Reply } from '../../lib/reply.js';
 import { SlotTable } from '../../lib/slot-table.js';
 import { TimeSlices } from '../../lib/time-slices.js';
 import { type CallBounds, endOf, remainingMs } from './call-bounds.js';
@@ -67,8 +68,7 @@ class Call implements EncodedCall {
   readonly passOn: boolean;
   readonly watch: number | undefined;
   readonly bounds: CallBounds;
-  readonly resolve: (result: ExchangeResults[ExchangeKind]) => void;
-  readonly reject: (error: RingfoldError) => void;
+  readonly reply: Reply<ExchangeResults[ExchangeKind]>;
   onAbort: (() => void) | undefined = undefined;
   /** Ids on the stream begin at 1. A call has none until it is sent. */
   id = NOT_SENT;
@@ -80,8 +80,7 @@ class Call implements EncodedCall {
   constructor(
     { kind, customerId, request, passOn, watch }: ExchangeRequest<ExchangeKind>,
     bounds: CallBounds,
-    resolve: Call['resolve'],
-    reject: Call['reject'],
+    reply: Call['reply'],
   ) {
     this.kind = kind;
     this.customerId = customerId;
@@ -89,8 +88,7 @@ class Call implements EncodedCall {
     this.passOn = passOn;
     this.watch = watch;
     this.bounds = bounds;
-    this.resolve = resolve;
-    this.reject = reject;
+    this.reply = reply;
   }
 }
 
@@ -138,31 +136,34 @@ export class ExchangeStream {
   }
 
   /**
-   * One attempt.
-   * @throws the node's error; UNAVAILABLE if the stream broke, and then the call may or may not have been executed;
-   * RESOURCE_EXHAUSTED, DEADLINE_EXCEEDED, CANCELLED
+   * One attempt. It fails with the node's error; with UNAVAILABLE if the stream broke, and then the call may or may not
+   * have been executed; or with RESOURCE_EXHAUSTED, DEADLINE_EXCEEDED or CANCELLED.
+   * @param reply is called while the stream goes through its calls, so it must not send another one at once
    */
-  call<Kind extends ExchangeKind>(
+  send<Kind extends ExchangeKind>(
     request: ExchangeRequest<Kind>,
     bounds: CallBounds,
-  ): Promise<ExchangeResults[Kind]> {
-    const end = endOf(bounds);
-    if (end !== undefined) return Promise.reject(end);
+    reply: Reply<ExchangeResults[Kind]>,
+  ): void {
     const { length } = request.request;
-    if (this.waitingCount >= EXCHANGE_QUEUE_MAX || this.requestBytes + length > EXCHANGE_BYTES_MAX)
-      return Promise.reject(queueFull());
-    return new Promise<ExchangeResults[Kind]>((resolve, reject) => {
-      const call = new Call(request, bounds, resolve as Call['resolve'], reject);
-      if (bounds.signal !== undefined) {
-        call.onAbort = () => this.giveUp(call);
-        onAbort(bounds.signal, call.onAbort);
-      }
-      this.queue.push(call);
-      this.liveCount++;
-      this.requestBytes += length;
-      this.watchDeadline(bounds.deadlineAtMs);
-      this.scheduleFlush();
-    });
+    const isFull = this.waitingCount >= EXCHANGE_QUEUE_MAX || this.requestBytes + length > EXCHANGE_BYTES_MAX;
+    const refusal = endOf(bounds) ?? (isFull ? queueFull() : undefined);
+    if (refusal !== undefined) {
+      reply.reject(refusal);
+      return;
+    }
+    const call = new Call(request, bounds, reply);
+    if (bounds.signal !== undefined) this.watchSignal(call, bounds.signal);
+    this.queue.push(call);
+    this.liveCount++;
+    this.requestBytes += length;
+    this.watchDeadline(bounds.deadlineAtMs);
+    this.scheduleFlush();
+  }
+
+  private watchSignal(call: Call, signal: AbortSignal): void {
+    call.onAbort = () => this.giveUp(call);
+    onAbort(signal, call.onAbort);
   }
 
   get callCount(): number {
@@ -199,13 +200,15 @@ export class ExchangeStream {
     for (const call of [...this.sent.values(), ...this.queue]) {
       if (call.isOver || !isConcerned(call)) continue;
       this.cancel(call);
-      call.reject(error());
+      call.reply.reject(error());
     }
   }
 
   /** Ends the stream if it is idle. The next call opens another one. */
   rest(): void {
-    if (this.liveCount === 0) this.dropStream()?.end();
+    if (this.liveCount > 0) return;
+    this.stopTimer();
+    this.dropStream()?.end();
   }
 
   /** Calls in progress fail with the error, unless their answers have arrived. */
@@ -306,10 +309,11 @@ export class ExchangeStream {
     const call = this.sent.remove(answer.id - 1);
     if (call === undefined || call.isOver) return;
     this.forget(call);
-    if (answer.kind === 'error') call.reject(answer.error);
-    else if (answer.kind === call.kind) call.resolve(answer.result);
-    else if (call.kind === 'watch' && answer.kind === 'get') call.resolve({ found: answer.result, epoch: 0 });
-    else call.reject(new RingfoldError('INTERNAL', `a ${call.kind} was answered by a ${answer.kind}`));
+    if (answer.kind === 'error') call.reply.reject(answer.error);
+    else if (answer.kind === call.kind) call.reply.resolve(answer.result);
+    else if (call.kind === 'watch' && answer.kind === 'get')
+      call.reply.resolve({ found: answer.result, epoch: 0 });
+    else call.reply.reject(new RingfoldError('INTERNAL', `a ${call.kind} was answered by a ${answer.kind}`));
   }
 
   private broken(stream: Stream, status: StatusObject): void {
@@ -333,18 +337,19 @@ export class ExchangeStream {
   private failAll(error: RingfoldError): void {
     const calls = [...this.sent.values(), ...this.queue];
     this.dropStream();
+    this.stopTimer();
     this.queue = [];
     for (const call of calls) {
       if (call.isOver) continue;
       this.forget(call);
-      call.reject(error);
+      call.reply.reject(error);
     }
   }
 
   private giveUp(call: Call): void {
     if (call.isOver) return;
     this.cancel(call);
-    call.reject(
+    call.reply.reject(
       endOf(call.bounds) ?? new RingfoldError('DEADLINE_EXCEEDED', 'no answer before the deadline'),
     );
   }
@@ -367,11 +372,11 @@ export class ExchangeStream {
     this.requestBytes -= call.request.length;
     call.request = NO_BYTES;
     if (call.onAbort !== undefined) call.bounds.signal!.removeEventListener('abort', call.onAbort);
-    if (this.liveCount === 0) this.stopTimer();
   }
 
   // ---- one timer for all deadlines, at the next one
 
+  /** The timer outlives its call. Otherwise a caller that makes one call at a time would pay for a timer each time. */
   private watchDeadline(atMs: number): void {
     if (atMs === Number.POSITIVE_INFINITY || (this.timer !== undefined && this.timer.atMs <= atMs)) return;
     this.stopTimer();

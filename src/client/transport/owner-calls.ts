@@ -1,36 +1,118 @@
 import type { ExchangeKind, ExchangeResults } from '../../api/exchange.js';
 import { RingfoldError } from '../../core/errors.js';
+import { type Reply, relay } from '../../lib/reply.js';
 import type { CallBounds } from './call-bounds.js';
 import type { ClusterConnections, Route } from './cluster-connections.js';
 import type { CalledMethod, Connection } from './connection.js';
+import type { ExchangeRequest } from './exchange-stream.js';
+import { retryAfter } from './retry.js';
+
+/** A request that has passed every check that is possible before sending. */
+export interface CheckedRequest {
+  readonly request: Buffer;
+  readonly bounds: CallBounds;
+}
 
 /**
- * One attempt at the customer's owner, over the multiplexed stream. A former owner names the new one, which is asked at
- * once. If the owner cannot be reached, another node forwards the call.
+ * Calls the customer's owner over the multiplexed stream, with retries. A call whose first attempt succeeds costs one
+ * promise.
+ * @param publish converts the node's result to the caller's
+ * @throws RingfoldError
+ */
+export function callOwner<Kind extends ExchangeKind, Result>(
+  nodes: ClusterConnections,
+  customerId: string,
+  kind: Kind,
+  { request, bounds }: CheckedRequest,
+  publish: (result: ExchangeResults[Kind]) => Result,
+): Promise<Result> {
+  const route = nodes.routeTo(customerId);
+  const call = { kind, customerId, request, passOn: route.isPassedOn };
+  return new Promise((resolve, reject) => {
+    const first = new FirstAttempt(nodes, call, bounds, route, publish, { resolve, reject });
+    route.connection.send(call, bounds, first);
+  });
+}
+
+class FirstAttempt<Kind extends ExchangeKind, Result> implements Reply<ExchangeResults[Kind]> {
+  private readonly nodes: ClusterConnections;
+  private readonly call: ExchangeRequest<Kind>;
+  private readonly bounds: CallBounds;
+  private readonly route: Route;
+  private readonly publish: (result: ExchangeResults[Kind]) => Result;
+  private readonly caller: Reply<Result>;
+
+  constructor(
+    nodes: ClusterConnections,
+    call: ExchangeRequest<Kind>,
+    bounds: CallBounds,
+    route: Route,
+    publish: (result: ExchangeResults[Kind]) => Result,
+    caller: Reply<Result>,
+  ) {
+    this.nodes = nodes;
+    this.call = call;
+    this.bounds = bounds;
+    this.route = route;
+    this.publish = publish;
+    this.caller = caller;
+  }
+
+  resolve(result: ExchangeResults[Kind]): void {
+    try {
+      this.caller.resolve(this.publish(result));
+    } catch (thrown) {
+      this.caller.reject(thrown);
+    }
+  }
+
+  reject(error: unknown): void {
+    const { nodes, call, bounds, route } = this;
+    const attempt = () => exchangeWithOwner(nodes, call.customerId, call.kind, call.request, bounds);
+    // The promise lets the stream finish its work before the next attempt is sent.
+    const later = Promise.reject(error)
+      .catch((thrown) => askNamedOwner(thrown, nodes, call, bounds, route))
+      .catch((thrown) => retryAfter(thrown, nodes, bounds, attempt))
+      .then(this.publish);
+    relay(later, this.caller);
+  }
+}
+
+/**
+ * One attempt at the customer's owner, over the multiplexed stream. If the owner cannot be reached, another node forwards
+ * the call.
  * @throws RingfoldError
  */
 export function exchangeWithOwner<Kind extends ExchangeKind>(
   nodes: ClusterConnections,
   customerId: string,
   kind: Kind,
-  request: Buffer,
+  request: Uint8Array,
   bounds: CallBounds,
   route: Route = nodes.routeTo(customerId),
 ): Promise<ExchangeResults[Kind]> {
-  const { connection, isPassedOn } = route;
-  // Every call passes here, so this avoids the cost of `await`.
-  return connection
-    .exchange({ kind, customerId, request, passOn: isPassedOn }, bounds)
-    .catch((thrown: unknown) => {
-      const error = RingfoldError.from(thrown);
-      const next = nodes.afterFailure(route, error);
-      if (next === undefined) throw error;
-      return next.connection
-        .exchange({ kind, customerId, request, passOn: next.isPassedOn }, bounds)
-        .catch((failure: RingfoldError) => {
-          nodes.recordFailure(next.connection, failure);
-          throw failure;
-        });
+  const call = { kind, customerId, request, passOn: route.isPassedOn };
+  return route.connection
+    .exchange(call, bounds)
+    .catch((thrown: unknown) => askNamedOwner(thrown, nodes, call, bounds, route));
+}
+
+/** A former owner names the new one, which is asked at once. @throws any other failure */
+function askNamedOwner<Kind extends ExchangeKind>(
+  thrown: unknown,
+  nodes: ClusterConnections,
+  call: ExchangeRequest<Kind>,
+  bounds: CallBounds,
+  route: Route,
+): Promise<ExchangeResults[Kind]> {
+  const error = RingfoldError.from(thrown);
+  const next = nodes.afterFailure(route, error);
+  if (next === undefined) throw error;
+  return next.connection
+    .exchange({ ...call, passOn: next.isPassedOn }, bounds)
+    .catch((failure: RingfoldError) => {
+      nodes.recordFailure(next.connection, failure);
+      throw failure;
     });
 }
 

@@ -30,15 +30,16 @@ export function withRetries<Result>(
   mayRepeat = isTransient,
 ): Promise<Result> {
   // Nearly all first attempts succeed, and then this costs almost nothing.
-  return attempt().catch((thrown: unknown) => repeat(pauses, bounds, attempt, mayRepeat, thrown));
+  return attempt().catch((thrown: unknown) => retryAfter(thrown, pauses, bounds, attempt, mayRepeat));
 }
 
-async function repeat<Result>(
+/** As `withRetries`, once the first attempt has failed. */
+export async function retryAfter<Result>(
+  firstThrown: unknown,
   pauses: Pauses,
   bounds: CallBounds,
   attempt: () => Promise<Result>,
-  mayRepeat: (error: RingfoldError) => boolean,
-  firstThrown: unknown,
+  mayRepeat = isTransient,
 ): Promise<Result> {
   let thrown = firstThrown;
   let reason: RingfoldError | undefined;

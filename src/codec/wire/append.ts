@@ -5,7 +5,7 @@ import { checkCustomerId } from '../../core/names.js';
 import { ringfold } from '../generated/messages.js';
 import { coding } from '../method.js';
 import { batchOfEncoded, itemsFromWire, type ListCodec, resultFromWire, resultToWire } from './batch.js';
-import { aggregateTypeOrDefault, checkItemCount, checkSpace } from './checks.js';
+import { aggregateTypeOrDefault, aggregateTypeToWire, checkItemCount, checkSpace } from './checks.js';
 import { proposedEventFromWire, proposedEventToWire } from './event.js';
 import { expectedRevisionFromWire, expectedRevisionToWire } from './expected-revision.js';
 
@@ -29,7 +29,7 @@ function appendRequestFromWire(message: ringfold.v1.AppendRequest): AppendReques
 function appendRequestToWire(request: AppendRequest): ringfold.v1.IAppendRequest {
   return {
     customerId: request.customerId,
-    aggregateType: request.aggregateType,
+    aggregateType: aggregateTypeToWire(request.aggregateType),
     appendId: request.appendId,
     expectedRevision: expectedRevisionToWire(request.expected),
     events: request.events.map(proposedEventToWire),

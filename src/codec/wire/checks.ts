@@ -11,6 +11,11 @@ export function aggregateTypeOrDefault(aggregateType: string): string {
   return aggregateType;
 }
 
+/** The default is left out, so the node need not decode it. */
+export function aggregateTypeToWire(aggregateType: string): string | undefined {
+  return aggregateType === DEFAULT_AGGREGATE_TYPE ? undefined : aggregateType;
+}
+
 /** The protocol reserves `space` for tenants, which the product does not have yet. */
 export function checkSpace(space: string): void {
   if (space !== '') {

@@ -4,7 +4,7 @@ import { checkCustomerId } from '../../core/names.js';
 import { ringfold } from '../generated/messages.js';
 import { coding } from '../method.js';
 import { batchOfEncoded, itemsFromWire, type ListCodec, resultFromWire, resultToWire } from './batch.js';
-import { aggregateTypeOrDefault, checkItemCount, checkSpace } from './checks.js';
+import { aggregateTypeOrDefault, aggregateTypeToWire, checkItemCount, checkSpace } from './checks.js';
 import { consistencyFromWire, consistencyToWire } from './consistency.js';
 
 const { Status } = ringfold.v1.GetResponse;
@@ -28,7 +28,7 @@ function getRequestToWire(request: GetRequest): ringfold.v1.IGetRequest {
   const { asOf, sessionToken } = request;
   return {
     customerId: request.customerId,
-    aggregateType: request.aggregateType,
+    aggregateType: aggregateTypeToWire(request.aggregateType),
     atRevision: asOf?.kind === 'revision' ? asOf.revision : undefined,
     atTimeMs: asOf?.kind === 'time' ? asOf.timeMs : undefined,
     notModifiedSince: request.notModifiedSince,

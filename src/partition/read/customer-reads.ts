@@ -12,6 +12,7 @@ import type {
   ReadRequest,
   RecordedEvent,
 } from '../../core/customer-store.js';
+import type { Aggregate } from '../../core/model/aggregate.js';
 import type { Model } from '../../core/model/model.js';
 import type { MarkedPosition } from '../../core/stream/history-marks.js';
 import { type FoldedState, headOf } from '../../core/stream/records.js';
@@ -59,11 +60,7 @@ export class CustomerReads {
     this.copy.checkServing();
     const barrier = this.barrierOf(request);
     if (barrier === undefined) return this.getApplied(request, hash, room);
-    return barrier.then(() => {
-      // A snapshot may have taken this copy's place meanwhile.
-      this.copy.checkServing();
-      return this.getApplied(request, hash, room);
-    });
+    return this.getAfter(barrier, request, hash, room);
   }
 
   values(
@@ -121,6 +118,20 @@ export class CustomerReads {
     if (!this.copy.keys.has(hash)) throw movedOn();
   }
 
+  // `get` and `getApplied` hold no closures, whose variables would be allocated for every cached lookup too.
+  private getAfter(
+    barrier: Promise<void>,
+    request: PlacedRead<GetRequest>,
+    hash: number,
+    room: AnswerRoom | undefined,
+  ): Promise<GetResult> {
+    return barrier.then(() => {
+      // A snapshot may have taken this copy's place meanwhile.
+      this.copy.checkServing();
+      return this.getApplied(request, hash, room);
+    });
+  }
+
   private getApplied(
     request: PlacedRead<GetRequest>,
     hash: number,
@@ -130,10 +141,19 @@ export class CustomerReads {
     this.copy.operations++;
     const { customerId, aggregateType, asOf } = request;
     const aggregate = this.model.aggregate(aggregateType);
-    if (asOf === undefined) {
-      const cached = this.lookups.cache.get(customerId, aggregateType);
-      if (cached?.current) return this.stateResult(request, cached, room);
-    }
+    const cached = asOf === undefined ? this.lookups.cache.get(customerId, aggregateType) : undefined;
+    return cached?.current
+      ? this.stateResult(request, cached, room)
+      : this.fold(request, aggregate, hash, room);
+  }
+
+  private fold(
+    request: PlacedRead<GetRequest>,
+    aggregate: Aggregate,
+    hash: number,
+    room: AnswerRoom | undefined,
+  ): GetResult | Promise<GetResult> {
+    const { customerId, asOf } = request;
     room?.check();
     const found = this.copy.guard(() =>
       this.lookups.find(customerAddress('', customerId, hash), aggregate, asOf),
