@@ -45,7 +45,10 @@ interface IndexOptions<Of extends Aggregate> {
    * unchanged.
    */
   normalize?: (text: string) => string;
-  /** The only events that change the keys. Other events then cost almost nothing. Default: all events. */
+  /**
+   * The only events that change the keys. Other events then cost almost nothing, and a build folds each stream only up
+   * to its last listed event. Default: all events.
+   */
   events?: readonly EventTypeOf<Of>[];
   /**
    * Declares that no two customers should share a key. An index cannot refuse an append, so a search still finds every

@@ -177,7 +177,7 @@ export class Feed {
         while (entries[end]?.index === entry.index && !isRemoval(entries[end]!)) end++;
         if (end - at > 1) this.passWrite(entries.slice(at, end) as TailCommit[], step);
         else if (!this.mayHoldWanted(entry.row) || this.isCutOff(entry)) this.position = after(entry.index);
-        else isWhole = this.passTailCommit({ commit: decodeCommit(entry.row), ...entry }, entry.index, step);
+        else isWhole = this.passTailCommit(placedOf(entry), entry.index, step);
       }
       if (!isWhole || step.isFull) return step;
     }
@@ -233,7 +233,7 @@ export class Feed {
     this.position = after(index);
     const wanted = sorted.flatMap((entry) => {
       if (this.isCutOff(entry)) return [];
-      const placed = { commit: decodeCommit(entry.row), ...entry };
+      const placed = placedOf(entry);
       return placed.commit.events.flatMap(({ type }, at) =>
         step.wants(entry.aggregateType, type) ? { placed, at } : [],
       );
@@ -367,7 +367,8 @@ export class Feed {
     const isRemoved = firstRevision < streamStart;
     const isShown = !isRemoved && this.hasAggregate(aggregateType);
     const isWanted = !isRemoved && commit.index > fromIndex && commit.index <= toIndex;
-    const skipped = isWanted && this.filter.inBulk ? commitsBefore(key, skippedRows, streamStart) : undefined;
+    const skipped =
+      isWanted && this.filter.inBulk ? this.commitsBefore(key, skippedRows, streamStart) : undefined;
     const placed = { customerId, aggregateType, firstRevision, commit, skipped };
     const last = scan?.last;
     const isLastStream = last?.customerId === customerId && last.aggregateType === aggregateType;
@@ -391,6 +392,20 @@ export class Feed {
     return true;
   }
 
+  /** Decodes the last of `rows`, as far as they are live commits of the stream of `next` and new to this feed. */
+  private commitsBefore(next: StreamKeyParts, rows: readonly Row[], streamStart: number): PlacedCommit[] {
+    const commits: PlacedCommit[] = [];
+    for (let at = rows.length - 1, end = next.firstRevision; at >= 0 && end > streamStart; at--) {
+      const { key, value } = rows[at]!;
+      if (indexOfCommit(value) <= this.position.fromIndex) break;
+      const { customerId, aggregateType, firstRevision } = parseStreamKey(key)!;
+      if (customerId !== next.customerId || aggregateType !== next.aggregateType) break;
+      commits.push({ customerId, aggregateType, firstRevision, commit: decodeCommit(value) });
+      end = firstRevision;
+    }
+    return commits.reverse();
+  }
+
   private hasAggregate(aggregateType: string): boolean {
     const { aggregateTypes } = this.filter;
     return aggregateTypes.size === 0 || aggregateTypes.has(aggregateType);
@@ -408,16 +423,8 @@ export class Feed {
   }
 }
 
-/** Decodes the last of `rows`, as far as they belong to the stream of `next` and are not below `streamStart`. */
-function commitsBefore(next: StreamKeyParts, rows: readonly Row[], streamStart: number): PlacedCommit[] {
-  const commits: PlacedCommit[] = [];
-  for (let at = rows.length - 1, end = next.firstRevision; at >= 0 && end > streamStart; at--) {
-    const { customerId, aggregateType, firstRevision } = parseStreamKey(rows[at]!.key)!;
-    if (customerId !== next.customerId || aggregateType !== next.aggregateType) break;
-    commits.push({ customerId, aggregateType, firstRevision, commit: decodeCommit(rows[at]!.value) });
-    end = firstRevision;
-  }
-  return commits.reverse();
+function placedOf({ customerId, aggregateType, firstRevision, row }: TailCommit): PlacedCommit {
+  return { customerId, aggregateType, firstRevision, commit: decodeCommit(row) };
 }
 
 function after(index: number): Cursor {

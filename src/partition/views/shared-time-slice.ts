@@ -1,7 +1,11 @@
 import { Queue } from '../../lib/queue.js';
 import type { Clock } from '../../ports/clock.js';
 
-/** Shares the event loop among the views of a node. All partitions together get one time slice per turn of the loop. */
+/**
+ * Shares the event loop among the views of a node. All partitions together get one time slice per turn of the loop,
+ * about as long as the rest of the turn. With a fixed slice they would fall behind the appends of a busy node, and then
+ * have to scan the store.
+ */
 export class SharedTimeSlice {
   private readonly clock: Pick<Clock, 'defer' | 'monotonicMs' | 'cpuMs'>;
   private readonly waiting = new Queue<() => void>();
@@ -16,7 +20,7 @@ export class SharedTimeSlice {
   next(): Promise<void> {
     return new Promise((resolve) => {
       this.waiting.push(resolve);
-      if (this.waiting.size === 1) this.clock.defer(() => this.give());
+      if (this.waiting.size === 1) this.giveNextTurn();
     });
   }
 
@@ -33,13 +37,19 @@ export class SharedTimeSlice {
     return this.clock.cpuMs?.() ?? this.clock.monotonicMs();
   }
 
-  private give(): void {
-    this.endsAtMs = this.clock.monotonicMs() + SLICE_MS;
+  private giveNextTurn(): void {
+    const othersBeginAtMs = Math.max(this.clock.monotonicMs(), this.endsAtMs);
+    this.clock.defer(() => this.give(this.clock.monotonicMs() - othersBeginAtMs));
+  }
+
+  private give(othersMs: number): void {
+    this.endsAtMs = this.clock.monotonicMs() + Math.min(Math.max(othersMs, SLICE_MS_MIN), SLICE_MS_MAX);
     this.beganAtCpuMs = this.cpuMs;
     this.waiting.shift()?.();
-    if (this.waiting.size > 0) this.clock.defer(() => this.give());
+    if (this.waiting.size > 0) this.giveNextTurn();
   }
 }
 
-/** The longest that counting delays a lookup or an append. */
-const SLICE_MS = 1;
+/** How long counting delays a lookup or an append on a quiet node, and on a busy one. */
+const SLICE_MS_MIN = 1;
+const SLICE_MS_MAX = 4;

@@ -9,10 +9,10 @@ import {
 import { customerHash } from '../../core/hash.js';
 import { LIMITS } from '../../core/limits.js';
 import { decodeKey, encodeKey } from '../../core/model/ordered-key.js';
-import type { CheckpointRecord, Checkpoints } from '../../core/stream/checkpoints.js';
+import type { CheckpointRecord, Checkpoints, Posting } from '../../core/stream/checkpoints.js';
 import type { CheckpointChange, CustomerKeysChange, SetEntry } from '../../core/stream/log-entry.js';
 import { headOf, type RemovedStream } from '../../core/stream/records.js';
-import { latin1Text, NO_BYTES } from '../../lib/bytes.js';
+import { compareBytes, latin1Text, NO_BYTES } from '../../lib/bytes.js';
 import type { RowBatch } from '../../ports/storage.js';
 import type { CheckpointRows } from '../rows/checkpoint-rows.js';
 import type { CustomerRows } from '../rows/customer-rows.js';
@@ -176,11 +176,19 @@ class GoneCustomers {
   }
 }
 
+/** The row of a key while an entry changes it. Many customers may share a key, so it is decoded and encoded once. */
+interface OpenPosting {
+  readonly rowKey: Buffer;
+  customerId: string;
+  more: number;
+}
+
 /** The rows to put. Later changes see the earlier ones. */
 class CheckpointChanges {
   private readonly rows: CheckpointRows;
   private readonly keys: SlotKeys;
   private readonly changed = new Map<string, { key: Buffer; value: Uint8Array | null }>();
+  private readonly postings = new Map<string, OpenPosting>();
 
   constructor(rows: CheckpointRows, keys: SlotKeys) {
     this.rows = rows;
@@ -189,10 +197,14 @@ class CheckpointChanges {
 
   writeTo(batch: RowBatch): void {
     for (const { key, value } of this.changed.values()) this.rows.put(batch, key, value);
+    for (const posting of this.postings.values()) {
+      const isEmpty = posting.customerId === '' && posting.more === 0;
+      this.rows.put(batch, posting.rowKey, isEmpty ? null : encodePosting(posting));
+    }
   }
 
   put(key: Buffer, value: Uint8Array | null): void {
-    this.changed.set(key.toString('latin1'), { key, value });
+    this.changed.set(latin1Text(key), { key, value });
   }
 
   setKeys(checkpoint: number, { customerId, keys, areAdded }: CustomerKeysChange): void {
@@ -200,45 +212,66 @@ class CheckpointChanges {
     const rowKey = this.keys.ofCheckpoint('customerKeys', checkpoint, who);
     const row = this.read(rowKey);
     const before = row === undefined ? [] : decodeCustomerKeys(row);
-    const texts = new Set(before.map(latin1Text));
-    const added = keys.filter((key) => !texts.has(latin1Text(key)));
-    const wanted = new Set(keys.map(latin1Text));
-    const left = areAdded ? before : before.filter((key) => wanted.has(latin1Text(key)));
-    const after = [...left, ...added].slice(-LIMITS.eventKeysPerCustomerMax);
-    const kept = new Set(after);
-    for (const key of before) if (!kept.has(key)) this.removePosting(checkpoint, key, customerId, who);
-    for (const key of added) if (kept.has(key)) this.addPosting(checkpoint, key, customerId, who);
-    if (after.length > 0) this.put(rowKey, encodeCustomerKeys(after));
-    else if (row !== undefined) this.put(rowKey, null);
+    const left = areAdded ? before : before.filter(isAmong(keys));
+    const isStored = isAmong(before);
+    const added = keys.filter((key) => !isStored(key));
+    if (added.length === 0 && left.length === before.length) return;
+    const after = left.concat(added).slice(-LIMITS.eventKeysPerCustomerMax);
+    const isKept = isAmong(after);
+    for (const key of before) if (!isKept(key)) this.removePosting(checkpoint, key, customerId, who);
+    for (const key of added) if (isKept(key)) this.addPosting(checkpoint, key, customerId, who);
+    this.put(rowKey, after.length === 0 ? null : encodeCustomerKeys(after));
   }
 
   private addPosting(checkpoint: number, key: Uint8Array, customerId: string, who: Uint8Array): void {
-    const rowKey = this.keys.ofCheckpoint('posting', checkpoint, key);
-    const row = this.read(rowKey);
-    const posting = row === undefined ? { customerId: '', more: 0 } : decodePosting(row);
+    const posting = this.postingOf(checkpoint, key);
     if (posting.customerId === '') {
-      this.put(rowKey, encodePosting({ customerId, more: posting.more }));
+      posting.customerId = customerId;
       return;
     }
-    this.put(rowKey, encodePosting({ ...posting, more: posting.more + 1 }));
+    posting.more++;
     this.put(this.keys.ofCheckpoint('posting', checkpoint, key, who), NO_BYTES);
   }
 
   private removePosting(checkpoint: number, key: Uint8Array, customerId: string, who: Uint8Array): void {
+    const posting = this.postingOf(checkpoint, key);
+    if (posting.customerId === customerId) {
+      posting.customerId = '';
+    } else if (posting.more > 0) {
+      posting.more--;
+      this.put(this.keys.ofCheckpoint('posting', checkpoint, key, who), null);
+    }
+  }
+
+  private postingOf(checkpoint: number, key: Uint8Array): OpenPosting {
     const rowKey = this.keys.ofCheckpoint('posting', checkpoint, key);
-    const row = this.read(rowKey);
-    if (row === undefined) return;
-    const posting = decodePosting(row);
-    const isFirst = posting.customerId === customerId;
-    const left = isFirst ? { ...posting, customerId: '' } : { ...posting, more: posting.more - 1 };
-    if (!isFirst) this.put(this.keys.ofCheckpoint('posting', checkpoint, key, who), null);
-    this.put(rowKey, left.customerId === '' && left.more === 0 ? null : encodePosting(left));
+    const text = latin1Text(rowKey);
+    let posting = this.postings.get(text);
+    if (posting === undefined) {
+      const row = this.rows.latestRow(rowKey);
+      const { customerId, more } = row === undefined ? NOBODY : decodePosting(row);
+      posting = { rowKey, customerId, more };
+      this.postings.set(text, posting);
+    }
+    return posting;
   }
 
   private read(key: Buffer): Uint8Array | undefined {
-    const changed = this.changed.get(key.toString('latin1'));
+    const changed = this.changed.get(latin1Text(key));
     return changed === undefined ? this.rows.latestRow(key) : (changed.value ?? undefined);
   }
+}
+
+const NOBODY: Posting = { customerId: '', more: 0 };
+
+/** Most customers have one or two keys, which are compared faster than a set of them is made. */
+const COMPARED_KEYS_MAX = 4;
+
+function isAmong(keys: readonly Uint8Array[]): (key: Uint8Array) => boolean {
+  if (keys.length <= COMPARED_KEYS_MAX)
+    return (key) => keys.some((one) => one === key || compareBytes(one, key) === 0);
+  const texts = new Set(keys.map(latin1Text));
+  return (key) => texts.has(latin1Text(key));
 }
 
 /** Names a customer in the key of a view's row. The hash comes first, so that a range of customers lies together. */
