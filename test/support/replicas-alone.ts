@@ -1,4 +1,6 @@
 import { CheckedStorage } from '../../src/adapters/checked-storage.js';
+import { LoggedStorage } from '../../src/adapters/logged-storage.js';
+import { MemoryLogFiles } from '../../src/adapters/memory/memory-log-files.js';
 import { systemRandom } from '../../src/adapters/system-random.js';
 import { encodeConfiguration } from '../../src/codec/replica-rows.js';
 import { encodeApplied } from '../../src/codec/rows.js';
@@ -19,6 +21,7 @@ import { SlotRegistry } from '../../src/engines/raft/replica/slot-registry.js';
 import { utf8Bytes, utf8Text } from '../../src/lib/bytes.js';
 import { SlotKeys } from '../../src/partition/rows/keys.js';
 import { SLOT_KINDS } from '../../src/partition/rows/row-kinds.js';
+import type { LogFiles } from '../../src/ports/log-files.js';
 import type { RowBatch, Storage } from '../../src/ports/storage.js';
 import { CrashStore } from './crash-store.js';
 import { knownCluster } from './known-cluster.js';
@@ -100,22 +103,25 @@ export class ReplicasAlone {
   readonly toldOfLeader: string[] = [];
   private scansBegun = 0;
   private scansMayGoOn: Promise<void> = Promise.resolve();
-  private readonly loop: GroupCommit;
+  readonly loop: GroupCommit;
+  private readonly logFiles: LogFiles;
   private current: Storage;
 
   static async open(): Promise<ReplicasAlone> {
     const store = new CrashStore({ seed: 1 });
-    return new ReplicasAlone(store, await openStorage(store));
+    const logFiles = new MemoryLogFiles();
+    return new ReplicasAlone(store, logFiles, await openStorage(store, logFiles));
   }
 
-  private constructor(store: CrashStore, storage: Storage) {
+  private constructor(store: CrashStore, logFiles: LogFiles, storage: Storage) {
+    this.logFiles = logFiles;
     this.store = store;
     this.current = storage;
     const { clock, cluster } = this;
     const shown = this.shownStorage();
     const frames = this.recordingFrames();
     const open = new Map<number, Replica>();
-    const supervised = { batch: shown.batch, commit: shown.commit, handleFailure: () => undefined };
+    const supervised = Object.assign(this.shownStorage(), { handleFailure: () => undefined });
     this.loop = new GroupCommit({ storage: supervised, clock, batchSizeBytesMax: 1e6, frames });
     this.writes = new BackgroundWriter(this.loop);
     this.slots = new SlotRegistry(shown, this.writes);
@@ -252,6 +258,11 @@ export class ReplicasAlone {
     return count;
   }
 
+  /** The number of the slot's entries in the write-ahead log. */
+  loggedEntriesIn(slot: number): number {
+    return this.current.entryLog!.entriesOf(slot).length;
+  }
+
   /** There are rows of a replica in that slot. */
   isFilled(slot: number): boolean {
     return this.current.getSync(new SlotKeys(slot).applied()) !== undefined;
@@ -260,7 +271,7 @@ export class ReplicasAlone {
   /** As a node does after its disk was full. */
   async reopen(): Promise<void> {
     await this.current.close();
-    this.current = await openStorage(this.store);
+    this.current = await openStorage(this.store, this.logFiles);
     this.slots.reload();
     this.loop.resume();
     await this.replicas.reopen();
@@ -271,6 +282,9 @@ export class ReplicasAlone {
     return {
       get state() {
         return storage().state;
+      },
+      get entryLog() {
+        return storage().entryLog;
       },
       getSync: (key) => {
         const isThisOne = this.unreadableKey !== undefined && Buffer.compare(key, this.unreadableKey) === 0;
@@ -302,7 +316,7 @@ export class ReplicasAlone {
   }
 }
 
-async function openStorage(store: CrashStore): Promise<Storage> {
+async function openStorage(store: CrashStore, logFiles: LogFiles): Promise<Storage> {
   const { storage } = await CheckedStorage.open(store, { unmergedSizeBytesMax: 1024 * 1024 });
-  return storage;
+  return (await LoggedStorage.open(storage, logFiles, { newLogId: () => 1 })).storage;
 }

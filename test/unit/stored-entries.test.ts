@@ -7,6 +7,7 @@ import { utf8Bytes, utf8Text } from '../../src/lib/bytes.js';
 import { SlotKeys } from '../../src/partition/rows/keys.js';
 import type { RowBatch } from '../../src/ports/storage.js';
 import { LoggedDisk, textsOf } from '../support/logged-disk.js';
+import { GROUP, ReplicasAlone } from '../support/replicas-alone.js';
 
 const CODEC: CommandCodec<string> = {
   encode: utf8Bytes,
@@ -122,5 +123,33 @@ describe('entries in the write-ahead log', () => {
     await write((batch) => storage.release(batch, keys.slot, 1));
     await dropReleased();
     await expect(crash()).rejects.toThrow('entry 1 of the log is missing');
+  });
+});
+
+describe('a replica on a node that starts its write-ahead log', () => {
+  const LEARNER = 2;
+
+  it('deletes its entry rows although it is idle, and keeps the entries in memory', async () => {
+    const node = await ReplicasAlone.open();
+    const { slot, log } = await node.make(LEARNER);
+    await node.append(LEARNER, 5);
+    const rowsBefore = await node.rowsIn(slot);
+    node.loop.useEntryLog();
+    await node.writes.write(() => undefined);
+    node.replicas.tick();
+    await node.writes.write(() => undefined);
+    expect([await node.rowsIn(slot), log!.raft.logStart.index]).toEqual([rowsBefore - 5, 0]);
+  });
+
+  it('leaves no entry in the log when it is removed', async () => {
+    const node = await ReplicasAlone.open();
+    node.loop.useEntryLog();
+    const { slot } = await node.make(LEARNER);
+    const entries = [{ kind: 'empty' as const, index: 1, term: 1 }];
+    node.hear(LEARNER, { kind: 'append_request', previous: { index: 0, term: 0 }, entries, commit: 0 });
+    await node.writes.write(() => undefined);
+    expect(node.loggedEntriesIn(slot)).toBe(1);
+    await node.replicas.remove(GROUP, LEARNER);
+    expect(node.loggedEntriesIn(slot)).toBe(0);
   });
 });

@@ -122,7 +122,7 @@ export interface PersistedReplica<Payload> {
 export interface Ready<Payload> {
   /** Undefined if it has not changed. */
   readonly hardState: HardState | undefined;
-  /** Log rows from this index on conflict with the leader's, and must be deleted in the same batch. */
+  /** Stored entries from this index on conflict with the leader's, and must be deleted in the same batch. */
   readonly truncateFrom: number | undefined;
   /** Entries to append to the log. */
   readonly entries: readonly Entry<Payload>[];

@@ -430,7 +430,7 @@ export class Raft<Payload> {
   }
 
   /**
-   * Reports that a newer snapshot has durably replaced the state machine and all log rows. `wantsSnapshot` must have
+   * Reports that a newer snapshot has durably replaced the state machine and all stored entries. `wantsSnapshot` must have
    * returned true after the last `persisted`, with no `ready` since.
    */
   restore(metadata: SnapshotMetadata): void {
