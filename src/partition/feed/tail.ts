@@ -155,7 +155,8 @@ export class Tail {
   private get isFirstNeeded(): boolean {
     if (this.holders > 0) return true;
     const { index } = this.entries.first!;
-    return this.checkpointIndexes.some((passed) => passed >= this.startIndex && passed < index);
+    for (const passed of this.checkpointIndexes) if (passed >= this.startIndex && passed < index) return true;
+    return false;
   }
 
   private dropFirst(): void {

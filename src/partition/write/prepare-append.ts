@@ -101,7 +101,8 @@ function checkedStream(
   const aggregate = options.aggregate(aggregateType);
   const checked = new Array<EntryEvent>(events.length);
   for (let at = 0; at < events.length; at++) checked[at] = checkedEvent(events[at]!, at, aggregate);
-  return { aggregateType, expected, events: checked };
+  // The tail keeps the type of each commit, so all share the model's string.
+  return { aggregateType: aggregate.type, expected, events: checked };
 }
 
 function valueWrites(values: readonly ValueChange[], nowMs: number): ValueWrite[] {
