@@ -6,7 +6,7 @@ import { streamOf } from '../../src/partition/backup/backup-rows.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import { openBackup } from '../../src/tools/backup/repository/repository.js';
 import { collect } from '../support/collect.js';
-import { CrashStore } from '../support/crash-store.js';
+import { CrashDisk } from '../support/crash-disk.js';
 import { checkedRowsOf, runBackup } from '../support/node-backups.js';
 import { anyCall, openTestNode } from '../support/open-node.js';
 import { RestoreSteps } from '../support/restored-rows.js';
@@ -60,7 +60,7 @@ describe('the moment of a backup', () => {
   });
 
   it('can be fixed on a node whose disk is full', async () => {
-    const store = new CrashStore({ seed: 1 });
+    const store = new CrashDisk({ seed: 1 });
     const node = await openTestNode({ store, hasRoom: async () => false });
     onTestFinished(() => node.close());
     await node.store.append(anAppend('ida', [anOrder('1')]), anyCall);

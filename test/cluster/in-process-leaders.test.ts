@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { RingfoldError } from '../../src/core/errors.js';
 import { groupOf } from '../../src/engines/raft/groups.js';
-import { CrashStore } from '../support/crash-store.js';
+import { CrashDisk } from '../support/crash-disk.js';
 import { MemoryCluster, type MemoryNode } from '../support/memory-cluster.js';
 import { anyCall } from '../support/open-node.js';
 import { patiently } from '../support/patiently.js';
@@ -15,14 +15,14 @@ describe('a leader that cannot go on hands over without an election timeout', ()
     MemoryCluster.start({
       nodes: 3,
       settings: { partitions: 3, electionTimeoutMs: 600_000 },
-      makeStore: () => new CrashStore({ seed: 1 }),
+      makeStore: () => new CrashDisk({ seed: 1 }),
     });
 
   it('all its partitions, when its disk is full', async () => {
     await using cluster = await start();
     await cluster.replicasAgree();
     const full = cluster.leaderOf(cluster.partitionOf('ada'))!;
-    (full.store as CrashStore).failNextWrite('full');
+    (full.store as CrashDisk).failNextWrite('full');
     await patiently(() => full.node.store.append(append, anyCall));
     await waitUntil(() => [0, 1, 2].every((partition) => cluster.leaderOf(partition) !== undefined));
     expect(orderIdsOf(await patiently(() => eventsOf(full.node.store, 'ada')))).toEqual(['o1']);

@@ -9,6 +9,7 @@ import { patiently } from '../support/patiently.js';
 import { raftOf } from '../support/raft-node.js';
 import { ALL_KEYS, drain } from '../support/rows.js';
 import { aGet, aRemove } from '../support/store-requests.js';
+import { flushTo } from '../support/test-storage.js';
 import { waitUntil } from '../support/wait-until.js';
 
 const CUSTOMERS = 12;
@@ -37,6 +38,7 @@ async function untilRemoved({ node }: MemoryNode, nodeId: string): Promise<void>
 /** All rows of slots that no replica of the node is in. */
 async function strayRows({ node, store }: MemoryNode): Promise<number> {
   const used = new Set([0, ...[...raftOf(node).groups.replicas.all()].map(({ slot }) => slot)]);
+  await flushTo(store);
   const rows = await drain(store.scan(ALL_KEYS));
   return rows.filter(({ key }) => !used.has(Buffer.from(key).readUInt32BE(2))).length;
 }
@@ -57,6 +59,7 @@ function expectPrefix(rows: string): void {
 async function damageCommits(member: MemoryNode, partition: number, customerId: string): Promise<void> {
   const address = customerAddress('', customerId, customerHash('', customerId));
   const { keys } = replicaOf(member, partition)!;
+  await flushTo(member.store);
   const rows = await drain(member.store.scan(keys.commits(address, 'customer', 0, Number.MAX_SAFE_INTEGER)));
   expect(rows.length).toBeGreaterThan(0);
   const batch = member.store.batch();

@@ -7,6 +7,7 @@ import { MemoryCluster, type MemoryNode } from '../support/memory-cluster.js';
 import { OrderWriter } from '../support/order-writer.js';
 import { patiently } from '../support/patiently.js';
 import { raftOf } from '../support/raft-node.js';
+import { flushTo } from '../support/test-storage.js';
 import { waitUntil } from '../support/wait-until.js';
 
 const CUSTOMERS = 12;
@@ -83,6 +84,7 @@ describe('a leader', () => {
 
 /** While its node runs. */
 async function damageOneOf({ store }: MemoryNode, range: ByteRange): Promise<void> {
+  await flushTo(store);
   const scan = store.scan(range, { limit: 1 });
   const [row] = await scan.next(1);
   await scan.close();

@@ -1,5 +1,4 @@
 import { expect, it } from 'vitest';
-import { LevelDbStore } from '../../src/adapters/leveldb/leveldb-store.js';
 import { customerHash } from '../../src/core/hash.js';
 import { createModel, customer, defineIndex } from '../../src/core/model/index.js';
 import { filesHolding } from '../support/leveldb-files.js';
@@ -9,6 +8,7 @@ import { patiently } from '../support/patiently.js';
 import { ALL_KEYS } from '../support/rows.js';
 import { anAppend, anEvent, anOrder, appendIdOf, aRemove, aWrite } from '../support/store-requests.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
+import { storeInDirectory } from '../support/test-storage.js';
 import { waitUntil } from '../support/wait-until.js';
 
 const SECRET = 'Zq8Xw3Kv7Bn2Lr5Tj';
@@ -29,7 +29,7 @@ it('what was removed leaves the files of all replicas, their logs too, and so do
   await using cluster = await MemoryCluster.start({
     nodes: 3,
     settings: { partitions: 1, eraseWithinMs: 400 },
-    makeStore: () => new LevelDbStore({ directory: left.pop()! }),
+    makeStore: () => storeInDirectory(left.pop()!),
   });
   const { store } = cluster.nodes[0]!.node;
   const append = (number: number) => {
@@ -82,7 +82,7 @@ it.each(['', ' after a split'])(
       model,
       nodes: 3,
       settings: { partitions: 1, eraseWithinMs: 400 },
-      makeStore: () => new LevelDbStore({ directory: left.pop()! }),
+      makeStore: () => storeInDirectory(left.pop()!),
     });
     const { node } = cluster.nodes[0]!;
     const holders = async (secrets: readonly string[]) =>

@@ -3,8 +3,8 @@ import type { JobName, JobObserver } from '../../src/partition/jobs.js';
 import type { ScopeOperation } from '../../src/partition/scope.js';
 import { Cluster } from '../scenarios/support/cluster.js';
 import { LEAVING, STAYING } from '../scenarios/support/customers.js';
-import type { Read } from '../scenarios/support/disk.js';
 import type { StoryNode, StoryNodeOptions } from '../scenarios/support/story-node.js';
+import type { Read } from '../scenarios/support/trapped-reads.js';
 
 export const ERASE_WITHIN_MS = 400;
 

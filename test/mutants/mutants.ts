@@ -12,6 +12,7 @@ import { STORAGE_BUGS } from './planted/storage.js';
 import { SUBSCRIPTION_BUGS } from './planted/subscriptions.js';
 import { VALUE_BUGS } from './planted/values.js';
 import { VIEW_BUGS } from './planted/views.js';
+import { LOG_BUGS } from './planted/write-ahead-log.js';
 import { REVERTED_REPLICA_FIXES } from './reverted/replicas.js';
 import { REVERTED_STORY_FIXES } from './reverted/stories.js';
 import { TIMING_CHANGES } from './timing.js';
@@ -19,6 +20,7 @@ import { TIMING_CHANGES } from './timing.js';
 export const PLANTED_BUGS: readonly PlantedBug[] = [
   ...RAFT_BUGS,
   ...STORAGE_BUGS,
+  ...LOG_BUGS,
   ...READ_BUGS,
   ...LEASE_BUGS,
   ...REMOVAL_BUGS,

@@ -2,7 +2,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import type { AppendResult } from '../../src/core/customer-store.js';
 import { Prng } from '../../src/lib/prng.js';
 import type { RingfoldNode } from '../../src/service/node.js';
-import { CrashStore } from '../support/crash-store.js';
+import { CrashDisk } from '../support/crash-disk.js';
 import { anyCall, openTestNode } from '../support/open-node.js';
 import { anAppend, anOrder, appendIdOf, eventsOf, orderIdsOf } from '../support/store-requests.js';
 
@@ -19,7 +19,7 @@ interface Tried {
 }
 
 /** Appends of random sizes to few customers, some of them when the power goes. */
-async function burst(node: RingfoldNode, store: CrashStore, random: Prng, firstNumber: number) {
+async function burst(node: RingfoldNode, store: CrashDisk, random: Prng, firstNumber: number) {
   const tried: Tried[] = [];
   const calls: Promise<unknown>[] = [];
   const count = random.between(1, 13);
@@ -75,7 +75,7 @@ let powerLosses = 0;
 
 async function run(seed: number): Promise<{ acknowledged: number; lostUnacknowledged: number }> {
   const random = Prng.seeded(seed);
-  const store = new CrashStore({ seed: seed + 1, writeDelayMicrotasksMax: 6 });
+  const store = new CrashDisk({ seed: seed + 1, writeDelayMicrotasksMax: 6 });
   const open = () => openTestNode({ store, settings: { partitions: 2 }, onFatal: () => undefined });
   const all: Tried[] = [];
   let lostUnacknowledged = 0;

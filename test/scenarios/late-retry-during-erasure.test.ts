@@ -3,7 +3,7 @@ import { anyCall } from '../support/open-node.js';
 import { anAppend, anOrder, appendIdOf, aRemove } from '../support/store-requests.js';
 import { Cluster } from './support/cluster.js';
 import { tracesOf } from './support/customers.js';
-import { ERASE_SOON, GROUP, nodesByRole } from './support/steps.js';
+import { ERASE_SOON, nodesByRole } from './support/steps.js';
 
 const SECRET = 'a-secret-order';
 
@@ -16,10 +16,7 @@ test('a late retry that enters the log during an erasure is erased as well', asy
   const append = anAppend('ada', [anOrder(SECRET)], { appendId: appendIdOf(1) });
   const first = await cluster.run(node.store.append(append, anyCall));
 
-  const { slot } = disk.placeOf(GROUP);
-  const droppingLog = disk.holdWrites(({ deletes }) =>
-    deletes.some((row) => row.kind === 'entry' && row.slot === slot),
-  );
+  const droppingLog = disk.holdWrites(({ startsSegment }) => startsSegment === true);
   await cluster.run(node.store.remove(aRemove('ada'), anyCall));
   await cluster.until('the erasure drops the log', () => droppingLog.hasCaught);
 
@@ -27,7 +24,7 @@ test('a late retry that enters the log during an erasure is erased as well', asy
   droppingLog.end();
   expect(await cluster.run(retry)).toMatchObject({ firstRevision: first.firstRevision });
   expect(tracesOf(SECRET, leader), 'the retry is in the log').toContain('entry');
-  expect(disk.rows({ kind: 'commit' }), 'the first erasure is still under way').toHaveLength(1);
+  expect(disk.rows({ kind: 'erasure' }), 'the first erasure is still under way').toHaveLength(1);
 
   await cluster.eventually('no disk has the removed order', () =>
     cluster.nodes.every((one) => tracesOf(SECRET, one).length === 0),

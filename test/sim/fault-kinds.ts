@@ -3,6 +3,9 @@ export const FAULT_KINDS = [
   'crash',
   'blackout',
   'crash in a write',
+  'crash in a flush',
+  'crash in a change of segment',
+  'crash while zeroing',
   'split',
   'one-way cut',
   'isolation',
@@ -14,8 +17,10 @@ export const FAULT_KINDS = [
   'failed read',
   'lost disk',
   'damaged row',
+  'damaged record',
   'drain',
   'partition split',
+  'upgrade',
 ] as const;
 
 export type FaultKind = (typeof FAULT_KINDS)[number];

@@ -1,3 +1,4 @@
+import { FEATURE_LEVEL, FEATURE_LEVELS } from '../../src/core/feature-levels.js';
 import { DRIFT_MARGIN } from '../../src/engines/raft/commit/read-leases.js';
 import type { Prng } from '../../src/lib/prng.js';
 import { CALM_NETWORK, type NetworkOptions } from './network-options.js';
@@ -27,6 +28,8 @@ export interface FaultIntervals {
   diskLossMs: number;
   /** A row of a node's store is damaged, under the same condition. */
   damageMs: number;
+  /** A record in the middle of a node's write-ahead log is damaged, under the same condition. */
+  logDamageMs: number;
   /** A read fails. That may stop a replica for a while, or a node that is starting. */
   readErrorMs: number;
   /** An operator drains a node, and may take it back. */
@@ -77,6 +80,12 @@ export interface FaultProfile {
   tuning: SimTuning;
   /** Clients and faults wait until the cluster has formed. */
   beginsWhole: boolean;
+  /** The level of a cluster that begins whole. Others are founded at the newest. */
+  featureLevel: number;
+  /** When an operator begins to upgrade the cluster. 0: never. */
+  upgradeAfterMs: number;
+  /** The chance that a crash in a write waits for a flush, a change of segment or the zeroing of one. */
+  aimedCrashProbability: number;
 }
 
 /** Two clocks that are off by this share in opposite directions use up the margin of a lease. */
@@ -107,10 +116,15 @@ export function drawFaultProfile(random: Prng): FaultProfile {
   const consumerCount = hasReadersOfAll ? 0 : random.pick([0, 1, 2, 3]);
   const seldom = () => maybe(random, () => random.between(200, 3000));
   const clockDriftMax = random.pick([0, 0.001, LEASE_DRIFT_MAX, 0.3]);
+  const beginsWhole = random.chance(0.85);
+  const isOld = beginsWhole && nodeCount <= OLD_NODES_MAX && random.chance(OLD_SHARE);
   const profile: FaultProfile = {
     nodeCount,
     founderCount,
-    beginsWhole: random.chance(0.85),
+    beginsWhole,
+    featureLevel: isOld ? FEATURE_LEVELS.writeAheadLog - 1 : FEATURE_LEVEL,
+    upgradeAfterMs: isOld && random.chance(0.75) ? random.between(1, 1000) : 0,
+    aimedCrashProbability: maybe(random, () => 0.7),
     clientCount: random.between(12, 20),
     clientThinkMsMean: random.pick([3, 15]),
     clientTimeoutMs: random.pick([100, 400]),
@@ -130,6 +144,7 @@ export function drawFaultProfile(random: Prng): FaultProfile {
       ...drawIntervals(random, nodeCount),
       diskLossMs: seldom(),
       damageMs: seldom(),
+      logDamageMs: seldom(),
       readErrorMs: seldom(),
       drainMs: maybe(random, () => random.between(200, 1000)),
       divideMs: random.chance(DIVIDED_SHARE) ? random.between(200, 1500) : 0,
@@ -141,6 +156,8 @@ export function drawFaultProfile(random: Prng): FaultProfile {
     clockDriftMax,
     tuning: {
       logEntriesMax: random.pick([4, 8, 40, 1000]),
+      // The smallest segment holds a few records, and the largest is hardly ever full.
+      segmentSizeBytes: random.pick([2, 8, 32, 256]) * 1024,
       appendBytesMax: random.pick([1, 300, 64 * 1024]),
       inFlightMessagesMax: random.pick([1, 4, 64]),
       // At the low rate a snapshot takes long enough for faults to hit it.
@@ -158,6 +175,10 @@ export function drawFaultProfile(random: Prng): FaultProfile {
 
 /** The share of seeds in which partitions are split. */
 const DIVIDED_SHARE = 0.2;
+
+/** The share of small clusters that begin without a write-ahead log. Each further size would have to be founded. */
+const OLD_SHARE = 0.3;
+const OLD_NODES_MAX = 4;
 
 /** A smaller cluster stops while one node is down. */
 const QUORUM_LEFT_FROM = 3;
@@ -187,6 +208,7 @@ function drawIntervals(random: Prng, nodeCount: number): FaultIntervals {
     diskErrorMs: often(),
     diskLossMs: 0,
     damageMs: 0,
+    logDamageMs: 0,
     readErrorMs: 0,
     drainMs: 0,
     divideMs: 0,
@@ -238,5 +260,6 @@ function drawDisk(random: Prng): DiskOptions {
     ...CALM_DISK,
     writeMsMean: random.pick([0.2, 0.5, 3]),
     stallProbability: maybe(random, () => random.float() * 0.05),
+    isCopyOnWrite: random.chance(0.5),
   };
 }

@@ -1,6 +1,6 @@
 import { assert } from '../../src/lib/assert.js';
 import { Prng } from '../../src/lib/prng.js';
-import type { StoreImage } from '../support/sorted-store.js';
+import type { DiskImage } from '../support/disk-image.js';
 import { Checkers } from './checkers/checkers.js';
 import { unequalGroups } from './group-judgement.js';
 import { SimTime } from './sim-clock.js';
@@ -15,6 +15,7 @@ const TOGETHER_MS_MAX = 60_000;
 const POLL_MS = 20;
 const ROOMY = {
   logEntriesMax: 1000,
+  segmentSizeBytes: 8 * 1024,
   appendBytesMax: 64 * 1024,
   inFlightMessagesMax: 64,
   snapshotBytesPerSecond: 64 * 1024 * 1024,
@@ -27,7 +28,7 @@ const ROOMY = {
  * The disks of a cluster that has come together while nothing went wrong. For a node it is as if its machine had been
  * switched off then. It takes as much as the rest of a run, so that seeds that begin whole share one.
  */
-export async function foundCluster(subject: Subject, nodeCount: number): Promise<StoreImage[]> {
+export async function foundCluster(subject: Subject, nodeCount: number): Promise<DiskImage[]> {
   const time = new SimTime();
   const trace = new Trace(() => time.nowMs);
   const network = new SimNetwork(time, Prng.seeded(SEED, 1), trace);

@@ -47,6 +47,7 @@ export interface GrowthFigures {
 /** Nothing is scarce. */
 export const AMPLE_TUNING: SimTuning = {
   logEntriesMax: 1000,
+  segmentSizeBytes: 64 * 1024,
   appendBytesMax: 64 * 1024,
   inFlightMessagesMax: 64,
   snapshotBytesPerSecond: 64 * 1024 * 1024,

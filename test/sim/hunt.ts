@@ -2,6 +2,7 @@
 import { once } from 'node:events';
 import { type WorldName, worldNamed } from './named-worlds.js';
 import { type FoundedCluster, ringfoldSubject } from './ringfold-subject.js';
+import type { ClusterShape } from './sim-node.js';
 import { simulate } from './simulation.js';
 import { TOY_SUBJECTS } from './toy-subjects.js';
 
@@ -24,12 +25,12 @@ export interface Finding {
   readonly checker: string;
 }
 
-/** The parent answers `nodeCount` with a `FoundedCluster`. The findings are the last message. */
-export type HuntMessage = { nodeCount: number } | { findings: Finding[] };
+/** The parent answers a `ClusterShape` with a `FoundedCluster`. The findings are the last message. */
+export type HuntMessage = ClusterShape | { findings: Finding[] };
 
 /** The parent's nodes have no bug, and it founds each cluster once for all hunts. */
-async function askForCluster(nodeCount: number): Promise<FoundedCluster> {
-  process.send!({ nodeCount } satisfies HuntMessage);
+async function askForCluster(shape: ClusterShape): Promise<FoundedCluster> {
+  process.send!(shape satisfies HuntMessage);
   const [cluster] = await once(process, 'message');
   return cluster;
 }

@@ -10,6 +10,7 @@ import { Operator } from './operator.js';
 import type { Pace } from './pace.js';
 import type { SimMachine } from './sim-machine.js';
 import type { SimNetwork } from './sim-network.js';
+import type { WriteKind } from './sim-store.js';
 import { SnapshotHunt } from './snapshot-hunt.js';
 import { groupOf, type SnapshotCall } from './snapshots-under-way.js';
 
@@ -19,6 +20,13 @@ const POLL_MS = 50;
 const DRAINED_FROM_MIN = 4;
 /** Enough for a node to leave, when nothing is in the way. */
 const LEAVING_MS = 8000;
+
+/** Most writes are records, so a crash at a random write would seldom hit these. */
+const AIMED_CRASHES: readonly { write: WriteKind; fault: FaultKind }[] = [
+  { write: 'rows', fault: 'crash in a flush' },
+  { write: 'start of a segment', fault: 'crash in a change of segment' },
+  { write: 'zeros', fault: 'crash while zeroing' },
+];
 
 /** Does what a profile says goes wrong, until it is told to stop; then everything is made good. */
 export class Nemesis {
@@ -71,7 +79,8 @@ export class Nemesis {
   }
 
   start(): void {
-    const { intervals } = this.profile;
+    const { intervals, upgradeAfterMs } = this.profile;
+    if (upgradeAfterMs > 0) this.network.time.schedule(upgradeAfterMs, () => this.upgrade());
     this.every(intervals.crashMs, () => this.crash(this.anyMachine(), 'by chance'));
     this.every(intervals.blackoutMs, () => this.blackout());
     this.every(intervals.crashInWriteMs, () => this.crashInWrite(this.anyMachine()));
@@ -88,6 +97,7 @@ export class Nemesis {
     this.every(intervals.drainMs, () => this.whenSpared('drain', () => this.drain(this.anyMachine())));
     this.every(intervals.divideMs, () => this.divide());
     this.every(intervals.damageMs, () => this.whenSpared('damaged row', () => this.damageRow()));
+    this.every(intervals.logDamageMs, () => this.whenSpared('damaged record', () => this.damageRecord()));
   }
 
   /** Somebody was elected: the moment at which much is undecided. */
@@ -168,11 +178,14 @@ export class Nemesis {
   /** Within the shortest time that a write takes. */
   private crashInWrite(machine: SimMachine): void {
     const { store } = machine;
-    store.onWriteStarted = () => {
+    const isAimed = this.random.chance(this.profile.aimedCrashProbability);
+    const aim = isAimed ? this.random.pick(AIMED_CRASHES) : undefined;
+    store.onWriteStarted = (kind) => {
+      if (aim !== undefined && kind !== aim.write) return;
       store.onWriteStarted = () => undefined;
       const delayMs = this.random.float() * store.options.writeMsMin;
       this.network.time.schedule(delayMs, () => {
-        if (!this.isStopped) this.crash(machine, 'during a write', 'crash in a write');
+        if (!this.isStopped) this.crash(machine, `during a write: ${kind}`, aim?.fault ?? 'crash in a write');
       });
     };
   }
@@ -226,6 +239,12 @@ export class Nemesis {
     });
   }
 
+  private upgrade(): void {
+    this.operator.upgrade(() => {
+      this.counts.upgrade += 1;
+    });
+  }
+
   private loseDisk(): void {
     this.counts['lost disk'] += 1;
     this.replace(this.anyMachine());
@@ -245,6 +264,15 @@ export class Nemesis {
     this.counts['damaged row'] += 1;
     this.network.trace.tell(machine.nodeId, 'damage', 'a row');
     if (this.random.chance(0.5)) this.restart(machine, 'a row is damaged');
+  }
+
+  /** Only a start reads the log, and the segment may soon be reused. */
+  private damageRecord(): void {
+    const machine = this.anyMachine();
+    if (!machine.store.damageRecord()) return;
+    this.counts['damaged record'] += 1;
+    this.network.trace.tell(machine.nodeId, 'damage', 'a record of the write-ahead log');
+    if (this.random.chance(0.75)) this.restart(machine, 'a record is damaged');
   }
 
   /** As soon as all groups can do without one of their voters for good. */

@@ -83,6 +83,15 @@ export class Operator {
     );
   }
 
+  /** Raises the feature level to the newest. */
+  upgrade(onDone: () => void): void {
+    this.untilDone(async (admin) => {
+      const { featureLevel, featureLevelMax } = await admin.upgrade({ checkOnly: false }, ANYBODY);
+      this.network.trace.tell('operator', 'upgrade', `level ${featureLevel}`);
+      return featureLevel === featureLevelMax;
+    }, onDone);
+  }
+
   private undrain(nodeId: string, machine: SimMachine): void {
     const isOver = async (admin: ClusterAdmin) => {
       // Its disk was lost meanwhile: it is not to come back.

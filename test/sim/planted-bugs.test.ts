@@ -52,7 +52,7 @@ async function expectCaught(hunt: Hunt, mutants: readonly Mutant[], signal: Abor
       .on('close', (code) => reject(new Error(`the hunt ended with exit code ${code}`)));
     child.on('message', (message: HuntMessage) => {
       if ('findings' in message) resolve(message.findings);
-      else foundedCluster(message.nodeCount).then((cluster) => child.send(cluster), reject);
+      else foundedCluster(message).then((cluster) => child.send(cluster), reject);
     });
   });
   const last = findings.at(-1);

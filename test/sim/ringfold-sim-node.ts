@@ -1,10 +1,12 @@
 import { CheckedStorage } from '../../src/adapters/checked-storage.js';
+import { LoggedStorage } from '../../src/adapters/logged-storage.js';
 import { sha256Digest } from '../../src/adapters/sha256-digest.js';
 import { CUSTOMER_STORE_SERVICE } from '../../src/api/customer-store-service.js';
 import { encodeFounding } from '../../src/codec/rows.js';
 import type { ClusterAdmin } from '../../src/core/cluster-admin.js';
 import type { CallContext, GetRequest, GetResult } from '../../src/core/customer-store.js';
 import { RingfoldError } from '../../src/core/errors.js';
+import { FEATURE_LEVEL } from '../../src/core/feature-levels.js';
 import { customerHash } from '../../src/core/hash.js';
 import type { KeyRange } from '../../src/core/key-range.js';
 import { createModel, customerModel, defineAggregate, type Model, z } from '../../src/core/model/index.js';
@@ -88,6 +90,11 @@ export class RingfoldSimNode implements SimNode {
     });
     this.node = node;
     await node.start({ client: `${ports.nodeId}.sim:1`, control: `${ports.nodeId}.sim:2` });
+    if (this.foundsOldCluster)
+      await raftOf(node).catalog.propose({
+        kind: 'raise_feature_level',
+        featureLevel: this.options.featureLevel,
+      });
   }
 
   async append(append: SimAppend, deadlineMs: number): Promise<SimAppended> {
@@ -243,6 +250,10 @@ export class RingfoldSimNode implements SimNode {
     return this.ports.founderIds[0] === this.ports.nodeId;
   }
 
+  private get foundsOldCluster(): boolean {
+    return this.isFounder && this.options.featureLevel < FEATURE_LEVEL;
+  }
+
   private context(deadlineMs: number): CallContext {
     return { principal: 'sim', deadlineMs };
   }
@@ -253,11 +264,10 @@ export class RingfoldSimNode implements SimNode {
   }
 
   private async openStorage(): Promise<Storage> {
-    const opened = await CheckedStorage.open(this.ports.store, {
-      unmergedSizeBytesMax: UNMERGED_BYTES_MAX,
-    });
-    if (opened.suspicion !== undefined) throw new RingfoldError('STORAGE_DAMAGED', opened.suspicion);
-    return opened.storage;
+    const { store, logFiles, random, tuning } = this.ports;
+    const checked = await CheckedStorage.open(store, { unmergedSizeBytesMax: UNMERGED_BYTES_MAX });
+    const options = { newLogId: () => random.uint32(), segmentSizeBytes: tuning.segmentSizeBytes };
+    return unlessSuspect(await LoggedStorage.open(unlessSuspect(checked), logFiles, options));
   }
 
   /** Node ids are the simulation's. */
@@ -265,8 +275,9 @@ export class RingfoldSimNode implements SimNode {
     if (storage.getSync(FOUNDING_KEY) !== undefined) return;
     const { nodeId, clock } = this.ports;
     const batch = storage.batch();
-    // With no partitions in the identity, the cluster is founded at the newest feature level.
-    const identity = { clusterId: '', nodeId, partitionCount: 0, foundedAtMs: clock.nowMs() };
+    // With partitions in the identity, the cluster is founded at the first feature level, and otherwise at the newest.
+    const partitionCount = this.foundsOldCluster ? this.options.partitions : 0;
+    const identity = { clusterId: '', nodeId, partitionCount, foundedAtMs: clock.nowMs() };
     batch.put(FOUNDING_KEY, encodeFounding(identity));
     await storage.commit(batch);
   }
@@ -292,6 +303,11 @@ export class RingfoldSimNode implements SimNode {
       onFatal: (error) => ports.onFailure(error),
     };
   }
+}
+
+function unlessSuspect({ storage, suspicion }: { storage: Storage; suspicion: string | undefined }): Storage {
+  if (suspicion !== undefined) throw new RingfoldError('STORAGE_DAMAGED', suspicion);
+  return storage;
 }
 
 /** The state lists every append, so a lost one is noticed. */

@@ -1,9 +1,10 @@
+import { FEATURE_LEVEL } from '../../src/core/feature-levels.js';
 import { customerHash } from '../../src/core/hash.js';
 import { equalKeyRanges, findKeyRange } from '../../src/core/key-range.js';
-import type { StoreImage } from '../support/sorted-store.js';
+import type { DiskImage } from '../support/disk-image.js';
 import { foundCluster } from './founded-cluster.js';
 import { RingfoldSimNode } from './ringfold-sim-node.js';
-import type { Subject } from './sim-node.js';
+import type { ClusterShape, Subject } from './sim-node.js';
 import { WHOLE_NODE } from './simulation-result.js';
 import { type DigestsByGroup, StateDigests } from './state-digests.js';
 
@@ -17,6 +18,8 @@ export interface RingfoldOptions {
   replaceAfterMs: number;
   /** A joining node gets the addresses of at most this many nodes, counted from the first. */
   seedsMax: number;
+  /** The level at which the first node founds the cluster. */
+  featureLevel: number;
 }
 
 /** The clients use few streams, so two partitions are enough. */
@@ -28,6 +31,7 @@ const SMALL_AND_QUICK: RingfoldOptions = {
   electionTimeoutMs: 200,
   replaceAfterMs: 2000,
   seedsMax: Number.POSITIVE_INFINITY,
+  featureLevel: FEATURE_LEVEL,
 };
 
 /**
@@ -36,15 +40,15 @@ const SMALL_AND_QUICK: RingfoldOptions = {
  */
 export function ringfoldSubject(
   options: Partial<RingfoldOptions> = {},
-  found = (nodeCount: number) => foundedCluster(nodeCount, options),
+  found = (shape: ClusterShape) => foundedCluster(shape, options),
 ): Subject {
   const all = { ...SMALL_AND_QUICK, ...options };
   let digests = new StateDigests();
   return {
     name: all.name,
     comesTogether: true,
-    comeTogether: async (nodeCount) => {
-      const cluster = await found(nodeCount);
+    comeTogether: async (shape) => {
+      const cluster = await found(shape);
       digests = new StateDigests(cluster.digests);
       return cluster.disks;
     },
@@ -61,7 +65,7 @@ export function ringfoldSubject(
 
 /** Plain data, which can be sent to another process. */
 export interface FoundedCluster {
-  disks: readonly StoreImage[];
+  disks: readonly DiskImage[];
   digests: DigestsByGroup;
 }
 
@@ -69,13 +73,13 @@ const foundedClusters = new Map<string, Promise<FoundedCluster>>();
 
 /** Runs with the same options share one founded cluster. */
 export function foundedCluster(
-  nodeCount: number,
+  { nodeCount, featureLevel }: ClusterShape,
   own: Partial<RingfoldOptions> = {},
 ): Promise<FoundedCluster> {
-  const key = `${JSON.stringify(own)} ${nodeCount}`;
+  const key = `${JSON.stringify(own)} ${nodeCount} ${featureLevel}`;
   const known = foundedClusters.get(key);
   if (known !== undefined) return known;
-  const options = { ...SMALL_AND_QUICK, ...own };
+  const options = { ...SMALL_AND_QUICK, ...own, featureLevel };
   const digests = new StateDigests();
   const subject: Subject = {
     name: options.name,

@@ -2,6 +2,7 @@ import { RingfoldError } from '../../src/core/errors.js';
 import { Prng } from '../../src/lib/prng.js';
 import type { Logger } from '../../src/ports/logger.js';
 import type { Checkers } from './checkers/checkers.js';
+import { Violation } from './checkers/violation.js';
 import { ClientPort } from './client-port.js';
 import type { ConsumerHistory } from './consumer-history.js';
 import { ProcessGate } from './process-gate.js';
@@ -43,6 +44,8 @@ interface Process {
 }
 
 const RESTART_MS = 200;
+/** In the other crashes the power fails. */
+const KILLED_SHARE = 0.25;
 
 const SILENT: Logger = {
   debug: () => undefined,
@@ -103,17 +106,21 @@ export class SimMachine {
   }
 
   crash(why: string): void {
-    const { process } = this;
-    if (process === undefined) return;
-    this.world.network.trace.tell(this.nodeId, 'crash', why);
+    const { process, store } = this;
+    if (process === undefined) {
+      store.log.powerLoss();
+      return;
+    }
+    const isKilled = this.random.chance(KILLED_SHARE);
+    this.world.network.trace.tell(this.nodeId, 'crash', isKilled ? `${why}; the machine stays up` : why);
     this.process = undefined;
     process.isAlive = false;
     process.clock.stop();
     process.membership.kill();
     process.peers.kill();
     process.clients.kill();
-    this.store.onWriteStarted = () => undefined;
-    this.store.powerLoss().catch((thrown) => this.world.network.time.fail(thrown));
+    store.onWriteStarted = () => undefined;
+    (isKilled ? store.kill() : store.powerLoss()).catch((thrown) => this.world.network.time.fail(thrown));
   }
 
   /** It gets an empty disk, and so it is a new node from its next start on. */
@@ -181,6 +188,7 @@ export class SimMachine {
       isAsked: world.isAsked === true,
       random: chance(),
       store: this.store,
+      logFiles: this.store.logFiles(),
       hasRoom: async () => !this.store.isFull,
       logger: SILENT,
       observer: this.observer(),
@@ -236,6 +244,9 @@ export class SimMachine {
     } else if (process.isAlive && this.isDamage(thrown)) {
       this.crash('it refuses its damaged store');
       this.onRefused();
+    } else if (process.isAlive && thrown instanceof RingfoldError && thrown.code === 'STORAGE_DAMAGED') {
+      const message = `${this.nodeId} refuses a disk that only crashes have touched: ${thrown.message}`;
+      this.world.network.time.fail(new Violation('starts-again', message));
     } else {
       this.failed(process, thrown);
     }

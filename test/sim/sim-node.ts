@@ -5,10 +5,11 @@ import type { LogEntry } from '../../src/core/stream/log-entry.js';
 import type { Prng } from '../../src/lib/prng.js';
 import type { Clock } from '../../src/ports/clock.js';
 import type { KeyValueStore } from '../../src/ports/key-value-store.js';
+import type { LogFiles } from '../../src/ports/log-files.js';
 import type { Logger } from '../../src/ports/logger.js';
 import type { Membership } from '../../src/ports/membership.js';
 import type { PeerTransport } from '../../src/ports/peer-transport.js';
-import type { StoreImage } from '../support/sorted-store.js';
+import type { DiskImage } from '../support/disk-image.js';
 import type { AppliedState } from './checkers/same-state.js';
 import type { Consistency, FinalStreams } from './history.js';
 import type { SimAnswer, SimQuestion } from './sim-questions.js';
@@ -19,7 +20,7 @@ export interface Subject {
   /** Its nodes have to find each other first: in the beginning there is one that has everything. */
   readonly comesTogether?: boolean;
   /** The disks of so many nodes that have come together, in the order of their ids. Made once, in no run. */
-  comeTogether?(nodeCount: number): Promise<readonly StoreImage[]>;
+  comeTogether?(cluster: ClusterShape): Promise<readonly DiskImage[]>;
   /**
    * How many groups there are in all. Its nodes take the place of others whose disks are lost; without this none ever
    * is.
@@ -35,6 +36,11 @@ export interface Subject {
   createNode(ports: SimNodePorts): SimNode;
 }
 
+export interface ClusterShape {
+  readonly nodeCount: number;
+  readonly featureLevel: number;
+}
+
 /** Everything that one run of a node's process may touch. All of it dies with the process, save what is on disk. */
 export interface SimNodePorts {
   readonly nodeId: string;
@@ -48,6 +54,7 @@ export interface SimNodePorts {
   /** A source of chance of this run of the process. */
   readonly random: Prng;
   readonly store: KeyValueStore;
+  readonly logFiles: LogFiles;
   /** The disk is not full. */
   readonly hasRoom: () => Promise<boolean>;
   readonly peers: PeerTransport;
@@ -65,6 +72,8 @@ export interface SimNodePorts {
 /** Bounds drawn from the seed, small ones among them so that every path is walked. */
 export interface SimTuning {
   readonly logEntriesMax: number;
+  /** The size of a segment of the write-ahead log. */
+  readonly segmentSizeBytes: number;
   readonly appendBytesMax: number;
   readonly inFlightMessagesMax: number;
   readonly snapshotBytesPerSecond: number;

@@ -1,4 +1,4 @@
-import type { Prng } from '../../src/lib/prng.js';
+import { Prng } from '../../src/lib/prng.js';
 import {
   type ByteRange,
   type KeyValueStore,
@@ -8,8 +8,11 @@ import {
   StoreError,
   type WriteBatch,
 } from '../../src/ports/key-value-store.js';
+import type { LogFiles } from '../../src/ports/log-files.js';
+import { CrashLogDisk, type LogWrite } from '../support/crash-log-disk.js';
 import { CrashStore } from '../support/crash-store.js';
-import { SortedStore, type StoreImage } from '../support/sorted-store.js';
+import { type DiskImage, provenRecords, replayImage } from '../support/disk-image.js';
+import { SortedStore } from '../support/sorted-store.js';
 import { exponential } from './exponential.js';
 import type { ProcessGate } from './process-gate.js';
 import type { SimTime } from './sim-clock.js';
@@ -23,6 +26,8 @@ export interface DiskOptions {
   stallMsMean: number;
   /** Of each step of a scan. */
   readMs: number;
+  /** Even a write over old bytes needs room, as on Btrfs and ZFS. */
+  isCopyOnWrite?: boolean;
 }
 
 export const CALM_DISK: DiskOptions = {
@@ -33,25 +38,27 @@ export const CALM_DISK: DiskOptions = {
   readMs: 0.05,
 };
 
+/** `rows` go to the key-value store, and the others to the write-ahead log. */
+export type WriteKind = 'rows' | 'record' | 'start of a segment' | 'zeros';
+
 /** Keys begin with the format and the kind of the row. */
 const KIND_END = 2;
 
 /**
- * A node's disk: a crash store whose writes take simulated time. It outlives the node's processes; `powerLoss` keeps
- * what was acknowledged and, as the seed says, some of what was under way.
+ * A node's disk: a crash store and the files of a write-ahead log, whose writes take simulated time. It outlives the
+ * node's processes. A crash keeps what was acknowledged and, as the seed says, some of what was under way.
  */
 export class SimStore implements KeyValueStore {
   options: DiskOptions;
   /** Told of each write that begins, before it is durable. */
-  onWriteStarted: () => void = () => undefined;
-  /** Told of each write that has become durable, before its writer is. */
-  onWriteEnded: () => void = () => undefined;
+  onWriteStarted: (kind: WriteKind) => void = () => undefined;
   /** No room: writes fail, and so does opening it. */
   isFull = false;
   /** A read or a write has failed as it was to, since the process started that uses it. */
   hasFailed = false;
   /** Of the process that uses it at the moment. */
   gate: ProcessGate | undefined;
+  readonly log: CrashLogDisk;
   private readonly rows = new SortedStore();
   private readonly store: CrashStore;
   private readonly time: SimTime;
@@ -60,6 +67,7 @@ export class SimStore implements KeyValueStore {
   private onReadFailed: (() => void) | undefined;
   private busyUntilMs = 0;
   private readonly damaged: [key: string, value: Uint8Array][] = [];
+  private wasLogDamaged = false;
   /** Counts the times that the power was there, so that a write of an earlier one ends nothing. */
   private powerOns = 0;
 
@@ -68,6 +76,11 @@ export class SimStore implements KeyValueStore {
     this.random = random;
     this.options = options;
     this.store = new CrashStore({ seed: random.uint32(), durable: this.rows });
+    this.log = new CrashLogDisk(Prng.seeded(random.uint32()));
+    this.log.onWriteStarted = (write) => {
+      this.endAt(time.nowMs + this.writeMs(), () => this.log.releaseWrite(write.segment));
+      this.onWriteStarted(kindOf(write));
+    };
   }
 
   async open(): Promise<void> {
@@ -114,8 +127,37 @@ export class SimStore implements KeyValueStore {
     return this.store.compact(range);
   }
 
+  /** Returns the files of the write-ahead log for a new process. Their writes may overtake those of rows. */
+  logFiles(): LogFiles {
+    const { log } = this;
+    const files = log.files();
+    const startedIn = this.powerOns;
+    const failIfPlanned = (isGrowing: boolean) => {
+      if (startedIn !== this.powerOns) return;
+      const failure = this.takeWriteFailure(isGrowing || this.options.isCopyOnWrite === true);
+      if (failure !== undefined) log.failNextWrite(failure);
+    };
+    log.holdWrites();
+    return {
+      read: async (segment) => {
+        await this.time.sleep(this.options.readMs);
+        if (startedIn === this.powerOns) this.failReadIfPlanned();
+        return await files.read(segment);
+      },
+      write: (segment, position, bytes) => {
+        failIfPlanned(position + bytes.length > log.image()[segment].length);
+        return files.write(segment, position, bytes);
+      },
+      zero: (segment, sizeBytes) => {
+        failIfPlanned(false);
+        return files.zero(segment, sizeBytes);
+      },
+      close: () => files.close(),
+    };
+  }
+
   get writesUnderWay(): number {
-    return this.store.writesUnderWay;
+    return this.store.writesUnderWay + this.log.writesUnderWay;
   }
 
   /** Undefined: none is to fail. A restart of the process changes nothing about that. @param onFailed called when it does */
@@ -131,6 +173,14 @@ export class SimStore implements KeyValueStore {
   /** The node's machine goes dark. The next `open` shows what was kept. */
   async powerLoss(): Promise<void> {
     this.powerOns += 1;
+    this.log.powerLoss();
+    await this.store.powerLoss();
+  }
+
+  /** Only the process ends. A write to the log may stay in the page cache, where a later power loss can still take it. */
+  async kill(): Promise<void> {
+    this.powerOns += 1;
+    this.log.kill();
     await this.store.powerLoss();
   }
 
@@ -156,9 +206,26 @@ export class SimStore implements KeyValueStore {
     return true;
   }
 
-  /** Some row was, as long as it is there. */
+  /**
+   * Flips a bit of a record that the next start needs, or zeroes the record.
+   * @returns whether there was any
+   */
+  damageRecord(): boolean {
+    const { random, log } = this;
+    const records = provenRecords(this.image());
+    if (records.length === 0) return false;
+    const { segment, position, sizeBytes } = random.pick(records);
+    const record = log.image()[segment].subarray(position, position + sizeBytes);
+    if (random.chance(0.5)) record[random.below(sizeBytes)]! ^= 1 << random.below(8);
+    else record.fill(0);
+    this.wasLogDamaged = true;
+    return true;
+  }
+
+  /** Whether a damaged row or record is still there. A record is gone once the store has its rows. */
   get isDamaged(): boolean {
-    return this.damaged.some(([key, value]) => this.rows.valueOf(key) === value);
+    const isLogDamaged = this.wasLogDamaged && typeof replayImage(this.image()) === 'string';
+    return isLogDamaged || this.damaged.some(([key, value]) => this.rows.valueOf(key) === value);
   }
 
   get isReadToFail(): boolean {
@@ -166,17 +233,18 @@ export class SimStore implements KeyValueStore {
   }
 
   get wasDamaged(): boolean {
-    return this.damaged.length > 0;
+    return this.wasLogDamaged || this.damaged.length > 0;
   }
 
   /** What is durable. */
-  image(): StoreImage {
-    return this.rows.image();
+  image(): DiskImage {
+    return { rows: this.rows.image(), log: this.log.image() };
   }
 
-  /** A new disk that has these rows from the start. */
-  restore(image: StoreImage): void {
-    this.rows.restore(image);
+  /** A new disk that has these contents from the start. */
+  restore({ rows, log }: DiskImage): void {
+    this.rows.restore(rows);
+    this.log.restore(log);
   }
 
   private failReadIfPlanned(): void {
@@ -189,33 +257,36 @@ export class SimStore implements KeyValueStore {
   }
 
   private write(batch: WriteBatch): Promise<void> {
-    const { onWriteFailed } = this;
-    if (this.isFull) {
-      this.store.failNextWrite('full');
-      return batch.write();
-    }
-    if (onWriteFailed !== undefined) {
-      this.onWriteFailed = undefined;
-      this.hasFailed = true;
-      onWriteFailed();
-      this.store.failNextWrite('failed');
+    const failure = this.takeWriteFailure(true);
+    if (failure !== undefined) {
+      this.store.failNextWrite(failure);
       return batch.write();
     }
     const written = batch.write();
     this.busyUntilMs = Math.max(this.busyUntilMs, this.time.nowMs) + this.writeMs();
-    const startedIn = this.powerOns;
-    this.time.scheduleAt(this.busyUntilMs, () => {
-      if (this.gate === undefined) this.endWrite(startedIn);
-      else this.gate.pass('arrival', () => this.endWrite(startedIn));
-    });
-    this.onWriteStarted();
+    this.endAt(this.busyUntilMs, () => void this.store.releaseWrite());
+    this.onWriteStarted('rows');
     return written;
   }
 
-  private endWrite(startedIn: number): void {
-    if (startedIn !== this.powerOns) return;
-    this.onWriteEnded();
-    void this.store.releaseWrite();
+  /** Returns how the write that begins now must fail, if it must. */
+  private takeWriteFailure(needsRoom: boolean): 'full' | 'failed' | undefined {
+    const { onWriteFailed } = this;
+    if (this.isFull && needsRoom) return 'full';
+    if (onWriteFailed === undefined) return undefined;
+    this.onWriteFailed = undefined;
+    this.hasFailed = true;
+    onWriteFailed();
+    return 'failed';
+  }
+
+  /** Ends a write, unless the process crashes first. */
+  private endAt(atMs: number, release: () => void): void {
+    const startedIn = this.powerOns;
+    const end = () => {
+      if (startedIn === this.powerOns) release();
+    };
+    this.time.scheduleAt(atMs, () => (this.gate === undefined ? end() : this.gate.pass('arrival', end)));
   }
 
   private writeMs(): number {
@@ -223,6 +294,11 @@ export class SimStore implements KeyValueStore {
     const stallMs = this.random.chance(stallProbability) ? exponential(this.random, stallMsMean) : 0;
     return writeMsMin + exponential(this.random, writeMsMean) + stallMs;
   }
+}
+
+function kindOf({ kind, position }: LogWrite): WriteKind {
+  if (kind === 'zero') return 'zeros';
+  return position === 0 ? 'start of a segment' : 'record';
 }
 
 /** A batch whose write takes its time. */

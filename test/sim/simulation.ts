@@ -1,6 +1,7 @@
 import { RingfoldError } from '../../src/core/errors.js';
 import { assert } from '../../src/lib/assert.js';
 import { Prng } from '../../src/lib/prng.js';
+import { durableRows } from '../support/disk-image.js';
 import { SimAsker } from './asker.js';
 import { checkAppendsKept } from './checkers/appends-kept.js';
 import { Checkers } from './checkers/checkers.js';
@@ -8,7 +9,7 @@ import { checkConsumed, checkTimerOrder } from './checkers/consumed.js';
 import { checkFitsTogether, checkKeptRows, type KeptRows, keptRowsOf } from './checkers/kept-rows.js';
 import { checkQuestions } from './checkers/questions.js';
 import { checkReadsFresh } from './checkers/reads-fresh.js';
-import { findRemoved, removedAppends } from './checkers/removed-from-disk.js';
+import { findRemovedOnDisk, removedAppends } from './checkers/removed-from-disk.js';
 import { checkRemovedStaysRemoved } from './checkers/removed-stays-removed.js';
 import { checkSubscriptions } from './checkers/subscriptions.js';
 import { checkToldRemovals } from './checkers/told-removals.js';
@@ -125,11 +126,14 @@ class Simulation {
     if (groupCount === 0) {
       drawn.intervals.diskLossMs = 0;
       drawn.intervals.damageMs = 0;
+      drawn.intervals.logDamageMs = 0;
       drawn.intervals.readErrorMs = 0;
       drawn.intervals.drainMs = 0;
       drawn.intervals.divideMs = 0;
       drawn.clientRemoveProbability = 0;
       drawn.valueClientCount = 0;
+      drawn.upgradeAfterMs = 0;
+      drawn.aimedCrashProbability = 0;
     }
     if (options.subject.subscriptions === undefined) drawn.subscriberCount = 0;
     if (options.subject.isAsked !== true) drawn.askerCount = 0;
@@ -161,8 +165,10 @@ class Simulation {
 
   /** Nodes that have come together before need not do so again. */
   async begin(): Promise<void> {
-    const { nodeCount, beginsWhole } = this.profile;
-    const disks = beginsWhole ? await this.options.subject.comeTogether?.(nodeCount) : undefined;
+    const { nodeCount, featureLevel, beginsWhole } = this.profile;
+    const disks = beginsWhole
+      ? await this.options.subject.comeTogether?.({ nodeCount, featureLevel })
+      : undefined;
     for (const [at, disk] of disks?.entries() ?? []) this.machines[at]!.store.restore(disk);
   }
 
@@ -341,7 +347,9 @@ class Simulation {
   private keptRows(): KeptRows[] {
     return this.machines.flatMap(({ nodeId, node, store }) => {
       const slots = node?.slots?.() ?? [];
-      return slots.length === 0 || store.isDamaged ? [] : keptRowsOf(nodeId, slots, store.image());
+      return slots.length === 0 || store.isDamaged
+        ? []
+        : keptRowsOf(nodeId, slots, durableRows(store.image()));
     });
   }
 
@@ -475,7 +483,7 @@ class Simulation {
       const statuses = this.statuses();
       const left = this.machines.flatMap(({ nodeId, store }) => {
         const isThere = groupsAt(nodeId, statuses).size > 0;
-        const found = isThere ? findRemoved(store.image(), removed) : undefined;
+        const found = isThere ? findRemovedOnDisk(store.image(), removed) : undefined;
         return found === undefined ? [] : [`${nodeId} has ${found}`];
       });
       if (left.length === 0) return;

@@ -1,5 +1,7 @@
 // A world changes the faults and clients that a seed drew, so that a rare bug shows within a few seeds.
 // Every export of this file is a world, and `npm run sim -- --world` knows it by its name.
+
+import { FEATURE_LEVEL, FEATURE_LEVELS } from '../../src/core/feature-levels.js';
 import { type FaultIntervals, type FaultProfile, LEASE_DRIFT_MAX } from './fault-profile.js';
 import { CALM_NETWORK } from './network-options.js';
 import { CALM_DISK } from './sim-store.js';
@@ -19,6 +21,7 @@ const NO_FAULTS: FaultIntervals = {
   diskErrorMs: 0,
   diskLossMs: 0,
   damageMs: 0,
+  logDamageMs: 0,
   readErrorMs: 0,
   drainMs: 0,
   divideMs: 0,
@@ -382,4 +385,36 @@ export function subscribersAndPartitionSplits(profile: FaultProfile): FaultProfi
 /** The same, and clients query indexes and projections. */
 export function questionsAndPartitionSplits(profile: FaultProfile): FaultProfile {
   return manyPartitionSplits(manyQuestions(profile));
+}
+
+/** A segment of the write-ahead log holds a few records, and nodes crash while they write. */
+export function smallSegments(profile: FaultProfile): FaultProfile {
+  return {
+    ...profile,
+    ...THREE_NODES,
+    featureLevel: FEATURE_LEVEL,
+    upgradeAfterMs: 0,
+    network: { ...CALM_NETWORK, delayMsMean: 2 },
+    disk: { ...CALM_DISK, writeMsMean: 2, stallProbability: 0.02, stallMsMean: 30 },
+    intervals: { ...NO_FAULTS, crashInWriteMs: 100 },
+    aimedCrashProbability: 0.3,
+    huntProbability: 0,
+    outageMsMean: 30,
+    tuning: { ...profile.tuning, segmentSizeBytes: 2048 },
+  };
+}
+
+/** Records in the middle of large segments are damaged. */
+export function damagedLogs(profile: FaultProfile): FaultProfile {
+  return {
+    ...smallSegments(profile),
+    intervals: { ...NO_FAULTS, logDamageMs: 100, pauseMs: 150 },
+    tuning: { ...profile.tuning, segmentSizeBytes: 32 * 1024 },
+  };
+}
+
+/** The cluster begins without a write-ahead log, and is upgraded under the faults that the seed drew. */
+export function upgrades(profile: FaultProfile): FaultProfile {
+  const cluster = { nodeCount: 3, founderCount: 3, beginsWhole: true };
+  return { ...profile, ...cluster, featureLevel: FEATURE_LEVELS.writeAheadLog - 1, upgradeAfterMs: 200 };
 }

@@ -15,6 +15,7 @@ import type { KeyValueStore, Row } from '../../src/ports/key-value-store.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import { openTestNode, silentLogger, testSettings } from './open-node.js';
 import { ALL_KEYS, drain } from './rows.js';
+import { openTestStorage } from './test-storage.js';
 
 /** So many batches are kept numbered that no number is pruned in a test. */
 const UNMERGED_BYTES_MAX = 1024 * 1024;
@@ -68,6 +69,8 @@ export class HurtStore {
   damagedFiles = { logs: 0, tables: 0 };
   /** As if the node were told to leave its cluster. */
   isNewCluster = false;
+  /** How nodes open the store. */
+  openStorage = openTestStorage;
 
   constructor(model?: Model, store: KeyValueStore = new MemoryStore()) {
     this.model = model;
@@ -76,7 +79,7 @@ export class HurtStore {
 
   /** Runs something on a node, which is closed afterwards. */
   async use<Result>(run: (node: RingfoldNode) => Promise<Result>): Promise<Result> {
-    const node = await openTestNode({ store: this.store, model: this.model });
+    const node = await openTestNode({ store: this.store, model: this.model, openStorage: this.openStorage });
     try {
       return await run(node);
     } finally {

@@ -1,4 +1,3 @@
-import { CheckedStorage } from '../../src/adapters/checked-storage.js';
 import { makeHashringRing } from '../../src/adapters/hashring-ring.js';
 import { MemoryStore } from '../../src/adapters/memory/memory-store.js';
 import { sha256Digest } from '../../src/adapters/sha256-digest.js';
@@ -19,9 +18,9 @@ import { testSettings } from './open-node.js';
 import { openRaftNode, type RaftNodeParts, type RaftNodeSettings, raftOf } from './raft-node.js';
 import { RecordingLogger } from './recording-logger.js';
 import { StallableClock } from './stallable-clock.js';
+import { openTestStorage } from './test-storage.js';
 import { waitUntil } from './wait-until.js';
 
-const UNMERGED_BYTES_MAX = 1024 * 1024;
 const SETTLED_WITHIN_MS = 20_000;
 
 /** Fast enough for tests, slow enough for a busy machine. */
@@ -290,11 +289,7 @@ export class MemoryCluster implements AsyncDisposable {
     logger: RecordingLogger,
     peerAddress?: string,
   ) {
-    const openStorage = async () => {
-      const opened = await CheckedStorage.open(store, { unmergedSizeBytesMax: UNMERGED_BYTES_MAX });
-      if (opened.suspicion !== undefined) throw new Error(`suspect store: ${opened.suspicion}`);
-      return opened.storage;
-    };
+    const openStorage = () => openTestStorage(store);
     const storage = await openStorage();
     const clock = new StallableClock(systemClock);
     const join = this.nodes.length > 0 ? ['anybody'] : [];

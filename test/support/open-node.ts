@@ -1,4 +1,3 @@
-import { CheckedStorage } from '../../src/adapters/checked-storage.js';
 import { makeHashringRing } from '../../src/adapters/hashring-ring.js';
 import { MemoryStore } from '../../src/adapters/memory/memory-store.js';
 import { sha256Digest } from '../../src/adapters/sha256-digest.js';
@@ -15,8 +14,7 @@ import type { Storage } from '../../src/ports/storage.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import { nobody, nobodyKnown } from './nobody.js';
 import { openRaftNode, type RaftNodeParts, type RaftNodeSettings } from './raft-node.js';
-
-const UNMERGED_BYTES_MAX = 1024 * 1024;
+import { openTestStorage } from './test-storage.js';
 
 export const testSettings: RaftNodeSettings = {
   partitions: 4,
@@ -48,6 +46,8 @@ export const anyCall: CallContext = { principal: 'test', deadlineMs: Number.POSI
 
 export interface TestNodeOptions {
   store?: KeyValueStore;
+  /** Default: `openTestStorage`. */
+  openStorage?: (store: KeyValueStore) => Promise<Storage>;
   settings?: Partial<RaftNodeSettings>;
   model?: Model;
   clock?: Clock;
@@ -62,11 +62,7 @@ export interface TestNodeOptions {
 /** A node on a store in memory, or on the given one. */
 export async function openTestNode(options: TestNodeOptions = {}): Promise<RingfoldNode> {
   const store = options.store ?? new MemoryStore();
-  const openStorage = async () => {
-    const opened = await CheckedStorage.open(store, { unmergedSizeBytesMax: UNMERGED_BYTES_MAX });
-    if (opened.suspicion !== undefined) throw new Error(`suspect store: ${opened.suspicion}`);
-    return opened.storage;
-  };
+  const openStorage = () => (options.openStorage ?? openTestStorage)(store);
   const parts = {
     storage: await openStorage(),
     reopen: options.reopen ?? openStorage,

@@ -6,6 +6,7 @@ import { ConsumedNode, done, failure, HOUR_MS, MAIL, nameOf } from '../support/c
 import { anyCall } from '../support/open-node.js';
 import { stayAtFeatureLevel } from '../support/opened-nodes.js';
 import { aRemove, aWrite, valuesOf } from '../support/store-requests.js';
+import { storageOn } from '../support/test-storage.js';
 
 const SOON = { timeout: 10_000, interval: 5 };
 const PARK = failure({ isParked: true });
@@ -31,7 +32,7 @@ describe('handing out', () => {
     const mail = await ConsumedNode.open();
     await mail.handle('ana', timers(['remind'], 0));
     const doneIds = (await mail.take(1)).map(({ id }) => id);
-    const read = vi.spyOn(mail.store, 'getSync').mockImplementationOnce(() => {
+    const read = vi.spyOn(storageOn(mail.store), 'getSync').mockImplementationOnce(() => {
       throw new Error('a read failed');
     });
     expect((await mail.ask({ doneIds, waitMs: 2000 })).map(nameOf)).toEqual(['ana remind']);

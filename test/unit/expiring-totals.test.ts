@@ -8,6 +8,7 @@ import type { RingfoldNode } from '../../src/service/node.js';
 import { anyCall, openTestNode } from '../support/open-node.js';
 import { drain } from '../support/rows.js';
 import { anAppend, anEvent } from '../support/store-requests.js';
+import { storageOn } from '../support/test-storage.js';
 import { waitUntil } from '../support/wait-until.js';
 
 const EXPIRES_AFTER_MS = 3000;
@@ -56,7 +57,7 @@ async function split(partition: number) {
 }
 
 const storedRows = async () =>
-  (await drain(store.scan({ start: Buffer.of(1, 0x33), end: Buffer.of(1, 0x34) }))).length;
+  (await drain(storageOn(store).scan({ start: Buffer.of(1, 0x33), end: Buffer.of(1, 0x34) }))).length;
 
 describe('a total with expiresAfterMs', () => {
   it('is what one counter for all partitions would hold, through sweeps, splits and a new version', async () => {

@@ -1,6 +1,5 @@
 import { setImmediate } from 'node:timers/promises';
 import { afterEach, describe, expect, it, vi } from 'vitest';
-import { storedValue } from '../../src/adapters/checked-storage/row-checksum.js';
 import { MemoryStore } from '../../src/adapters/memory/memory-store.js';
 import { systemClock } from '../../src/adapters/system-clock.js';
 import { encodeCursor } from '../../src/codec/checkpoint.js';
@@ -17,6 +16,7 @@ import { anyCall, openTestNode } from '../support/open-node.js';
 import { raftOf } from '../support/raft-node.js';
 import { drain } from '../support/rows.js';
 import { anAppend, anEvent } from '../support/store-requests.js';
+import { storageOn } from '../support/test-storage.js';
 
 const byEmail = defineIndex({
   ...{ name: 'by-email', version: 1, of: customer },
@@ -44,10 +44,12 @@ afterEach(async () => {
 
 const start = () => node.start({ client: 'localhost:1', control: 'localhost:2' });
 const rowsOf = (kind: keyof typeof ROW_KINDS) =>
-  drain(store.scan({ start: Buffer.of(1, ROW_KINDS[kind]), end: Buffer.of(1, ROW_KINDS[kind] + 1) }));
+  drain(
+    storageOn(store).scan({ start: Buffer.of(1, ROW_KINDS[kind]), end: Buffer.of(1, ROW_KINDS[kind] + 1) }),
+  );
 /** Returns how to count the scans of events that begin from now on. */
 function watchEventScans(): () => number {
-  const scan = vi.spyOn(store, 'scan');
+  const scan = vi.spyOn(storageOn(store), 'scan');
   return () => scan.mock.calls.filter(([{ start }]) => start[1] === ROW_KINDS.commit).length;
 }
 
@@ -121,7 +123,7 @@ describe('an index', () => {
       for (const partition of node.partitions) {
         await jobs.erase(partition);
       }
-      const all = await drain(store.scan({ start: Buffer.of(0), end: Buffer.of(0xff) }));
+      const all = await drain(storageOn(store).scan({ start: Buffer.of(0), end: Buffer.of(0xff) }));
       const rows = all.map(({ key }) => Buffer.from(key).toString('latin1'));
       expect(rows.some((key) => key.includes('ADA@EXAMPLE.COM'))).toBe(true);
       expect(rows.some((key) => key.includes('ada@example.com'))).toBe(false);
@@ -169,8 +171,8 @@ describe('a projection', () => {
     });
     while (!isCounted) {
       await setImmediate();
-      const rows = await drain(store.scan({ start: Buffer.of(1, 0x33), end: Buffer.of(1, 0x34) }));
-      seen.push(...rows.map(({ value }) => JSON.parse(utf8Text(decodeTotal(storedValue(value)).value))));
+      const rows = await drain(storageOn(store).scan({ start: Buffer.of(1, 0x33), end: Buffer.of(1, 0x34) }));
+      seen.push(...rows.map(({ value }) => JSON.parse(utf8Text(decodeTotal(value).value))));
     }
     await counting;
     expect(new Set(seen)).toEqual(new Set([25]));
@@ -194,7 +196,9 @@ describe('a projection', () => {
       return entries.map(({ key, value }) => [key, JSON.parse(utf8Text(value))]);
     };
     const rows = async () => {
-      const whole = await drain(store.scan({ start: Buffer.of(1, 0x33), end: Buffer.of(1, 0x34) }));
+      const whole = await drain(
+        storageOn(store).scan({ start: Buffer.of(1, 0x33), end: Buffer.of(1, 0x34) }),
+      );
       return whole.length;
     };
     await tag('a');

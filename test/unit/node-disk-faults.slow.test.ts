@@ -18,6 +18,7 @@ import * as jobs from '../support/job-rounds.js';
 import { anyCall, openTestNode } from '../support/open-node.js';
 import { damage, damageAll } from '../support/rows.js';
 import { anAppend, anEvent, anOrder, aWrite, eventsOf, orderIdsOf } from '../support/store-requests.js';
+import { flushTo, openWithoutLog } from '../support/test-storage.js';
 import { waitUntil } from '../support/wait-until.js';
 
 const byEmail = defineIndex({
@@ -64,13 +65,14 @@ class FaultyStore extends MemoryStore {
   }
 }
 
+/** Its node has no write-ahead log, so every row is read from here. */
 let store: FaultyStore;
 let node: RingfoldNode;
 let partition: Partition;
 
 beforeEach(async () => {
   store = new FaultyStore();
-  node = await openTestNode({ store, model, settings: { partitions: 1 } });
+  node = await openTestNode({ store, openStorage: openWithoutLog, model, settings: { partitions: 1 } });
   await node.start({ client: 'localhost:1', control: 'localhost:2' });
   for (const customerId of CUSTOMERS) await order(customerId, 'first');
   partition = node.partitions[0]!;
@@ -167,6 +169,7 @@ describe('a partition is quarantined for a damaged row', () => {
     const disk = new MemoryStore();
     const consumed = await ConsumedNode.open({ store: disk });
     await consumed.append('ana');
+    await flushTo(disk);
     await damageAll(disk, consumed.node.partitions[0]!.keys.all('commit'));
     // Until then the event is in memory.
     await consumed.restart({ store: disk });

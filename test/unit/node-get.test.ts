@@ -5,6 +5,7 @@ import { customerModel, defineAggregate, type Model, z } from '../../src/core/mo
 import type { RingfoldNode } from '../../src/service/node.js';
 import { anyCall, openTestNode } from '../support/open-node.js';
 import { anAppend, anEvent, anOrder, eventsOf, orderIdsOf, stateOf } from '../support/store-requests.js';
+import { storageOn } from '../support/test-storage.js';
 
 const counter = (stateVersion: number, step: number) =>
   defineAggregate({
@@ -79,7 +80,7 @@ describe('folded-state rows', () => {
   const storedStates = async () => {
     const rows = await Promise.all(
       node.partitions.map(async (partition) => {
-        const scan = store.scan(partition.keys.all('foldedState'));
+        const scan = storageOn(store).scan(partition.keys.all('foldedState'));
         const found = await scan.next(10);
         await scan.close();
         return found.length;
@@ -130,9 +131,10 @@ describe('a read', () => {
   it('asks the store for no more rows than it is to show', async () => {
     for (let id = 0; id < 40; id++) await append('ada', [anOrder(`${id}`)]);
     let rowsRead = 0;
-    const { scan } = store;
-    store.scan = (...given) => {
-      const rows = scan.apply(store, given);
+    const storage = storageOn(store);
+    const { scan } = storage;
+    storage.scan = (...given) => {
+      const rows = scan.apply(storage, given);
       const next = async (rowsMax: number) => {
         const some = await rows.next(rowsMax);
         rowsRead += some.length;

@@ -3,7 +3,7 @@ import type { RingfoldError } from '../../src/core/errors.js';
 import { groupOf } from '../../src/engines/raft/groups.js';
 import { type KeyValueStore, StoreError } from '../../src/ports/key-value-store.js';
 import type { RingfoldNode } from '../../src/service/node.js';
-import { CrashStore } from '../support/crash-store.js';
+import { CrashDisk } from '../support/crash-disk.js';
 import { keysOf } from '../support/hurt-store.js';
 import { anyCall, openTestNode } from '../support/open-node.js';
 import { patiently } from '../support/patiently.js';
@@ -11,11 +11,11 @@ import { raftOf } from '../support/raft-node.js';
 import { anAppend, anOrder, appendIdOf, eventsOf, orderIdsOf } from '../support/store-requests.js';
 import { waitUntil } from '../support/wait-until.js';
 
-let store: CrashStore;
+let store: CrashDisk;
 let node: RingfoldNode;
 
 beforeEach(async () => {
-  store = new CrashStore({ seed: 1 });
+  store = new CrashDisk({ seed: 1 });
   node = await openTestNode({ store });
 });
 afterEach(() => node.close());

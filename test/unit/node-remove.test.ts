@@ -1,7 +1,6 @@
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { LevelDbStore } from '../../src/adapters/leveldb/leveldb-store.js';
 import { MemoryStore } from '../../src/adapters/memory/memory-store.js';
 import { encodeCursor } from '../../src/codec/checkpoint.js';
 import { customerModel, defineAggregate, z } from '../../src/core/model/index.js';
@@ -15,6 +14,7 @@ import { anyCall, openTestNode } from '../support/open-node.js';
 import { raftOf } from '../support/raft-node.js';
 import { anAppend, anOrder, aRead, aRemove, eventsOf, stateOf } from '../support/store-requests.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
+import { storeInDirectory } from '../support/test-storage.js';
 
 const cart = defineAggregate({
   type: 'cart',
@@ -100,8 +100,8 @@ describe('clearing what was removed', () => {
     for (let i = 0; i < 50; i++) await append(`customer-${i}`, [anOrder('1')]);
     for (let i = 0; i < 50; i++) await remove(`customer-${i}`);
     expect(await jobs.erase(node.partitions[0]!)).toBe(50);
-    // The log, four kinds of rows, and once more for the files that are left over.
-    expect(compactions).toBe(6);
+    // The write-ahead log, the rows of entries, four kinds of rows, and the files that are left over.
+    expect(compactions).toBe(7);
   });
 
   describe('with a late retry of what is removed', () => {
@@ -192,7 +192,7 @@ describe('clearing what was removed', () => {
 describe('after a removal', () => {
   it('nothing of the events and the state is left in any file, and others are untouched', async () => {
     const directory = await temporaryDirectory();
-    const onDisk = await openTestNode({ store: new LevelDbStore({ directory: directory }), model });
+    const onDisk = await openTestNode({ store: storeInDirectory(directory), model });
     const secret = 'Zq8Xw3Kv7Bn2Lr5Tj';
     for (let i = 0; i < 30; i++) {
       await onDisk.store.append(anAppend(`user-${i}`, [anOrder(i === 7 ? secret : `order-${i}`)]), anyCall);

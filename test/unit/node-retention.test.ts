@@ -2,7 +2,6 @@ import { createHash } from 'node:crypto';
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
-import { LevelDbStore } from '../../src/adapters/leveldb/leveldb-store.js';
 import { MemoryStore } from '../../src/adapters/memory/memory-store.js';
 import { systemClock } from '../../src/adapters/system-clock.js';
 import type { CustomerHistory } from '../../src/core/customer-store.js';
@@ -16,6 +15,7 @@ import { anyCall, openTestNode } from '../support/open-node.js';
 import { damageAll } from '../support/rows.js';
 import { anAppend, anEvent, appendIdOf, aRemove, eventsOf, stateOf } from '../support/store-requests.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
+import { flushTo, storeInDirectory } from '../support/test-storage.js';
 import { waitUntil } from '../support/wait-until.js';
 
 interface Meter {
@@ -98,6 +98,7 @@ describe('a stream that retains its latest events', () => {
   it('has its partition quarantined when the event to cut at is damaged', async () => {
     await measure('ada', 125);
     const partition = node.partitions.find(({ keys }) => keys.has(customerHash('', 'ada')))!;
+    await flushTo(store);
     await damageAll(store, partition.keys.all('commit'));
     await expect(retain()).rejects.toMatchObject({ code: 'STORAGE_DAMAGED' });
     expect(partition.quarantine).toBeDefined();
@@ -158,7 +159,7 @@ describe('events that were not retained', () => {
     await node.close();
     const directory = await temporaryDirectory();
     node = await openTestNode({
-      ...{ store: new LevelDbStore({ directory }), clock, model: createModel([meter()]) },
+      ...{ store: storeInDirectory(directory), clock, model: createModel([meter()]) },
     });
     const isInFiles = async (value: number, customerId = 'ada') => {
       const note = noteOf(customerId, value);

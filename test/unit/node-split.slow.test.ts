@@ -29,6 +29,7 @@ import {
   stateOf,
   valuesOf,
 } from '../support/store-requests.js';
+import { storageOn } from '../support/test-storage.js';
 import { waitUntil } from '../support/wait-until.js';
 
 const byEmail = defineIndex({
@@ -125,7 +126,7 @@ describe('a split partition', () => {
     const keys = new SlotKeys(slot);
     for (const kind of HASHED_KINDS) {
       const left = keys.ofHashes(kind, { start: 2 ** 31, end: HASH_SPACE_SIZE });
-      expect(await drain(store.scan(left))).toEqual([]);
+      expect(await drain(storageOn(store).scan(left))).toEqual([]);
     }
   });
 

@@ -1,15 +1,15 @@
 import { afterEach, describe, expect, it } from 'vitest';
-import { CheckedStorage } from '../../src/adapters/checked-storage.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import { BackgroundWriter } from '../../src/engines/raft/commit/background-writer.js';
 import { READ_AGAIN_MS, READ_TRIES_MAX } from '../../src/engines/raft/replica/failed-reads.js';
 import { SLOTS_KEY } from '../../src/partition/rows/keys.js';
 import type { Storage } from '../../src/ports/storage.js';
 import type { RingfoldNode } from '../../src/service/node.js';
-import { CrashStore } from '../support/crash-store.js';
+import { CrashDisk } from '../support/crash-disk.js';
 import { ManualClock } from '../support/manual-clock.js';
 import { anyCall, openTestNode } from '../support/open-node.js';
 import { anAppend, anOrder, appendIdOf, eventsOf, orderIdsOf, stateOf } from '../support/store-requests.js';
+import { flushTo, openTestStorage, storageOn } from '../support/test-storage.js';
 import { waitUntil } from '../support/wait-until.js';
 
 let node: RingfoldNode;
@@ -22,7 +22,7 @@ describe('a full disk', () => {
   it.each([1, 2, 3, 4, 5, 6])(
     'fails appends, not reads, and heals with nothing lost or doubled (seed %d)',
     async (seed) => {
-      const store = new CrashStore({ seed });
+      const store = new CrashDisk({ seed });
       const clock = new ManualClock();
       let hasRoom = false;
       node = await openTestNode({ store, clock, hasRoom: async () => hasRoom, settings: { partitions: 1 } });
@@ -55,7 +55,7 @@ describe('a full disk', () => {
   );
 
   it('fails what is waiting behind the failed write as well', async () => {
-    const store = new CrashStore({ seed: 1 });
+    const store = new CrashDisk({ seed: 1 });
     node = await openTestNode({ store, clock: new ManualClock(), settings: { partitions: 2 } });
     store.failNextWrite('full');
     const all = await Promise.allSettled([1, 2, 3].map(append));
@@ -78,7 +78,7 @@ describe('a store that is opened again', () => {
 
   const full = async (options: Parameters<typeof openTestNode>[0]) => {
     const clock = new ManualClock();
-    const store = new CrashStore({ seed: 1 });
+    const store = new CrashDisk({ seed: 1 });
     node = await openTestNode({ store, clock, ...options });
     store.failNextWrite('full');
     await expect(append(1)).rejects.toMatchObject({ code: 'STORAGE_FULL' });
@@ -105,7 +105,7 @@ describe('a store that is opened again', () => {
     });
     let openings = 0;
     const reopen = async (): Promise<Storage> => {
-      const { storage } = await CheckedStorage.open(store, { unmergedSizeBytesMax: 1024 * 1024 });
+      const storage = await openTestStorage(store);
       openings++;
       if (openings > 1) return storage;
       // What the cluster group's replica writes as soon as it is opened. The others are not opened by then.
@@ -191,13 +191,13 @@ function withSlowScans(storage: Storage, fastScans: number, mayGoOn: Promise<voi
 
 /** The store's storage, without these reads while the disk is unreadable; what every opening needs first can be read. */
 async function unreadableStorage(
-  store: CrashStore,
+  store: CrashDisk,
   unreadable: 'getSync' | 'scan',
   disk: { isUnreadable: boolean; failures: number },
 ): Promise<Storage> {
-  const { storage } = await CheckedStorage.open(store, { unmergedSizeBytesMax: 1024 * 1024 });
+  const storage = await openTestStorage(store);
   return new Proxy(storage, {
-    get(target, name: keyof CheckedStorage) {
+    get(target, name: keyof Storage) {
       const value = target[name];
       if (typeof value !== 'function') return value;
       return (...parameters: never[]) => {
@@ -241,7 +241,7 @@ describe('a background write that fails by itself', () => {
 
 describe('a disk that fails', () => {
   it('ends the node: nothing more is acknowledged', async () => {
-    const store = new CrashStore({ seed: 1 });
+    const store = new CrashDisk({ seed: 1 });
     const fatal: RingfoldError[] = [];
     node = await openTestNode({ store, onFatal: (error) => fatal.push(error) });
     await append(1);
@@ -253,8 +253,9 @@ describe('a disk that fails', () => {
 });
 
 describe('a damaged row', () => {
-  const damage = async (store: CrashStore, kind: 'commit' | 'customer' | 'foldedState', partition = 0) => {
+  const damage = async (store: CrashDisk, kind: 'commit' | 'customer' | 'foldedState', partition = 0) => {
     const { keys } = node.partitions[partition]!;
+    await flushTo(store);
     const scan = store.scan(keys.all(kind));
     const [row] = await scan.next(1);
     await scan.close();
@@ -266,7 +267,7 @@ describe('a damaged row', () => {
   };
 
   it('quarantines its partition when a lookup or a read meets it, for good, and no other', async () => {
-    const store = new CrashStore({ seed: 1 });
+    const store = new CrashDisk({ seed: 1 });
     node = await openTestNode({ store, settings: { partitions: 2 } });
     const customers = Array.from({ length: 20 }, (_, i) => `customer-${i}`);
     for (const customerId of customers)
@@ -286,7 +287,7 @@ describe('a damaged row', () => {
     expect(new Set(after)).toEqual(new Set(['STORAGE_DAMAGED', 'found']));
     expect(node.quarantined.map(({ partition }) => partition)).toEqual([0]);
 
-    await waitUntil(() => store.getSync(node.partitions[0]!.keys.quarantine()) !== undefined);
+    await waitUntil(() => storageOn(store).getSync(node.partitions[0]!.keys.quarantine()) !== undefined);
     await node.close();
     node = await openTestNode({ store, settings: { partitions: 2 } });
     expect(node.quarantined.map(({ partition }) => partition)).toEqual([0]);
@@ -298,12 +299,13 @@ describe('a damaged row', () => {
   });
 
   it('that says how far a partition is keeps only that partition from being served', async () => {
-    const store = new CrashStore({ seed: 1 });
+    const store = new CrashDisk({ seed: 1 });
     node = await openTestNode({ store, settings: { partitions: 2 } });
     const customers = Array.from({ length: 20 }, (_, i) => `customer-${i}`);
     for (const customerId of customers)
       await node.store.append(anAppend(customerId, [anOrder('1')]), anyCall);
     const key = node.partitions[1]!.keys.applied();
+    await flushTo(store);
     const value = Uint8Array.from(store.getSync(key)!);
     value[0]! ^= 1;
     const batch = store.batch();
@@ -317,7 +319,7 @@ describe('a damaged row', () => {
   });
 
   it('of a customer refuses the append that needs it', async () => {
-    const store = new CrashStore({ seed: 1 });
+    const store = new CrashDisk({ seed: 1 });
     node = await openTestNode({ store, settings: { partitions: 1 } });
     await append(1);
     await damage(store, 'customer');
@@ -328,10 +330,11 @@ describe('a damaged row', () => {
   });
 
   it('that is missing altogether is noticed', async () => {
-    const store = new CrashStore({ seed: 1 });
+    const store = new CrashDisk({ seed: 1 });
     node = await openTestNode({ store, settings: { partitions: 1 } });
     for (let i = 0; i < 5; i++) await append(i);
     const { keys } = node.partitions[0]!;
+    await flushTo(store);
     const scan = store.scan(keys.all('commit'));
     const rows = await scan.next(5);
     await scan.close();

@@ -2,7 +2,6 @@ import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { CheckedStorage } from '../../src/adapters/checked-storage.js';
-import { LevelDbStore } from '../../src/adapters/leveldb/leveldb-store.js';
 import { MemoryStore } from '../../src/adapters/memory/memory-store.js';
 import { systemClock } from '../../src/adapters/system-clock.js';
 import { encodeFounding } from '../../src/codec/rows.js';
@@ -14,6 +13,7 @@ import * as jobs from '../support/job-rounds.js';
 import { anyCall, openTestNode } from '../support/open-node.js';
 import { anOrder, appendIdOf, aRemove, aWrite, valuesOf } from '../support/store-requests.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
+import { storeInDirectory } from '../support/test-storage.js';
 
 let node: RingfoldNode;
 let store: MemoryStore;
@@ -36,7 +36,7 @@ const orders = (...ids: string[]) => ({
 describe('values of a customer', () => {
   it('are read as they were at one moment, also while a batch is on its way to the disk', async () => {
     const directory = await temporaryDirectory();
-    const onDisk = await openTestNode({ store: new LevelDbStore({ directory }) });
+    const onDisk = await openTestNode({ store: storeInDirectory(directory) });
     let isWriting = true;
     const writes = (async () => {
       for (let round = 0; round < LIMITS.valuesPerCustomerMax - 1; round++) {
@@ -89,7 +89,7 @@ describe('a value that has ended', () => {
     let laterMs = 0;
     const directory = await temporaryDirectory();
     const onDisk = await openTestNode({
-      store: new LevelDbStore({ directory }),
+      store: storeInDirectory(directory),
       clock: { ...clock, monotonicMs: () => systemClock.monotonicMs() + laterMs },
     });
     const erase = async () => {
@@ -118,7 +118,7 @@ describe('a value that has ended', () => {
 describe('a removal', () => {
   it('leaves nothing of them in any file', async () => {
     const directory = await temporaryDirectory();
-    const onDisk = await openTestNode({ store: new LevelDbStore({ directory }) });
+    const onDisk = await openTestNode({ store: storeInDirectory(directory) });
     const secret = 'Zq8Xw3Kv7Bn2Lr5Tj';
     const put = (customerId: string, value: string) =>
       onDisk.store.write(aWrite(customerId, [{ name: value, value }], { appendId: appendIdOf(1) }), anyCall);

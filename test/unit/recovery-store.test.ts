@@ -15,22 +15,26 @@ import { HurtStore, keysOf, verdictOf } from '../support/hurt-store.js';
 import { anyCall, testSettings } from '../support/open-node.js';
 import { ALL_KEYS, drain } from '../support/rows.js';
 import { anAppend, anOrder, eventsOf, orderIdsOf } from '../support/store-requests.js';
+import { openTestStorage, openWithoutLog } from '../support/test-storage.js';
 
 const ada = keysOf('ada');
 const healthy = { healthy: true, findings: [], lost: {} };
 const CUSTOMERS = ['ada', 'bob', 'cleo', 'dora', 'eve', 'finn', 'gus', 'hal', 'ida', 'jo'];
 
 let hurt: HurtStore;
+beforeEach(() => fill(openTestStorage));
+
 /** An event of each customer, then a second one of each. */
-beforeEach(async () => {
+async function fill(openStorage: typeof openTestStorage): Promise<void> {
   hurt = new HurtStore();
+  hurt.openStorage = openStorage;
   await hurt.use(async ({ store }) => {
     for (const orderId of ['1', '2']) {
       for (const customerId of CUSTOMERS)
         await store.append(anAppend(customerId, [anOrder(orderId)]), anyCall);
     }
   });
-});
+}
 
 const append = (customerId: string, orderId: string) =>
   hurt.use(({ store }) => store.append(anAppend(customerId, [anOrder(orderId)]), anyCall));
@@ -111,6 +115,7 @@ describe('a partition', () => {
 
 describe('a store', () => {
   it('with batches missing tells how many, and can be written to afterwards', async () => {
+    await fill(openWithoutLog);
     const rows = await hurt.rows(SEQUENCE_RANGE);
     for (const { key } of rows.slice(3, 6)) await hurt.lose(key);
     await hurt.lose(rows[9]!.key);
@@ -131,6 +136,7 @@ describe('a store', () => {
   });
 
   it('counts the appends that went with a batch, back to the last recovery', async () => {
+    await fill(openWithoutLog);
     const names = Array.from({ length: 20 }, (_, number) => `neighbour-${number}`);
     const neighbour = names.find((name) => keysOf(name).partition === ada.partition)!;
     for (let time = 0; time < 2; time++) {

@@ -1,8 +1,8 @@
-import { CrashStore } from '../../support/crash-store.js';
+import { CrashDisk } from '../../support/crash-disk.js';
 import { openTestNode } from '../../support/open-node.js';
 import type { Database, EngineUnderTest, NodeOptions } from './engine-under-test.js';
 
-class RaftDatabase extends CrashStore implements Database {
+class RaftDatabase extends CrashDisk implements Database {
   openNode(options: NodeOptions) {
     return openTestNode({ ...options, store: this });
   }

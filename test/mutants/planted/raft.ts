@@ -117,7 +117,11 @@ export const RAFT_BUGS: readonly PlantedBug[] = [
         'export class RingfoldSimNode',
         "import { UnsyncedDisk } from './unsynced-disk.js'; export class RingfoldSimNode",
       ),
-      replace('test/sim/ringfold-sim-node.ts', 'this.ports.store', 'new UnsyncedDisk(this.ports.store)'),
+      replace(
+        'test/sim/ringfold-sim-node.ts',
+        'CheckedStorage.open(store,',
+        'CheckedStorage.open(new UnsyncedDisk(store),',
+      ),
     ],
     caughtBy: ['promises-kept', 'same-state'],
   },

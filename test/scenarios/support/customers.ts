@@ -33,10 +33,14 @@ export async function findByEmail({ node }: StoryNode, email: string): Promise<s
   return customers.map(({ customerId }) => customerId);
 }
 
-/** Returns the kinds of the rows on a node's disk whose key or value contains the text. */
+/**
+ * Returns the kinds of the rows on a node's disk whose key or value contains the text. Without a slot, it adds `log` if
+ * the text is anywhere in the write-ahead log.
+ */
 export function tracesOf(text: string, { disk }: StoryNode, slot?: number): string[] {
   const rows = disk.rows({ slot }).filter(({ key, value }) => key.includes(text) || value.includes(text));
-  return [...new Set(rows.map(({ kind }) => String(kind)))];
+  const isInLog = slot === undefined && disk.image().log.some((segment) => segment.includes(text));
+  return [...new Set(rows.map(({ kind }) => String(kind))), ...(isInLog ? ['log'] : [])];
 }
 
 /** Removes a customer, and lets the time pass in which its data must leave the disks. */

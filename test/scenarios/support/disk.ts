@@ -1,57 +1,44 @@
 import { storedValue } from '../../../src/adapters/checked-storage/row-checksum.js';
 import { decodeReplicaPlace, type ReplicaPlace } from '../../../src/codec/replica-rows.js';
-import { kindAndSlotOf, ROW_KINDS, type RowKind, replicaKey } from '../../../src/partition/rows/keys.js';
-import {
-  type KeyValueStore,
-  type RowScan,
-  StoreError,
-  type WriteBatch,
-} from '../../../src/ports/key-value-store.js';
+import { Prng } from '../../../src/lib/prng.js';
+import { type RowKind, replicaKey } from '../../../src/partition/rows/keys.js';
+import { StoreError, type WriteBatch } from '../../../src/ports/key-value-store.js';
+import type { LogFiles } from '../../../src/ports/log-files.js';
+import type { Storage } from '../../../src/ports/storage.js';
 import type { SimClock } from '../../sim/sim-clock.js';
+import { CrashLogDisk } from '../../support/crash-log-disk.js';
+import type { DiskImage } from '../../support/disk-image.js';
 import { SortedStore } from '../../support/sorted-store.js';
+import { openTestStorage, type StoreWithLog } from '../../support/test-storage.js';
+import {
+  type Batch,
+  batchOf,
+  rowKey,
+  type StoredRow,
+  storedRow,
+  storedRowsOf,
+  textOf,
+} from './stored-rows.js';
 import { type Trap, Traps } from './trap.js';
+import { type Read, TrappedReads } from './trapped-reads.js';
 
 const WRITE_MS = 1;
 const SCAN_PAGE_MS = 0.1;
 
-const KINDS_BY_CODE = new Map<number, RowKind>(
-  Object.entries(ROW_KINDS).map(([kind, code]) => [code, kind as RowKind]),
-);
-
-export interface RowKey {
-  /** Undefined for the bound of a scan that belongs to no kind. */
-  kind: RowKind | undefined;
-  slot: number;
-  key: Buffer;
-}
-
-export interface StoredRow extends RowKey {
-  /** Without its checksum. */
-  value: Buffer;
-}
-
-export interface Batch {
-  puts: StoredRow[];
-  deletes: RowKey[];
-}
-
-/** A lookup of a key, or one page of a scan that starts at the key. */
-export interface Read extends RowKey {
-  isScan: boolean;
-}
-
 /** A node's disk. It outlives the node's processes, and a story can hold, refuse or damage what goes through it. */
 export class Disk {
-  /** Every batch that became durable, in order. */
+  /** Every batch that became durable, in order. A flush only repeats them, so it is not listed and cannot be held. */
   readonly written: Batch[] = [];
   /** While true, writes fail, and so does opening the store. */
   isFull = false;
   refusedWrites = 0;
   private store = new SortedStore();
+  private readonly log = new CrashLogDisk(Prng.seeded(1));
+  /** Stories poll the rows, so the log is replayed only after a write. */
+  private knownRows: StoredRow[] | undefined;
   private readonly heldWrites = new Traps<Batch>();
   private readonly heldAcknowledgements = new Traps<Batch>();
-  private readonly heldScans = new Traps<Read>();
-  private readonly failedReads = new Traps<Read>();
+  private readonly reads = new TrappedReads();
 
   /** Holds batches before they are durable: a crash loses them. */
   holdWrites(matches: (batch: Batch) => boolean = () => true): Trap<Batch> {
@@ -65,131 +52,122 @@ export class Disk {
 
   /** Holds pages of scans. A scan sees the rows as they were when it began. */
   holdScans(matches: (read: Read) => boolean): Trap<Read> {
-    return this.heldScans.add(matches);
+    return this.reads.heldScans.add(matches);
   }
 
   /** Answers reads with an input/output error. The rows stay intact. */
   failReads(matches: (read: Read) => boolean): Trap<Read> {
-    return this.failedReads.add(matches);
+    return this.reads.failedReads.add(matches);
   }
 
   /** Records reads, and lets them pass. */
   watchReads(matches: (read: Read) => boolean): Read[] {
     const seen: Read[] = [];
-    this.failedReads.add((read) => {
+    this.reads.failedReads.add((read) => {
       if (matches(read)) seen.push(read);
       return false;
     });
     return seen;
   }
 
-  /** Flips a bit of a stored row, so that its checksum is wrong. */
+  /** Reads of the row find a wrong checksum, until it is written again. */
   damage(key: Uint8Array): void {
-    const value = Buffer.from(this.store.valueOf(textOf(key)) ?? []);
-    value[0]! ^= 1;
-    this.store.alter(textOf(key), value);
+    this.reads.damaged.add(textOf(key));
   }
 
-  /** Returns the durable rows in key order. */
+  image(): DiskImage {
+    return { rows: this.store.image(), log: this.log.image() };
+  }
+
+  /** Returns the durable rows in key order, flushed or not. The entries that a start would find count as rows. */
   rows(only: { kind?: RowKind; slot?: number } = {}): StoredRow[] {
-    return this.store
-      .image()
-      .map(([key, value]) => storedRow(Buffer.from(key, 'latin1'), value))
-      .filter(({ kind, slot }) => kind === (only.kind ?? kind) && slot === (only.slot ?? slot))
-      .sort((one, other) => one.key.compare(other.key));
+    this.knownRows ??= storedRowsOf(this.image());
+    return this.knownRows.filter(
+      ({ kind, slot }) => kind === (only.kind ?? kind) && slot === (only.slot ?? slot),
+    );
   }
 
   /** Returns which replica of a group the disk has, and in which slot. Slot 0 means none. */
   placeOf(group: number): ReplicaPlace {
-    const value = this.store.valueOf(textOf(replicaKey(group)));
-    if (value === undefined) return { slot: 0, replicaId: 0, removedReplicaId: 0 };
-    return decodeReplicaPlace(storedValue(value));
+    const wanted = replicaKey(group);
+    const row = this.rows({ slot: 0 }).find(({ key }) => key.equals(wanted));
+    return row === undefined ? { slot: 0, replicaId: 0, removedReplicaId: 0 } : decodeReplicaPlace(row.value);
   }
 
-  /** Returns the store for a new process. Earlier processes can no longer change the disk. */
-  mount(clock: SimClock): KeyValueStore {
-    const store = new SortedStore();
-    store.restore(this.store.image());
-    this.store = store;
-    return {
+  /** Returns how a new process opens its storage. Earlier processes can no longer change the disk. */
+  mount(clock: SimClock): () => Promise<Storage> {
+    const rows = new SortedStore();
+    rows.restore(this.store.image());
+    this.store = rows;
+    this.log.kill();
+    const files = this.logFiles(this.log.files(), clock);
+    const store: StoreWithLog = {
       open: async () => {
         if (this.isFull) throw noSpace();
-        await store.open();
+        await rows.open();
       },
-      close: () => store.close(),
-      compact: () => store.compact(),
-      getSync: (key) => {
-        this.failIfTrapped({ ...rowKey(key), isScan: false });
-        return store.getSync(key);
-      },
-      scan: (range, options) =>
-        this.scan(store.scan(range, options), { ...rowKey(range.start), isScan: true }, clock),
-      batch: () => this.batch(store.batch(), clock),
+      close: () => rows.close(),
+      compact: () => rows.compact(),
+      getSync: (key) => rows.getSync(key),
+      scan: (range, options) => rows.scan(range, options),
+      batch: () => this.batch(rows.batch(), clock),
+      logFiles: () => files,
     };
+    return async () => this.reads.around(await openTestStorage(store), () => pause(clock, SCAN_PAGE_MS));
   }
 
-  private scan(scan: RowScan, read: Read, clock: SimClock): RowScan {
+  private logFiles(files: LogFiles, clock: SimClock): LogFiles {
     return {
-      next: async (rowsMax) => {
-        await this.heldScans.pass(read);
-        await pause(clock, SCAN_PAGE_MS);
-        this.failIfTrapped(read);
-        return await scan.next(rowsMax);
-      },
-      close: () => scan.close(),
+      ...files,
+      write: (segment, position, bytes) =>
+        this.commit(batchOf(bytes, position), () => files.write(segment, position, bytes), clock),
+      zero: (segment, sizeBytes) => this.write(() => files.zero(segment, sizeBytes), clock),
     };
   }
 
   private batch(inner: WriteBatch, clock: SimClock): WriteBatch {
     const batch: Batch = { puts: [], deletes: [] };
+    const isFlush = this.log.image().some(({ length }) => length > 0);
     return {
       get sizeBytes() {
         return inner.sizeBytes;
       },
       put: (key, value) => {
-        batch.puts.push(storedRow(key, value));
+        batch.puts.push(storedRow(key, storedValue(value)));
         inner.put(key, value);
       },
       delete: (key) => {
         batch.deletes.push(rowKey(key));
         inner.delete(key);
       },
-      write: async () => {
-        await this.heldWrites.pass(batch);
-        await pause(clock, WRITE_MS);
-        if (this.isFull) {
-          this.refusedWrites++;
-          throw noSpace();
-        }
-        await inner.write();
-        this.written.push(batch);
-        await this.heldAcknowledgements.pass(batch);
-        await pause(clock, 0);
-      },
+      write: () =>
+        isFlush ? this.write(() => inner.write(), clock) : this.commit(batch, () => inner.write(), clock),
     };
   }
 
-  private failIfTrapped(read: Read): void {
-    if (this.failedReads.catches(read)) throw new StoreError('failed', 'Input/output error');
+  private async commit(batch: Batch, write: () => Promise<void>, clock: SimClock): Promise<void> {
+    await this.heldWrites.pass(batch);
+    await this.write(write, clock);
+    this.written.push(batch);
+    for (const { key } of [...batch.puts, ...batch.deletes]) this.reads.damaged.delete(textOf(key));
+    await this.heldAcknowledgements.pass(batch);
+    await pause(clock, 0);
+  }
+
+  private async write(write: () => Promise<void>, clock: SimClock): Promise<void> {
+    await pause(clock, WRITE_MS);
+    if (this.isFull) {
+      this.refusedWrites++;
+      throw noSpace();
+    }
+    await write();
+    this.knownRows = undefined;
   }
 }
 
 /** Never resolves once the clock's process has crashed. */
 function pause(clock: SimClock, delayMs: number): Promise<void> {
   return new Promise((resolve) => void clock.schedule(delayMs, resolve));
-}
-
-function rowKey(key: Uint8Array): RowKey {
-  const { kind, slot } = kindAndSlotOf(key);
-  return { kind: KINDS_BY_CODE.get(kind), slot, key: Buffer.from(key) };
-}
-
-function storedRow(key: Uint8Array, value: Uint8Array): StoredRow {
-  return { ...rowKey(key), value: Buffer.from(storedValue(value)) };
-}
-
-function textOf(key: Uint8Array): string {
-  return Buffer.from(key).toString('latin1');
 }
 
 function noSpace(): StoreError {

@@ -1,6 +1,7 @@
 import { decodeLogEntry } from '../../../src/codec/log-entry.js';
 import type { LogEntry } from '../../../src/core/stream/log-entry.js';
 import { anyCall } from '../../support/open-node.js';
+import { raftOf } from '../../support/raft-node.js';
 import { anAppend, anOrder } from '../../support/store-requests.js';
 import type { Cluster } from './cluster.js';
 import type { Sent } from './network.js';
@@ -36,10 +37,10 @@ export async function leaveBehind(
 ): Promise<void> {
   const lost = cluster.network.drop(({ to, group }) => to === follower.id && group === GROUP);
   await cluster.run(overflowLog(leader, customerId));
-  const { slot } = leader.disk.placeOf(GROUP);
+  const { raft } = raftOf(leader.node).groups.replicas.get(GROUP)!.log!;
   await cluster.eventually(
     "the leader's log has dropped the entries",
-    () => leader.disk.rows({ kind: 'entry', slot }).length === 0,
+    () => raft.logStart.index === raft.lastIndex,
   );
   lost.end();
 }

@@ -1,10 +1,10 @@
 import { expect } from 'vitest';
 import type { Cluster } from './cluster.js';
 import { STAYING } from './customers.js';
-import type { Batch } from './disk.js';
 import { carries, indexOfEntry, overflowLog } from './log-entries.js';
 import type { Sent } from './network.js';
 import { GROUP } from './steps.js';
+import type { Batch } from './stored-rows.js';
 import type { StoryNode } from './story-node.js';
 
 /**

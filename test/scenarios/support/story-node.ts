@@ -1,10 +1,9 @@
-import { CheckedStorage } from '../../../src/adapters/checked-storage.js';
 import { sha256Digest } from '../../../src/adapters/sha256-digest.js';
 import { encodeFounding, type Founding } from '../../../src/codec/rows.js';
 import type { RingfoldError } from '../../../src/core/errors.js';
 import { FOUNDING_KEY } from '../../../src/partition/rows/keys.js';
-import type { KeyValueStore } from '../../../src/ports/key-value-store.js';
 import type { PeerTransport } from '../../../src/ports/peer-transport.js';
+import type { Storage } from '../../../src/ports/storage.js';
 import { sharedRing } from '../../sim/shared-ring.js';
 import { SimClock, type SimTime } from '../../sim/sim-clock.js';
 import type { MemoryGossip } from '../../support/memory-membership.js';
@@ -73,12 +72,12 @@ export class StoryNode {
     const { time, network, gossip } = this.surroundings;
     const clock = new SimClock(time);
     const peers = network.transport(this.id, clock);
-    const store = this.disk.mount(clock);
+    const openStorage = this.disk.mount(clock);
     this.process = { clock, peers };
-    if (this.disk.written.length === 0) await this.writeId(store, clock);
+    if (this.disk.written.length === 0) await this.writeId(await openStorage(), clock);
     const node = await openTestNode({
       ...this.options,
-      store,
+      openStorage,
       clock,
       logger: this.logger,
       hasRoom: async () => !this.disk.isFull,
@@ -113,8 +112,7 @@ export class StoryNode {
   }
 
   /** A node would choose a UUID, but stories are easier to read with names. */
-  private async writeId(store: KeyValueStore, clock: SimClock): Promise<void> {
-    const { storage } = await CheckedStorage.open(store, { unmergedSizeBytesMax: 1024 * 1024 });
+  private async writeId(storage: Storage, clock: SimClock): Promise<void> {
     const batch = storage.batch();
     const identity = { clusterId: '', nodeId: this.id, partitionCount: 0, foundedAtMs: clock.nowMs() };
     batch.put(FOUNDING_KEY, encodeFounding({ ...identity, ...this.options.founding }));

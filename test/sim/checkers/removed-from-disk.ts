@@ -1,4 +1,5 @@
 import { asBuffer } from '../../../src/lib/bytes.js';
+import type { DiskImage } from '../../support/disk-image.js';
 import type { StoreImage } from '../../support/sorted-store.js';
 import { type FinalStreams, type History, REMOVED } from '../history.js';
 import { shownAppends } from './shown-appends.js';
@@ -18,9 +19,27 @@ const TEXT = /"(?=([^"]{1,100})")/g;
 /** One of these that is in any row, whatever row that is; undefined: none is. */
 export function findRemoved(image: StoreImage, removed: ReadonlySet<string>): string | undefined {
   for (const [key, value] of image) {
-    for (const [, text] of asBuffer(value).toString('latin1').matchAll(TEXT)) {
-      if (removed.has(text!)) return `${text} in row ${Buffer.from(key, 'latin1').toString('hex')}`;
-    }
+    const text = removedIn(value, removed);
+    if (text !== undefined) return `${text} in row ${Buffer.from(key, 'latin1').toString('hex')}`;
+  }
+  return undefined;
+}
+
+/** Like `findRemoved`, but it also searches all bytes of the write-ahead log, stale and torn records included. */
+export function findRemovedOnDisk(
+  { rows, log }: DiskImage,
+  removed: ReadonlySet<string>,
+): string | undefined {
+  for (const [segment, bytes] of log.entries()) {
+    const text = removedIn(bytes, removed);
+    if (text !== undefined) return `${text} in segment ${segment} of the write-ahead log`;
+  }
+  return findRemoved(rows, removed);
+}
+
+function removedIn(bytes: Uint8Array, removed: ReadonlySet<string>): string | undefined {
+  for (const [, text] of asBuffer(bytes).toString('latin1').matchAll(TEXT)) {
+    if (removed.has(text!)) return text;
   }
   return undefined;
 }
