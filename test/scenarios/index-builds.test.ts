@@ -117,8 +117,9 @@ describe('the build of an index', () => {
 
   test('leaves out the commits of a removed stream that are still on disk', async () => {
     const bar = await barWithBills(3);
-    await bar.cluster.run(bar.remove('guest-2'));
-    await bar.cluster.run(bar.append('guest-2', 'tab', 40, null));
+    await bar.cluster.run(bar.append('ada', 'tab', 7));
+    await bar.cluster.run(bar.remove('ada'));
+    await bar.cluster.run(bar.append('ada', 'tab', 40, null));
     await bar.restartWith(byBill);
     await bar.expectBills();
   });
@@ -127,14 +128,15 @@ describe('the build of an index', () => {
     const bar = await barWithBills(100, { customerCacheBytes: 4096, foldCacheBytes: 4096 });
     const build = bar.a.disk.holdScans(({ kind }) => kind === 'commit');
     await bar.restartWith(byBill);
-    const { store } = bar.a.node;
-    await bar.cluster.run(store.get(aGet('guest-7', { aggregateType: 'tab' }), anyCall));
+    const regulars = ['guest-11', 'guest-22', 'guest-33'];
+    const lookUp = (id: string) => bar.a.node.store.get(aGet(id, { aggregateType: 'tab' }), anyCall);
+    await bar.cluster.run(Promise.all(regulars.map(lookUp)));
     build.end();
     await bar.expectBills();
 
-    const reads = bar.a.disk.watchReads(({ key }) => key.includes('guest-7'));
-    await bar.cluster.run(store.get(aGet('guest-7', { aggregateType: 'tab' }), anyCall));
-    await bar.cluster.run(bar.append('guest-7', 'tab', 1));
+    const reads = bar.a.disk.watchReads(({ key }) => regulars.some((id) => key.includes(id)));
+    await bar.cluster.run(Promise.all(regulars.map(lookUp)));
+    await bar.cluster.run(Promise.all(regulars.map((id) => bar.append(id, 'tab', 1))));
     expect(reads).toEqual([]);
   });
 

@@ -17,16 +17,15 @@ export interface FeedFilter {
   removals?: boolean;
   /** Events as they were appended, instead of in their newest shape. */
   asStored?: boolean;
-  /**
-   * For views, which pay a log entry for each step, and fold states. A scan gathers many events in a step, and hands
-   * over the unwanted commits that precede a wanted one.
-   */
+  /** A scan gathers many events in a step, for a reader that pays a log entry for each step. */
   inBulk?: boolean;
+  /** A scan hands over the commits that it skips before a wanted one, for a reader that folds states. */
+  withSkipped?: boolean;
 }
 
 /** The commit of an event in a step. */
 export interface FedCommit extends PlacedCommit {
-  /** Commits of the same stream that a scan in bulk has skipped just before this one, oldest first. */
+  /** Commits of the same stream that a scan has skipped just before this one, oldest first. See `withSkipped`. */
   skipped?: readonly PlacedCommit[] | undefined;
 }
 

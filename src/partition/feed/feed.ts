@@ -368,7 +368,7 @@ export class Feed {
     const isShown = !isRemoved && this.hasAggregate(aggregateType);
     const isWanted = !isRemoved && commit.index > fromIndex && commit.index <= toIndex;
     const skipped =
-      isWanted && this.filter.inBulk ? this.commitsBefore(key, skippedRows, streamStart) : undefined;
+      isWanted && this.filter.withSkipped ? this.commitsBefore(key, skippedRows, streamStart) : undefined;
     const placed = { customerId, aggregateType, firstRevision, commit, skipped };
     const last = scan?.last;
     const isLastStream = last?.customerId === customerId && last.aggregateType === aggregateType;

@@ -239,5 +239,6 @@ function filterOf(views: readonly Derived[]): FeedFilter {
     eventTypes: new Set(wantsAllTypes ? [] : views.flatMap(({ eventTypes }) => [...eventTypes])),
     asStored: true,
     inBulk: true,
+    withSkipped: views.some((view) => view.kind === 'index' && view.keysOfEvent === undefined),
   };
 }
