@@ -1,4 +1,6 @@
+import { DEFAULT_AGGREGATE_TYPE } from '../../codec/wire/checks.js';
 import type { FoldedState } from '../../core/stream/records.js';
+import { utf8Bytes, utf8Text } from '../../lib/bytes.js';
 import { ByteBoundedCache } from '../rows/byte-bounded-cache.js';
 
 /**
@@ -11,6 +13,9 @@ export class CachedState implements FoldedState {
   readonly state: Uint8Array;
   /** No event came after it. An outdated state is still useful as the start of a fold. */
   current: boolean;
+  /** Whose state it is. The cache sets these two, because its keys do not say. */
+  slot = 0;
+  aggregateType = '';
 
   constructor({ revision, stateVersion, recordedAtMs, state }: FoldedState, current: boolean) {
     this.revision = revision;
@@ -55,16 +60,16 @@ export class FoldCache {
 export class SlotFoldCache {
   private readonly cache: FoldCache;
   private readonly states: ByteBoundedCache<CachedState>;
-  private readonly keyStart: string;
+  private readonly slot: number;
 
   constructor(cache: FoldCache, slot: number) {
     this.cache = cache;
     this.states = cache.states;
-    this.keyStart = `${slot}\0`;
+    this.slot = slot;
   }
 
   get(customerId: string, aggregateType: string): CachedState | undefined {
-    const state = this.states.get(this.keyOf(customerId, aggregateType));
+    const state = this.peek(customerId, aggregateType);
     if (state?.current) this.cache.hits++;
     else this.cache.misses++;
     return state;
@@ -72,28 +77,35 @@ export class SlotFoldCache {
 
   /** As `get`, without counting as a use. */
   peek(customerId: string, aggregateType: string): CachedState | undefined {
-    return this.states.get(this.keyOf(customerId, aggregateType));
+    const state = this.states.get(keyOf(customerId, aggregateType));
+    return state?.slot === this.slot && state.aggregateType === aggregateType ? state : undefined;
   }
 
   set(customerId: string, aggregateType: string, state: CachedState): void {
-    const key = this.keyOf(customerId, aggregateType);
+    // The copy lets go of any larger text, such as a URL, that the id was sliced from.
+    const key = utf8Text(utf8Bytes(keyOf(customerId, aggregateType)));
+    state.slot = this.slot;
+    state.aggregateType = aggregateType;
     this.states.set(key, state, ENTRY_OVERHEAD_BYTES + key.length + state.state.length);
   }
 
   /** New events follow the cached state. */
   outdate(customerId: string, aggregateType: string): void {
-    // Building the key is not free, and a node that serves no lookups has nothing cached.
+    // A node that serves no lookups has nothing cached.
     if (this.states.count === 0) return;
-    const state = this.states.get(this.keyOf(customerId, aggregateType));
+    const state = this.peek(customerId, aggregateType);
     if (state !== undefined) state.current = false;
   }
 
   delete(customerId: string, aggregateType: string): void {
-    this.states.delete(this.keyOf(customerId, aggregateType));
+    this.states.delete(keyOf(customerId, aggregateType));
   }
+}
 
-  /** Aggregate types hold no zero byte, so the parts cannot run into each other. */
-  private keyOf(customerId: string, aggregateType: string): string {
-    return `${this.keyStart}${aggregateType}\0${customerId}`;
-  }
+/**
+ * Most keys are the customer's id itself, because joining a key costs more than finding it. Two slots, or an id with a
+ * zero byte and another aggregate, can therefore share a key. One state then replaces the other.
+ */
+function keyOf(customerId: string, aggregateType: string): string {
+  return aggregateType === DEFAULT_AGGREGATE_TYPE ? customerId : `${aggregateType}\0${customerId}`;
 }

@@ -21,6 +21,9 @@ interface Proposal<Request = unknown, Result = unknown> {
   readonly answer: Answerer<Request, Result>;
 }
 
+/** Its callbacks are microtasks. `queueMicrotask` would make an async resource for each. */
+const AFTER_RUNNING_CODE = Promise.resolve();
+
 /**
  * Gathers entries into runs. All entries that are added before the running code yields, such as the writes of one
  * frame, reach the log together and in their order. One promise serves the run, and one loop answers it.
@@ -39,18 +42,21 @@ export class EntryRuns {
     answer: Answerer<Request, Result>,
   ): void {
     const proposal = { entry, call, answer } as Proposal;
-    if (this.waiting === undefined) void this.propose([proposal]);
-    else this.waiting.push(proposal);
+    if (this.waiting !== undefined) {
+      this.waiting.push(proposal);
+      return;
+    }
+    this.waiting = [proposal];
+    void AFTER_RUNNING_CODE.then(this.propose);
   }
 
-  private async propose(run: Proposal[]): Promise<void> {
-    this.waiting = run;
-    // The run grows until the running code yields.
-    await undefined;
+  private readonly propose = (): void => {
+    const run = this.waiting!;
     this.waiting = undefined;
-    const outcomes = await this.copy.log.proposeAll(run.map(entryOf), run.map(contextOf));
-    for (let at = 0; at < run.length; at++) this.settle(run[at]!, outcomes[at]!);
-  }
+    void this.copy.log.proposeAll(run.map(entryOf), run.map(contextOf)).then((outcomes) => {
+      for (let at = 0; at < run.length; at++) this.settle(run[at]!, outcomes[at]!);
+    });
+  };
 
   private settle({ call, answer }: Proposal, outcome: Outcome | RingfoldError): void {
     let result: unknown;
