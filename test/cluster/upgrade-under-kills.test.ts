@@ -1,0 +1,109 @@
+import { cp, readdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { ClassicLevel } from 'classic-level';
+import { expect, it } from 'vitest';
+import { segmentFileName } from '../../src/adapters/data-directory/segment-files.js';
+import { connect } from '../../src/client/index.js';
+import { FEATURE_LEVEL } from '../../src/core/feature-levels.js';
+import { ROW_KINDS } from '../../src/partition/rows/row-kinds.js';
+import { judgeThrough } from '../support/judge-history.js';
+import { LocalCluster, type LocalNode } from '../support/local-cluster.js';
+import { MixedLoad } from '../support/mixed-load.js';
+import { Release, ReleasedHosts } from '../support/releases.js';
+import { runRingfold } from '../support/ringfold-process.js';
+import { temporaryDirectory } from '../support/temporary-directory.js';
+import { times } from '../support/thorough.js';
+import { waitUntil } from '../support/wait-until.js';
+
+const CUSTOMER_IDS = Array.from({ length: 40 }, (_, at) => `customer ${at}`);
+const CALLERS = 8;
+const DEADLINE_MS = 30_000;
+/** Answered calls between two kills. */
+const CALLS_BETWEEN = times(100, 3000);
+
+it.for([1, 3])(
+  'moves %i nodes of the second release to the write-ahead log, and loses nothing to kills around the upgrade',
+  {
+    timeout: times(600_000, 1_800_000),
+  },
+  async (nodeCount, test) => {
+    const release = await Release.build('second');
+    if (release === undefined) return test.skip();
+    const hosts = new ReleasedHosts(release);
+    const cluster = await LocalCluster.start(nodeCount, { hosts, partitionCount: 4 });
+    const { nodes } = cluster;
+    const first = nodes[0]!;
+    await using client = connect({ addresses: nodes.map(({ process }) => process.address) });
+    const load = new MixedLoad({
+      ...{ client, customerIds: CUSTOMER_IDS, callers: CALLERS, deadlineMs: DEADLINE_MS },
+      ...{ seed: 2, pauseMs: 25 },
+    });
+    const serve = async () => {
+      await cluster.settled();
+      const answered = () => load.callCount - load.failures.length;
+      const enough = answered() + CALLS_BETWEEN;
+      await waitUntil(() => answered() >= enough, `${CALLS_BETWEEN} calls`, 120_000);
+    };
+    const restart = async (killed: readonly LocalNode[], build: 'released' | 'new') => {
+      for (const node of killed) hosts.choose(node.number, build);
+      await Promise.all(killed.map((node) => node.restart()));
+      await serve();
+    };
+
+    // Each build opens what the other one has left in the middle of its work.
+    await serve();
+    for (const build of ['new', 'released', 'new'] as const) {
+      await cluster.killAll();
+      for (const node of nodes) {
+        expect(await segmentFilesOf(node)).toEqual([]);
+        // A lone voter stores next to no entries.
+        if (nodeCount > 1) expect(await entryRowCountOf(node)).toBeGreaterThan(0);
+      }
+      await restart(nodes, build);
+    }
+    for (const node of nodes) expect(await segmentFilesOf(node)).toEqual([]);
+
+    // The nodes die while they begin their logs, with entries that are still rows.
+    expect(await runRingfold('upgrade', '--control', first.process.controlAddress)).toMatchObject({
+      exitCode: 0,
+    });
+    await cluster.killAll();
+    await restart(nodes, 'new');
+    await first.kill();
+    await restart([first], 'new');
+    await cluster.killAll();
+    await restart(nodes, 'new');
+
+    await load.stop();
+    await cluster.settled({ isQuiet: true });
+    expect(load.nonsense).toEqual([]);
+    expect(await judgeThrough(load.history, [client])).toEqual([]);
+    expect(await judgeThrough(load.history, cluster.clients(), { consistency: 'eventual' })).toEqual([]);
+
+    for (const node of nodes) {
+      await node.disconnect();
+      expect(await node.kill('SIGTERM')).toMatchObject({ exitCode: 0 });
+      expect(await segmentFilesOf(node)).not.toEqual([]);
+      expect(await entryRowCountOf(node)).toBe(0);
+    }
+    hosts.choose(first.number, 'released');
+    await expect(first.restart()).rejects.toThrow(`says format ${FEATURE_LEVEL}`);
+  },
+);
+
+async function segmentFilesOf({ directory }: LocalNode): Promise<string[]> {
+  const segmentFiles = [segmentFileName(0), segmentFileName(1)];
+  return (await readdir(join(directory, 'store'))).filter((name) => segmentFiles.includes(name));
+}
+
+/** Reads a copy of a stopped node's store, because opening a LevelDB rewrites its files. */
+async function entryRowCountOf({ directory }: LocalNode): Promise<number> {
+  const copy = await temporaryDirectory();
+  await cp(join(directory, 'store'), copy, { recursive: true });
+  const database = new ClassicLevel<Buffer, Buffer>(copy, { keyEncoding: 'buffer' });
+  try {
+    return (await database.keys().all()).filter((key) => key[1] === ROW_KINDS.entry).length;
+  } finally {
+    await database.close();
+  }
+}
