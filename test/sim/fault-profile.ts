@@ -69,6 +69,8 @@ export interface FaultProfile {
   /** The chance that a new leader is cut off or crashes soon after its election. */
   huntProbability: number;
   huntMsMean: number;
+  /** Pauses, isolations and transfers hit a leader that has just sent a read probe, instead of any node. */
+  huntsLeases?: boolean;
   /** The chance that a snapshot is hit by a crash of either side, a change of leader or a network split. */
   snapshotHuntProbability: number;
   snapshotHuntMsMean: number;

@@ -1,3 +1,4 @@
+import { decodePeerFrame } from '../../src/codec/peer-frame.js';
 import { customerHash } from '../../src/core/hash.js';
 import type { Prng } from '../../src/lib/prng.js';
 import { canSpareVoter } from './can-spare-voter.js';
@@ -16,6 +17,8 @@ import { groupOf, type SnapshotCall } from './snapshots-under-way.js';
 
 /** Between looks whether a voter can be spared. */
 const POLL_MS = 50;
+
+const OUTAGE_MS_MIN = 20;
 
 const DRAINED_FROM_MIN = 4;
 /** Enough for a node to leave, when nothing is in the way. */
@@ -44,6 +47,8 @@ export class Nemesis {
   readonly counts = noFaultsYet();
   private isStopped = false;
   private lastLeader: SimMachine | undefined;
+  /** The fault that waits for the next node that renews or asks for a lease. */
+  private aimed: ((machine: SimMachine) => void) | undefined;
   /** What is to happen when a voter can be spared. */
   private readonly waiting = new Set<FaultKind>();
   /** Their end is planned. */
@@ -86,9 +91,11 @@ export class Nemesis {
     this.every(intervals.crashInWriteMs, () => this.crashInWrite(this.anyMachine()));
     this.every(intervals.splitMs, () => this.cuts.split());
     this.every(intervals.oneWayMs, () => this.cuts.cutOneWay(this.anyMachine()));
-    this.every(intervals.isolateMs, () => this.cuts.isolate([this.anyMachine()]));
-    this.every(intervals.pauseMs, () => this.pause(this.anyMachine()));
-    this.every(intervals.disturbMs, () => this.disturb());
+    this.every(intervals.isolateMs, () => this.aim((machine) => this.cuts.isolate([machine])));
+    this.every(intervals.pauseMs, () => this.aim((machine) => this.pause(machine)));
+    this.every(intervals.disturbMs, () =>
+      this.profile.huntsLeases ? this.aim((leader) => this.handOverUnheard(leader)) : this.disturb(),
+    );
     this.every(intervals.clockJumpMs, () => this.jumpClock(this.anyMachine()));
     this.every(intervals.fullDiskMs, () => this.disks.fill(this.anyMachine()));
     this.every(intervals.diskErrorMs, () => this.disks.failWrite(this.anyMachine()));
@@ -117,6 +124,16 @@ export class Nemesis {
     if (!this.hunted.has(nodeId)) this.leaderElected(nodeId);
   }
 
+  frameSent(nodeId: string, frame: Uint8Array): void {
+    const hit = this.aimed;
+    if (hit === undefined || decodePeerFrame(frame, () => undefined).readProbe === undefined) return;
+    this.aimed = undefined;
+    const leader = this.machines.find((machine) => machine.nodeId === nodeId)!;
+    // It strikes before or soon after the answer arrives.
+    const delayMs = exponential(this.random, 2 * this.profile.network.delayMsMean);
+    this.network.time.schedule(delayMs, () => !this.isStopped && hit(leader));
+  }
+
   /** No more faults: cuts heal and all nodes run. */
   stop(): void {
     this.isStopped = true;
@@ -136,6 +153,11 @@ export class Nemesis {
       if (!this.pace.areFaultsAhead) act();
       this.every(meanMs, act);
     });
+  }
+
+  private aim(hit: (machine: SimMachine) => void): void {
+    if (this.profile.huntsLeases) this.aimed = hit;
+    else hit(this.anyMachine());
   }
 
   private hunt(leader: SimMachine): void {
@@ -196,7 +218,11 @@ export class Nemesis {
     if (machine.isUp) this.counts.pause += 1;
     machine.pause(durationMs, this.random.pick(['pause', 'suspension'] as const));
     const isCutOff = this.machines.length > 1 && this.random.chance(0.5);
-    if (isCutOff) this.cuts.isolate([machine], 'isolation', durationMs + this.outageMs());
+    if (!isCutOff) return;
+    // Answers that are under way may still arrive, and are old when the process reads them.
+    this.network.time.schedule(this.random.float() * OUTAGE_MS_MIN, () => {
+      if (!this.isStopped) this.cuts.isolate([machine], 'isolation', durationMs + this.outageMs());
+    });
   }
 
   /** Undisturbed, or just before or after a cut. */
@@ -208,6 +234,13 @@ export class Nemesis {
       this.network.time.schedule(delayMs, () => !this.isStopped && this.cuts.split());
     }
     this.transfer();
+  }
+
+  /** The leader asks for a successor, and hears nothing of the election. */
+  private handOverUnheard(leader: SimMachine): void {
+    for (let group = 0; group < this.groupCount; group++) leader.node?.disturb?.(this.random, group);
+    const others = this.machines.filter((machine) => machine !== leader);
+    this.cuts.cutWays(others.map(({ nodeId }) => [nodeId, leader.nodeId]));
   }
 
   /** Of one group each leader has, or of the given one. */
@@ -294,6 +327,6 @@ export class Nemesis {
   }
 
   private outageMs(): number {
-    return 20 + exponential(this.random, this.profile.outageMsMean);
+    return OUTAGE_MS_MIN + exponential(this.random, this.profile.outageMsMean);
   }
 }

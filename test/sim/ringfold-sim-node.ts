@@ -73,7 +73,7 @@ export class RingfoldSimNode implements SimNode {
       partitions,
       replicationFactor,
       heartbeatMs,
-      electionTimeoutMs,
+      electionTimeoutMs: ports.tuning.electionTimeoutMs ?? electionTimeoutMs,
       confirmEveryRead: ports.tuning.confirmEveryRead,
       replaceAfterMs,
       join: this.isFounder ? [] : ports.nodeIds.slice(0, seedsMax).map((nodeId) => `${nodeId}.sim:7946`),

@@ -85,6 +85,8 @@ export interface SimTuning {
   readonly retainedEvents: number;
   /** The nodes use no leases. */
   readonly confirmEveryRead?: boolean;
+  /** Replaces the subject's own. A longer one makes leases longer. */
+  readonly electionTimeoutMs?: number;
 }
 
 /** What a node tells of its replicas that its frames do not show. */

@@ -229,6 +229,7 @@ class Simulation {
     network.onFrameSent = (from, _to, frame) => {
       try {
         frames.saw(from, frame);
+        this.nemesis.frameSent(from, frame);
       } catch (violation) {
         // Thrown into the sender, it could pass for a failed write.
         this.time.fail(violation);

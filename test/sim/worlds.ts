@@ -126,20 +126,21 @@ export function sleepyWholeNodes(profile: FaultProfile): FaultProfile {
 }
 
 /** Reads keep one partition's lease renewed, and clocks drift as far as leases allow. */
-function underLease(profile: FaultProfile): FaultProfile {
+function underLease(profile: FaultProfile, electionTimeoutMs: number): FaultProfile {
   return {
     ...profile,
     ...THREE_NODES,
     clientCount: 8,
-    clientThinkMsMean: 40,
+    clientThinkMsMean: 80,
     clientTimeoutMs: 30,
     clientStrayProbability: 0.5,
     clientsReadBack: true,
-    operationsBegunMin: 2000,
+    operationsBegunMin: 1000,
     keyCount: 1,
     network: CALM_NETWORK,
     disk: CALM_DISK,
     huntProbability: 0,
+    huntsLeases: true,
     clockDriftMax: LEASE_DRIFT_MAX,
     tuning: {
       ...profile.tuning,
@@ -147,31 +148,31 @@ function underLease(profile: FaultProfile): FaultProfile {
       inFlightMessagesMax: 64,
       appendBytesMax: 64 * 1024,
       confirmEveryRead: false,
+      electionTimeoutMs,
     },
   };
 }
 
 /** A leader with a lease is cut off, and its followers may see its connections break. */
 export function leasesCutOff(profile: FaultProfile): FaultProfile {
-  return { ...underLease(profile), intervals: { ...NO_FAULTS, isolateMs: 300 }, outageMsMean: 80 };
+  return { ...underLease(profile, 600), intervals: { ...NO_FAULTS, isolateMs: 300 }, outageMsMean: 150 };
 }
 
 /** A leader with a lease hands over, and learns late that its successor was elected. */
 export function leasesHandedOver(profile: FaultProfile): FaultProfile {
   return {
-    ...underLease(profile),
-    network: { ...CALM_NETWORK, frameDelayProbability: 0.2, frameDelayMsMean: 30 },
-    intervals: { ...NO_FAULTS, disturbMs: 200 },
-    outageMsMean: 30,
+    ...underLease(profile, 600),
+    intervals: { ...NO_FAULTS, disturbMs: 300 },
+    outageMsMean: 100,
   };
 }
 
 /** A leader with a lease pauses or is suspended, often while the answers to its probe are on their way. */
 export function leasesAsleep(profile: FaultProfile): FaultProfile {
   return {
-    ...underLease(profile),
+    ...underLease(profile, 200),
     clientTimeoutMs: 100,
-    network: { ...CALM_NETWORK, delayMsMean: 5 },
+    network: { ...CALM_NETWORK, delayMsMean: 2 },
     intervals: { ...NO_FAULTS, pauseMs: 800 },
     outageMsMean: 600,
   };
