@@ -75,9 +75,9 @@ function putSet(entry: SetEntry, index: number, gone: GoneCustomers, rows: SetRo
       const rowKey = rows.keys.ofCheckpoint('total', checkpoint.number, key);
       // Totals by other keys outlive the customers that contributed to them.
       const customerId = checkpoint.isByCustomer ? String(decodeKey(key).key) : undefined;
-      if (value === undefined || (customerId !== undefined && hasLeft(customerId))) changes.put(rowKey, null);
-      else if (customerId === undefined || !isGone(customerId))
-        changes.put(rowKey, encodeTotal({ value, expiresAtMs }));
+      if (customerId === undefined || !isGone(customerId))
+        changes.put(rowKey, value === undefined ? null : encodeTotal({ value, expiresAtMs }));
+      else if (value === undefined || hasLeft(customerId)) changes.deleteIfPresent(rowKey);
     }
   }
   rows.checkpoints.putCheckpoints(batch, next);
@@ -205,6 +205,11 @@ class CheckpointChanges {
 
   put(key: Buffer, value: Uint8Array | null): void {
     this.changed.set(latin1Text(key), { key, value });
+  }
+
+  /** Even a deletion writes its key to the disk, where it would name a customer who was erased. */
+  deleteIfPresent(key: Buffer): void {
+    if (this.read(key) !== undefined) this.put(key, null);
   }
 
   setKeys(checkpoint: number, { customerId, keys, areAdded }: CustomerKeysChange): void {
