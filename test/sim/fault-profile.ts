@@ -262,6 +262,7 @@ function drawDisk(random: Prng): DiskOptions {
     ...CALM_DISK,
     writeMsMean: random.pick([0.2, 0.5, 3]),
     stallProbability: maybe(random, () => random.float() * 0.05),
+    flushMsMean: maybe(random, () => 10),
     isCopyOnWrite: random.chance(0.5),
   };
 }

@@ -26,6 +26,8 @@ export interface DiskOptions {
   stallMsMean: number;
   /** Of each step of a scan. */
   readMs: number;
+  /** What a flush of the write-ahead log takes beyond any other write. */
+  flushMsMean?: number;
   /** Even a write over old bytes needs room, as on Btrfs and ZFS. */
   isCopyOnWrite?: boolean;
 }
@@ -263,7 +265,7 @@ export class SimStore implements KeyValueStore {
       return batch.write();
     }
     const written = batch.write();
-    this.busyUntilMs = Math.max(this.busyUntilMs, this.time.nowMs) + this.writeMs();
+    this.busyUntilMs = Math.max(this.busyUntilMs, this.time.nowMs) + this.writeMs() + this.flushMs();
     this.endAt(this.busyUntilMs, () => void this.store.releaseWrite());
     this.onWriteStarted('rows');
     return written;
@@ -287,6 +289,12 @@ export class SimStore implements KeyValueStore {
       if (startedIn === this.powerOns) release();
     };
     this.time.scheduleAt(atMs, () => (this.gate === undefined ? end() : this.gate.pass('arrival', end)));
+  }
+
+  private flushMs(): number {
+    const { flushMsMean = 0 } = this.options;
+    const hasLog = this.log.image().some(({ length }) => length > 0);
+    return hasLog && flushMsMean > 0 ? exponential(this.random, flushMsMean) : 0;
   }
 
   private writeMs(): number {

@@ -388,7 +388,7 @@ export function questionsAndPartitionSplits(profile: FaultProfile): FaultProfile
   return manyPartitionSplits(manyQuestions(profile));
 }
 
-/** A segment of the write-ahead log holds a few records, and nodes crash while they write. */
+/** A segment of the write-ahead log holds a few records, flushes fall behind, and nodes crash while they write. */
 export function smallSegments(profile: FaultProfile): FaultProfile {
   return {
     ...profile,
@@ -396,7 +396,7 @@ export function smallSegments(profile: FaultProfile): FaultProfile {
     featureLevel: FEATURE_LEVEL,
     upgradeAfterMs: 0,
     network: { ...CALM_NETWORK, delayMsMean: 2 },
-    disk: { ...CALM_DISK, writeMsMean: 2, stallProbability: 0.02, stallMsMean: 30 },
+    disk: { ...CALM_DISK, writeMsMean: 2, flushMsMean: 20 },
     intervals: { ...NO_FAULTS, crashInWriteMs: 100 },
     aimedCrashProbability: 0.3,
     huntProbability: 0,

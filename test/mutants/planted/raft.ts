@@ -1,5 +1,6 @@
 import { insertAfter, replace } from '../mutant.js';
 import type { PlantedBug } from './planted-bug.js';
+import { UNSYNCED_RECORDS } from './write-ahead-log.js';
 
 /** Bugs in elections, in replication and in their durability. */
 export const RAFT_BUGS: readonly PlantedBug[] = [
@@ -112,6 +113,7 @@ export const RAFT_BUGS: readonly PlantedBug[] = [
   {
     name: 'everything is answered before it is on disk',
     patches: [
+      UNSYNCED_RECORDS,
       replace(
         'test/sim/ringfold-sim-node.ts',
         'export class RingfoldSimNode',

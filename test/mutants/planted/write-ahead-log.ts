@@ -8,19 +8,20 @@ const REPLAY = 'src/adapters/logged-storage/replay.ts';
 /** Which of these notices lost rows depends on the rows. */
 const LOST_ROWS = ['same-state', 'appends-kept', 'reads-fresh', 'promises-kept'];
 
+/** Each record is synced in the background, before the next one is written. */
+export const UNSYNCED_RECORDS = replace(
+  LOG,
+  'await this.#options.files.write(segment, position, record);',
+  `await this.syncing;
+        this.syncing = this.#options.files.write(segment, position, record).catch(() => undefined);
+        if (position === 0) await this.syncing;`,
+);
+
 /** Bugs in the write-ahead log, in the rows that wait for the store, and in the replicas' use of the log. */
 export const LOG_BUGS: readonly PlantedBug[] = [
   {
     name: 'a record is acknowledged before it is synced',
-    patches: [
-      replace(
-        LOG,
-        'await this.#options.files.write(segment, position, record);',
-        `await this.syncing;
-        this.syncing = this.#options.files.write(segment, position, record).catch(() => undefined);
-        if (position === 0) await this.syncing;`,
-      ),
-    ],
+    patches: [UNSYNCED_RECORDS],
     caughtBy: ['promises-kept'],
     world: 'smallSegments',
   },
@@ -30,11 +31,10 @@ export const LOG_BUGS: readonly PlantedBug[] = [
       replace(
         LOG,
         'async nextGeneration(): Promise<void> { await this.whenSpareIsFree();',
-        'async nextGeneration() { const freeing = this.whenSpareIsFree(); freeing.catch(() => undefined);',
+        'async nextGeneration() {',
       ),
-      insertAfter(LOG, 'this.#start = this.#position;', 'await freeing;'),
     ],
-    caughtBy: ['starts-again'],
+    caughtBy: ['starts-again', ...LOST_ROWS],
     world: 'smallSegments',
   },
   {
