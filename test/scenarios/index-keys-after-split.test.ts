@@ -1,4 +1,5 @@
 import { expect, test } from 'vitest';
+import { openWithoutLog } from '../support/test-storage.js';
 import { Cluster } from './support/cluster.js';
 import {
   findByEmail,
@@ -18,7 +19,8 @@ const ERASE_WITHIN_MS = 1000;
 test('index keys that reach the log just after a split do not outlive their customer', async () => {
   // Only a search makes the index count events.
   const settings = { eraseWithinMs: ERASE_WITHIN_MS, deriveIntervalMs: 3_600_000 };
-  const cluster = new Cluster({ model: MODEL_WITH_EMAIL_INDEX, settings });
+  // The fault needs entries that are rows. Any erasure clears the write-ahead log for all partitions.
+  const cluster = new Cluster({ model: MODEL_WITH_EMAIL_INDEX, settings, openStorage: openWithoutLog });
   await cluster.start('a', 'b', 'c');
   const [leader] = await nodesByRole(cluster);
   const { slot } = leader.disk.placeOf(GROUP);

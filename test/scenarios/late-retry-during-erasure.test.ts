@@ -16,16 +16,20 @@ test('a late retry that enters the log during an erasure is erased as well', asy
   const append = anAppend('ada', [anOrder(SECRET)], { appendId: appendIdOf(1) });
   const first = await cluster.run(node.store.append(append, anyCall));
 
-  const droppingLog = disk.holdWrites(({ startsSegment }) => startsSegment === true);
+  // An erasure begins and ends its work on the files with an empty range.
+  let emptyRanges = 0;
+  const lastStep = disk.holdCompactions(
+    ({ start, end }) => Buffer.compare(start, end) === 0 && ++emptyRanges === 2,
+  );
   await cluster.run(node.store.remove(aRemove('ada'), anyCall));
-  await cluster.until('the erasure drops the log', () => droppingLog.hasCaught);
+  await cluster.until('the erasure has cleared the log for the last time', () => lastStep.hasCaught);
 
   const retry = node.store.append(append, anyCall);
-  droppingLog.end();
   expect(await cluster.run(retry)).toMatchObject({ firstRevision: first.firstRevision });
   expect(tracesOf(SECRET, leader), 'the retry is in the log').toContain('entry');
   expect(disk.rows({ kind: 'erasure' }), 'the first erasure is still under way').toHaveLength(1);
 
+  lastStep.end();
   await cluster.eventually('no disk has the removed order', () =>
     cluster.nodes.every((one) => tracesOf(SECRET, one).length === 0),
   );

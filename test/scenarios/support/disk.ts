@@ -2,7 +2,7 @@ import { storedValue } from '../../../src/adapters/checked-storage/row-checksum.
 import { decodeReplicaPlace, type ReplicaPlace } from '../../../src/codec/replica-rows.js';
 import { Prng } from '../../../src/lib/prng.js';
 import { type RowKind, replicaKey } from '../../../src/partition/rows/keys.js';
-import { StoreError, type WriteBatch } from '../../../src/ports/key-value-store.js';
+import { type ByteRange, StoreError, type WriteBatch } from '../../../src/ports/key-value-store.js';
 import type { LogFiles } from '../../../src/ports/log-files.js';
 import type { Storage } from '../../../src/ports/storage.js';
 import type { SimClock } from '../../sim/sim-clock.js';
@@ -38,6 +38,7 @@ export class Disk {
   private knownRows: StoredRow[] | undefined;
   private readonly heldWrites = new Traps<Batch>();
   private readonly heldAcknowledgements = new Traps<Batch>();
+  private readonly heldCompactions = new Traps<ByteRange>();
   private readonly reads = new TrappedReads();
 
   /** Holds batches before they are durable: a crash loses them. */
@@ -48,6 +49,11 @@ export class Disk {
   /** Holds batches that are durable before the node learns that they are: a crash keeps them. */
   holdAcknowledgements(matches: (batch: Batch) => boolean = () => true): Trap<Batch> {
     return this.heldAcknowledgements.add(matches);
+  }
+
+  /** Holds compactions of the store. Each begins after the write-ahead log was cleared. */
+  holdCompactions(matches: (range: ByteRange) => boolean): Trap<ByteRange> {
+    return this.heldCompactions.add(matches);
   }
 
   /** Holds pages of scans. A scan sees the rows as they were when it began. */
@@ -95,7 +101,7 @@ export class Disk {
   }
 
   /** Returns how a new process opens its storage. Earlier processes can no longer change the disk. */
-  mount(clock: SimClock): () => Promise<Storage> {
+  mount(clock: SimClock, openStorage = openTestStorage): () => Promise<Storage> {
     const rows = new SortedStore();
     rows.restore(this.store.image());
     this.store = rows;
@@ -107,20 +113,20 @@ export class Disk {
         await rows.open();
       },
       close: () => rows.close(),
-      compact: () => rows.compact(),
+      compact: (range) => this.heldCompactions.pass(range),
       getSync: (key) => rows.getSync(key),
       scan: (range, options) => rows.scan(range, options),
       batch: () => this.batch(rows.batch(), clock),
       logFiles: () => files,
     };
-    return async () => this.reads.around(await openTestStorage(store), () => pause(clock, SCAN_PAGE_MS));
+    return async () => this.reads.around(await openStorage(store), () => pause(clock, SCAN_PAGE_MS));
   }
 
   private logFiles(files: LogFiles, clock: SimClock): LogFiles {
     return {
       ...files,
       write: (segment, position, bytes) =>
-        this.commit(batchOf(bytes, position), () => files.write(segment, position, bytes), clock),
+        this.commit(batchOf(bytes), () => files.write(segment, position, bytes), clock),
       zero: (segment, sizeBytes) => this.write(() => files.zero(segment, sizeBytes), clock),
     };
   }

@@ -23,8 +23,6 @@ export interface StoredRow extends RowKey {
 export interface Batch {
   puts: StoredRow[];
   deletes: RowKey[];
-  /** It is the first record of a segment of the write-ahead log. */
-  startsSegment?: boolean;
 }
 
 export function rowKey(key: Uint8Array): RowKey {
@@ -52,9 +50,9 @@ export function storedRowsOf(image: DiskImage): StoredRow[] {
 }
 
 /** Decodes a record of the write-ahead log. */
-export function batchOf(bytes: Uint8Array, position: number): Batch {
+export function batchOf(bytes: Uint8Array): Batch {
   const table = tableOf([recordAt(Buffer.from(bytes), 0)!]);
-  const batch: Batch = { puts: [], deletes: [], startsSegment: position === 0 };
+  const batch: Batch = { puts: [], deletes: [] };
   for (const row of table.sortedRows()) {
     const value = table.valueAt(row);
     if (value === undefined) batch.deletes.push(rowKey(table.keyAt(row)));

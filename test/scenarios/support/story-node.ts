@@ -14,7 +14,7 @@ import type { Network } from './network.js';
 
 type Node = Awaited<ReturnType<typeof openTestNode>>;
 
-export type StoryNodeOptions = Pick<TestNodeOptions, 'settings' | 'model' | 'parts'> & {
+export type StoryNodeOptions = Pick<TestNodeOptions, 'settings' | 'model' | 'parts' | 'openStorage'> & {
   /** What the node finds on its disk at its first start. */
   founding?: Partial<Founding>;
 };
@@ -72,7 +72,7 @@ export class StoryNode {
     const { time, network, gossip } = this.surroundings;
     const clock = new SimClock(time);
     const peers = network.transport(this.id, clock);
-    const openStorage = this.disk.mount(clock);
+    const openStorage = this.disk.mount(clock, this.options.openStorage);
     this.process = { clock, peers };
     if (this.disk.written.length === 0) await this.writeId(await openStorage(), clock);
     const node = await openTestNode({
