@@ -92,7 +92,10 @@ export class CustomerReads {
         yield { events: request.asStored ? events : events.map(this.newest), lastRevision };
       }
     } catch (thrown) {
-      throw scope.report(thrown);
+      const error = scope.report(thrown);
+      // The rows of a customer who has left with a split are cleared, which looks like a removal.
+      this.checkHere(hash);
+      throw error;
     }
     this.checkHere(hash);
   }
