@@ -19,6 +19,8 @@ export async function bundle(target, project, entries, { keepsOldChunks = false 
     input: Object.fromEntries(entries.map((entry) => [entry, `src/${entry}.ts`])),
     platform: 'node',
     external: (id) => !id.startsWith('.') && !isAbsolute(id),
+    // Node.js defines the global `Buffer` with a getter, which optimized code calls at every use.
+    transform: { inject: { Buffer: ['node:buffer', 'Buffer'] } },
     resolve: { extensionAlias: { '.js': ['.ts', '.js'] } },
   });
   const { output } = await build.generate({ chunkFileNames: 'chunks/[name]-[hash].js' });

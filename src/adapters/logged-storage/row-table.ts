@@ -1,10 +1,11 @@
 import type { ByteRange } from '../../ports/storage.js';
 import { DELETED, keySizeAt, ROW_HEADER_BYTES, valueSizeAt } from './log-record.js';
+import { comparePrefixes, PREFIX_WORDS, ROW_WORDS, sortByPrefix } from './sort-by-prefix.js';
 
 /** New rows are sorted in runs of about this many, while they are in the processor's cache. */
-const UNSORTED_ROWS_MAX = 2048;
-/** The bytes of a key that fit into one exact number. */
-const PREFIX_BYTES = 6;
+const UNSORTED_ROWS_MAX = 8192;
+/** The word of a row that names the row which has replaced it, or is 0. */
+const SUCCESSOR = PREFIX_WORDS;
 const ROWS_MIN = 256;
 const SIZE_BYTES_MIN = 16 * 1024;
 
@@ -29,14 +30,13 @@ export class RowTable {
   rowCount = 0;
   sizeBytes = 0;
   #bytes: Buffer;
+  /** The memory of `#bytes`. Asking a view for it is a call into the engine. */
+  #memory: ArrayBufferLike;
   #offsets: Uint32Array;
-  /** The row that has replaced each row, or 0. */
-  #successors: Uint32Array;
-  #hashes: Int32Array;
-  /** Two numbers for each row, which hold the start of its key and decide most comparisons. */
-  #prefixes: Float64Array;
-  /** The latest row of each key, plus one. Open addressing; at most half full. */
-  #buckets: Uint32Array;
+  /** What sorting needs of a row lies together, because each further place would be a miss in the cache. */
+  #words: Uint32Array;
+  /** Pairs of a key's hash and its latest row plus one. Open addressing; at most half full. */
+  #buckets: Int32Array;
   /** Each is less than half as long as the one before it. */
   readonly #runs: Uint32Array[] = [];
   #sortedCount = 0;
@@ -45,11 +45,10 @@ export class RowTable {
   constructor(like?: RowTable) {
     const capacity = 2 ** Math.ceil(Math.log2(Math.max(ROWS_MIN, like?.rowCount ?? 0)));
     this.#bytes = Buffer.allocUnsafeSlow(Math.max(SIZE_BYTES_MIN, Math.ceil(1.1 * (like?.sizeBytes ?? 0))));
+    this.#memory = this.#bytes.buffer;
     this.#offsets = new Uint32Array(capacity);
-    this.#successors = new Uint32Array(capacity);
-    this.#hashes = new Int32Array(capacity);
-    this.#prefixes = new Float64Array(2 * capacity);
-    this.#buckets = new Uint32Array(2 * capacity);
+    this.#words = new Uint32Array(ROW_WORDS * capacity);
+    this.#buckets = new Int32Array(4 * capacity);
   }
 
   /** Copies the rows of a record. */
@@ -72,7 +71,7 @@ export class RowTable {
   /** Returns the latest row with this key, or NO_ROW. */
   find(key: Uint8Array): number {
     if (this.rowCount === 0) return NO_ROW;
-    return this.#buckets[this.#bucketOf(hashOf(key, 0, key.length), key, 0, key.length)]! - 1;
+    return this.#buckets[this.#bucketOf(hashOf(key, 0, key.length), key, 0, key.length) + 1]! - 1;
   }
 
   /** A view of the table's memory. */
@@ -126,7 +125,7 @@ export class RowTable {
 
   /** Whether the row was outdated when the table had this many rows. */
   #isReplaced(row: number, rowCount: number): boolean {
-    const successor = this.#successors[row]!;
+    const successor = this.#words[row * ROW_WORDS + SUCCESSOR]!;
     return successor !== 0 && successor < rowCount;
   }
 
@@ -136,34 +135,36 @@ export class RowTable {
     const bytes = this.#bytes;
     const hash = hashOf(bytes, keyStart, keyEnd);
     this.#offsets[row] = offset;
-    this.#hashes[row] = hash;
-    this.#prefixes[2 * row] = prefixOf(bytes, keyStart, keyEnd);
-    this.#prefixes[2 * row + 1] = prefixOf(bytes, keyStart + PREFIX_BYTES, keyEnd);
+    for (let word = 0; word < PREFIX_WORDS; word++)
+      this.#words[row * ROW_WORDS + word] = wordAt(bytes, keyStart + 4 * word, keyEnd);
+    const buckets = this.#buckets;
     const bucket = this.#bucketOf(hash, bytes, keyStart, keyEnd);
-    const before = this.#buckets[bucket]! - 1;
-    if (before !== NO_ROW) this.#successors[before] = row;
-    this.#buckets[bucket] = row + 1;
+    const before = buckets[bucket + 1]! - 1;
+    if (before !== NO_ROW) this.#words[before * ROW_WORDS + SUCCESSOR] = row;
+    buckets[bucket] = hash;
+    buckets[bucket + 1] = row + 1;
   }
 
-  /** Returns the bucket that has the key, or the empty one in which it belongs. */
+  /** Returns the position of the pair that has the key, or of the empty one in which it belongs. */
   #bucketOf(hash: number, key: Uint8Array, start: number, end: number): number {
     const buckets = this.#buckets;
-    const mask = buckets.length - 1;
-    for (let bucket = hash & mask; ; bucket = (bucket + 1) & mask) {
-      const row = buckets[bucket]! - 1;
+    const mask = buckets.length - 2;
+    for (let bucket = hash & mask; ; bucket = (bucket + 2) & mask) {
+      const row = buckets[bucket + 1]! - 1;
       if (row === NO_ROW) return bucket;
-      if (this.#hashes[row] === hash && this.#compareWith(row, key, start, end) === 0) return bucket;
+      if (buckets[bucket] === hash && this.#compareWith(row, key, start, end) === 0) return bucket;
     }
   }
 
   #sortNewRows(): void {
     if (this.#sortedCount === this.rowCount) return;
-    const fresh: number[] = [];
+    const fresh = new Uint32Array(this.rowCount - this.#sortedCount);
+    let count = 0;
     for (let row = this.#sortedCount; row < this.rowCount; row++) {
-      if (this.#successors[row] === 0) fresh.push(row);
+      if (this.#words[row * ROW_WORDS + SUCCESSOR] === 0) fresh[count++] = row;
     }
     this.#sortedCount = this.rowCount;
-    let run: Uint32Array = Uint32Array.from(fresh.sort((one, other) => this.#compare(one, other)));
+    let run = sortByPrefix(fresh.subarray(0, count), this.#words, (one, other) => this.#compare(one, other));
     const runs = this.#runs;
     while (runs.length > 0 && runs.at(-1)!.length <= 2 * run.length) run = this.#merged(runs.pop()!, run);
     runs.push(run);
@@ -171,16 +172,17 @@ export class RowTable {
 
   /** Leaves out the rows that were replaced. */
   #merged(one: Uint32Array, other: Uint32Array): Uint32Array {
-    const successors = this.#successors;
+    const words = this.#words;
     const merged = new Uint32Array(one.length + other.length);
     let count = 0;
     for (let inOne = 0, inOther = 0; inOne < one.length || inOther < other.length; ) {
       const isOneNext =
         inOther === other.length ||
         (inOne < one.length &&
-          (successors[one[inOne]!] !== 0 || this.#compare(one[inOne]!, other[inOther]!) < 0));
+          (words[one[inOne]! * ROW_WORDS + SUCCESSOR] !== 0 ||
+            this.#compare(one[inOne]!, other[inOther]!) < 0));
       const row = isOneNext ? one[inOne++]! : other[inOther++]!;
-      if (successors[row] === 0) merged[count++] = row;
+      if (words[row * ROW_WORDS + SUCCESSOR] === 0) merged[count++] = row;
     }
     return merged.subarray(0, count);
   }
@@ -197,10 +199,8 @@ export class RowTable {
   }
 
   #compare(one: number, other: number): number {
-    const prefixes = this.#prefixes;
-    const difference =
-      prefixes[2 * one]! - prefixes[2 * other]! || prefixes[2 * one + 1]! - prefixes[2 * other + 1]!;
-    if (difference !== 0) return difference < 0 ? -1 : 1;
+    const order = comparePrefixes(this.#words, one, other);
+    if (order !== 0) return order;
     const at = this.#offsets[other]!;
     const start = at + ROW_HEADER_BYTES;
     return this.#compareWith(one, this.#bytes, start, start + keySizeAt(this.#bytes, at));
@@ -220,28 +220,29 @@ export class RowTable {
 
   /** This is cheaper than `subarray` of a Buffer. */
   #view(start: number, sizeBytes: number): Uint8Array {
-    return new Uint8Array(this.#bytes.buffer, start, sizeBytes);
+    return new Uint8Array(this.#memory, start, sizeBytes);
   }
 
   #growBytes(sizeBytes: number): void {
     const larger = Buffer.allocUnsafeSlow(Math.max(sizeBytes, 2 * this.#bytes.length));
     this.#bytes.copy(larger, 0, 0, this.sizeBytes);
     this.#bytes = larger;
+    this.#memory = larger.buffer;
   }
 
   #growRows(): void {
     const capacity = 2 * this.rowCount;
     this.#offsets = filled(new Uint32Array(capacity), this.#offsets);
-    this.#successors = filled(new Uint32Array(capacity), this.#successors);
-    this.#hashes = filled(new Int32Array(capacity), this.#hashes);
-    this.#prefixes = filled(new Float64Array(2 * capacity), this.#prefixes);
-    const buckets = new Uint32Array(2 * capacity);
-    const mask = buckets.length - 1;
-    for (let row = 0; row < this.rowCount; row++) {
-      if (this.#successors[row] !== 0) continue;
-      let bucket = this.#hashes[row]! & mask;
-      while (buckets[bucket] !== 0) bucket = (bucket + 1) & mask;
-      buckets[bucket] = row + 1;
+    this.#words = filled(new Uint32Array(ROW_WORDS * capacity), this.#words);
+    const before = this.#buckets;
+    const buckets = new Int32Array(4 * capacity);
+    const mask = buckets.length - 2;
+    for (let at = 0; at < before.length; at += 2) {
+      if (before[at + 1] === 0) continue;
+      let bucket = before[at]! & mask;
+      while (buckets[bucket + 1] !== 0) bucket = (bucket + 2) & mask;
+      buckets[bucket] = before[at]!;
+      buckets[bucket + 1] = before[at + 1]!;
     }
     this.#buckets = buckets;
   }
@@ -254,24 +255,27 @@ interface RunPart {
   readonly end: number;
 }
 
-function filled<Numbers extends { set(from: ArrayLike<number>): void }>(
-  target: Numbers,
-  from: ArrayLike<number>,
-): Numbers {
+function filled(target: Uint32Array, from: Uint32Array): Uint32Array {
   target.set(from);
   return target;
 }
 
-/** FNV-1a, with the high bits folded into the low ones that select a bucket. */
+/** Multiplies a word at a time, and folds the high bits into the low ones that select a bucket. */
 function hashOf(bytes: Uint8Array, start: number, end: number): number {
-  let hash = 0x811c9dc5 | 0;
-  for (let at = start; at < end; at++) hash = Math.imul(hash ^ bytes[at]!, 0x01000193);
-  return hash ^ (hash >>> 15);
+  let hash = end - start;
+  for (let at = start; at < end; at += 4) {
+    hash = Math.imul(hash ^ wordAt(bytes, at, end), 0x9e3779b1);
+    hash ^= hash >>> 15;
+  }
+  hash = Math.imul(hash, 0x85ebca6b);
+  return hash ^ (hash >>> 16);
 }
 
-/** Missing bytes count as zeros, so a shorter key is never the larger one. */
-function prefixOf(bytes: Uint8Array, start: number, end: number): number {
-  let prefix = 0;
-  for (let at = start; at < start + PREFIX_BYTES; at++) prefix = prefix * 256 + (at < end ? bytes[at]! : 0);
-  return prefix;
+/** Big-endian. Missing bytes count as zeros, so a shorter key is never the larger one. */
+function wordAt(bytes: Uint8Array, start: number, end: number): number {
+  if (start + 4 <= end)
+    return (bytes[start]! << 24) | (bytes[start + 1]! << 16) | (bytes[start + 2]! << 8) | bytes[start + 3]!;
+  let word = 0;
+  for (let at = start; at < end; at++) word |= bytes[at]! << (24 - 8 * (at - start));
+  return word;
 }

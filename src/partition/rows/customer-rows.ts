@@ -26,11 +26,11 @@ interface KnownCustomer {
   readonly slot: number;
   readonly customerId: string;
   /** Null: there is no row. */
-  readonly record: CustomerRecord | null;
+  record: CustomerRecord | null;
   /**
    * Kept once computed, because that takes longer than reading the row. Latin1 text is 200 bytes smaller than a buffer.
    */
-  readonly digest: string | undefined;
+  digest: string | undefined;
 }
 
 /** Decoded customer rows, by customer id. */
@@ -288,7 +288,15 @@ export class CustomerRows {
   }
 
   private keep(known: KnownCustomer): void {
-    this.cache.set(known.customerId, known, sizeBytesOf(known));
+    const sizeBytes = sizeBytesOf(known);
+    const cached = this.cache.get(known.customerId);
+    if (cached?.slot !== known.slot || sizeBytesOf(cached) !== sizeBytes) {
+      this.cache.set(known.customerId, known, sizeBytes);
+      return;
+    }
+    // Most appends end here. The cache then keeps its books as they are, and fewer objects grow old.
+    cached.record = known.record;
+    cached.digest ??= known.digest;
   }
 }
 
