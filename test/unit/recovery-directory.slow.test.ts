@@ -4,6 +4,7 @@ import { beforeEach, describe, expect, it } from 'vitest';
 import { layoutOf } from '../../src/adapters/data-directory/layout.js';
 import { SalvageFile } from '../../src/adapters/data-directory/salvage-file.js';
 import { finishTakeOver, timestampText } from '../../src/adapters/data-directory/take-over.js';
+import { LevelDbStore } from '../../src/adapters/leveldb/leveldb-store.js';
 import { startNode } from '../../src/embedded.js';
 import { recover } from '../../src/recovery.js';
 import { anyCall, silentLogger } from '../support/open-node.js';
@@ -75,6 +76,25 @@ describe('a recovery of a data directory', () => {
     // The write-ahead log still had the rows of LevelDB's damaged batch.
     expect(await orderIds()).toEqual(['1', '2']);
     expect(await recoverQuietly(false)).toMatchObject({ healthy: true, findings: [] });
+  });
+
+  it('finds the write-ahead log whole after a repair that has put an older table first', async () => {
+    for (const orderId of ['3', '4'])
+      await withNode((store) => store.append(anAppend('ada', [anOrder(orderId)]), anyCall));
+    // Opening LevelDB moves its newest rows into a table.
+    const level = new LevelDbStore({ directory: join(root, 'store') });
+    await level.open();
+    await level.close();
+    const files = Object.keys(await storeFiles()).sort();
+    // A compaction gives old rows a new file number, too.
+    const oldest = files.find((name) => name.endsWith('.ldb'))!;
+    await rename(join(root, 'store', oldest), join(root, 'store', '000900.ldb'));
+    await rm(join(root, 'store', files.find((name) => name.startsWith('MANIFEST'))!));
+
+    const { lost, findings } = await recoverQuietly(true);
+    expect(findings.filter(({ what }) => what.includes('write-ahead log'))).toEqual([]);
+    expect(lost).toEqual({});
+    expect(await orderIds()).toEqual(['1', '2', '3', '4']);
   });
 
   it('removes the mark of a failed disk once that was accepted', async () => {

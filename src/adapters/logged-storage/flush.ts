@@ -19,7 +19,11 @@ export interface FlushMark {
 /** Returns undefined for a store without a log. @throws as `getSync` */
 export function readFlushMark(store: Storage): FlushMark | undefined {
   const row = store.getSync(FLUSH_MARK_KEY);
-  return row && { logId: asBuffer(row).readUInt32BE(0), generation: asBuffer(row).readUInt32BE(4) };
+  return row && decodeFlushMark(row);
+}
+
+export function decodeFlushMark(row: Uint8Array): FlushMark {
+  return { logId: asBuffer(row).readUInt32BE(0), generation: asBuffer(row).readUInt32BE(4) };
 }
 
 /**

@@ -2,14 +2,14 @@ import { RingfoldError } from '../../core/errors.js';
 import type { LoggedEntry } from '../../ports/entry-log.js';
 import type { SalvagedLog } from '../../ports/recoverable-storage.js';
 import type { Storage } from '../../ports/storage.js';
-import { type FlushMark, flush, readFlushMark } from './flush.js';
+import { decodeFlushMark, FLUSH_MARK_KEY, type FlushMark, flush } from './flush.js';
 import { KeptEntries } from './kept-entries.js';
 import { type LogRecord, readChanges, recordAt } from './log-record.js';
 import { findLog, recordsIn, type Segments, tableOf } from './replay.js';
 
 /** Writes what is left of a log into a copy of its store. The copy then has no log. */
 export async function salvageLog(segments: Segments, store: Storage): Promise<SalvagedLog> {
-  const { mark, isDamaged } = readMark(store);
+  const { mark, isDamaged } = await readMark(store);
   const found = isDamaged ? 'the row that names the write-ahead log is damaged' : findLog(segments, mark);
   if (found === undefined) return { damage: undefined, lostBatchCount: 0, entries: new Map() };
   const records = unflushedRecords(segments, mark);
@@ -26,12 +26,17 @@ export async function salvageLog(segments: Segments, store: Storage): Promise<Sa
   return { damage: found, lostBatchCount, entries };
 }
 
-function readMark(store: Storage): { mark?: FlushMark; isDamaged: boolean } {
+/** Uses a scan, because after a repair of LevelDB a lookup can return an older mark. */
+async function readMark(store: Storage): Promise<{ mark?: FlushMark; isDamaged: boolean }> {
+  const scan = store.scan({ start: FLUSH_MARK_KEY, end: Buffer.concat([FLUSH_MARK_KEY, Buffer.of(0)]) });
   try {
-    return { mark: readFlushMark(store), isDamaged: false };
+    const [row] = await scan.next(1);
+    return { mark: row && decodeFlushMark(row.value), isDamaged: false };
   } catch (thrown) {
     if (thrown instanceof RingfoldError && thrown.code === 'STORAGE_DAMAGED') return { isDamaged: true };
     throw thrown;
+  } finally {
+    await scan.close();
   }
 }
 
