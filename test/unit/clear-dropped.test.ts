@@ -1,6 +1,7 @@
-import { expect, it, onTestFinished } from 'vitest';
+import { expect, it, onTestFinished, vi } from 'vitest';
 import type { Checkpoints } from '../../src/core/stream/checkpoints.js';
-import { NO_BYTES } from '../../src/lib/bytes.js';
+import { compareBytes, NO_BYTES } from '../../src/lib/bytes.js';
+import { ROWS_PER_BATCH } from '../../src/partition/erasure/delete-rows.js';
 import { clearDroppedViews } from '../../src/partition/erasure/dropped-views.js';
 import { parseDerivedKey } from '../../src/partition/rows/keys.js';
 import { openTestNode } from '../support/open-node.js';
@@ -24,4 +25,22 @@ it('rows of a dropped view are cleared, but not those of a view that has just be
   await clearDroppedViews(Object.assign(scope, { checkpoints: () => known }));
   const left = await drain(scope.scan(keys.all('total')));
   expect(left.map(({ key }) => parseDerivedKey(key).checkpoint)).toEqual([2, 3]);
+});
+
+it('a dropped view is cleared without scanning past all its deleted rows for each page', async () => {
+  const node = await openTestNode({ settings: { partitions: 1 } });
+  onTestFinished(() => node.close());
+  const scope = node.partitions[0]!.scope();
+  const keyOf = (row: number) => scope.keys.ofCheckpoint('total', 1, Buffer.of(row >> 8, row & 0xff));
+  await scope.write((batch) => {
+    for (let row = 0; row < 3 * ROWS_PER_BATCH; row++) batch.put(keyOf(row), NO_BYTES);
+  });
+  const page = vi.spyOn(scope, 'page');
+  const known: Checkpoints = { keepers: [], nextNumber: 2 };
+  await clearDroppedViews(Object.assign(scope, { checkpoints: () => known }));
+  const firstPages = page.mock.calls.filter(
+    ([{ start, end }]) => compareBytes(start, keyOf(0)) <= 0 && compareBytes(keyOf(0), end) < 0,
+  );
+  expect(firstPages).toHaveLength(1);
+  expect(await drain(scope.scan(scope.keys.all('total')))).toEqual([]);
 });

@@ -9,7 +9,8 @@ import { kindAndSlotOf, SlotKeys } from '../../src/partition/rows/keys.js';
 import type { BackgroundWrites } from '../../src/ports/background-writes.js';
 import { StoreError } from '../../src/ports/key-value-store.js';
 import type { RowBatch } from '../../src/ports/storage.js';
-import { ALL_KEYS, drain } from '../support/rows.js';
+import { LoggedDisk } from '../support/logged-disk.js';
+import { ALL_KEYS, damage, drain } from '../support/rows.js';
 
 let store: MemoryStore;
 let storage: CheckedStorage;
@@ -157,6 +158,52 @@ describe('the registry of slots', () => {
     await batch.write();
     await registry.clear(going);
     expect(await slotsWithRows()).toEqual([]);
+  });
+});
+
+describe('the registry of slots, while deletions wait in the write-ahead log', () => {
+  /** A discarded slot whose rows have reached the store. */
+  async function flushedSlot(rowCount: number) {
+    const disk = new LoggedDisk(1, 1024 * 1024);
+    const logged = await disk.open();
+    const counts = { batches: 0, rowsRead: 0 };
+    writes.write = (fillBatch) => {
+      const batch = logged.batch();
+      fillBatch(batch);
+      counts.batches++;
+      return logged.commit(batch);
+    };
+    const registry = new SlotRegistry(logged, writes);
+    const slot = await registry.allocate();
+    registry.abandon(slot);
+    await fill(slot, rowCount);
+    await logged.compact(ALL_KEYS);
+    const scan = disk.store.scan.bind(disk.store);
+    disk.store.scan = (range, options) => {
+      const rows = scan(range, options);
+      const next = async (rowsMax: number) => {
+        const page = await rows.next(rowsMax);
+        counts.rowsRead += page.length;
+        return page;
+      };
+      return { next, close: () => rows.close() };
+    };
+    const rowsLeft = () => drain(scan(new SlotKeys(slot).all('commit')));
+    return { disk, registry, slot, counts, rowsLeft };
+  }
+
+  it('gets past a damaged row that it has deleted', async () => {
+    const { disk, registry, slot, counts, rowsLeft } = await flushedSlot(5);
+    await damage(disk.store, commitKey(slot, '1'), commitKey(slot, '3'));
+    expect(await registry.clear(() => counts.batches > 20)).toBe(true);
+    expect(await rowsLeft()).toEqual([]);
+  });
+
+  it('does not read the rows again that it has deleted', async () => {
+    const { registry, counts, rowsLeft } = await flushedSlot(3000);
+    await registry.clear(going);
+    expect(await rowsLeft()).toEqual([]);
+    expect(counts.rowsRead).toBe(3000);
   });
 });
 

@@ -27,9 +27,12 @@ async function deleteDropped(scope: PartitionScope, kind: DerivedRowKind): Promi
       start = scope.keys.ofCheckpoint(kind, checkpoint + 1);
       continue;
     }
+    const dropped = rows.filter(({ key }) => parseDerivedKey(key).checkpoint === checkpoint);
     await scope.write((batch) => {
-      for (const { key } of rows) if (parseDerivedKey(key).checkpoint === checkpoint) batch.delete(key);
+      for (const { key } of dropped) batch.delete(key);
     });
+    // A scan must read past every deleted row, so the next one does not start at the beginning.
+    start = dropped.at(-1)!.key;
     hasDeleted = true;
   }
 }

@@ -128,13 +128,15 @@ export class SlotRegistry {
     return damage;
   }
 
-  private async deleteRows(range: ByteRange, isStopped: () => boolean): Promise<void> {
+  /** Never scans a row twice: the store keeps a deleted row, even a damaged one, until the write-ahead log is flushed. */
+  private async deleteRows({ start, end }: ByteRange, isStopped: () => boolean): Promise<void> {
     while (!isStopped()) {
-      const found = await this.firstKeys(range);
+      const found = await this.firstKeys({ start, end });
       if (found.length === 0) return;
       await this.writes.write((batch) => {
         for (const key of found) batch.delete(key);
       });
+      start = Buffer.concat([found.at(-1)!, Buffer.of(0)]);
     }
   }
 
@@ -146,7 +148,9 @@ export class SlotRegistry {
     } catch (thrown) {
       const { code, details } = RingfoldError.from(thrown);
       if (code !== 'STORAGE_DAMAGED' || typeof details.keyHex !== 'string') throw thrown;
-      return [Buffer.from(details.keyHex, 'hex')];
+      const damaged = Buffer.from(details.keyHex, 'hex');
+      const before = await this.firstKeys({ start: range.start, end: damaged });
+      return before.length > 0 ? before : [damaged];
     } finally {
       await scan.close();
     }
