@@ -23,6 +23,8 @@ export interface PartitionLog<Entry, Outcome> {
     entries: readonly Entry[],
     options: readonly ProposeOptions[],
   ): Promise<readonly (Outcome | RingfoldError)[]>;
+  /** How many more entries may wait now. The results of a run come together, so offer further ones by themselves. */
+  readonly roomCount: number;
   /** The last index whose rows are durable and visible. */
   readonly appliedIndex: number;
   /** The history marks of the applied entries. */

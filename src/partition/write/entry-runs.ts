@@ -53,10 +53,17 @@ export class EntryRuns {
   private readonly propose = (): void => {
     const run = this.waiting!;
     this.waiting = undefined;
+    // A refusal must not wait for the entries that found room.
+    const excess = run.length > this.copy.log.roomCount ? run.splice(this.copy.log.roomCount) : undefined;
+    this.offer(run);
+    if (excess !== undefined) this.offer(excess);
+  };
+
+  private offer(run: readonly Proposal[]): void {
     void this.copy.log.proposeAll(run.map(entryOf), run.map(contextOf)).then((outcomes) => {
       for (let at = 0; at < run.length; at++) this.settle(run[at]!, outcomes[at]!);
     });
-  };
+  }
 
   private settle({ call, answer }: Proposal, outcome: Outcome | RingfoldError): void {
     let result: unknown;

@@ -139,6 +139,10 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
     return new Promise((resolve) => this.offer(values, options, resolve));
   }
 
+  get roomCount(): number {
+    return this.options.waitingMax - this.proposals.waitingCount;
+  }
+
   get appliedIndex(): number {
     return this.applied.index;
   }
