@@ -1,4 +1,5 @@
 import { assert } from '../lib/assert.js';
+import { Scratch } from '../lib/scratch.js';
 import type { ByteRange, KeyValueStore, RowScan, ScanOptions, WriteBatch } from '../ports/key-value-store.js';
 import type { RecoverableStorage } from '../ports/recoverable-storage.js';
 import type { CountedBatch, RowBatch, StorageState } from '../ports/storage.js';
@@ -196,6 +197,8 @@ export class CheckedStorage implements RecoverableStorage {
   }
 }
 
+const sealedValue = new Scratch();
+
 /** A batch whose rows have checksums. Only `commit` writes it, so that every batch gets its number. */
 class CheckedBatch implements CountedBatch {
   /** The batch that the store receives. */
@@ -212,7 +215,7 @@ class CheckedBatch implements CountedBatch {
 
   put(key: Uint8Array, value: Uint8Array): void {
     assert(!isSequenceKey(key), 'rows of the batch sequence are written by the storage itself');
-    this.sealed.put(key, sealValue(key, value));
+    this.sealed.put(key, sealValue(key, value, sealedValue));
     this.rowCount++;
   }
 

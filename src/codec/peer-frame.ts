@@ -251,8 +251,9 @@ function entriesFromWire<Payload>(
   payloadOf: (encoded: Uint8Array) => Payload,
 ): Entry<Payload>[] {
   const sizeBytes = wires.reduce((sum, { payload }) => sum + (payload?.length ?? 0), 0);
-  const keep = (view: Uint8Array) =>
-    payloadOf(view.buffer.byteLength > sizeBytes * SHARED_BUFFER_FACTOR_MAX ? Buffer.from(view) : view);
+  const frameBytes = wires.find(({ payload }) => payload?.length)?.payload?.buffer.byteLength ?? 0;
+  const isShared = frameBytes <= sizeBytes * SHARED_BUFFER_FACTOR_MAX;
+  const keep = isShared ? payloadOf : (view: Uint8Array) => payloadOf(Buffer.from(view));
   return wires.map(({ index, term, kind, payload }) =>
     entryOf(index ?? 0, term ?? 0, entryKindOf(kind ?? 0), payload?.length ? payload : NO_BYTES, keep),
   );

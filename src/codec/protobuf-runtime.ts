@@ -4,6 +4,12 @@ import { MessageWriter } from './message-writer.js';
 
 /** The length of such a name fits one byte. */
 const NAME_BYTES_MAX = 0x7f;
+const NO_BYTES = Buffer.alloc(0);
+/** The constructor with which the language makes a view of a Buffer. */
+const BufferView: new (memory: ArrayBufferLike, offset: number, length: number) => Buffer = Reflect.get(
+  Buffer,
+  Symbol.species,
+);
 const recentNames = new Array<string>(256).fill('');
 
 /**
@@ -15,6 +21,8 @@ const recentNames = new Array<string>(256).fill('');
  */
 class StrictReader extends protobuf.BufferReader {
   private tag = 0;
+  /** The memory of `buf`, once it was needed. Asking a view for it is a call into the engine. */
+  private memory: ArrayBufferLike | undefined = undefined;
 
   static override create(bytes: Uint8Array): StrictReader {
     const buffer = Buffer.isBuffer(bytes)
@@ -54,6 +62,18 @@ class StrictReader extends protobuf.BufferReader {
       throw new RangeError('a string is not valid UTF-8');
     }
     return text;
+  }
+
+  /** Returns a view, at half the cost of `subarray`. */
+  override bytes(): Buffer {
+    const length = this.uint32();
+    const start = this.pos;
+    if (start + length > this.len)
+      throw new RangeError(`index out of range: ${start + length} > ${this.len}`);
+    if (length === 0) return NO_BYTES;
+    this.pos += length;
+    this.memory ??= this.buf.buffer;
+    return new BufferView(this.memory, this.buf.byteOffset + start, length);
   }
 
   /** Reads a string that keeps recurring, such as an event type. It usually returns the string of an earlier call. */

@@ -1,3 +1,5 @@
+import type { Scratch } from './scratch.js';
+
 /** Decodes UTF-8. Invalid bytes become replacement characters. */
 export function utf8Text(bytes: Uint8Array): string {
   return asBuffer(bytes).toString('utf8');
@@ -32,11 +34,11 @@ export function writeLatin1(target: Uint8Array, start: number, text: string): vo
   for (let at = 0; at < text.length; at++) target[start + at] = text.charCodeAt(at);
 }
 
-/** Like `Buffer.concat`, but also takes texts, as UTF-8. */
-export function joinBytes(parts: readonly (string | Uint8Array)[]): Buffer {
+/** Like `Buffer.concat`, but also takes texts, as UTF-8. The result is valid until the scratch is used again. */
+export function joinBytes(parts: readonly (string | Uint8Array)[], scratch: Scratch): Buffer {
   let sizeBytes = 0;
   for (const part of parts) sizeBytes += typeof part === 'string' ? utf8SizeBytes(part) : part.length;
-  const joined = Buffer.allocUnsafe(sizeBytes);
+  const joined = scratch.take(sizeBytes);
   let at = 0;
   for (const part of parts) {
     if (typeof part === 'string') at = writeUtf8(joined, at, part, utf8SizeBytes(part));

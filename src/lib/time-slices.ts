@@ -37,9 +37,12 @@ export class TimeSlices {
     return this.waiting;
   }
 
-  /** Passes the items to `handle` in one or more parts. The first slice is handled at once, unless others wait. */
-  add<Item>(items: readonly Item[], handle: (items: readonly Item[]) => void): void {
-    if (this.waiting === 0 && items.length <= this.sizeMin) {
+  /**
+   * Passes the items to `handle` in one or more parts. The first slice is handled at once, unless others wait.
+   * @param sizeMin raises the size of the slices until nothing waits any more
+   */
+  add<Item>(items: readonly Item[], handle: (items: readonly Item[]) => void, sizeMin = this.sizeMin): void {
+    if (this.waiting === 0 && items.length <= sizeMin) {
       handle(items);
       this.onSlice();
       return;
@@ -47,7 +50,7 @@ export class TimeSlices {
     if (items.length === 0) return;
     this.batches.push({ items, handle: handle as Batch['handle'], next: 0 });
     this.waiting += items.length;
-    this.size = Math.max(this.size, Math.ceil(this.waiting / PARTS));
+    this.size = Math.max(this.size, sizeMin, Math.ceil(this.waiting / PARTS));
     if (!this.isDue) this.run(this.size);
   }
 

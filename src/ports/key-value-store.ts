@@ -49,6 +49,7 @@ export interface RowScan {
 }
 
 export interface WriteBatch {
+  /** Copies key and value, so the caller may reuse their memory. */
   put(key: Uint8Array, value: Uint8Array): void;
   delete(key: Uint8Array): void;
   /** The size of its keys and values so far. */

@@ -1,18 +1,29 @@
 import { crc32 } from 'node:zlib';
 import { asBuffer } from '../../lib/bytes.js';
+import { Scratch } from '../../lib/scratch.js';
 
 /** A row's value ends in the CRC32 of key and value (big-endian), since LevelDB checks nothing on reading. */
 export const CHECKSUM_SIZE_BYTES = 4;
 
-/** zlib treats an empty array without memory as a null pointer, and resets the checksum. */
+const joined = new Scratch();
+/** Up to this size, copying key and value together is cheaper than a second call into zlib. */
+const JOINED_BYTES_MAX = 1024;
+
 function checksumOf(key: Uint8Array, value: Uint8Array): number {
-  const ofKey = crc32(key);
-  return value.length === 0 ? ofKey : crc32(value, ofKey);
+  if (key.length + value.length > JOINED_BYTES_MAX) {
+    // zlib treats an empty array without memory as a null pointer, and resets the checksum.
+    return value.length === 0 ? crc32(key) : crc32(value, crc32(key));
+  }
+  const row = joined.take(key.length + value.length);
+  row.set(key);
+  row.set(value, key.length);
+  return crc32(row);
 }
 
-/** The value as it is stored under `key`. */
-export function sealValue(key: Uint8Array, value: Uint8Array): Buffer {
-  const stored = Buffer.allocUnsafe(value.length + CHECKSUM_SIZE_BYTES);
+/** The value as it is stored under `key`. With a scratch, the result is valid until that is used again. */
+export function sealValue(key: Uint8Array, value: Uint8Array, scratch?: Scratch): Buffer {
+  const sizeBytes = value.length + CHECKSUM_SIZE_BYTES;
+  const stored = scratch?.take(sizeBytes) ?? Buffer.allocUnsafe(sizeBytes);
   stored.set(value);
   stored.writeUInt32BE(checksumOf(key, value), value.length);
   return stored;

@@ -28,13 +28,11 @@ const MIB = 1024 * 1024;
 
 const LEVELDB_DEFAULTS = {
   /**
-   * Measured with 800,000 appends of three rows at random keys (200 + 40 + 40 bytes), 256 appends in a synced
-   * batch, on two busy cores. Thousand appends a second (median of three runs), longest write of all: 4 MiB
-   * 77, 124 ms; 8 MiB 68, 59 ms; 16 MiB 52, 193 ms; 32 MiB 59, 40 ms. Larger buffers lose more in the
-   * processor's caches than they save in merges; they also take longer to replay at open, and CheckedStorage
-   * keeps more numbers of batches for them.
+   * About one flush of the write-ahead log fits, so it becomes one table. With 8 MiB, merging tables took more than three
+   * times as long (docs/internals/decisions/0024). A larger buffer takes longer to replay at open, and CheckedStorage
+   * keeps more numbers of batches for it.
    */
-  writeBufferSizeBytes: 8 * MIB,
+  writeBufferSizeBytes: 16 * MIB,
   cacheSizeBytes: 64 * MIB,
   openFilesMax: 1000,
   tableSizeBytesMax: 2 * MIB,

@@ -29,6 +29,8 @@ const UNTAKEN_FRAMES_MAX = 2;
 const FRAME_BYTES_MAX = 1024 * 1024;
 /** The fewest answers delivered per turn of the event loop. Their callers' next calls leave during later slices. */
 const ANSWERS_PER_TURN_MIN = 32;
+/** The next appends of these callers then form longer runs in the node. */
+const APPENDS_PER_TURN_MIN = 64;
 /** Abandoned calls are removed from the queue once they exceed the live ones by this many. */
 const QUEUE_SLACK = 1_024;
 const RETRY_MS = 10;
@@ -298,9 +300,14 @@ export class ExchangeStream {
     if (this.stream !== stream) return;
     this.heardAtMs = performance.now();
     for (const answer of answers) if (answer.kind === 'ended') this.cache?.ended(answer.watches);
-    this.answers.add(answers, (slice) => {
+    const deliverAll = (slice: readonly ExchangeAnswer[]) => {
       for (const answer of slice) this.deliver(answer);
-    });
+    };
+    this.answers.add(
+      answers,
+      deliverAll,
+      answers[0]?.kind === 'append' ? APPENDS_PER_TURN_MIN : ANSWERS_PER_TURN_MIN,
+    );
   }
 
   private deliver(answer: ExchangeAnswer): void {

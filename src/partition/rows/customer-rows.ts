@@ -18,35 +18,26 @@ import type { RowBatch, Storage } from '../../ports/storage.js';
 import { ValueVersions } from '../values/value-versions.js';
 import { AppendIdTimes } from '../write/append-id-times.js';
 import type { ByteBoundedCache } from './byte-bounded-cache.js';
+import { CachedCustomer } from './cached-customer.js';
 import { type CustomerAddress, customerDigest, type SlotKeys } from './keys.js';
 import { ROW_KINDS } from './row-kinds.js';
 
-interface KnownCustomer {
-  /** Slots are never reused, so what a late reader of a replaced copy caches is never read. */
-  readonly slot: number;
-  readonly customerId: string;
-  /** Null: there is no row. */
-  record: CustomerRecord | null;
-  /**
-   * Kept once computed, because that takes longer than reading the row. Latin1 text is 200 bytes smaller than a buffer.
-   */
-  digest: string | undefined;
+/** A customer's row that was put. */
+interface StagedCustomer {
+  readonly address: CustomerAddress;
+  /** Null: it was deleted. */
+  readonly record: CustomerRecord | null;
 }
 
 /** Decoded customer rows, by customer id. */
-export type CustomerRecordCache = ByteBoundedCache<KnownCustomer>;
+export type CustomerRecordCache = ByteBoundedCache<CachedCustomer>;
 
 /** A pass over many customers only peeks into a cache. Filling it would displace the customers that callers ask for. */
 export type CacheUse = 'fill' | 'peek';
 
-/** About what a cached record occupies besides its texts. */
-const RECORD_OVERHEAD_BYTES = 320;
-const STREAM_OVERHEAD_BYTES = 100;
-const VALUE_OVERHEAD_BYTES = 80;
-
 /** Rows that were put and are not durable yet. */
 class StagedRows {
-  readonly customers = new Map<string, KnownCustomer>();
+  readonly customers = new Map<string, StagedCustomer>();
   /** By digest, since a restored removal knows its customer by nothing else. */
   readonly tombstones = new Map<string, Tombstone>();
   /** Nearly all append ids are known to be new, so these are indexed only when one is looked for. */
@@ -126,13 +117,14 @@ export class CustomerRows {
 
   /** What readers may see: durable rows only. */
   published(address: CustomerAddress, cacheUse: CacheUse = 'fill'): CustomerRecord | undefined {
-    const { customerId } = address;
-    const { slot } = this.keys;
-    const cached = this.cache.get(customerId);
-    if (cached?.slot === slot) return recordOf(cached, address);
+    const cached = this.cache.get(address.customerId);
+    if (cached?.slot === this.keys.slot) {
+      address.digest ??= cached.digest;
+      return cached.record;
+    }
     const row = this.storage.getSync(this.keys.customer(address));
     const record = row === undefined ? null : decodeCustomerRecord(row);
-    if (cacheUse === 'fill') this.keep({ slot, customerId, record, digest: address.digest });
+    if (cacheUse === 'fill') this.keep(address, record);
     return record ?? undefined;
   }
 
@@ -140,7 +132,10 @@ export class CustomerRows {
   latest(address: CustomerAddress, cacheUse: CacheUse = 'fill'): CustomerRecord | undefined {
     const { customerId } = address;
     const known = this.staged.customers.get(customerId) ?? this.sealed.customers.get(customerId);
-    if (known !== undefined) return recordOf(known, address);
+    if (known !== undefined) {
+      address.digest ??= known.address.digest;
+      return known.record ?? undefined;
+    }
     if (!this.staged.hasRestored && !this.sealed.hasRestored) return this.published(address, cacheUse);
     const row = this.latestRow(this.keys.customer(address));
     return row === undefined ? undefined : decodeCustomerRecord(row);
@@ -194,8 +189,7 @@ export class CustomerRows {
     const key = this.keys.customer(address);
     if (record === null) batch.delete(key);
     else batch.put(key, encodeCustomerRecord(record));
-    const { customerId, digest } = address;
-    this.staged.customers.set(customerId, { slot: this.keys.slot, customerId, record, digest });
+    this.staged.customers.set(address.customerId, { address, record });
   }
 
   /** As `putCustomer`. A customer with nothing left keeps a tombstone, so that late retries bring nothing back. */
@@ -267,7 +261,7 @@ export class CustomerRows {
     // The cache may hold "no such customer" for a restored one. Clearing it is cheap: it is nearly empty during a
     // restore.
     if (this.sealed.hasRestored) this.cache.clear();
-    for (const known of this.sealed.customers.values()) this.keep(known);
+    for (const { address, record } of this.sealed.customers.values()) this.keep(address, record);
     this.sealed.clear();
   }
 
@@ -287,29 +281,14 @@ export class CustomerRows {
     return address.digest;
   }
 
-  private keep(known: KnownCustomer): void {
-    const sizeBytes = sizeBytesOf(known);
-    const cached = this.cache.get(known.customerId);
-    if (cached?.slot !== known.slot || sizeBytesOf(cached) !== sizeBytes) {
-      this.cache.set(known.customerId, known, sizeBytes);
-      return;
-    }
-    // Most appends end here. The cache then keeps its books as they are, and fewer objects grow old.
-    cached.record = known.record;
-    cached.digest ??= known.digest;
+  private keep({ customerId, digest }: CustomerAddress, record: CustomerRecord | null): void {
+    const found = this.cache.get(customerId);
+    const cached = found?.slot === this.keys.slot ? found : new CachedCustomer(this.keys.slot);
+    const sizeBefore = cached.sizeBytes;
+    cached.update(customerId, record, digest);
+    if (cached.sizeBytes === sizeBefore) return;
+    // The cache keeps the old size of a value that it already holds.
+    if (cached === found) this.cache.delete(customerId);
+    this.cache.set(customerId, cached, cached.sizeBytes);
   }
-}
-
-function recordOf({ record, digest }: KnownCustomer, address: CustomerAddress): CustomerRecord | undefined {
-  address.digest ??= digest;
-  return record ?? undefined;
-}
-
-function sizeBytesOf({ customerId, record }: KnownCustomer): number {
-  return (
-    RECORD_OVERHEAD_BYTES +
-    customerId.length +
-    (record?.streams.length ?? 0) * STREAM_OVERHEAD_BYTES +
-    (record?.values.length ?? 0) * VALUE_OVERHEAD_BYTES
-  );
 }

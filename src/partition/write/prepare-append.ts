@@ -23,6 +23,7 @@ import {
   parseExactJson,
 } from '../../lib/exact-json.js';
 import { jsonPath } from '../../lib/json-path.js';
+import { Scratch } from '../../lib/scratch.js';
 import { shorten } from '../../lib/shorten.js';
 import type { Digest } from '../../ports/digest.js';
 
@@ -327,6 +328,8 @@ function invalidJson(cause: unknown, what: string): RingfoldError {
   return new RingfoldError('INVALID_EVENT', `${what} is not JSON: ${(cause as Error).message}`, { cause });
 }
 
+const digested = new Scratch();
+
 /** Digests what the caller sent, not what the model made of it: a retry must match after the model has changed. */
 export function requestDigest({ streams, values }: WriteRequest, digest: Digest): Uint8Array {
   const parts: (string | Uint8Array)[] = [];
@@ -342,5 +345,5 @@ export function requestDigest({ streams, values }: WriteRequest, digest: Digest)
     parts.push(`\0\0${name.length} ${value?.length ?? ''} ${ttlMs}\n`, name);
     if (value !== undefined) parts.push(value);
   }
-  return digest(joinBytes(parts));
+  return digest(joinBytes(parts, digested));
 }

@@ -20,6 +20,8 @@ import type { EncodedRequest } from './encoded-request.js';
 
 /** The fewest calls started per turn of the event loop. The first answers leave while the next calls start. */
 const CALLS_PER_TURN_MIN = 16;
+/** No append is answered at once, and longer runs of them cost less. */
+const APPENDS_PER_TURN_MIN = 64;
 /** @limit grpc Unread answers that pause an `Exchange` stream. The node stops reading calls from it. */
 const WAITING_BYTES_MAX = 8 * 1024 * 1024;
 /**
@@ -138,9 +140,10 @@ class Exchange {
     const callBytes = CALL_OVERHEAD_BYTES + Math.ceil(sizeBytes / Math.max(1, frame.calls.length));
     this.addWorking(calls.length * callBytes);
     const arrival = { exchange: this, principal, nowMs, room: this.memory.connection, callBytes };
-    this.slices.add(calls, (slice) => {
+    const startAll = (slice: readonly ExchangeCall[]) => {
       for (const call of slice) this.start(call, arrival);
-    });
+    };
+    this.slices.add(calls, startAll, calls[0]?.kind === 'append' ? APPENDS_PER_TURN_MIN : CALLS_PER_TURN_MIN);
     this.refuseInSlices(frame.excess ?? []);
     this.adjustFlow();
   }
