@@ -103,7 +103,7 @@ export const STORAGE_BUGS: readonly PlantedBug[] = [
     patches: [
       insertAfter(
         'src/partition/rows/customer-rows.ts',
-        'this.keep(known); this.sealed.clear();',
+        'this.keep(address, record); this.sealed.clear();',
         'this.staged.clear();',
       ),
     ],
