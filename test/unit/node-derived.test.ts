@@ -1,11 +1,18 @@
 import { setImmediate } from 'node:timers/promises';
 import { afterEach, describe, expect, it, vi } from 'vitest';
+import { z } from 'zod';
 import { MemoryStore } from '../../src/adapters/memory/memory-store.js';
 import { systemClock } from '../../src/adapters/system-clock.js';
 import { encodeCursor } from '../../src/codec/checkpoint.js';
 import { decodeTotal } from '../../src/codec/derived-rows.js';
 import { RingfoldError } from '../../src/core/errors.js';
-import { createModel, customer, defineIndex, defineProjection } from '../../src/core/model/index.js';
+import {
+  createModel,
+  customer,
+  defineAggregate,
+  defineIndex,
+  defineProjection,
+} from '../../src/core/model/index.js';
 import { selectKeys } from '../../src/core/model/ordered-key.js';
 import { groupOf } from '../../src/engines/raft/groups.js';
 import { utf8Text } from '../../src/lib/bytes.js';
@@ -83,6 +90,26 @@ describe('an index', () => {
     await open();
     expect(await find('by-email')).toEqual(['ada']);
     expect(node.foldCache.sizeBytes).toBe(0);
+  });
+
+  it('gets the state that a lookup returns, without fields that a fold set to undefined', async () => {
+    const cart = defineAggregate({
+      ...{ type: 'cart', stateVersion: 1, initial: {} as Record<string, number | undefined> },
+      events: {
+        counted: {
+          schema: z.object({ sku: z.string(), count: z.int().optional() }),
+          fold: (state, { data }) => ({ ...state, [data.sku]: data.count }),
+        },
+      },
+    });
+    const bySku = defineIndex({ name: 'by-sku', version: 1, of: cart, keys: (state) => Object.keys(state) });
+    node = await openTestNode({ store, model: createModel([cart], [bySku]) });
+    const count = (data: object) =>
+      node.store.append({ ...anAppend('ada', [anEvent('counted', data)]), aggregateType: 'cart' }, anyCall);
+    await count({ sku: 'tea', count: 2 });
+    expect(await find('by-sku')).toEqual(['ada']);
+    await count({ sku: 'tea' });
+    expect(await find('by-sku')).toEqual([]);
   });
 
   it('is counted before the interval is over when enough events wait to fill a step', async () => {

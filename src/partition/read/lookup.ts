@@ -2,7 +2,9 @@ import { decodeFoldedState } from '../../codec/rows.js';
 import type { GetRequest } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
+import { isBuiltIn } from '../../core/model/built-in-versions.js';
 import { type FoldedState, headOf, type StreamHead } from '../../core/stream/records.js';
+import { utf8Text } from '../../lib/bytes.js';
 import type { PartitionCopy } from '../copy.js';
 import { inNewestVersion, notRetained, stateBefore } from '../retention/truncated-states.js';
 import type { CacheUse } from '../rows/customer-rows.js';
@@ -81,9 +83,13 @@ export class Lookups {
       if (firstRevision > fold.nextRevision) return undefined;
       if (firstRevision === fold.nextRevision) fold.add(commit);
     }
-    if (cacheUse === 'fill' && fold.foldedEvents > 0)
-      this.remember(address, aggregate, fold.result(), fold.foldedEvents, this.head(address, aggregate));
-    return fold.value();
+    let folded: FoldedState | undefined;
+    if (cacheUse === 'fill' && fold.foldedEvents > 0) {
+      folded = fold.result();
+      this.remember(address, aggregate, folded, fold.foldedEvents, this.head(address, aggregate));
+    }
+    // An author's fold may set fields to undefined, which a state that was encoded does not have.
+    return isBuiltIn(aggregate) ? fold.value() : JSON.parse(utf8Text((folded ?? fold.result()).state));
   }
 
   private attempt(
