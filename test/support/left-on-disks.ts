@@ -1,8 +1,11 @@
 import { readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
+import { SegmentFiles } from '../../src/adapters/data-directory/segment-files.js';
 import { LevelDbStore } from '../../src/adapters/leveldb/leveldb-store.js';
+import { readSegments } from '../../src/adapters/logged-storage/replay.js';
 import { kindAndSlotOf, ROW_KINDS } from '../../src/partition/rows/keys.js';
-import { findRemoved } from '../sim/checkers/removed-from-disk.js';
+import { findRemovedOnDisk } from '../sim/checkers/removed-from-disk.js';
+import { type DiskImage, durableRows } from './disk-image.js';
 import { copyOfDirectory } from './leveldb-files.js';
 import type { LocalCluster, LocalNode } from './local-cluster.js';
 import { ALL_KEYS, drain } from './rows.js';
@@ -12,7 +15,7 @@ import { waitUntil } from './wait-until.js';
 const PAGE_ROWS = 1000;
 
 /**
- * Waits until no row of any node, logs included, has anything of these appends, and nothing is left to be cleared.
+ * Waits until no row or segment of any node has anything of these appends, and nothing is left to be cleared.
  * @returns what is left, when that takes too long
  */
 export async function leftOnDisks(
@@ -34,7 +37,7 @@ export async function leftOnDisks(
 
 async function leftOn(node: LocalNode, removed: ReadonlySet<string>): Promise<string | undefined> {
   const image = await imageOf(node);
-  const found = findRemoved(image, removed) ?? waitingIn(image);
+  const found = findRemovedOnDisk(image, removed) ?? waitingIn(durableRows(image));
   return found === undefined ? undefined : `${node.directory} has ${found}`;
 }
 
@@ -45,8 +48,8 @@ function waitingIn(image: StoreImage): string | undefined {
   return length === 0 ? undefined : `${length} removed streams to be cleared`;
 }
 
-/** All rows of a node as they are on its disk at one moment: its process stands still while they are copied. */
-async function imageOf(node: LocalNode): Promise<StoreImage> {
+/** A node's rows and log as they are on its disk at one moment: its process stands still while they are copied. */
+async function imageOf(node: LocalNode): Promise<DiskImage> {
   const directory = await whileStopped(node.process.pid, () =>
     copyOfDirectory(join(node.directory, 'store')),
   );
@@ -54,7 +57,8 @@ async function imageOf(node: LocalNode): Promise<StoreImage> {
   await store.open();
   try {
     const rows = await drain(store.scan(ALL_KEYS), PAGE_ROWS);
-    return rows.map(({ key, value }) => [Buffer.from(key).toString('latin1'), value]);
+    const log = await readSegments(new SegmentFiles(directory));
+    return { rows: rows.map(({ key, value }) => [Buffer.from(key).toString('latin1'), value]), log };
   } finally {
     await store.close();
     await rm(directory, { recursive: true });
