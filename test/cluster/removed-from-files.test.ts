@@ -111,7 +111,9 @@ it.each(['', ' after a split'])(
       await waitUntil(() => node.record!.splits.length === 0, 'the split is done', WITHIN_MS);
     }
     const secrets = [SECRET, MAIL_DOMAIN, VALUE_NAME];
-    for (const secret of secrets) expect(await holders([secret])).not.toEqual([]);
+    // After a split, rows move from file to file while they are searched.
+    for (const secret of secrets)
+      await waitUntil(async () => (await holders([secret])).length > 0, `a file has ${secret}`, WITHIN_MS);
 
     const away = cluster.nodes[2]!;
     await cluster.crash(away);

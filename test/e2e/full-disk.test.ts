@@ -61,9 +61,10 @@ describe.runIf(canMount())('a node whose disk is full', () => {
   });
 
   it('refuses appends clearly, goes on reading, recovers when there is room, and loses nothing', async () => {
-    const disk = await smallDisk(48);
+    // Without the ballast there is room for both segments, and for a start to turn LevelDB's log into a table.
+    const disk = await smallDisk(96);
     const ballast = `${disk}/ballast`;
-    await writeFile(ballast, Buffer.alloc(28 * 2 ** 20));
+    await writeFile(ballast, Buffer.alloc(76 * 2 ** 20));
     let node = await startRingfold(`${disk}/data`);
     let client = connect({ address: node.address, deadlineMs: 1500 });
     const { refusal, acknowledged } = await appendUntilRefused(client);

@@ -91,6 +91,8 @@ export async function damageSomewhere(
   for (;;) {
     const file = random.pick(names);
     const content = await readFile(join(directory, file));
+    // LevelDB's log is empty while all new rows wait for a flush.
+    if (content.length === 0) continue;
     const before = Buffer.from(content);
     const kind = wanted ?? (random.chance(0.5) ? 'flipped bit' : 'page of zeros');
     const position = random.below(content.length);

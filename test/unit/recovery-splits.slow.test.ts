@@ -20,6 +20,7 @@ import { HurtStore, verdictOf } from '../support/hurt-store.js';
 import { placeOf } from '../support/moved-replica.js';
 import { anyCall, testSettings } from '../support/open-node.js';
 import { anAppend, anOrder, aRemove, eventsOf, orderIdsOf } from '../support/store-requests.js';
+import { openWithoutLog } from '../support/test-storage.js';
 import { waitUntil } from '../support/wait-until.js';
 
 const CUSTOMERS = Array.from({ length: 40 }, (_, at) => `c${at}`);
@@ -159,6 +160,8 @@ it('a replica that had not come to the split keeps the customers of both parts',
 it('a split that is still in a log is done anew: what it would have gone by is gone', async () => {
   for (const { key } of await hurt.rows()) await hurt.restore(key, undefined);
   for (const { key, value } of founded) await hurt.restore(key, value);
+  // The write-ahead log would bring back all that happened since. A real recovery leaves a store without it.
+  hurt.openStorage = openWithoutLog;
   const keys = await slotOf(1);
   const { index, term } = decodeApplied(storedValue((await hurt.row(keys.applied()))!));
   const payload = encodeLogEntry({
