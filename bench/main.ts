@@ -16,7 +16,7 @@ const CHARTS_DIRECTORY = join(packageRoot(), 'bench', 'charts');
 
 const USAGE = `Usage: npm run bench -- [--only SCENARIO ...] [--peers] [--small] [--json] [--out FILE] [--results] [--list]
 Default: all scenarios but the summary. Results are checked; a wrong one ends the run.
-The main figures in less than ten minutes: --peers --only summary
+The main figures in one table: --peers --only summary
   --only     run this scenario; may be given more than once
   --list     list the scenarios
   --peers    beside Redis, PostgreSQL, etcd and NATS, as far as they are installed

@@ -35,7 +35,7 @@ const THREE_NODES = [
 /** Repeats the main figures of other scenarios, each beside one peer, and returns them as one table. */
 export const summaryScenario: Scenario = {
   name: 'summary',
-  about: 'the main figures of the other scenarios in one table, in less than ten minutes',
+  about: 'the main figures of the other scenarios in one table',
   peers: [redis, postgresql, etcd, nats],
 
   conditions: (scale) => ({
