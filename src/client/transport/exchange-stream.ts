@@ -61,28 +61,27 @@ export interface StreamCache {
 /** Calls that any node can answer, and that are safe to repeat. */
 const LOOKUPS: ReadonlySet<ExchangeKind> = new Set(['get', 'watch', 'find', 'readProjection']);
 
+type CallReply = Reply<ExchangeResults[ExchangeKind]>;
+
 /** A class gives all calls one hidden shape, which matters at this rate. */
 class Call implements EncodedCall {
   readonly kind: ExchangeKind;
   readonly customerId: string;
-  /** Emptied when the call is over, because the call may stay in a table for longer. */
   request: Uint8Array;
   readonly passOn: boolean;
   readonly watch: number | undefined;
   readonly bounds: CallBounds;
-  readonly reply: Reply<ExchangeResults[ExchangeKind]>;
+  reply: CallReply | undefined;
   onAbort: (() => void) | undefined = undefined;
   /** Ids on the stream begin at 1. A call has none until it is sent. */
   id = NOT_SENT;
   /** The time that was left when it was sent. 0: no deadline. */
   deadlineMs = 0;
-  /** Nobody waits for it any more. */
-  isOver = false;
 
   constructor(
     { kind, customerId, request, passOn, watch }: ExchangeRequest<ExchangeKind>,
     bounds: CallBounds,
-    reply: Call['reply'],
+    reply: CallReply,
   ) {
     this.kind = kind;
     this.customerId = customerId;
@@ -91,6 +90,19 @@ class Call implements EncodedCall {
     this.watch = watch;
     this.bounds = bounds;
     this.reply = reply;
+  }
+
+  /** Nobody waits for it any more. */
+  get isOver(): boolean {
+    return this.reply === undefined;
+  }
+
+  /** Lets go of the request and of the reply, which holds it too, because the call may stay in a table for longer. */
+  end(): CallReply {
+    const reply = this.reply!;
+    this.reply = undefined;
+    this.request = NO_BYTES;
+    return reply;
   }
 }
 
@@ -201,8 +213,7 @@ export class ExchangeStream {
     this.answers.drain();
     for (const call of [...this.sent.values(), ...this.queue]) {
       if (call.isOver || !isConcerned(call)) continue;
-      this.cancel(call);
-      call.reply.reject(error());
+      this.cancel(call).reject(error());
     }
   }
 
@@ -315,12 +326,12 @@ export class ExchangeStream {
     if (answer.kind === 'ended') return;
     const call = this.sent.remove(answer.id - 1);
     if (call === undefined || call.isOver) return;
-    this.forget(call);
-    if (answer.kind === 'error') call.reply.reject(answer.error);
-    else if (answer.kind === call.kind) call.reply.resolve(answer.result);
+    const reply = this.forget(call);
+    if (answer.kind === 'error') reply.reject(answer.error);
+    else if (answer.kind === call.kind) reply.resolve(answer.result);
     else if (call.kind === 'watch' && answer.kind === 'get')
-      call.reply.resolve({ found: answer.result, epoch: 0 });
-    else call.reply.reject(new RingfoldError('INTERNAL', `a ${call.kind} was answered by a ${answer.kind}`));
+      reply.resolve({ found: answer.result, epoch: 0 });
+    else reply.reject(new RingfoldError('INTERNAL', `a ${call.kind} was answered by a ${answer.kind}`));
   }
 
   private broken(stream: Stream, status: StatusObject): void {
@@ -346,39 +357,35 @@ export class ExchangeStream {
     this.dropStream();
     this.stopTimer();
     this.queue = [];
-    for (const call of calls) {
-      if (call.isOver) continue;
-      this.forget(call);
-      call.reply.reject(error);
-    }
+    for (const call of calls) if (!call.isOver) this.forget(call).reject(error);
   }
 
   private giveUp(call: Call): void {
     if (call.isOver) return;
-    this.cancel(call);
-    call.reply.reject(
+    this.cancel(call).reject(
       endOf(call.bounds) ?? new RingfoldError('DEADLINE_EXCEEDED', 'no answer before the deadline'),
     );
   }
 
-  private cancel(call: Call): void {
-    this.forget(call);
-    if (call.id === NOT_SENT) {
-      if (this.queue.length > 2 * this.waitingCount + QUEUE_SLACK)
-        this.queue = this.queue.filter(({ isOver }) => !isOver);
-      return;
+  /** Like `forget`, and the node is asked to drop the call. */
+  private cancel(call: Call): CallReply {
+    const reply = this.forget(call);
+    if (call.id !== NOT_SENT) {
+      this.cancelled.push(call.id);
+      this.scheduleFlush();
+    } else if (this.queue.length > 2 * this.waitingCount + QUEUE_SLACK) {
+      this.queue = this.queue.filter(({ isOver }) => !isOver);
     }
-    this.cancelled.push(call.id);
-    this.scheduleFlush();
+    return reply;
   }
 
-  private forget(call: Call): void {
-    call.isOver = true;
+  /** Ends a call. Returns its reply, which must be answered. */
+  private forget(call: Call): CallReply {
     this.liveCount--;
     if (call.id !== NOT_SENT) this.liveSentCount--;
     this.requestBytes -= call.request.length;
-    call.request = NO_BYTES;
     if (call.onAbort !== undefined) call.bounds.signal!.removeEventListener('abort', call.onAbort);
+    return call.end();
   }
 
   // ---- one timer for all deadlines, at the next one
