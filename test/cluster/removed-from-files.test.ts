@@ -44,8 +44,12 @@ it('what was removed leaves the files of all replicas, their logs too, and so do
   expect(await isSecretIn()).toBe(true);
   await store.remove(aRemove('ada'), anyCall);
   await waitUntil(async () => !(await isSecretIn()), 'nothing of it is left', WITHIN_MS);
-  expect(await append(7)).toMatchObject({ firstRevision: 7, repeated: true });
-  expect(await isSecretIn()).toBe(true);
+  // The erasure that a retry causes may finish before the files are searched.
+  const retryIsInFiles = async () => {
+    expect(await append(7)).toMatchObject({ firstRevision: 7, repeated: true });
+    return await isSecretIn();
+  };
+  await waitUntil(retryIsInFiles, 'a retry has brought it into a log again', WITHIN_MS);
   await waitUntil(async () => !(await isSecretIn()), 'nothing of the retry is left', WITHIN_MS);
 
   // Who reads the store at length, as when a snapshot is sent, sees it as it was, whatever is compacted.
@@ -56,6 +60,9 @@ it('what was removed leaves the files of all replicas, their logs too, and so do
     WITHIN_MS,
   );
   await append(100);
+  await cluster.replicasAgree();
+  // A scan holds on to files only for rows that have left the write-ahead log.
+  for (const { storage } of cluster.nodes) await storage.compact(ALL_KEYS);
   const scans = cluster.nodes.map(({ storage }) => storage.scan(partitions[0]!.keys.all('customer')));
   await store.remove(aRemove('ada'), anyCall);
   await waitUntil(
