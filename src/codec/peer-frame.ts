@@ -158,6 +158,7 @@ function putBody(wire: GroupMessageWire, message: OtherMessage<EncodedPayload>):
       wire.index = message.previous.index;
       wire.logTerm = message.previous.term;
       wire.commit = message.commit;
+      wire.replicated = message.replicated;
       wire.entries = message.entries.map(entryToWire);
       return;
     case 'append_response':
@@ -212,7 +213,8 @@ function bodyFromWire<Payload>(
     case kinds.MESSAGE_KIND_APPEND_REQUEST: {
       const entries = entriesFromWire(wire.entries ?? [], payloadOf);
       const commit = wire.commit ?? 0;
-      return { from, to, term, kind: 'append_request', previous: position, commit, entries };
+      const replicated = wire.replicated || undefined;
+      return { from, to, term, kind: 'append_request', previous: position, commit, entries, replicated };
     }
     case kinds.MESSAGE_KIND_APPEND_RESPONSE: {
       const { index } = position;

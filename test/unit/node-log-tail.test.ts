@@ -34,6 +34,17 @@ describe('the tail of a log', () => {
     expect(tail.takeSurplus(20)).toBe(20);
   });
 
+  it('drops the applied entries that every replica has, unless it is held', () => {
+    const tail = tailOf(100_000, 10);
+    expect([tail.takeSurplus(8, 3), tail.takeSurplus(8, 3), tail.takeSurplus(8, 10)]).toEqual([
+      3,
+      undefined,
+      8,
+    ]);
+    tail.hold();
+    expect(tail.takeSurplus(10, 10)).toBeUndefined();
+  });
+
   it('keeps more while it is held, up to a bound, and drops that when all have let go', () => {
     const tail = tailOf(1000, 10);
     const letGo = tail.hold();

@@ -176,6 +176,23 @@ describe('a lazy replica', () => {
     expect(group.raft(2).commit).toBe(group.raft(1).commit);
   });
 
+  it('reports how far all replicas are, which the slowest one decides', () => {
+    const group = led([1, 2, 3]);
+    const replicated = () => [1, 2].map((id) => group.raft(id).replicated);
+    const commit = (command: string) => {
+      group.raft(1).propose([command]);
+      group.stabilize();
+    };
+    commit('a');
+    expect(replicated()).toEqual([0, 0]);
+    group.raft(1).isLazy = true;
+    commit('b');
+    expect(replicated()).toEqual([3, 2]);
+    group.of(3).crash();
+    for (const command of ['c', 'd', 'e']) commit(command);
+    expect([group.raft(1).commit, ...replicated()]).toEqual([6, 3, 3]);
+  });
+
   it('applies nothing while it follows, and everything once it campaigns', () => {
     const group = led([1, 2]);
     const follower = group.raft(2);

@@ -74,6 +74,8 @@ export type MessageBody<Payload> =
       readonly previous: Position;
       readonly entries: readonly Entry<Payload>[];
       readonly commit: number;
+      /** Every replica has the log up to this index. Only a leader under load reports it. */
+      readonly replicated?: number | undefined;
     }
   /** The log matches the leader's up to `matchIndex`, and is durable. */
   | { readonly kind: 'append_response'; readonly isRejected: false; readonly matchIndex: number }

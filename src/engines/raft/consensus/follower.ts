@@ -9,7 +9,7 @@ type MessageOf<Payload, Kind> = Extract<Message<Payload>, { kind: Kind }>;
 /** Handles AppendEntries (§3.5, figure 2). */
 export function takeAppend<Payload>(
   state: ReplicaState<Payload>,
-  { from, previous, entries, commit }: MessageOf<Payload, 'append_request'>,
+  { from, previous, entries, commit, replicated }: MessageOf<Payload, 'append_request'>,
 ): void {
   // Committed entries match in both logs, even if this log has compacted them.
   const isCommitted = previous.index < state.commit;
@@ -20,6 +20,7 @@ export function takeAppend<Payload>(
   for (const entry of entries) takeEntry(state, entry);
   const lastIndex = Math.max(previous.index + entries.length, state.commit);
   state.commitTo(Math.min(commit, lastIndex));
+  state.replicated = replicated ?? 0;
   state.outbox.acknowledge(from, lastIndex, state.log.durableIndex);
 }
 

@@ -195,11 +195,12 @@ export class Leadership<Payload> {
 
   /**
    * Sends each follower the entries that fit its window.
-   * @param sendsCommit also send a new commit index when there are no entries to carry it
+   * @param isLazy a new commit index waits for entries to carry it, and those say how far all replicas are
    */
-  replicate(sendsCommit: boolean): void {
-    if (!this.hasUpdates && !(sendsCommit && this.hasCommitToSend)) return;
+  replicate(isLazy: boolean): void {
+    if (!this.hasUpdates && (isLazy || !this.hasCommitToSend)) return;
     this.hasUpdates = false;
+    this.state.replicated = isLazy ? this.replicatedIndex : 0;
     const { lastIndex } = this.state.log;
     for (const progress of this.progresses) {
       if (progress.state === 'probing' && !progress.isProbeSent) this.sendAppend(progress, lastIndex);
@@ -207,13 +208,19 @@ export class Leadership<Payload> {
         this.sendAppend(progress, lastIndex);
       }
       const isCommitNew = this.commitFor(progress) > progress.sentCommit;
-      if (isCommitNew && (sendsCommit || progress.wantsCommit)) this.sendHeartbeat(progress);
+      if (isCommitNew && (!isLazy || progress.wantsCommit)) this.sendHeartbeat(progress);
     }
+  }
+
+  private get replicatedIndex(): number {
+    let index = this.state.commit;
+    for (const { matchIndex } of this.progresses) index = Math.min(index, matchIndex);
+    return index;
   }
 
   /** Sends entries up to `lastIndex`. If there are none, the empty request checks whether the logs match. */
   private sendAppend(progress: Progress, lastIndex: number): void {
-    const { id, term, log, commit, options, outbox } = this.state;
+    const { id, term, log, commit, replicated, options, outbox } = this.state;
     const previousIndex = progress.nextIndex - 1;
     const previousTerm = log.termAt(previousIndex);
     if (previousTerm === undefined) {
@@ -232,6 +239,7 @@ export class Leadership<Payload> {
       previous: { index: previousIndex, term: previousTerm },
       entries: toIndex > previousIndex ? log.slice(progress.nextIndex, toIndex) : [],
       commit,
+      replicated: replicated || undefined,
     });
     if (progress.state === 'replicating') progress.sentCommit = Math.min(commit, toIndex);
     progress.sent(toIndex, log.bytesBetween(previousIndex, toIndex));

@@ -102,6 +102,11 @@ export class Raft<Payload> {
     return this.state.applied;
   }
 
+  /** No replica needs the entries up to this index. It is 0 unless the group is under load. */
+  get replicated(): number {
+    return this.state.replicated;
+  }
+
   get lastIndex(): number {
     return this.state.log.lastIndex;
   }
@@ -349,7 +354,7 @@ export class Raft<Payload> {
   /** Returns the messages that depend only on durable state, and can be sent at once. */
   takeMessages(): readonly Message<Payload>[] {
     if (!this.state.hardState.isOnDisk) return [];
-    this.leadership?.replicate(!this.isLazy);
+    this.leadership?.replicate(this.isLazy);
     return this.state.outbox.take();
   }
 
@@ -510,7 +515,7 @@ export class Raft<Payload> {
   private resignIfRemoved(): void {
     if (this.leadership === undefined || this.state.isVoter || this.isConfigurationPending) return;
     // Send the commit index first, or the others would need a new leader to learn it.
-    if (this.state.hardState.isOnDisk) this.leadership.replicate(true);
+    if (this.state.hardState.isOnDisk) this.leadership.replicate(false);
     this.resign();
   }
 

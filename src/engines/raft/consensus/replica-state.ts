@@ -22,6 +22,8 @@ export class ReplicaState<Payload> {
   readonly outbox: Outbox<Payload>;
   /** The leader of this term, or 0 if none is known. */
   leader: ReplicaId | 0 = 0;
+  /** Every replica had the log up to this index, when a leader under load last checked. */
+  replicated = 0;
   readonly beginIndex: number;
   private commitIndex: number;
   private appliedIndex: number;

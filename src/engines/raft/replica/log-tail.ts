@@ -66,17 +66,21 @@ export class LogTail {
     return this.sizes.length > 0 && this.firstIndex <= Math.min(appliedIndex, this.unwantedTo);
   }
 
-  /** Returns the index up to which the log must be dropped, or undefined. Those entries then count as dropped. */
-  takeSurplus(appliedIndex: number): number | undefined {
-    if (!this.hasSurplus(appliedIndex)) return undefined;
+  /**
+   * Returns the index up to which the log must be dropped, or undefined. Those entries then count as dropped.
+   * @param replicatedIndex every replica has the entries up to here, so they go too, unless the log is held
+   */
+  takeSurplus(appliedIndex: number, replicatedIndex = 0): number | undefined {
     const { isOver } = this;
+    const unwantedTo = Math.max(this.unwantedTo, this.holders > 0 ? 0 : replicatedIndex);
     let dropped = 0;
     for (let index = this.firstIndex; index <= appliedIndex && dropped < this.sizes.length; index++) {
       const isTooMuch = isOver && this.sizeBytes > this.sizeBytesMax * TRUNCATE_TO;
-      if (!isTooMuch && index > this.unwantedTo) break;
+      if (!isTooMuch && index > unwantedTo) break;
       this.sizeBytes -= this.sizes[dropped]!;
       dropped++;
     }
+    if (dropped === 0) return undefined;
     this.sizes.splice(0, dropped);
     this.firstIndex += dropped;
     return this.firstIndex - 1;
