@@ -7,6 +7,8 @@ import type { Scenario } from '../scenario.js';
 
 const NODE_COUNTS = [1, 3];
 const CALLERS = 256;
+/** The compiler goes on optimising a node's code for more than 100,000 calls. */
+const WARM_UP_RUNS = 2;
 
 /** What the processes have used since they began. */
 interface Usage {
@@ -28,7 +30,7 @@ export const costScenario: Scenario = {
     clients: 1,
     callers: [CALLERS],
     data: `${customers} customers of ${EVENTS_PER_CUSTOMER} events are looked up, as many others appended to`,
-    warmUp: 'as many calls as there are customers',
+    warmUp: `${WARM_UP_RUNS * appendsPerRun} calls`,
     duration: `${appendsPerRun} calls`,
     repetitions,
     seed: SEED,
@@ -75,7 +77,7 @@ export async function perCall(
   { call }: Operation,
   scale: Scale,
 ): Promise<Usage[]> {
-  await closedLoop(CALLERS, scale.comparison.customers, call);
+  await closedLoop(CALLERS, WARM_UP_RUNS * scale.appendsPerRun, call);
   const runs: Usage[] = [];
   for (let i = 0; i < scale.repetitions; i++) {
     const before = await usageOf(ringfold.cluster.nodes);

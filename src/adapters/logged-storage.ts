@@ -151,7 +151,8 @@ export class LoggedStorage implements Storage, EntryLog {
       }
       await this.#log!.write(batch);
       this.#batchCount++;
-      if (batch.buffer.length <= REUSED_BUFFER_BYTES_MAX) this.#freeBuffer = batch.buffer;
+      const { buffer } = batch.rows;
+      if (buffer.length <= REUSED_BUFFER_BYTES_MAX) this.#freeBuffer = buffer;
     });
   }
 

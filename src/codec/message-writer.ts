@@ -1,3 +1,5 @@
+import type { Scratch } from '../lib/scratch.js';
+
 /** A buffer that grew beyond this size is not reused. */
 const KEPT_BYTES_MAX = 256 * 1024;
 const FIRST_BYTES = 4096;
@@ -32,10 +34,10 @@ export class MessageWriter {
     return writer;
   }
 
-  /** Returns a copy of the message. The writer must not be used afterwards. */
-  finish(): Buffer {
+  /** Returns a copy of the message, in `scratch` if that is given. The writer must not be used afterwards. */
+  finish(scratch?: Scratch): Buffer {
     const { buffer, at } = this;
-    const message = Buffer.allocUnsafe(at);
+    const message = scratch?.take(at) ?? Buffer.allocUnsafe(at);
     if (at > SHORT_MESSAGE_MAX) buffer.copy(message, 0, 0, at);
     else for (let index = 0; index < at; index++) message[index] = buffer[index]!;
     if (buffer.length <= KEPT_BYTES_MAX) {

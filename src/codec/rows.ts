@@ -15,6 +15,7 @@ import type {
   StoredValue,
   Tombstone,
 } from '../core/stream/records.js';
+import type { Scratch } from '../lib/scratch.js';
 import { ringfold } from './generated/messages.js';
 import { MessageWriter } from './message-writer.js';
 
@@ -79,7 +80,7 @@ export function indexOfCommit(value: Uint8Array): number {
 /** Field 1, a varint. */
 const INDEX_TAG = 0x08;
 
-export function encodeCustomerRecord(record: CustomerRecord): Uint8Array {
+export function encodeCustomerRecord(record: CustomerRecord, scratch?: Scratch): Uint8Array {
   const writer = MessageWriter.create();
   for (const stream of record.streams) {
     writer.lengthField(1).fork();
@@ -97,7 +98,7 @@ export function encodeCustomerRecord(record: CustomerRecord): Uint8Array {
     writer.varintField(3).int64(value.expiresAtMs);
     writer.ldelim();
   }
-  return writer.finish();
+  return writer.finish(scratch);
 }
 
 export function decodeCustomerRecord(value: Uint8Array): CustomerRecord {
@@ -167,7 +168,7 @@ function removedStream(stream: ringfold.internal.TombstoneRow.IStream): RemovedS
   };
 }
 
-export function encodeAppendRecord(record: AppendRecord): Uint8Array {
+export function encodeAppendRecord(record: AppendRecord, scratch?: Scratch): Uint8Array {
   const writer = MessageWriter.create();
   writer.varintField(1).uint64(record.firstRevision);
   writer.varintField(2).uint64(record.lastRevision);
@@ -176,7 +177,7 @@ export function encodeAppendRecord(record: AppendRecord): Uint8Array {
   if (record.beganStream !== undefined) writer.varintField(5).bool(record.beganStream);
   if (record.hasNoEvents !== undefined) writer.varintField(6).bool(record.hasNoEvents);
   if (record.valueVersion !== undefined) writer.varintField(7).uint64(record.valueVersion);
-  return writer.finish();
+  return writer.finish(scratch);
 }
 
 export function decodeAppendRecord(value: Uint8Array): AppendRecord {

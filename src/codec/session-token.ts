@@ -1,5 +1,6 @@
 import { RingfoldError } from '../core/errors.js';
 import type { KeyRange } from '../core/key-range.js';
+import { Scratch } from '../lib/scratch.js';
 import { ringfold } from './generated/messages.js';
 import { MessageWriter } from './message-writer.js';
 import { seal } from './sealed-text.js';
@@ -21,6 +22,8 @@ export interface SessionToken {
   range?: KeyRange;
 }
 
+const scratch = new Scratch();
+
 export function encodeSessionToken(token: SessionToken): string {
   const { clusterId, partition, generation, index, mark, range } = token;
   // Every append gets a token, so it is written field by field, like the rows of an append (rows.ts).
@@ -32,7 +35,7 @@ export function encodeSessionToken(token: SessionToken): string {
   if (mark) writer.varintField(5).uint64(mark);
   if (range?.start) writer.varintField(6).uint64(range.start);
   if (range !== undefined) writer.varintField(7).uint64(range.end);
-  return tokenSeal.close(writer.finish());
+  return tokenSeal.close(writer.finish(scratch));
 }
 
 /** @throws INVALID_SESSION_TOKEN for invalid text */

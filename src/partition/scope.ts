@@ -4,6 +4,7 @@ import type { Checkpoints } from '../core/stream/checkpoints.js';
 import type { HistoryMarks } from '../core/stream/history-marks.js';
 import type { LogEntry } from '../core/stream/log-entry.js';
 import { type CustomerRecord, headOf, type StreamHead, type Tombstone } from '../core/stream/records.js';
+import { PackedRows } from '../lib/packed-rows.js';
 import type { WakeUp } from '../lib/wake-up.js';
 import type { Cancel, Clock } from '../ports/clock.js';
 import type { ByteRange, Row, RowBatch, RowScan, ScanOptions } from '../ports/storage.js';
@@ -247,16 +248,14 @@ export class PartitionScope implements RowReader {
     return this.perform('write', () =>
       this.copy.writes.write((batch) => {
         this.check();
-        const pending = new PendingRows();
+        // Rows are held back until all of them are known, because filling and filtering can both throw.
+        const [pending, kept] = [new PackedRows(), new PackedRows()];
         fill(pending);
-        const kept = pending.rows.filter(
-          ({ key, value }) =>
-            value === undefined || readAtIndex === undefined || !this.isRemovedSince(key, readAtIndex),
-        );
-        for (const { key, value } of kept) {
-          if (value === undefined) batch.delete(key);
-          else batch.put(key, value);
-        }
+        pending.visit((key, value) => {
+          if (value === undefined) kept.delete(key);
+          else if (readAtIndex === undefined || !this.isRemovedSince(key, readAtIndex)) kept.put(key, value);
+        });
+        kept.addTo(batch);
       }),
     );
   }
@@ -353,21 +352,5 @@ export class PartitionScope implements RowReader {
     if (headOf(customer, stream.aggregateType) === undefined) return true;
     const removals = customer?.hasTombstone ? this.tombstone(address)?.streams : undefined;
     return removals?.some((one) => one.aggregateType === stream.aggregateType && one.index > index) === true;
-  }
-}
-
-/** Holds rows back until all of them are known. */
-class PendingRows implements RowBatch {
-  readonly rows: { key: Uint8Array; value: Uint8Array | undefined }[] = [];
-  sizeBytes = 0;
-
-  put(key: Uint8Array, value: Uint8Array): void {
-    this.rows.push({ key, value });
-    this.sizeBytes += key.length + value.length;
-  }
-
-  delete(key: Uint8Array): void {
-    this.rows.push({ key, value: undefined });
-    this.sizeBytes += key.length;
   }
 }

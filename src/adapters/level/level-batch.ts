@@ -43,13 +43,13 @@ export class LevelBatch implements WriteBatch {
   }
 
   put(key: Uint8Array, value: Uint8Array): void {
-    assertKeySize(key);
+    assertKeySize(key.length);
     this.#open().put(key, value);
     this.#sizeBytes += key.length + value.length;
   }
 
   delete(key: Uint8Array): void {
-    assertKeySize(key);
+    assertKeySize(key.length);
     this.#open().del(key);
     this.#sizeBytes += key.length;
   }
@@ -77,9 +77,8 @@ export class LevelBatch implements WriteBatch {
   }
 }
 
-export function assertKeySize(key: Uint8Array): void {
-  assert(
-    key.length <= KEY_SIZE_BYTES_MAX,
-    `a key has at most ${KEY_SIZE_BYTES_MAX} bytes, not ${key.length}`,
-  );
+export function assertKeySize(sizeBytes: number): void {
+  // This runs for every row, so the message is built only for a failure.
+  if (sizeBytes > KEY_SIZE_BYTES_MAX)
+    assert(false, `a key has at most ${KEY_SIZE_BYTES_MAX} bytes, not ${sizeBytes}`);
 }

@@ -27,15 +27,15 @@ export function decodeFlushMark(row: Uint8Array): FlushMark {
 }
 
 /**
- * Writes a table's rows to the store in key order, which makes LevelDB's inserts cheap. The mark comes last. If a crash
- * comes first, the log still has all rows, and writing some of them twice does no harm.
+ * Writes a table's rows to the store nearly in key order, which makes LevelDB's inserts cheap. The mark comes last. If a
+ * crash comes first, the log still has all rows, and writing some of them twice does no harm.
  * @param mark undefined deletes the mark, so that the store no longer depends on a log
  */
 export async function flush(table: RowTable, store: Storage, mark: FlushMark | undefined): Promise<void> {
   let batch = store.batch();
   let writing: Promise<void> | undefined;
   try {
-    for (const row of table.sortedRows()) {
+    for (const row of table.latestRows()) {
       const value = table.valueAt(row);
       if (value === undefined) batch.delete(table.keyAt(row));
       else batch.put(table.keyAt(row), value);

@@ -4,7 +4,7 @@
  * | part | fields |
  * | --- | --- |
  * | header | u32 CRC32 of the rest, u32 log id, u32 size, u32 generation, f64 sequence, u32 size of the rows |
- * | each row | u16 key size, u32 value size or `DELETED`, key, value |
+ * | each row | as in `lib/packed-rows.ts` |
  * | each append | u8 1, u32 slot, f64 first index, u32 count; for each entry f64 term, u8 kind, u32 size, payload |
  * | each release | u8 2, u32 slot, f64 index |
  *
@@ -17,9 +17,6 @@ import type { LoggedEntry } from '../../ports/entry-log.js';
 
 export const HEADER_BYTES = 28;
 export const LOG_ID_OFFSET = 4;
-export const ROW_HEADER_BYTES = 6;
-/** The value size of a deleted row. */
-export const DELETED = 0xffffffff;
 
 const APPEND = 1;
 const RELEASE = 2;
@@ -133,13 +130,4 @@ export function readChanges(bytes: Buffer): EntryChange[] {
     changes.push({ kind: 'append', slot, firstIndex: index, entries });
   }
   return changes;
-}
-
-export function keySizeAt(rows: Uint8Array, row: number): number {
-  return rows[row]! | (rows[row + 1]! << 8);
-}
-
-/** The size of the value, or `DELETED`. */
-export function valueSizeAt(rows: Uint8Array, row: number): number {
-  return (rows[row + 2]! | (rows[row + 3]! << 8) | (rows[row + 4]! << 16) | (rows[row + 5]! << 24)) >>> 0;
 }

@@ -1,9 +1,7 @@
+import { DELETED, keySizeAt, ROW_HEADER_BYTES, valueSizeAt } from '../../lib/packed-rows.js';
 import type { ByteRange } from '../../ports/storage.js';
-import { DELETED, keySizeAt, ROW_HEADER_BYTES, valueSizeAt } from './log-record.js';
-import { comparePrefixes, PREFIX_WORDS, ROW_WORDS, sortByPrefix } from './sort-by-prefix.js';
+import { comparePrefixes, PREFIX_WORDS, ROW_WORDS, sortByPrefix, sortTies } from './sort-by-prefix.js';
 
-/** New rows are sorted in runs of about this many, while they are in the processor's cache. */
-const UNSORTED_ROWS_MAX = 8192;
 /** The word of a row that names the row which has replaced it, or is 0. */
 const SUCCESSOR = PREFIX_WORDS;
 const ROWS_MIN = 256;
@@ -23,8 +21,8 @@ export interface RowCursor {
  * The rows of one generation of the log, while they wait for the store. They lie in one buffer and are named by their
  * numbers, so they cost the garbage collector nothing.
  *
- * A hash table serves lookups. Scans and the flush read sorted runs, which are merged like those of a merge sort. Rows
- * and runs never change, so a cursor needs no copy.
+ * A hash table serves lookups. A scan first sorts the rows since the last one into a run, and runs are merged like those
+ * of a merge sort. Rows and runs never change, so a cursor needs no copy.
  */
 export class RowTable {
   rowCount = 0;
@@ -40,6 +38,8 @@ export class RowTable {
   /** Each is less than half as long as the one before it. */
   readonly #runs: Uint32Array[] = [];
   #sortedCount = 0;
+  /** A scan may still read the rows. */
+  #hasCursors = false;
 
   /** @param like the table before, whose size is the best guess for this one */
   constructor(like?: RowTable) {
@@ -49,6 +49,17 @@ export class RowTable {
     this.#offsets = new Uint32Array(capacity);
     this.#words = new Uint32Array(ROW_WORDS * capacity);
     this.#buckets = new Int32Array(4 * capacity);
+  }
+
+  /** Empties the table so that it can be filled again. Returns false if it was mostly unused, or a scan may need it. */
+  recycle(): boolean {
+    if (this.#hasCursors || 2 * this.sizeBytes < this.#bytes.length) return false;
+    this.rowCount = 0;
+    this.sizeBytes = 0;
+    this.#buckets.fill(0);
+    this.#runs.length = 0;
+    this.#sortedCount = 0;
+    return true;
   }
 
   /** Copies the rows of a record. */
@@ -65,7 +76,6 @@ export class RowTable {
       at = valueSize === DELETED ? keyEnd : keyEnd + valueSize;
     }
     this.sizeBytes = end;
-    if (this.rowCount - this.#sortedCount >= UNSORTED_ROWS_MAX) this.#sortNewRows();
   }
 
   /** Returns the latest row with this key, or NO_ROW. */
@@ -88,10 +98,9 @@ export class RowTable {
     return this.#view(at + ROW_HEADER_BYTES + keySizeAt(this.#bytes, at), valueSize);
   }
 
-  /** Returns the latest row of every key, deleted ones included, in key order. */
-  sortedRows(): Uint32Array {
-    this.#sortNewRows();
-    return this.#runs.reduceRight((later, run) => this.#merged(run, later), new Uint32Array(0));
+  /** Returns the latest row of every key, deleted ones included, in the order of the keys' first bytes. */
+  latestRows(): Uint32Array {
+    return this.#latestFrom(0);
   }
 
   /** Includes deleted rows. Returns undefined if the range has no rows. */
@@ -106,6 +115,7 @@ export class RowTable {
         parts.push(isReverse ? { run, at: after - 1, end: first - 1 } : { run, at: first, end: after });
     }
     if (parts.length === 0) return undefined;
+    this.#hasCursors = true;
     const { rowCount } = this;
     return { table: this, next: () => this.#nextOf(parts, step, rowCount) };
   }
@@ -137,6 +147,7 @@ export class RowTable {
     this.#offsets[row] = offset;
     for (let word = 0; word < PREFIX_WORDS; word++)
       this.#words[row * ROW_WORDS + word] = wordAt(bytes, keyStart + 4 * word, keyEnd);
+    this.#words[row * ROW_WORDS + SUCCESSOR] = 0;
     const buckets = this.#buckets;
     const bucket = this.#bucketOf(hash, bytes, keyStart, keyEnd);
     const before = buckets[bucket + 1]! - 1;
@@ -158,16 +169,21 @@ export class RowTable {
 
   #sortNewRows(): void {
     if (this.#sortedCount === this.rowCount) return;
-    const fresh = new Uint32Array(this.rowCount - this.#sortedCount);
-    let count = 0;
-    for (let row = this.#sortedCount; row < this.rowCount; row++) {
-      if (this.#words[row * ROW_WORDS + SUCCESSOR] === 0) fresh[count++] = row;
-    }
+    let run = this.#latestFrom(this.#sortedCount);
+    sortTies(run, this.#words, (one, other) => this.#compare(one, other));
     this.#sortedCount = this.rowCount;
-    let run = sortByPrefix(fresh.subarray(0, count), this.#words, (one, other) => this.#compare(one, other));
     const runs = this.#runs;
     while (runs.length > 0 && runs.at(-1)!.length <= 2 * run.length) run = this.#merged(runs.pop()!, run);
     runs.push(run);
+  }
+
+  #latestFrom(firstRow: number): Uint32Array {
+    const rows = new Uint32Array(this.rowCount - firstRow);
+    let count = 0;
+    for (let row = firstRow; row < this.rowCount; row++) {
+      if (this.#words[row * ROW_WORDS + SUCCESSOR] === 0) rows[count++] = row;
+    }
+    return sortByPrefix(rows.subarray(0, count), this.#words);
   }
 
   /** Leaves out the rows that were replaced. */

@@ -9,15 +9,11 @@ const RADIX_ROWS_MIN = 64;
 const counts = new Uint32Array(256);
 
 /**
- * Sorts row numbers by their keys: a radix sort on the prefixes, then comparisons among rows with the same prefix. It
- * skips the bytes that all prefixes share, such as most of a slot's number. `rows` is overwritten.
+ * Sorts row numbers by the prefixes of their keys. It is a radix sort that skips the bytes that all prefixes share, such
+ * as most of a slot's number. `rows` is overwritten.
  */
-export function sortByPrefix(
-  rows: Uint32Array,
-  words: Uint32Array,
-  compare: (one: number, other: number) => number,
-): Uint32Array {
-  if (rows.length < RADIX_ROWS_MIN) return rows.sort(compare);
+export function sortByPrefix(rows: Uint32Array, words: Uint32Array): Uint32Array {
+  if (rows.length < RADIX_ROWS_MIN) return rows.sort((one, other) => comparePrefixes(words, one, other));
   let sorted = rows;
   let spare: Uint32Array = new Uint32Array(rows.length);
   for (let word = PREFIX_WORDS - 1; word >= 0; word--) {
@@ -28,7 +24,6 @@ export function sortByPrefix(
       [sorted, spare] = [spare, sorted];
     }
   }
-  sortTies(sorted, words, compare);
   return sorted;
 }
 
@@ -60,7 +55,8 @@ function distribute(
   }
 }
 
-function sortTies(
+/** Completes `sortByPrefix`, by sorting the rows that share a prefix. */
+export function sortTies(
   rows: Uint32Array,
   words: Uint32Array,
   compare: (one: number, other: number) => number,

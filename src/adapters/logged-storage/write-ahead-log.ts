@@ -42,6 +42,8 @@ export class WriteAheadLog {
   #start = 0;
   /** Resolves when the other segment may be overwritten, or `failure` is set. */
   #spare: Promise<void> = Promise.resolve();
+  /** An emptied table for the next generation. Allocating one each time would cause full garbage collections. */
+  #spareTable: RowTable | undefined;
 
   constructor(options: WriteAheadLogOptions, replayed: ReplayedLog) {
     this.#options = options;
@@ -72,7 +74,7 @@ export class WriteAheadLog {
     const end = this.#position - this.#start + HEADER_BYTES + batch.sizeBytes;
     if (end > this.#options.segmentSizeBytes && this.#position > this.#start) await this.nextGeneration();
     this.#position = await this.#writeRecord(batch, this.generation, this.#position);
-    this.table.add(batch.rows);
+    this.table.add(batch.rows.bytes);
     for (const change of batch.changes) this.entries.apply(change);
   }
 
@@ -86,7 +88,8 @@ export class WriteAheadLog {
     this.#start = this.#position;
     this.generation++;
     this.unflushed = this.table;
-    this.table = new RowTable(this.unflushed);
+    this.table = this.#spareTable ?? new RowTable(this.unflushed);
+    this.#spareTable = undefined;
     this.#prepareSpare();
   }
 
@@ -122,8 +125,10 @@ export class WriteAheadLog {
 
   async #retire(generation: number): Promise<void> {
     const { store, files } = this.#options;
-    if (this.unflushed !== undefined) await flush(this.unflushed, store, { logId: this.#logId, generation });
+    const { unflushed } = this;
+    if (unflushed !== undefined) await flush(unflushed, store, { logId: this.#logId, generation });
     this.unflushed = undefined;
+    if (unflushed?.recycle()) this.#spareTable = unflushed;
     const segment = segmentOf(generation);
     if (this.erasureCount === 0 || this.#usedSizeBytes[segment] === 0) return;
     await files.zero(segment, this.#usedSizeBytes[segment]);

@@ -9,6 +9,7 @@ import { lastRowKey } from '../read/stream-reader.js';
 import { customerAddress, parseStreamKey, type StreamKeyParts } from '../rows/keys.js';
 import type { ByteRange, PartitionScope, Row } from '../scope.js';
 import { type FeedFilter, FeedStep, type FeedStepSource } from './feed-step.js';
+import { isRemoval, type TailCommit, type TailRemoval } from './packed-entries.js';
 import { PassedBeforeRestore } from './passed-events.js';
 import {
   hasPassedAll,
@@ -18,7 +19,6 @@ import {
   removalsOf,
   tombstonesAfter,
 } from './removal-scan.js';
-import { isRemoval, type TailCommit, type TailRemoval } from './tail.js';
 
 /** What a feed uses of its scope. */
 export type FeedScope = Pick<

@@ -1,35 +1,17 @@
 import { decodeCommit } from '../../codec/rows.js';
 import type { StreamRemoval } from '../../core/customer-store.js';
 import { hexText } from '../../lib/bytes.js';
-import { Queue } from '../../lib/queue.js';
-
-/** A commit as it is stored, with what its key says. */
-export interface TailCommit {
-  customerId: string;
-  aggregateType: string;
-  firstRevision: number;
-  index: number;
-  /** The value of its commit row: bytes, since thousands of decoded commits would burden the garbage collector. */
-  row: Uint8Array;
-  /** It came from an export with its own time, so commits before it may have been recorded later. */
-  isHistory?: boolean;
-}
-
-/** The streams that one entry has removed, by aggregate type. */
-export interface TailRemoval {
-  index: number;
-  removals: readonly StreamRemoval[];
-}
-
-export type TailEntry = TailCommit | TailRemoval;
-
-export function isRemoval(entry: TailEntry): entry is TailRemoval {
-  return 'removals' in entry;
-}
+import {
+  isRemoval,
+  PackedEntries,
+  type TailCommit,
+  type TailEntry,
+  type TailRemoval,
+} from './packed-entries.js';
 
 /** A held tail may grow to this many times its size. */
 const HELD_SIZE_FACTOR = 16;
-/** About what an entry occupies besides the row. */
+/** About what an entry occupies besides its row, with the spare room of the buffer. */
 const ENTRY_OVERHEAD_BYTES = 200;
 
 /**
@@ -38,14 +20,13 @@ const ENTRY_OVERHEAD_BYTES = 200;
  */
 export class Tail {
   private readonly sizeBytesMax: number;
-  private readonly entries = new Queue<TailEntry>();
+  private readonly entries = new PackedEntries();
   private sizeBytes = 0;
   private holders = 0;
   private checkpointIndexes: readonly number[] = [];
   startIndex: number;
   /** By the wall clock. */
   private readonly sinceMs: number;
-  private lastDropped: TailCommit | undefined;
 
   constructor(sizeBytesMax: number, startIndex: number, sinceMs = Number.POSITIVE_INFINITY) {
     this.sizeBytesMax = sizeBytesMax;
@@ -55,7 +36,7 @@ export class Tail {
 
   append(entry: TailEntry): void {
     this.entries.push(entry);
-    this.sizeBytes += sizeOf(entry);
+    this.sizeBytes += this.sizeBytesAt(this.entries.size - 1);
     this.shrink();
   }
 
@@ -89,8 +70,11 @@ export class Tail {
    */
   after(index: number, countMax: number): TailEntry[] {
     const from = this.positionAfter(index);
-    const last = this.entries.at(from + countMax - 1);
-    return this.entries.slice(from, last === undefined ? from + countMax : this.positionAfter(last.index));
+    const { size } = this.entries;
+    const to = from + countMax > size ? size : this.positionAfter(this.entries.indexAt(from + countMax - 1));
+    const entries = new Array<TailEntry>(to - from);
+    for (let place = from; place < to; place++) entries[place - from] = this.entries.at(place);
+    return entries;
   }
 
   /**
@@ -99,25 +83,22 @@ export class Tail {
    */
   remove(removal: TailRemoval): void {
     const keys = new Set(removal.removals.map(keyOf));
-    const isLeft = (stream: TailCommit | StreamRemoval) => !keys.has(keyOf(stream));
-    this.replace(
-      this.entries.slice().flatMap((entry): TailEntry[] => {
-        if (!isRemoval(entry)) return isLeft(entry) ? [entry] : [];
-        const removals = entry.removals.filter(isLeft);
-        return removals.length === 0 ? [] : [{ index: entry.index, removals }];
-      }),
-    );
+    this.entries.dropCommits(removal.removals);
+    this.entries.mapRemovals(({ index, removals }) => {
+      const left = removals.filter((stream) => !keys.has(keyOf(stream)));
+      return left.length === 0 ? undefined : { index, removals: left };
+    });
+    this.sizeBytes = 0;
+    for (let place = 0; place < this.entries.size; place++) this.sizeBytes += this.sizeBytesAt(place);
     this.append(removal);
   }
 
   /** Keeps only the digests of removed customers, since ids may be e-mail addresses. */
   forgetRemovedCustomers(): void {
-    this.replace(
-      this.entries.slice().map((entry): TailEntry => {
-        if (!isRemoval(entry)) return entry;
-        return { ...entry, removals: entry.removals.map((removal) => ({ ...removal, customerId: '' })) };
-      }),
-    );
+    this.entries.mapRemovals(({ index, removals }) => ({
+      index,
+      removals: removals.map((removal) => ({ ...removal, customerId: '' })),
+    }));
   }
 
   /** The number of entries above `index`. Undefined if the tail does not reach back that far. */
@@ -129,41 +110,39 @@ export class Tail {
   indexBefore(recordedFromMs: number): number | undefined {
     let index: number | undefined;
     for (let place = this.entries.size - 1; place >= 0; place--) {
-      const entry = this.entries.at(place)!;
+      const entry = this.entries.at(place);
       if (isRemoval(entry)) continue;
       index = recordedAtOf(entry) < recordedFromMs ? (index ?? entry.index) : undefined;
       if (index !== undefined && !entry.isHistory) return index;
     }
-    const { lastDropped, sinceMs } = this;
+    const { sinceMs } = this;
+    const { lastDropped } = this.entries;
     if (lastDropped?.isHistory) return undefined;
     const isKnown = (lastDropped === undefined ? sinceMs : recordedAtOf(lastDropped)) < recordedFromMs;
     return isKnown ? (index ?? this.startIndex) : undefined;
   }
 
-  private replace(entries: TailEntry[]): void {
-    this.entries.replace(entries);
-    this.sizeBytes = entries.reduce((sum, entry) => sum + sizeOf(entry), 0);
-  }
-
   private shrink(): void {
+    const { entries } = this;
     while (this.sizeBytes > this.sizeBytesMax) {
       if (this.sizeBytes <= this.sizeBytesMax * HELD_SIZE_FACTOR && this.isFirstNeeded) return;
-      this.dropFirst();
+      this.sizeBytes -= this.sizeBytesAt(0);
+      this.startIndex = entries.indexAt(0);
+      entries.shift();
     }
   }
 
   private get isFirstNeeded(): boolean {
     if (this.holders > 0) return true;
-    const { index } = this.entries.first!;
+    const index = this.entries.indexAt(0);
     for (const passed of this.checkpointIndexes) if (passed >= this.startIndex && passed < index) return true;
     return false;
   }
 
-  private dropFirst(): void {
-    const dropped = this.entries.shift()!;
-    this.sizeBytes -= sizeOf(dropped);
-    this.startIndex = dropped.index;
-    if (!isRemoval(dropped)) this.lastDropped = dropped;
+  private sizeBytesAt(place: number): number {
+    const content = this.entries.rowSizeOrRemovalAt(place);
+    if (typeof content === 'number') return ENTRY_OVERHEAD_BYTES + content;
+    return ENTRY_OVERHEAD_BYTES * (1 + content.removals.length);
   }
 
   private positionAfter(index: number): number {
@@ -171,17 +150,11 @@ export class Tail {
     let high = this.entries.size;
     while (low < high) {
       const middle = (low + high) >>> 1;
-      if (this.entries.at(middle)!.index > index) high = middle;
+      if (this.entries.indexAt(middle) > index) high = middle;
       else low = middle + 1;
     }
     return low;
   }
-}
-
-function sizeOf(entry: TailEntry): number {
-  return isRemoval(entry)
-    ? ENTRY_OVERHEAD_BYTES * (1 + entry.removals.length)
-    : ENTRY_OVERHEAD_BYTES + entry.row.length;
 }
 
 function recordedAtOf({ row }: TailCommit): number {
@@ -189,9 +162,8 @@ function recordedAtOf({ row }: TailCommit): number {
 }
 
 /** Aggregate types hold no zero byte, so the parts cannot run into each other. */
-function keyOf(stream: TailCommit | StreamRemoval): string {
+function keyOf(stream: StreamRemoval): string {
   // The id of a removed customer may have been forgotten.
-  const isForgotten = stream.customerId === '' && 'customerDigest' in stream;
-  const customer = isForgotten ? hexText(stream.customerDigest) : stream.customerId;
+  const customer = stream.customerId === '' ? hexText(stream.customerDigest) : stream.customerId;
   return `${stream.aggregateType}\0${customer}`;
 }

@@ -16,6 +16,12 @@ export class ByteBoundedCache<Value extends object | null> {
     return (value === NULL ? null : value) as Value | undefined;
   }
 
+  /** As `get`, but the value does not count as used. */
+  peek(key: string): Value | undefined {
+    const value = this.entries.peek(key);
+    return (value === NULL ? null : value) as Value | undefined;
+  }
+
   /** A value larger than the whole cache is not kept. */
   set(key: string, value: Value, sizeBytes: number): void {
     this.entries.set(key, value ?? NULL, { size: Math.max(1, sizeBytes) });

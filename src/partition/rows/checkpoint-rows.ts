@@ -7,11 +7,12 @@ import type { SlotKeys } from './keys.js';
 
 /** Rows that were put and are not durable yet, by key. Null stands for a deletion. */
 class StagedRows {
-  readonly rows = new Map<string, Uint8Array | null>();
+  rows = new Map<string, Uint8Array | null>();
   checkpoints: Checkpoints | undefined;
 
   clear(): void {
-    this.rows.clear();
+    // As for staged customers, a cleared map would carry its values into the old generation.
+    if (this.rows.size > 0) this.rows = new Map();
     this.checkpoints = undefined;
   }
 }

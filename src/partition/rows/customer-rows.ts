@@ -13,14 +13,20 @@ import type { RestoredRow, ValueWrite } from '../../core/stream/log-entry.js';
 import type { AppendRecord, CustomerRecord, Tombstone, ValueHead } from '../../core/stream/records.js';
 import { assert } from '../../lib/assert.js';
 import { latin1Text, NO_BYTES } from '../../lib/bytes.js';
+import { Scratch } from '../../lib/scratch.js';
 import type { Digest } from '../../ports/digest.js';
 import type { RowBatch, Storage } from '../../ports/storage.js';
+import type { TailCommit } from '../feed/packed-entries.js';
 import { ValueVersions } from '../values/value-versions.js';
 import { AppendIdTimes } from '../write/append-id-times.js';
 import type { ByteBoundedCache } from './byte-bounded-cache.js';
 import { CachedCustomer } from './cached-customer.js';
 import { type CustomerAddress, customerDigest, type SlotKeys } from './keys.js';
 import { ROW_KINDS } from './row-kinds.js';
+
+/** Batches copy what they are given, so the rows of an append need no buffers of their own. */
+const keyScratch = new Scratch();
+const valueScratch = new Scratch();
 
 /** A customer's row that was put. */
 interface StagedCustomer {
@@ -37,7 +43,7 @@ export type CacheUse = 'fill' | 'peek';
 
 /** Rows that were put and are not durable yet. */
 class StagedRows {
-  readonly customers = new Map<string, StagedCustomer>();
+  customers = new Map<string, StagedCustomer>();
   /** By digest, since a restored removal knows its customer by nothing else. */
   readonly tombstones = new Map<string, Tombstone>();
   /** Nearly all append ids are known to be new, so these are indexed only when one is looked for. */
@@ -76,8 +82,10 @@ class StagedRows {
   clear(): void {
     if (this.appends.length > 0) this.appends = [];
     if (this.restored.length > 0) this.restored = [];
+    // A cleared map would carry every staged customer into the old generation (lib/churning-map.ts says how).
+    if (this.customers.size > 0) this.customers = new Map();
     // Clearing a map makes a new table, even if it is empty.
-    for (const rows of [this.customers, this.tombstones, this.indexedAppends, this.indexedRestored])
+    for (const rows of [this.tombstones, this.indexedAppends, this.indexedRestored])
       if (rows.size > 0) rows.clear();
   }
 }
@@ -186,9 +194,9 @@ export class CustomerRows {
   }
 
   putCustomer(batch: RowBatch, address: CustomerAddress, record: CustomerRecord | null): void {
-    const key = this.keys.customer(address);
+    const key = this.keys.customer(address, keyScratch);
     if (record === null) batch.delete(key);
-    else batch.put(key, encodeCustomerRecord(record));
+    else batch.put(key, encodeCustomerRecord(record, valueScratch));
     this.staged.customers.set(address.customerId, { address, record });
   }
 
@@ -226,13 +234,21 @@ export class CustomerRows {
     return [...values.values()];
   }
 
+  putCommit(
+    batch: RowBatch,
+    address: CustomerAddress,
+    { aggregateType, firstRevision, row }: TailCommit,
+  ): void {
+    batch.put(this.keys.commit(address, aggregateType, firstRevision, keyScratch), row);
+  }
+
   putTombstone(batch: RowBatch, address: CustomerAddress, tombstone: Tombstone): void {
     batch.put(this.keys.tombstone(address.hash, this.digestOf(address)), encodeTombstone(tombstone));
     this.staged.tombstones.set(this.digestTextOf(address), tombstone);
   }
 
   putAppend(batch: RowBatch, key: Buffer, record: AppendRecord): void {
-    batch.put(key, encodeAppendRecord(record));
+    batch.put(key, encodeAppendRecord(record, valueScratch));
     this.appendIds.add(key, key.length - APPEND_ID_BYTES);
     this.staged.putAppend(key, record);
   }
@@ -282,7 +298,7 @@ export class CustomerRows {
   }
 
   private keep({ customerId, digest }: CustomerAddress, record: CustomerRecord | null): void {
-    const found = this.cache.get(customerId);
+    const found = this.cache.peek(customerId);
     const cached = found?.slot === this.keys.slot ? found : new CachedCustomer(this.keys.slot);
     const sizeBefore = cached.sizeBytes;
     cached.update(customerId, record, digest);

@@ -44,6 +44,7 @@ import { HASH_SPACE_SIZE } from '../../core/hash.js';
 import type { KeyRange } from '../../core/key-range.js';
 import { APPEND_ID_BYTES } from '../../core/limits.js';
 import { asBuffer, utf8SizeBytes, writeLatin1, writeUtf8 } from '../../lib/bytes.js';
+import type { Scratch } from '../../lib/scratch.js';
 import type { Digest } from '../../ports/digest.js';
 import type { ByteRange } from '../../ports/storage.js';
 import { cellOf, type DerivedRowKind, ROW_KINDS, type RowKind } from './row-kinds.js';
@@ -184,12 +185,12 @@ export class SlotKeys {
     return { start: this.entry(index), end: this.endOf('entry') };
   }
 
-  customer(address: CustomerAddress): Buffer {
-    return this.customerKey('customer', address, 0);
+  customer(address: CustomerAddress, scratch?: Scratch): Buffer {
+    return this.customerKey('customer', address, 0, scratch);
   }
 
-  commit(address: CustomerAddress, aggregateType: string, firstRevision: number): Buffer {
-    const key = this.streamKey('commit', address, aggregateType, REVISION_BYTES);
+  commit(address: CustomerAddress, aggregateType: string, firstRevision: number, scratch?: Scratch): Buffer {
+    const key = this.streamKey('commit', address, aggregateType, REVISION_BYTES, scratch);
     writeRevision(key, firstRevision, key.length - REVISION_BYTES);
     return key;
   }
@@ -329,17 +330,22 @@ export class SlotKeys {
     return new SlotKeys(this.slot + 1).key(kind, 0);
   }
 
-  private key(kind: RowKind, moreBytes: number): Buffer {
-    const key = Buffer.allocUnsafe(PREFIX_BYTES + moreBytes);
+  private key(kind: RowKind, moreBytes: number, scratch?: Scratch): Buffer {
+    const sizeBytes = PREFIX_BYTES + moreBytes;
+    const key = scratch?.take(sizeBytes) ?? Buffer.allocUnsafe(sizeBytes);
     key[0] = FORMAT_VERSION;
     key[1] = ROW_KINDS[kind];
     key.writeUInt32BE(this.slot, 2);
     return key;
   }
 
-  private customerKey(kind: RowKind, address: CustomerAddress, moreBytes: number): Buffer {
+  private customerKey(kind: RowKind, address: CustomerAddress, moreBytes: number, scratch?: Scratch): Buffer {
     const { spaceBytes, customerBytes } = address;
-    const key = this.key(kind, HASH_BYTES + 2 * LENGTH_BYTES + spaceBytes + customerBytes + moreBytes);
+    const key = this.key(
+      kind,
+      HASH_BYTES + 2 * LENGTH_BYTES + spaceBytes + customerBytes + moreBytes,
+      scratch,
+    );
     key.writeUInt32BE(address.hash, PREFIX_BYTES);
     const spaceEnd = writeUtf8(key, key.writeUInt16BE(spaceBytes, CUSTOMER_START), address.space, spaceBytes);
     writeUtf8(key, key.writeUInt16BE(customerBytes, spaceEnd), address.customerId, customerBytes);
@@ -351,9 +357,10 @@ export class SlotKeys {
     address: CustomerAddress,
     aggregateType: string,
     moreBytes: number,
+    scratch?: Scratch,
   ): Buffer {
     const typeBytes = utf8SizeBytes(aggregateType);
-    const key = this.customerKey(kind, address, 1 + typeBytes + moreBytes);
+    const key = this.customerKey(kind, address, 1 + typeBytes + moreBytes, scratch);
     const typeStart = key.length - moreBytes - typeBytes;
     key[typeStart - 1] = typeBytes;
     writeUtf8(key, typeStart, aggregateType, typeBytes);

@@ -47,8 +47,10 @@ export class AppendIdTimes {
 
   /** @param start the offset of the id in `key` */
   isNew(key: Buffer, start: number): boolean {
-    if (!hasTime(key, start) || key.readUIntBE(start, TIME_BYTES) <= this.forgottenUntilMs) return false;
-    return !has(this.newer, key, start) && !has(this.older, key, start);
+    if (!hasTime(key, start)) return false;
+    const timeMs = key.readUIntBE(start, TIME_BYTES);
+    if (timeMs <= this.forgottenUntilMs) return false;
+    return !has(this.newer, timeMs, key, start) && !has(this.older, timeMs, key, start);
   }
 
   add(key: Buffer, start: number): void {
@@ -79,8 +81,8 @@ function hasTime(key: Buffer, start: number): boolean {
   return key[start + VERSION_AT]! >>> 4 === 7 && key[start + VARIANT_AT]! >>> 6 === 2;
 }
 
-function has(filter: Filter | undefined, key: Buffer, start: number): boolean {
-  if (filter === undefined) return false;
+function has(filter: Filter | undefined, timeMs: number, key: Buffer, start: number): boolean {
+  if (filter === undefined || timeMs > filter.latestMs) return false;
   for (const chanceAt of CHANCES_AT) {
     const bit = key.readUInt16BE(start + chanceAt);
     if ((filter.bits[bit >>> 5]! & (1 << (bit & 31))) === 0) return false;

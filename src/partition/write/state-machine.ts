@@ -18,7 +18,7 @@ import type { RowBatch } from '../../ports/storage.js';
 import type { PartitionCopy } from '../copy.js';
 import { applyRemove } from '../erasure/apply-remove.js';
 import type { ErasureJob } from '../erasure/erasure-job.js';
-import type { TailCommit, TailRemoval } from '../feed/tail.js';
+import type { TailCommit, TailRemoval } from '../feed/packed-entries.js';
 import { applyRestore } from '../history/apply-restore.js';
 import type { SlotFoldCache } from '../read/fold-cache.js';
 import type { Interests } from '../read/interests.js';
@@ -227,13 +227,21 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
     index: number,
     batch: RowBatch,
   ): Outcome {
-    const { keys } = this.target;
     const { customerId } = address;
     const isHistory = outcome.kind === 'restored';
     for (const { aggregateType, firstRevision, commit } of commits) {
       const row = encodeCommit(commit);
-      batch.put(keys.commit(address, aggregateType, firstRevision), row);
-      this.applied.push({ kind: 'commit', customerId, aggregateType, firstRevision, index, row, isHistory });
+      const applied = {
+        kind: 'commit',
+        customerId,
+        aggregateType,
+        firstRevision,
+        index,
+        row,
+        isHistory,
+      } as const;
+      this.target.rows.putCommit(batch, address, applied);
+      this.applied.push(applied);
       if (
         this.options.retention.isDue(aggregateType, firstRevision, firstRevision + commit.events.length - 1)
       )

@@ -7,6 +7,7 @@ import type { AnswerRoom, CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { Confirmation, ConfirmRequest, StateWatch, StateWatches } from '../../core/state-watch.js';
 import { Cancellation } from '../../lib/cancellation.js';
+import { ChurningMap } from '../../lib/churning-map.js';
 import { promised, type Reply, relay } from '../../lib/reply.js';
 import { TimeSlices } from '../../lib/time-slices.js';
 import type { Dispatcher } from '../../service/dispatch.js';
@@ -62,7 +63,7 @@ class Exchange {
   private readonly stream: Stream;
   private readonly environment: ExchangeEnvironment;
   /** The calls that were not answered at once. */
-  private readonly calls = new Map<number, OpenCall>();
+  private readonly calls = new ChurningMap<number, OpenCall>();
   private readonly slices: TimeSlices;
   private readonly meter: Meter;
   private readonly memory: CallMemory;
@@ -348,8 +349,7 @@ class Exchange {
   private finish(): void {
     if (this.isOver) return;
     this.isOver = true;
-    for (const open of this.calls.values()) open.cancel();
-    this.calls.clear();
+    for (const open of this.calls.takeAll()) open.cancel();
     this.slices.clear();
     this.watch?.close();
     this.memory.endWork();

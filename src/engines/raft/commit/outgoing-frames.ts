@@ -32,7 +32,8 @@ interface Draft {
 /** Collects the outgoing messages of one event loop turn into one frame per node, across all groups. */
 export class OutgoingFrames {
   private readonly options: OutgoingFramesOptions;
-  private readonly drafts = new Map<string, Draft>();
+  /** Nodes stay in it between frames, because deleting from a map makes garbage that grows old. */
+  private readonly drafts = new Map<string, Draft | undefined>();
   private readonly unsentListeners: ((message: GroupMessage<EncodedPayload>) => void)[] = [];
   private isScheduled = false;
   private isHeld = false;
@@ -80,8 +81,10 @@ export class OutgoingFrames {
 
   /** Releases the drafts that waited for this node's heartbeats. */
   beat(): void {
-    for (const draft of this.drafts.values()) draft.isPatient = false;
-    if (this.drafts.size > 0) this.schedule();
+    for (const [nodeId, draft] of this.drafts) {
+      if (draft === undefined) this.drafts.delete(nodeId);
+      else this.draft(nodeId);
+    }
   }
 
   /** Keeps the drafts until the next `flush`, which the caller must not delay for more than a turn. */
@@ -93,8 +96,8 @@ export class OutgoingFrames {
   flush(): boolean {
     this.isHeld = false;
     let hasSent = false;
-    for (const [nodeId, { isPatient }] of this.drafts) {
-      if (isPatient) continue;
+    for (const [nodeId, draft] of this.drafts) {
+      if (draft === undefined || draft.isPatient) continue;
       this.sendDraft(nodeId);
       hasSent = true;
     }
@@ -131,7 +134,7 @@ export class OutgoingFrames {
   private sendDraft(nodeId: string): void {
     const draft = this.drafts.get(nodeId);
     if (draft === undefined) return;
-    this.drafts.delete(nodeId);
+    this.drafts.set(nodeId, undefined);
     const frame: PeerFrame<EncodedPayload> = draft;
     if (this.options.peers.send(nodeId, encodePeerFrame(frame))) return;
     for (const listener of this.unsentListeners) for (const message of draft.messages) listener(message);

@@ -445,7 +445,8 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
   private writeLog(batch: RowBatch, ready: Ready<Command<Value>>, appliedTo: number): void {
     const { raft, rows, tail } = this;
     for (const entry of ready.entries) tail.add(entry.index, sizeOf(entry));
-    const surplus = tail.takeSurplus(raft.applied);
+    // Under load, entries that nobody needs are dropped before the garbage collector has copied them.
+    const surplus = tail.takeSurplus(raft.applied, raft.replicated);
     if (surplus !== undefined) raft.compact(surplus);
     rows.entries.append(batch, ready.entries);
     rows.entries.release(batch, appliedTo, raft.logStart.index);
@@ -454,7 +455,8 @@ export class ReplicatedLog<Value, Outcome> implements PartitionLog<Value, Outcom
 
   /** Returns the error that stops this replica, if any. */
   private apply(committed: readonly Entry<Command<Value>>[]): RingfoldError | undefined {
-    const { proposals, machine, waitingRows, rows } = this;
+    const { proposals, machine, rows } = this;
+    const waitingRows = this.waitingRows.rows;
     for (const entry of committed) {
       const isAwaited = proposals.claim(entry);
       let outcome: Outcome | undefined;

@@ -1,37 +1,23 @@
+import { PackedRows } from '../../../lib/packed-rows.js';
 import type { RowBatch } from '../../../ports/storage.js';
 
+/** A buffer up to this size serves the next rows too, unless it was mostly empty. */
+const REUSED_BUFFER_BYTES_MAX = 128 * 1024;
+
 /** Buffers the rows of applied entries, in order, until a batch takes them. */
-export class WaitingRows implements RowBatch {
-  private keys: Uint8Array[] = [];
-  /** Undefined marks a deleted row. */
-  private values: (Uint8Array | undefined)[] = [];
-  sizeBytes = 0;
-
-  put(key: Uint8Array, value: Uint8Array): void {
-    this.keys.push(key);
-    this.values.push(value);
-    this.sizeBytes += key.length + value.length;
-  }
-
-  delete(key: Uint8Array): void {
-    this.keys.push(key);
-    this.values.push(undefined);
-    this.sizeBytes += key.length;
-  }
+export class WaitingRows {
+  rows = new PackedRows();
 
   moveTo(batch: RowBatch): void {
-    const { keys, values } = this;
-    for (let at = 0; at < keys.length; at++) {
-      const value = values[at];
-      if (value === undefined) batch.delete(keys[at]!);
-      else batch.put(keys[at]!, value);
-    }
-    this.clear();
+    const { rows } = this;
+    const { buffer, sizeBytes } = rows;
+    if (sizeBytes === 0) return;
+    rows.addTo(batch);
+    const isReused = buffer.length <= Math.min(REUSED_BUFFER_BYTES_MAX, 8 * sizeBytes);
+    this.rows = new PackedRows(isReused ? buffer : undefined);
   }
 
   clear(): void {
-    this.keys = [];
-    this.values = [];
-    this.sizeBytes = 0;
+    this.rows = new PackedRows();
   }
 }
