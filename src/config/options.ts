@@ -171,7 +171,7 @@ export const OPTIONS = {
     '16KiB',
     '1GiB',
     '2MiB',
-    'Size of the recent log entries that each replica keeps. It grows up to 16 times while a replica is being copied. A replica that falls further behind gets a full copy.',
+    'Size of the recent log entries that each replica keeps for others that lag. It grows up to 16 times while a replica is being copied. A replica that falls further behind gets a full copy.',
   ),
   scanConcurrency: integer(
     1,

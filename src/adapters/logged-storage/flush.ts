@@ -8,6 +8,7 @@ export const FLUSH_MARK_KEY = Uint8Array.of(0x01, 0x06, 0, 0, 0, 0);
 /** Filling a batch holds up the event loop for a few milliseconds. */
 const BATCH_ROWS_MAX = 2048;
 const BATCH_SIZE_BYTES_MAX = 1024 * 1024;
+const PREFETCHED_ROWS = 64;
 
 /** The row that ties a store to its write-ahead log. */
 export interface FlushMark {
@@ -35,7 +36,10 @@ export async function flush(table: RowTable, store: Storage, mark: FlushMark | u
   let batch = store.batch();
   let writing: Promise<void> | undefined;
   try {
-    for (const row of table.latestRows()) {
+    const rows = table.latestRows();
+    for (let at = 0; at < rows.length; at++) {
+      if (at % PREFETCHED_ROWS === 0) table.prefetch(rows.subarray(at, at + PREFETCHED_ROWS));
+      const row = rows[at]!;
       const value = table.valueAt(row);
       if (value === undefined) batch.delete(table.keyAt(row));
       else batch.put(table.keyAt(row), value);

@@ -4,6 +4,8 @@ import { comparePrefixes, PREFIX_WORDS, ROW_WORDS, sortByPrefix, sortTies } from
 
 /** The word of a row that names the row which has replaced it, or is 0. */
 const SUCCESSOR = PREFIX_WORDS;
+const CACHE_LINE_BYTES = 64;
+const PREFETCHED_BYTES = 3 * CACHE_LINE_BYTES;
 const ROWS_MIN = 256;
 const SIZE_BYTES_MIN = 16 * 1024;
 
@@ -27,6 +29,8 @@ export interface RowCursor {
 export class RowTable {
   rowCount = 0;
   sizeBytes = 0;
+  /** What the last prefetch has read. Storing it keeps the compiler from dropping those reads. */
+  prefetched = 0;
   #bytes: Buffer;
   /** The memory of `#bytes`. Asking a view for it is a call into the engine. */
   #memory: ArrayBufferLike;
@@ -68,6 +72,7 @@ export class RowTable {
     if (end > this.#bytes.length) this.#growBytes(end);
     const bytes = this.#bytes;
     bytes.set(rows, this.sizeBytes);
+    const firstRow = this.rowCount;
     for (let at = this.sizeBytes; at < end; ) {
       const keyStart = at + ROW_HEADER_BYTES;
       const keyEnd = keyStart + keySizeAt(bytes, at);
@@ -76,6 +81,7 @@ export class RowTable {
       at = valueSize === DELETED ? keyEnd : keyEnd + valueSize;
     }
     this.sizeBytes = end;
+    this.#indexFrom(firstRow);
   }
 
   /** Returns the latest row with this key, or NO_ROW. */
@@ -101,6 +107,21 @@ export class RowTable {
   /** Returns the latest row of every key, deleted ones included, in the order of the keys' first bytes. */
   latestRows(): Uint32Array {
     return this.#latestFrom(0);
+  }
+
+  /**
+   * Brings the beginning of these rows into the processor's cache. Reads that do not depend on each other miss the cache
+   * together, instead of one after the other.
+   */
+  prefetch(rows: Uint32Array): void {
+    const bytes = this.#bytes;
+    let read = 0;
+    for (const row of rows) {
+      const start = this.#offsets[row]!;
+      const end = Math.min(start + PREFETCHED_BYTES, this.sizeBytes);
+      for (let at = start; at < end; at += CACHE_LINE_BYTES) read |= bytes[at]!;
+    }
+    this.prefetched = read;
   }
 
   /** Includes deleted rows. Returns undefined if the range has no rows. */
@@ -139,21 +160,39 @@ export class RowTable {
     return successor !== 0 && successor < rowCount;
   }
 
+  /** Leaves the key's hash in the word for the successor, until `#indexFrom` takes it. */
   #addRow(offset: number, keyStart: number, keyEnd: number): void {
     if (this.rowCount === this.#offsets.length) this.#growRows();
     const row = this.rowCount++;
     const bytes = this.#bytes;
-    const hash = hashOf(bytes, keyStart, keyEnd);
+    const words = this.#words;
     this.#offsets[row] = offset;
     for (let word = 0; word < PREFIX_WORDS; word++)
-      this.#words[row * ROW_WORDS + word] = wordAt(bytes, keyStart + 4 * word, keyEnd);
-    this.#words[row * ROW_WORDS + SUCCESSOR] = 0;
+      words[row * ROW_WORDS + word] = wordAt(bytes, keyStart + 4 * word, keyEnd);
+    words[row * ROW_WORDS + SUCCESSOR] = hashOf(bytes, keyStart, keyEnd);
+  }
+
+  #indexFrom(firstRow: number): void {
+    const bytes = this.#bytes;
+    const words = this.#words;
     const buckets = this.#buckets;
-    const bucket = this.#bucketOf(hash, bytes, keyStart, keyEnd);
-    const before = buckets[bucket + 1]! - 1;
-    if (before !== NO_ROW) this.#words[before * ROW_WORDS + SUCCESSOR] = row;
-    buckets[bucket] = hash;
-    buckets[bucket + 1] = row + 1;
+    const mask = buckets.length - 2;
+    // As in `prefetch`.
+    let read = 0;
+    for (let row = firstRow; row < this.rowCount; row++)
+      read |= buckets[words[row * ROW_WORDS + SUCCESSOR]! & mask]!;
+    this.prefetched = read;
+    for (let row = firstRow; row < this.rowCount; row++) {
+      const hash = words[row * ROW_WORDS + SUCCESSOR]! | 0;
+      words[row * ROW_WORDS + SUCCESSOR] = 0;
+      const at = this.#offsets[row]!;
+      const keyStart = at + ROW_HEADER_BYTES;
+      const bucket = this.#bucketOf(hash, bytes, keyStart, keyStart + keySizeAt(bytes, at));
+      const before = buckets[bucket + 1]! - 1;
+      if (before !== NO_ROW) words[before * ROW_WORDS + SUCCESSOR] = row;
+      buckets[bucket] = hash;
+      buckets[bucket + 1] = row + 1;
+    }
   }
 
   /** Returns the position of the pair that has the key, or of the empty one in which it belongs. */
