@@ -54,7 +54,8 @@ Examples:
   $ ringfold generate --customers 1000000 | gzip > shop.jsonl.gz
 
 \`ringfold import\` reads the printed events. Sending the same customers again
-changes nothing; for more customers, use another --seed.`;
+changes nothing; for more customers, raise --customers. Every seed uses the same
+ids, so another --seed adds its events to the same customers.`;
 
 const APPENDS_PER_TURN = 500;
 
