@@ -193,6 +193,23 @@ describe('a lazy replica', () => {
     expect([group.raft(1).commit, ...replicated()]).toEqual([6, 3, 3]);
   });
 
+  it('does not report entries that the followers have and its own disk lacks', () => {
+    const group = led([1, 2, 3]);
+    const leader = group.raft(1);
+    const durableIndex = leader.lastIndex;
+    leader.isLazy = true;
+    leader.propose(['a']);
+    group.of(1).beginWrite();
+    group.collect(1);
+    group.stabilize([2, 3]);
+    group.deliver(({ to }) => to === 1);
+    expect(leader.commit).toBe(durableIndex + 1);
+    leader.propose(['b']);
+    group.collect(1);
+    group.stabilize([2, 3]);
+    expect(group.raft(2).replicated).toBe(durableIndex);
+  });
+
   it('applies nothing while it follows, and everything once it campaigns', () => {
     const group = led([1, 2]);
     const follower = group.raft(2);

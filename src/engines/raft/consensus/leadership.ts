@@ -213,7 +213,8 @@ export class Leadership<Payload> {
   }
 
   private get replicatedIndex(): number {
-    let index = this.state.commit;
+    // The followers can commit an entry before this replica has it on disk.
+    let index = Math.min(this.state.commit, this.state.log.durableIndex);
     for (const { matchIndex } of this.progresses) index = Math.min(index, matchIndex);
     return index;
   }
