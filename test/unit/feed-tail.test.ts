@@ -19,7 +19,7 @@ const COMMITS = 40_000;
 
 /** A partition that has forgotten its first ten commits, and whose store has nothing of them left to be scanned. */
 class Source {
-  readonly tail = new Tail(TAIL_BYTES, 10);
+  readonly tail: Tail;
   readonly keys = new SlotKeys(1);
   appliedIndex = 10;
   onScan: () => void = () => undefined;
@@ -28,7 +28,11 @@ class Source {
     return { next: async () => [], close: async () => undefined };
   };
 
-  append(count: number): void {
+  constructor(tailSizeBytes = TAIL_BYTES) {
+    this.tail = new Tail(tailSizeBytes, 10);
+  }
+
+  append(count: number, actor = ''): void {
     for (let i = 0; i < count; i++) {
       const index = ++this.appliedIndex;
       const event = { ...anOrder(`${index}`), version: 1, occurredAtMs: 0 };
@@ -36,7 +40,7 @@ class Source {
         index,
         recordedAtMs: 0,
         appendId: NO_BYTES,
-        actor: '',
+        actor,
         events: [event],
       });
       this.tail.append({ customerId: 'c', aggregateType: 'customer', firstRevision: index, index, row });
@@ -64,6 +68,29 @@ describe('a feed that has read the store', () => {
     source.append(1);
     expect(source.tail.after(10, 1000).length).toBeLessThan(TAIL_BYTES / 200);
     expect((await feed.step()).events).toHaveLength(1);
+  });
+});
+
+describe('a tail of large commits', () => {
+  const large = 'x'.repeat(100_000);
+
+  it('copies only as many as are asked for by size', () => {
+    const source = new Source(10_000_000);
+    source.append(50, large);
+    expect(source.tail.after(10, 1000, 250_000)).toHaveLength(3);
+    expect(source.tail.after(10, 1000, 1)).toHaveLength(1);
+  });
+
+  it('is read to its end by a feed that wants none of the first ones', async () => {
+    const source = new Source(10_000_000);
+    source.append(50, large);
+    const last = source.tail.after(59, 1)[0]!;
+    source.tail.append({ ...last, aggregateType: 'cart', index: ++source.appliedIndex });
+    const filter = { aggregateTypes: new Set(['cart']), eventTypes: new Set<string>() };
+    const feed = feedOver(source, filter, { fromIndex: 10, sentEvents: 0 });
+    let eventCount = 0;
+    while (feed.isBehind) eventCount += (await feed.step()).events.length;
+    expect(eventCount).toBe(1);
   });
 });
 
@@ -131,6 +158,14 @@ describe('the removals in a tail', () => {
       { index: 13, removals: [removalOf('ada', 'customer', 4)] },
       { index: 14, removals: [removalOf('ada', 'cart', 1)] },
     ]);
+  });
+
+  it('free the room of the events that they remove', () => {
+    const source = new Source();
+    source.append(10);
+    source.tail.remove({ index: ++source.appliedIndex, removals: [removalOf('c', 'customer', 20)] });
+    source.append(10);
+    expect(source.tail.countAfter(10)).toBe(11);
   });
 
   it('forget who was removed once that is cleared from disk', () => {

@@ -40,6 +40,8 @@ export type EncodeCursor = (cursor: Cursor) => Uint8Array;
 
 /** Commits taken from the tail, or rows from the store, in one step. */
 const STEP_COMMITS_MAX = 256;
+/** The tail copies the commits that it returns, and a full step leaves the rest of them unused. */
+const STEP_TAIL_BYTES_MAX = 1024 * 1024;
 /** A scan in bulk reads on until its step has this many events. */
 const BULK_EVENTS_MIN = 192;
 /** Rows that a step passes while it finds too few wanted events. */
@@ -168,7 +170,9 @@ export class Feed {
 
   private stepTail(): FeedStep {
     const step = new FeedStep(this.source, this.filter);
-    const entries = this.scope.tail.after(this.position.fromIndex, STEP_COMMITS_MAX);
+    const { tail } = this.scope;
+    const entries = tail.after(this.position.fromIndex, STEP_COMMITS_MAX, STEP_TAIL_BYTES_MAX);
+    const reachesEnd = entries.length === tail.countAfter(this.position.fromIndex);
     for (let at = 0, end = 1; at < entries.length; at = end++) {
       const entry = entries[at]!;
       let isWhole = true;
@@ -182,7 +186,7 @@ export class Feed {
       if (!isWhole || step.isFull) return step;
     }
     // Indexes of which nothing is left are passed too.
-    if (entries.length < STEP_COMMITS_MAX) this.passUpTo(this.scope.appliedIndex);
+    if (reachesEnd) this.passUpTo(this.scope.appliedIndex);
     return step;
   }
 

@@ -66,12 +66,14 @@ export class Tail {
 
   /**
    * Entries with an index above `index`, oldest first. `index` must be at least `startIndex`. There are at most
-   * `countMax`, except that the entries of one index stay together.
+   * `countMax`, and the one that reaches `sizeBytesMax` is the last, except that the entries of one index stay together.
    */
-  after(index: number, countMax: number): TailEntry[] {
+  after(index: number, countMax: number, sizeBytesMax = Number.POSITIVE_INFINITY): TailEntry[] {
     const from = this.positionAfter(index);
-    const { size } = this.entries;
-    const to = from + countMax > size ? size : this.positionAfter(this.entries.indexAt(from + countMax - 1));
+    const end = Math.min(from + countMax, this.entries.size);
+    let to = from;
+    for (let sizeBytes = 0; to < end && sizeBytes < sizeBytesMax; to++) sizeBytes += this.sizeBytesAt(to);
+    if (to > from) to = this.positionAfter(this.entries.indexAt(to - 1));
     const entries = new Array<TailEntry>(to - from);
     for (let place = from; place < to; place++) entries[place - from] = this.entries.at(place);
     return entries;
