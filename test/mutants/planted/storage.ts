@@ -85,8 +85,14 @@ export const STORAGE_BUGS: readonly PlantedBug[] = [
         const held = (this.held = []);
         const batch = splitting.mirrored({
           sizeBytes: own.sizeBytes,
-          put: (key, value) => void held.push((next) => next.put(key, value)),
-          delete: (key) => void held.push((next) => next.delete(key)),
+          put: (...row) => {
+            const [key, value] = row.map((bytes) => Buffer.from(bytes));
+            held.push((next) => next.put(key, value));
+          },
+          delete: (reused) => {
+            const key = Buffer.from(reused);
+            held.push((next) => next.delete(key));
+          },
         });`,
       ),
     ],
