@@ -133,4 +133,27 @@ describe('a storage with a write-ahead log', () => {
       await expectSame(storage, oracle);
     },
   );
+
+  // A table is reused only if it is well filled and no scan has found rows in it.
+  it('gives the same answers from reused tables, also to a scan that outlives several segments', async () => {
+    const random = Prng.seeded(4);
+    const storage = await new LoggedDisk(4, 30_000).open();
+    const oracle = new Oracle();
+    for (let round = 0; round < 4; round++) {
+      const [scan, expected] = [storage.scan(EVERYTHING), oracle.between('k', 'l')];
+      for (let step = 0; step < 50; step++) {
+        const batch = storage.batch();
+        fill(storage, batch, oracle, random, 100);
+        await storage.commit(batch);
+        // This sorts the table, and leaves it fit for reuse.
+        expect(await textsOf(storage.scan({ start: bytes('x'), end: bytes('y') }))).toEqual([]);
+        const keys = Array.from({ length: 20 }, () => keyOf(random, 500));
+        const values = keys.map((key) => storage.getSync(bytes(key)));
+        expect(values.map((value) => value && Buffer.from(value).toString('latin1'))).toEqual(
+          keys.map((key) => oracle.rows.get(key)),
+        );
+      }
+      expect(await textsOf(scan)).toEqual(expected);
+    }
+  });
 });

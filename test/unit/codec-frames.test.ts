@@ -42,6 +42,7 @@ const body = fc.oneof(
   fc.record({
     kind: fc.constant('append_request' as const),
     ...{ previous: position, commit: number, entries: fc.array(entry, { maxLength: 3 }) },
+    replicated: fc.option(id.filter(Boolean), { nil: undefined }),
   }),
   fc.record({
     kind: fc.constant('append_response' as const),

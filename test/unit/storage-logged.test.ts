@@ -1,8 +1,10 @@
 import { describe, expect, it } from 'vitest';
+import { KEY_SIZE_BYTES_MAX } from '../../src/adapters/level/level-batch.js';
 import { FLUSH_MARK_KEY } from '../../src/adapters/logged-storage/flush.js';
 import { readSegments } from '../../src/adapters/logged-storage/replay.js';
 import { salvageLog } from '../../src/adapters/logged-storage/salvage-log.js';
 import type { LoggedStorage } from '../../src/adapters/logged-storage.js';
+import { PackedRows } from '../../src/lib/packed-rows.js';
 import { ROW_KINDS } from '../../src/partition/rows/row-kinds.js';
 import type { LoggedEntry } from '../../src/ports/entry-log.js';
 import type { Storage } from '../../src/ports/storage.js';
@@ -85,6 +87,15 @@ describe('the store', () => {
     await storage.close();
     expect(await textsOf((await disk.openStore()).scan(ROWS))).toEqual([['ada', 'one']]);
     expect(FLUSH_MARK_KEY[1]).toBe(ROW_KINDS.flushMark);
+  });
+
+  it('never gets a key that it would refuse, not even among packed rows', async () => {
+    const batch = (await new LoggedDisk(1, 1000).open()).batch();
+    const rows = new PackedRows();
+    rows.delete(Buffer.alloc(KEY_SIZE_BYTES_MAX + 1, 'k'));
+    rows.delete(Buffer.from('ada'));
+    expect(() => rows.addTo(batch)).toThrow('a key has at most');
+    expect(batch.rowCount).toBe(0);
   });
 
   it('holds writes back when it is a whole segment behind', async () => {
