@@ -167,9 +167,18 @@ export class RowTable {
     const bytes = this.#bytes;
     const words = this.#words;
     this.#offsets[row] = offset;
-    for (let word = 0; word < PREFIX_WORDS; word++)
-      words[row * ROW_WORDS + word] = wordAt(bytes, keyStart + 4 * word, keyEnd);
+    this.#copyWords(row, 0, words, row * ROW_WORDS);
     words[row * ROW_WORDS + SUCCESSOR] = hashOf(bytes, keyStart, keyEnd);
+  }
+
+  /** As in `RowKeys`. */
+  #copyWords(row: number, fromByte: number, target: Uint32Array, at: number): boolean {
+    const offset = this.#offsets[row]!;
+    const start = offset + ROW_HEADER_BYTES + fromByte;
+    const end = offset + ROW_HEADER_BYTES + keySizeAt(this.#bytes, offset);
+    for (let word = 0; word < PREFIX_WORDS; word++)
+      target[at + word] = wordAt(this.#bytes, start + 4 * word, end);
+    return start < end;
   }
 
   #indexFrom(firstRow: number): void {
@@ -209,7 +218,10 @@ export class RowTable {
   #sortNewRows(): void {
     if (this.#sortedCount === this.rowCount) return;
     let run = this.#latestFrom(this.#sortedCount);
-    sortTies(run, this.#words, (one, other) => this.#compare(one, other));
+    sortTies(run, this.#words, {
+      compare: (one, other) => this.#compare(one, other),
+      copyWords: (row, fromByte, target, at) => this.#copyWords(row, fromByte, target, at),
+    });
     this.#sortedCount = this.rowCount;
     const runs = this.#runs;
     while (runs.length > 0 && runs.at(-1)!.length <= 2 * run.length) run = this.#merged(runs.pop()!, run);

@@ -1,5 +1,6 @@
 /** The start of each key, as big-endian words. It decides most comparisons without a look at the key itself. */
 export const PREFIX_WORDS = 3;
+const PREFIX_BYTES = 4 * PREFIX_WORDS;
 /** A row's words in `RowTable`: its prefix, and one more of the table's own. */
 export const ROW_WORDS = 4;
 
@@ -55,17 +56,58 @@ function distribute(
   }
 }
 
-/** Completes `sortByPrefix`, by sorting the rows that share a prefix. */
-export function sortTies(
-  rows: Uint32Array,
-  words: Uint32Array,
-  compare: (one: number, other: number) => number,
-): void {
+/** What sorting needs to know of whole keys. */
+export interface RowKeys {
+  compare(one: number, other: number): number;
+  /** Copies `PREFIX_WORDS` of a key from this byte on. Returns false if the key ends before that byte. */
+  copyWords(row: number, fromByte: number, target: Uint32Array, at: number): boolean;
+}
+
+/**
+ * Completes `sortByPrefix`, by sorting the rows that share a prefix. All rows of an index may share one, so a large group
+ * is sorted by its next words.
+ */
+export function sortTies(rows: Uint32Array, words: Uint32Array, keys: RowKeys): void {
+  forEachTie(rows, words, (start, end) => sortFrom(rows.subarray(start, end), PREFIX_BYTES, keys));
+}
+
+/** Sorts rows whose keys are equal up to this byte. */
+function sortFrom(rows: Uint32Array, fromByte: number, keys: RowKeys): void {
+  if (isSorted(rows, keys)) return;
+  const words = rows.length < RADIX_ROWS_MIN ? undefined : wordsFrom(rows, fromByte, keys);
+  if (words === undefined) {
+    rows.sort(keys.compare);
+    return;
+  }
+  const places = sortByPrefix(
+    rows.map((_, at) => at),
+    words,
+  );
+  rows.set(places.map((place) => rows[place]!));
+  forEachTie(places, words, (start, end) =>
+    sortFrom(rows.subarray(start, end), fromByte + PREFIX_BYTES, keys),
+  );
+}
+
+/** Returns undefined if all keys end before this byte. */
+function wordsFrom(rows: Uint32Array, fromByte: number, keys: RowKeys): Uint32Array | undefined {
+  const words = new Uint32Array(ROW_WORDS * rows.length);
+  let hasBytes = false;
+  for (let at = 0; at < rows.length; at++)
+    hasBytes = keys.copyWords(rows[at]!, fromByte, words, ROW_WORDS * at) || hasBytes;
+  return hasBytes ? words : undefined;
+}
+
+function isSorted(rows: Uint32Array, keys: RowKeys): boolean {
+  for (let at = 1; at < rows.length; at++) if (keys.compare(rows[at - 1]!, rows[at]!) > 0) return false;
+  return true;
+}
+
+/** Passes the bounds of each group of neighbours that share a prefix. */
+function forEachTie(rows: Uint32Array, words: Uint32Array, take: (start: number, end: number) => void): void {
   for (let start = 0, end = 1; start < rows.length; start = end++) {
-    let isInOrder = true;
-    for (; end < rows.length && comparePrefixes(words, rows[start]!, rows[end]!) === 0; end++)
-      isInOrder &&= compare(rows[end - 1]!, rows[end]!) < 0;
-    if (!isInOrder) rows.subarray(start, end).sort(compare);
+    while (end < rows.length && comparePrefixes(words, rows[start]!, rows[end]!) === 0) end++;
+    if (end - start > 1) take(start, end);
   }
 }
 
