@@ -1,6 +1,9 @@
 /** The write-ahead log alternates between two files. */
 export type Segment = 0 | 1;
 
+/** A file is always this much longer than what was written to it. A shorter one was truncated, which no crash does. */
+export const SPARE_BYTES = 32;
+
 /**
  * The files of the write-ahead log: the least that a disk must give. Each file has one call in flight at a time.
  *
@@ -10,7 +13,7 @@ export type Segment = 0 | 1;
 export interface LogFiles {
   /** The whole file, or no bytes if there is none. What it returns is durable. */
   read(segment: Segment): Promise<Uint8Array>;
-  /** Resolves when the bytes are durable. It creates or extends the file, perhaps with further zeros. */
+  /** Resolves when the bytes are durable. First it extends the file durably with zeros, to at least `SPARE_BYTES` past them. */
   write(segment: Segment, position: number, bytes: Uint8Array): Promise<void>;
   /** Overwrites the start of the file with zeros, at most to its end. Resolves when they are durable. */
   zero(segment: Segment, sizeBytes: number): Promise<void>;

@@ -1,6 +1,6 @@
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { Prng } from '../../src/lib/prng.js';
-import type { LogFiles } from '../../src/ports/log-files.js';
+import { type LogFiles, SPARE_BYTES } from '../../src/ports/log-files.js';
 
 /** The contract of `LogFiles`. */
 export function logFilesConformance(name: string, make: () => Promise<LogFiles>): void {
@@ -48,6 +48,14 @@ export function logFilesConformance(name: string, make: () => Promise<LogFiles>)
       for (let at = 0; at < bytes.length; at += 100_000)
         await files.write(0, at, bytes.subarray(at, at + 100_000));
       expect(bytes.equals((await files.read(0)).subarray(0, bytes.length))).toBe(true);
+    });
+
+    it('keeps spare bytes after a write that reaches the end of the file', async () => {
+      const files = await made();
+      await files.write(0, 0, Buffer.from('first'));
+      const { length } = await files.read(0);
+      await files.write(0, length - 4, Buffer.from('last'));
+      expect((await files.read(0)).length).toBeGreaterThanOrEqual(length + SPARE_BYTES);
     });
 
     it('zeroes the start of a file, and never extends it', async () => {

@@ -1,7 +1,7 @@
 import { assert } from '../../src/lib/assert.js';
 import type { Prng } from '../../src/lib/prng.js';
 import { StoreError } from '../../src/ports/key-value-store.js';
-import type { LogFiles, Segment } from '../../src/ports/log-files.js';
+import { type LogFiles, type Segment, SPARE_BYTES } from '../../src/ports/log-files.js';
 
 /** A disk writes a sector as a whole or not at all. */
 export const SECTOR_BYTES = 512;
@@ -60,6 +60,7 @@ export class CrashLogDisk {
       },
       write: async (segment, position, bytes) => {
         begin(segment);
+        this.extend(segment, position + bytes.length + SPARE_BYTES);
         await this.write({ kind: 'write', segment, position, bytes: Buffer.from(bytes) });
       },
       zero: async (segment, sizeBytes) => {
@@ -174,8 +175,6 @@ export class CrashLogDisk {
       () => random.chance(0.5),
     ]);
     this.keep(write, isKept);
-    // The file's new size may be durable without the bytes.
-    if (random.chance(0.5)) this.extend(write.segment, write.position + write.bytes.length);
   }
 
   /** @param isKept takes the sector's number within the write */
@@ -186,7 +185,6 @@ export class CrashLogDisk {
       if (!isKept(sector)) continue;
       const start = Math.max(0, sector * SECTOR_BYTES - offset);
       const end = Math.min(bytes.length, (sector + 1) * SECTOR_BYTES - offset);
-      this.extend(segment, position + end);
       this.contents[segment].set(bytes.subarray(start, end), position + start);
     }
   }

@@ -7,6 +7,7 @@ import type { LoggedStorage } from '../../src/adapters/logged-storage.js';
 import { PackedRows } from '../../src/lib/packed-rows.js';
 import { ROW_KINDS } from '../../src/partition/rows/row-kinds.js';
 import type { LoggedEntry } from '../../src/ports/entry-log.js';
+import { SPARE_BYTES } from '../../src/ports/log-files.js';
 import type { Storage } from '../../src/ports/storage.js';
 import { LoggedDisk, textsOf } from '../support/logged-disk.js';
 
@@ -210,6 +211,18 @@ describe('damage', () => {
     const disk = await crashedWith(['first', 'x'.repeat(200)], 200);
     disk.log.image()[0][0]! ^= 1;
     expect((await disk.tryToOpen()).suspicion).toMatch(/record 3 .* is damaged/);
+  });
+
+  it('includes a file that is truncated anywhere before its spare bytes', async () => {
+    const disk = await crashedWith(['first', 'second', 'last']);
+    const [even, odd] = disk.log.image();
+    const end = odd.indexOf('last') + 'last'.length;
+    for (let sizeBytes = 0; sizeBytes < end + SPARE_BYTES; sizeBytes++) {
+      disk.log.restore([even, odd.subarray(0, sizeBytes)]);
+      expect((await disk.tryToOpen()).suspicion, `${sizeBytes} bytes`).toMatch(/truncated|missing/);
+    }
+    disk.log.restore([even, odd.subarray(0, end + SPARE_BYTES)]);
+    expect(await textsOf((await disk.open()).scan(ROWS))).toHaveLength(3);
   });
 
   it('includes missing files, and a store that has lost its mark', async () => {

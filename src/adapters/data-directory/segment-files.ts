@@ -2,7 +2,7 @@ import { constants, fdatasyncSync, writeSync } from 'node:fs';
 import { type FileHandle, open } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { syncDirectory } from '../../lib/directories.js';
-import type { LogFiles, Segment } from '../../ports/log-files.js';
+import { type LogFiles, type Segment, SPARE_BYTES } from '../../ports/log-files.js';
 import { toStoreError } from '../level/level-errors.js';
 import { SEGMENT_SIZE_BYTES } from '../logged-storage.js';
 
@@ -42,7 +42,8 @@ export class SegmentFiles implements LogFiles {
   async write(segment: Segment, position: number, bytes: Uint8Array): Promise<void> {
     const file = this.#files[segment];
     try {
-      if (position + bytes.length > file.sizeBytes) await file.extend(position + bytes.length);
+      const neededBytes = position + bytes.length + SPARE_BYTES;
+      if (neededBytes > file.sizeBytes) await file.extend(neededBytes);
       if (bytes.length > SMALL_RECORD_BYTES) return await file.write(position, bytes);
       const startedAtMs = performance.now();
       if (this.#syncMs < FAST_SYNC_MS) file.writeAtOnce(position, bytes);

@@ -77,6 +77,16 @@ export function recordAt(segment: Buffer, position: number): LogRecord | undefin
   };
 }
 
+/** Returns the size of the record that this header describes, intact or not, or 0 if another header is there. */
+export function declaredSizeAt(segment: Buffer, position: number, header: RecordHeader): number {
+  const isThere =
+    position + HEADER_BYTES <= segment.length &&
+    segment.readUInt32LE(position + LOG_ID_OFFSET) === header.logId &&
+    segment.readUInt32LE(position + 12) === header.generation &&
+    segment.readDoubleLE(position + 16) === header.sequence;
+  return isThere ? segment.readUInt32LE(position + 8) : 0;
+}
+
 export function changeSizeBytes(change: EntryChange): number {
   if (change.kind === 'release') return RELEASE_BYTES;
   let sizeBytes = APPEND_BYTES;

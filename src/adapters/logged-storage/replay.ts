@@ -1,8 +1,8 @@
 import { asBuffer } from '../../lib/bytes.js';
-import type { LogFiles, Segment } from '../../ports/log-files.js';
+import { type LogFiles, type Segment, SPARE_BYTES } from '../../ports/log-files.js';
 import type { FlushMark } from './flush.js';
 import { KeptEntries } from './kept-entries.js';
-import { LOG_ID_OFFSET, type LogRecord, readChanges, recordAt } from './log-record.js';
+import { declaredSizeAt, LOG_ID_OFFSET, type LogRecord, readChanges, recordAt } from './log-record.js';
 import { RowTable } from './row-table.js';
 
 /** The contents of both segments. */
@@ -57,6 +57,9 @@ function replay(segments: Segments, { logId, generation: flushed }: FlushMark): 
   const rests = [segments[segment].subarray(position), segments[1 - segment]!.subarray(sizeOf(before))];
   if (rests.some((rest) => recordsIn(rest, logId).some(({ sequence }) => sequence > last.sequence)))
     return missingAfter(last);
+  const tornBytes = declaredSizeAt(segments[segment], position, { ...last, sequence: last.sequence + 1 });
+  if (position + tornBytes + SPARE_BYTES > segments[segment].length)
+    return `segment ${segment} of the write-ahead log is truncated after record ${last.sequence}`;
 
   const entries = new KeptEntries();
   // A flushed generation may be partly overwritten. Its remains could hold entries that its lost end has replaced.

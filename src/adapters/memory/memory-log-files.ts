@@ -1,4 +1,4 @@
-import type { LogFiles, Segment } from '../../ports/log-files.js';
+import { type LogFiles, type Segment, SPARE_BYTES } from '../../ports/log-files.js';
 
 /** LogFiles in memory, for tests and for nodes that keep nothing. Like the rows of a MemoryStore, they outlive `close`. */
 export class MemoryLogFiles implements LogFiles {
@@ -10,8 +10,9 @@ export class MemoryLogFiles implements LogFiles {
 
   async write(segment: Segment, position: number, bytes: Uint8Array): Promise<void> {
     const before = this.#segments[segment]!;
-    if (position + bytes.length > before.length) {
-      this.#segments[segment] = new Uint8Array(Math.max(position + bytes.length, 2 * before.length));
+    const neededBytes = position + bytes.length + SPARE_BYTES;
+    if (neededBytes > before.length) {
+      this.#segments[segment] = new Uint8Array(Math.max(neededBytes, 2 * before.length));
       this.#segments[segment].set(before);
     }
     this.#segments[segment]!.set(bytes, position);
