@@ -277,6 +277,11 @@ export function removalsInSnapshots(profile: FaultProfile): FaultProfile {
   return manyRemovals(manySnapshots(profile));
 }
 
+/** Clients remove often, and entries are rows, because the cluster never gets the write-ahead log. */
+export function removalsBeforeUpgrade(profile: FaultProfile): FaultProfile {
+  return { ...manyRemovals(profile), featureLevel: FEATURE_LEVELS.writeAheadLog - 1, upgradeAfterMs: 0 };
+}
+
 /** Streams keep their latest events, and get many. */
 export function manyCuts(profile: FaultProfile): FaultProfile {
   return {
