@@ -1,3 +1,5 @@
+import type { Scratch } from './scratch.js';
+
 /** Decodes UTF-8. Invalid bytes become replacement characters. */
 export function utf8Text(bytes: Uint8Array): string {
   return asBuffer(bytes).toString('utf8');
@@ -30,6 +32,22 @@ export function writeUtf8(target: Buffer, start: number, text: string, sizeBytes
 /** The inverse of `latin1Text`, for short texts. */
 export function writeLatin1(target: Uint8Array, start: number, text: string): void {
   for (let at = 0; at < text.length; at++) target[start + at] = text.charCodeAt(at);
+}
+
+/** Like `Buffer.concat`, but also takes texts, as UTF-8. The result is valid until the scratch is used again. */
+export function joinBytes(parts: readonly (string | Uint8Array)[], scratch: Scratch): Buffer {
+  let sizeBytes = 0;
+  for (const part of parts) sizeBytes += typeof part === 'string' ? utf8SizeBytes(part) : part.length;
+  const joined = scratch.take(sizeBytes);
+  let at = 0;
+  for (const part of parts) {
+    if (typeof part === 'string') at = writeUtf8(joined, at, part, utf8SizeBytes(part));
+    else if (part.length > 0) {
+      joined.set(part, at);
+      at += part.length;
+    }
+  }
+  return joined;
 }
 
 /** The same memory as a Buffer. */

@@ -225,6 +225,15 @@ describe('damage', () => {
     expect(await textsOf((await disk.open()).scan(ROWS))).toHaveLength(3);
   });
 
+  it('includes a newest file that is truncated within its first record', async () => {
+    const disk = await crashedWith(['first', `${'x'.repeat(200)}last`], 200);
+    const [even, odd] = disk.log.image();
+    for (let sizeBytes = 1; sizeBytes < even.indexOf('last'); sizeBytes++) {
+      disk.log.restore([even.subarray(0, sizeBytes), odd]);
+      expect((await disk.tryToOpen()).suspicion, `${sizeBytes} bytes`).toMatch(/segment 0 .* is truncated/);
+    }
+  });
+
   it('includes missing files, and a store that has lost its mark', async () => {
     const disk = await crashedWith(['first']);
     const image = disk.log.image();

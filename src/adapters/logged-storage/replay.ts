@@ -57,9 +57,9 @@ function replay(segments: Segments, { logId, generation: flushed }: FlushMark): 
   const rests = [segments[segment].subarray(position), segments[1 - segment]!.subarray(sizeOf(before))];
   if (rests.some((rest) => recordsIn(rest, logId).some(({ sequence }) => sequence > last.sequence)))
     return missingAfter(last);
-  const tornBytes = declaredSizeAt(segments[segment], position, { ...last, sequence: last.sequence + 1 });
-  if (position + tornBytes + SPARE_BYTES > segments[segment].length)
-    return `segment ${segment} of the write-ahead log is truncated after record ${last.sequence}`;
+  const truncated = truncatedSegment(segments, last, position);
+  if (truncated !== undefined)
+    return `segment ${truncated} of the write-ahead log is truncated after record ${last.sequence}`;
 
   const entries = new KeptEntries();
   // A flushed generation may be partly overwritten. Its remains could hold entries that its lost end has replaced.
@@ -76,6 +76,19 @@ function replay(segments: Segments, { logId, generation: flushed }: FlushMark): 
     entries,
     usedSizeBytes: [segments[0].length, segments[1].length],
   };
+}
+
+/** Finds a file that is too short for the record after `last`, which follows at `position` or begins the other segment. */
+function truncatedSegment(segments: Segments, last: LogRecord, position: number): Segment | undefined {
+  const isShort = (generation: number, start: number) => {
+    const bytes = segments[segmentOf(generation)];
+    const tornBytes = declaredSizeAt(bytes, start, { ...last, generation, sequence: last.sequence + 1 });
+    return start + tornBytes + SPARE_BYTES > bytes.length;
+  };
+  if (isShort(last.generation, position)) return segmentOf(last.generation);
+  const other = segmentOf(last.generation + 1);
+  const wasNeverWritten = last.generation === 1 && segments[other].length === 0;
+  return !wasNeverWritten && isShort(last.generation + 1, 0) ? other : undefined;
 }
 
 /** Whether the segments hold batches. A log that was begun and never marked in the store has only its first record. */

@@ -14,8 +14,7 @@ import type { Aggregate } from '../../core/model/aggregate.js';
 import { JSON_DEPTH_MAX, NotJsonError, toJson } from '../../core/model/json.js';
 import { checkAggregateType, checkEventType, checkValueName } from '../../core/names.js';
 import type { AppendEntry, EntryEvent, StreamAppend, ValueWrite } from '../../core/stream/log-entry.js';
-import { ByteJoiner } from '../../lib/byte-joiner.js';
-import { utf8Bytes, utf8Text } from '../../lib/bytes.js';
+import { joinBytes, utf8Bytes, utf8Text } from '../../lib/bytes.js';
 import {
   checkWholeCharacters,
   hasLongNumber,
@@ -24,6 +23,7 @@ import {
   parseExactJson,
 } from '../../lib/exact-json.js';
 import { jsonPath } from '../../lib/json-path.js';
+import { Scratch } from '../../lib/scratch.js';
 import { shorten } from '../../lib/shorten.js';
 import type { Digest } from '../../ports/digest.js';
 
@@ -328,24 +328,22 @@ function invalidJson(cause: unknown, what: string): RingfoldError {
   return new RingfoldError('INVALID_EVENT', `${what} is not JSON: ${(cause as Error).message}`, { cause });
 }
 
-const digested = new ByteJoiner();
+const digested = new Scratch();
 
 /** Digests what the caller sent, not what the model made of it: a retry must match after the model has changed. */
 export function requestDigest({ streams, values }: WriteRequest, digest: Digest): Uint8Array {
-  digested.begin();
-  for (let at = 0; at < streams.length; at++) {
-    const { aggregateType, events } = streams[at]!;
-    digested.text(at === 0 ? '' : '\0').text(aggregateType);
+  const parts: (string | Uint8Array)[] = [];
+  for (const { aggregateType, events } of streams) {
+    parts.push(parts.length === 0 ? aggregateType : `\0${aggregateType}`);
     for (const { type, version, data, metadata, occurredAtMs } of events) {
-      digested.text('\n').text(type).text(' ').number(version).text(' ').number(occurredAtMs);
       // Lengths keep neighbouring parts apart.
-      digested.text(' ').number(data.length).text(' ').number(metadata.length).text('\n');
-      digested.bytes(data).bytes(metadata);
+      const head = `\n${type} ${version ?? ''} ${occurredAtMs ?? ''} ${data.length} ${metadata.length}\n`;
+      parts.push(head, data, metadata);
     }
   }
   for (const { name, value, ttlMs } of values) {
-    digested.text(`\0\0${name.length} ${value?.length ?? ''} ${ttlMs}\n`).text(name);
-    if (value !== undefined) digested.bytes(value);
+    parts.push(`\0\0${name.length} ${value?.length ?? ''} ${ttlMs}\n`, name);
+    if (value !== undefined) parts.push(value);
   }
-  return digest(digested.finish());
+  return digest(joinBytes(parts, digested));
 }
