@@ -9,6 +9,7 @@ import {
   type ConfigOption,
   OPTIONS,
   type OptionName,
+  POSTGRES_PARTITIONS,
 } from './config/options.js';
 import { RingfoldError } from './core/errors.js';
 import { shorten } from './lib/shorten.js';
@@ -49,6 +50,8 @@ export function parseConfig(sources: ConfigSources): Config {
     const parsed = OPTIONS[option.name].schema.safeParse(given.value);
     if (parsed.success) config[option.name] = parsed.data;
     else problems.push(invalidValue(option, given));
+    if (option.name === 'partitions' && given.source === 'default' && config.postgres)
+      config.partitions = POSTGRES_PARTITIONS;
   }
   if (problems.length > 0) throw allOf(problems);
   return fitting(config as unknown as Config);
@@ -93,7 +96,7 @@ function readConfigFile(path: string): ConfigFile {
 }
 
 /** Their values never appear in errors, because errors end up in logs. */
-const SECRETS: readonly OptionName[] = ['gossipKey'];
+const SECRETS: readonly OptionName[] = ['gossipKey', 'postgres'];
 
 interface GivenValue {
   value: unknown;

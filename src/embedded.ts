@@ -1,17 +1,10 @@
 /// <reference lib="esnext.disposable" preserve="true" />
 // A program that compiles against this file may have a target without `Symbol.asyncDispose`.
-/** `ringfold/node`: a node inside another process. One of the two places where adapters are put together. */
+/** `ringfold/node`: a node inside another process. It puts the servers and a backend together. */
 
 import { readSecurity, type Security, warnOfPlainPeerPort } from './adapters/cluster-security.js';
 import { directoryError } from './adapters/data-directory/directory-error.js';
-import {
-  isDataDirectory,
-  type OpenDataDirectory,
-  openDataDirectory,
-} from './adapters/data-directory/open-data-directory.js';
-import { grpcPeerTransport } from './adapters/grpc-peer/grpc-peer-transport.js';
-import type { PeerTls } from './adapters/grpc-peer/tls.js';
-import { makeHashringRing } from './adapters/hashring-ring.js';
+import { isDataDirectory, openDataDirectory } from './adapters/data-directory/open-data-directory.js';
 import { openMemoryStorage } from './adapters/memory/memory-store.js';
 import { type Definition, loadModel } from './adapters/model-file.js';
 import { pinoLogger } from './adapters/pino-logger.js';
@@ -19,18 +12,21 @@ import { PrometheusMetrics } from './adapters/prometheus-metrics.js';
 import { ReadLogFile } from './adapters/read-log-file.js';
 import { sha256Digest } from './adapters/sha256-digest.js';
 import { ownAddress } from './adapters/swim/own-address.js';
-import { familyOf } from './adapters/swim/resolve-host.js';
-import { swimMembership } from './adapters/swim/swim-membership.js';
 import { systemClock } from './adapters/system-clock.js';
 import { systemRandom } from './adapters/system-random.js';
+import {
+  advertisedAddress,
+  type Backend,
+  type BackendOptions,
+  postgresBackend,
+  raftBackend,
+} from './backends.js';
 import { type Config, parseConfig } from './config.js';
 import { UNLOCKED_GATE } from './core/access/gate.js';
 import type { ClusterAdmin } from './core/cluster-admin.js';
 import type { CustomerStore } from './core/customer-store.js';
-import type { RingfoldError } from './core/errors.js';
+import { RingfoldError } from './core/errors.js';
 import type { Model, Stage } from './core/model/index.js';
-import { RaftEngine } from './engines/raft/raft-engine.js';
-import type { RaftParts } from './engines/raft/raft-parts.js';
 import {
   type HttpPorts,
   type HttpServices,
@@ -38,7 +34,7 @@ import {
   requiredHttpAddresses,
   startHttpPorts,
 } from './http-ports.js';
-import { formatHostPort, isLoopback, parseHostPort, portAfter } from './lib/host-port.js';
+import { advertisableHost, formatHostPort, isLoopback, parseHostPort, portAfter } from './lib/host-port.js';
 import type { Logger } from './ports/logger.js';
 import { NODE_METRIC_DEFINITIONS } from './ports/node-metrics.js';
 import { type GrpcServer, startControlServer, startGrpcServer } from './server/grpc/grpc-server.js';
@@ -46,7 +42,7 @@ import { refuseTaken } from './server/listen.js';
 import { MemoryBudget } from './server/memory-budget.js';
 import { type MetricsServer, startMetricsServer } from './server/metrics-server.js';
 import { CallMeters } from './service/call-meters.js';
-import { type NodeParts, RingfoldNode } from './service/node.js';
+import type { NodeParts, RingfoldNode } from './service/node.js';
 import { SOFTWARE_VERSION } from './software-version.js';
 
 export type { Config } from './config.js';
@@ -75,13 +71,15 @@ export interface RunningNode extends AsyncDisposable {
   readonly controlHttpUrl?: string;
   /** Where other nodes connect. */
   readonly peerAddress: string;
-  /** The UDP address that other nodes name in `join`. */
+  /** The UDP address that other nodes name in `join`. Empty on PostgreSQL. */
   readonly gossipAddress: string;
   readonly nodeId: string;
   /** Empty while the node is still joining a cluster. */
   readonly clusterId: string;
-  /** Undefined when everything is in memory. */
+  /** Undefined when everything is in memory, or in PostgreSQL. */
   readonly dataDirectory: string | undefined;
+  /** The PostgreSQL hosts, database and schema, if the data is there. */
+  readonly database?: string;
   readonly partitionCount: number;
   /** The node's store in this process, with all rights. */
   readonly store: CustomerStore;
@@ -110,7 +108,7 @@ const HAND_OVER_MS = 500;
  *
  * @param options as the flags of `ringfold start`; see docs/reference/configuration.md
  * @throws INVALID_CONFIGURATION, INVALID_MODEL, ADDRESS_IN_USE, DATA_DIRECTORY_IN_USE, DATA_DIRECTORY_UNSUPPORTED,
- *   NODE_REMOVED, STORAGE_DAMAGED, STORAGE_FULL, STORAGE_FAILED
+ *   NODE_REMOVED, STORAGE_DAMAGED, STORAGE_FULL, STORAGE_FAILED; UNAVAILABLE if PostgreSQL does not answer
  */
 export async function startNode(options: StartNodeOptions = {}): Promise<RunningNode> {
   const { aggregates = [], intake = [], logger: givenLogger, ...flags } = options;
@@ -119,20 +117,25 @@ export async function startNode(options: StartNodeOptions = {}): Promise<Running
   const model = await loadModel(config.model, aggregates, intake);
   const addresses = addressesOf(config);
   // These checks come before anything is written, so that a refused start leaves nothing behind.
-  const security = await readSecurity(config, { gossip: addresses.gossip, peer: addresses.peer });
-  warnOfPlainPeerPort(security, addresses.peer, logger);
-  await ownAddress(addresses.gossip, config.advertise || undefined);
-  if (!config.ephemeral && !isDataDirectory(config.dataDir)) {
-    const { control, peer, gossip, metrics } = addresses;
-    await refuseTaken([config.listen, control, peer, metrics, ...requiredHttpAddresses(config)], [gossip]);
+  const isOnPostgres = config.postgres !== '';
+  const { control, peer, gossip, metrics } = addresses;
+  const security = await readSecurity(config, isOnPostgres ? undefined : { gossip, peer });
+  warnOfPlainPeerPort(security, peer, logger);
+  if (isOnPostgres) checkReachable(config, addresses);
+  else await ownAddress(gossip, config.advertise || undefined);
+  if (isOnPostgres || (!config.ephemeral && !isDataDirectory(config.dataDir))) {
+    const ports = [config.listen, control, peer, metrics, ...requiredHttpAddresses(config)];
+    await refuseTaken(ports, isOnPostgres ? [] : [gossip]);
   }
   const readLog =
     config.readLog === '' ? undefined : await ReadLogFile.open(config.readLog, systemClock, logger);
+  const known = { config, addresses, security, model, logger, readLog };
+  if (isOnPostgres) return await serve(known, await postgresBackend(known));
   const opened = config.ephemeral
     ? await openMemoryStorage()
     : await openDataDirectory(config.dataDir, config.storeCacheBytes);
   try {
-    return await serve({ config, addresses, security, model, logger, readLog }, opened);
+    return await serve(known, raftBackend(known, opened));
   } catch (error) {
     await opened.storage.close().finally(() => opened.release());
     throw config.ephemeral ? error : directoryError(config.dataDir, error);
@@ -140,19 +143,14 @@ export async function startNode(options: StartNodeOptions = {}): Promise<Running
 }
 
 /** What is known before the store is opened. */
-interface ServeOptions {
-  readonly config: Config;
+interface ServeOptions extends BackendOptions {
   readonly addresses: ListenAddresses;
-  readonly security: Security;
   readonly model: Model;
-  readonly logger: Logger;
   readonly readLog: ReadLogFile | undefined;
 }
 
-async function serve(
-  { config, addresses, security, model, logger, readLog }: ServeOptions,
-  opened: OpenDataDirectory,
-): Promise<RunningNode> {
+async function serve(options: ServeOptions, backend: Backend): Promise<RunningNode> {
+  const { config, security, model, logger, readLog } = options;
   let hasStopped: () => void = () => undefined;
   let hasFailed: (error: RingfoldError) => void = () => undefined;
   const stopped = new Promise<void>((resolve, reject) => {
@@ -166,57 +164,26 @@ async function serve(
   let stop: (() => Promise<void>) | undefined;
   const onFatal = async (error: RingfoldError): Promise<void> => {
     if (servers !== undefined) setServing(servers, false);
-    // A disk that failed is not trusted at the next start either. Other failures say nothing about the disk.
-    if (error.code === 'STORAGE_FAILED') await opened.markSuspect(error.message).catch(() => undefined);
+    await backend.recordFailure?.(error);
     hasFailed(error);
     if (error.code !== 'NODE_REMOVED') return;
     // A removed node is of no further use, even when it is embedded.
     removal = error;
     await stop?.();
   };
-  const system = { clock: systemClock, random: systemRandom, logger };
-  const advertised = (bound: string) => advertisedAddress(config, bound);
-  const parts: NodeParts & RaftParts = {
-    ...opened,
-    ...system,
-    model,
-    digest: sha256Digest,
+  const parts: NodeParts = {
+    ...{ clock: systemClock, random: systemRandom, digest: sha256Digest, logger, model },
     publicPorts: publicPortsOf(config, security),
     softwareVersion: SOFTWARE_VERSION,
-    peers: (self) =>
-      grpcPeerTransport({
-        ...system,
-        listen: addresses.peer,
-        self,
-        keys: security.keys,
-        tls: peerTls(security.tls),
-      }),
-    membership: ({ nodeId, zone }) =>
-      swimMembership({
-        ...system,
-        listen: addresses.gossip,
-        advertise: config.advertise || undefined,
-        keys: security.keys,
-        // The node announces the rest before it starts.
-        profile: { nodeId, clusterId: '', peerAddress: '', zone, state: 'joining' },
-      }),
-    advertised,
-    resolve: (address) => resolveAddress(address),
-    makeRing: makeHashringRing,
-    onFatal: (error) => void onFatal(error).catch(() => undefined),
   };
-  const engine = await RaftEngine.create(parts, config);
-  const node = await RingfoldNode.open(engine, parts, config);
-  await engine.refuseTwin().catch(async (error: unknown) => {
-    await node.close();
-    throw error;
-  });
-  const running = await startServers(node, { config, addresses, security, model, logger, readLog });
+  const opened = await backend.open(parts, (error) => void onFatal(error).catch(() => undefined));
+  const { node } = opened;
+  const running = await startServers(node, options);
   servers = running;
   try {
     await node.start({
-      client: advertised(running.data.address),
-      control: advertised(running.control.address),
+      client: advertisedAddress(config, running.data.address),
+      control: advertisedAddress(config, running.control.address),
     });
     const ports = { client: running.data.port, control: running.control.port };
     const reservedPorts = portsOfNeighbours(node.record?.members ?? [], node.nodeId);
@@ -224,14 +191,14 @@ async function serve(
     if (removal !== undefined) throw removal;
     void node.joined.then(() => setServing(running, true));
   } catch (error) {
-    await shutDown(node, running, opened);
+    await shutDown(node, running, backend);
     throw error;
   }
   let stopping: Promise<void> | undefined;
   const stopServing = async () => {
     setServing(running, false);
     await node.handOver(HAND_OVER_MS);
-    await shutDown(node, running, opened).finally(() => readLog?.close());
+    await shutDown(node, running, backend).finally(() => readLog?.close());
   };
   stop = () => {
     stopping ??= stopServing().then(hasStopped);
@@ -243,15 +210,15 @@ async function serve(
     metricsAddress: running.metrics.address,
     httpUrl: running.http.data?.url,
     controlHttpUrl: running.http.control?.url,
-    peerAddress: engine.peerAddress,
-    gossipAddress: engine.gossipAddress,
+    ...opened.addresses(),
     nodeId: node.nodeId,
     get clusterId() {
       return node.clusterId;
     },
-    dataDirectory: config.ephemeral ? undefined : config.dataDir,
+    dataDirectory: backend.dataDirectory,
+    database: node.engine.admin.database?.location,
     get partitionCount() {
-      return engine.founding.partitionCount || config.partitions;
+      return opened.partitionCount() || config.partitions;
     },
     store: running.store,
     admin: node.admin,
@@ -343,6 +310,18 @@ function addressesOf(config: Config): ListenAddresses {
   };
 }
 
+/** Other nodes and clients find this node by the addresses that it writes into the database. */
+function checkReachable({ listen, advertise }: Config, { peer }: ListenAddresses): void {
+  const hidden = [listen, peer].find(
+    (address) => advertisableHost(parseHostPort(address)!.host) === undefined,
+  );
+  if (advertise !== '' || hidden === undefined) return;
+  throw new RingfoldError(
+    'INVALID_CONFIGURATION',
+    `--advertise is missing: other machines cannot use ${hidden}. Set it to a name or IP address by which they reach this one`,
+  );
+}
+
 function publicPortsOf(config: Config, { tls }: Security): NodeParts['publicPorts'] {
   // The operators' HTTP port serves data too.
   const addresses = [config.listen, config.httpListen, config.controlHttpListen || config.controlListen];
@@ -351,33 +330,13 @@ function publicPortsOf(config: Config, { tls }: Security): NodeParts['publicPort
   return { hasTls: tls !== undefined, needsCertificates: tls?.certificateAuthorities !== undefined };
 }
 
-function advertisedAddress({ advertise }: Config, bound: string): string {
-  return advertise === '' ? bound : formatHostPort({ ...parseHostPort(bound)!, host: advertise });
-}
-
-/** Resolves an address to the form in which gossip names nodes. */
-async function resolveAddress(address: string): Promise<string | undefined> {
-  const parsed = parseHostPort(address);
-  if (parsed === undefined) return undefined;
-  const found = await familyOf(parsed.host);
-  return found === undefined ? undefined : formatHostPort({ host: found.host, port: parsed.port });
-}
-
-/** Nodes authenticate each other by certificate only if certificate authorities are configured. */
-function peerTls(tls: Security['tls']): PeerTls | undefined {
-  const certificateAuthorities = tls?.certificateAuthorities;
-  return tls === undefined || certificateAuthorities === undefined
-    ? undefined
-    : { ...tls, certificateAuthorities };
-}
-
 /** Closes the ports first, so that accepted calls finish before the store closes. */
-async function shutDown(node: RingfoldNode, servers: Servers, opened: OpenDataDirectory): Promise<void> {
+async function shutDown(node: RingfoldNode, servers: Servers, backend: Backend): Promise<void> {
   const { data, control, metrics, http } = servers;
   try {
     await Promise.all([data, control, http.data, http.control].map((server) => server?.close(STOP_GRACE_MS)));
     await metrics.close();
   } finally {
-    await node.close().finally(() => opened.release());
+    await node.close().finally(() => backend.release?.());
   }
 }

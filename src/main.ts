@@ -24,6 +24,8 @@ process.exitCode = await runCommandLine(
     loadModel: async (files) => (await import('./adapters/model-file.js')).loadModel(files),
     lowerPriority: () => setPriority(constants.priority.PRIORITY_LOW),
     recover: async (options) => (await import('./recovery.js')).recover(options),
+    postgresSchema: async (name, isForCitus) =>
+      (await import('./engines/postgres/schema.js')).schemaScript(name, isForCitus),
     launchNode,
     areFree,
   },

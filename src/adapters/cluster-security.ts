@@ -23,16 +23,16 @@ const KEY_BYTES = 32;
 
 /**
  * Reads keys and certificates. Without any, it refuses addresses that other machines can reach.
- * @param open the addresses that other nodes reach
+ * @param open the addresses that other nodes reach. Undefined if the nodes get their key elsewhere.
  * @throws INVALID_CONFIGURATION
  */
 export async function readSecurity(
   options: SecurityOptions,
-  open: { gossip: string; peer: string },
+  open: { gossip: string; peer: string } | undefined,
 ): Promise<Security> {
   const keys = options.gossipKey.map(readKey);
   const tls = await readTls(options);
-  if (!options.insecure) {
+  if (open !== undefined && !options.insecure) {
     refuseUnprotected('gossip', open.gossip, keys.length > 0);
     refuseUnprotected(
       'the node-to-node port',

@@ -24,6 +24,8 @@ export interface ProgramParts {
   /** Lowers this process's priority, in favour of a node on the same machine. */
   lowerPriority(): void;
   recover: Recover;
+  /** The SQL that creates the schema with this name. */
+  postgresSchema(name: string, isForCitus: boolean): Promise<string>;
   /** Starts a node in a child process. */
   launchNode: LaunchNode;
   /** Whether `portCount` ports in a row are free. */
@@ -43,7 +45,7 @@ export interface RunningNode {
   readonly controlAddress: string;
   /** Where other nodes connect. */
   readonly peerAddress: string;
-  /** The UDP address that other nodes name in `--join`. */
+  /** The UDP address that other nodes name in `--join`. Empty on PostgreSQL. */
   readonly gossipAddress: string;
   /** HTTP, for monitoring. */
   readonly metricsAddress: string;
@@ -54,8 +56,10 @@ export interface RunningNode {
   readonly nodeId: string;
   /** Empty while the node is still joining a cluster. */
   readonly clusterId: string;
-  /** Undefined when everything is in memory. */
+  /** Undefined when everything is in memory, or in PostgreSQL. */
   readonly dataDirectory: string | undefined;
+  /** The PostgreSQL hosts, database and schema, if the data is there. */
+  readonly database?: string;
   readonly partitionCount: number;
   /** Partitions that are damaged and not served. */
   readonly quarantined: readonly { partition: number; reason: string }[];

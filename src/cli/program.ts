@@ -14,6 +14,7 @@ import { addGenerateCommand } from './commands/generate.js';
 import { addGetCommand } from './commands/get.js';
 import { addImportCommand } from './commands/import.js';
 import { addPartitionsCommand } from './commands/partitions.js';
+import { addPostgresCommand } from './commands/postgres.js';
 import { addProjectionCommand } from './commands/projection.js';
 import { addRecoverCommand } from './commands/recover.js';
 import { addRehearseCommand } from './commands/rehearse.js';
@@ -31,7 +32,7 @@ import type { ProgramParts } from './program-parts.js';
 import { addGlobalOptions } from './settings.js';
 
 /** These commands connect to no node, so their help omits the client options. */
-const LOCAL_COMMANDS = ['start', 'recover'];
+const LOCAL_COMMANDS = ['start', 'recover', 'postgres'];
 const CLIENT_OPTIONS = ['--address', '--deadline', ...TLS_FLAGS];
 /** These commands connect to a control port, so their help omits `--address`. */
 const CONTROL_COMMANDS = [
@@ -96,6 +97,7 @@ export function createProgram(parts: ProgramParts): Command {
   addPartitionsCommand(program, parts);
   addUpgradeCommand(program, parts);
   addRecoverCommand(program, parts);
+  addPostgresCommand(program, parts);
   return program;
 }
 

@@ -64,3 +64,56 @@ export function commitWithIndexes(content: Uint8Array, index: number, originInde
   value.set(content, indexes.length);
   return value;
 }
+
+/** Where a field's bytes are in its commit. */
+export interface Span {
+  start: number;
+  sizeBytes: number;
+}
+
+export interface EventLayout {
+  type: Span;
+  version: number;
+  data: Span;
+  metadata: Span;
+  occurredBeforeMs: number;
+}
+
+const NO_SPAN: Span = { start: 0, sizeBytes: 0 };
+
+/** Finds the events in a stored commit, for a reader that cannot decode it. @throws for invalid bytes */
+export function layoutOfCommit(value: Uint8Array): { recordedAtMs: number; events: EventLayout[] } {
+  const reader = Reader.create(value);
+  const events: EventLayout[] = [];
+  let recordedAtMs = 0;
+  while (reader.pos < reader.len) {
+    const tag = reader.uint32();
+    if (tag >>> 3 === RECORDED_AT_FIELD) recordedAtMs = Number(reader.int64());
+    else if (tag >>> 3 === EVENTS_FIELD) events.push(layoutOfEvent(reader));
+    else reader.skipType(tag & 7);
+  }
+  return { recordedAtMs, events };
+}
+
+/** The field numbers are those of `StoredEvent`. */
+function layoutOfEvent(reader: Reader): EventLayout {
+  const event = { type: NO_SPAN, version: 0, data: NO_SPAN, metadata: NO_SPAN, occurredBeforeMs: 0 };
+  for (const end = reader.uint32() + reader.pos; reader.pos < end; ) {
+    const tag = reader.uint32();
+    const field = tag >>> 3;
+    if (field === 1) event.type = skipSpan(reader);
+    else if (field === 2) event.version = reader.uint32();
+    else if (field === 3) event.data = skipSpan(reader);
+    else if (field === 4) event.metadata = skipSpan(reader);
+    else if (field === 5) event.occurredBeforeMs = Number(reader.sint64());
+    else reader.skipType(tag & 7);
+  }
+  return event;
+}
+
+function skipSpan(reader: Reader): Span {
+  const sizeBytes = reader.uint32();
+  const start = reader.pos;
+  reader.skip(sizeBytes);
+  return { start, sizeBytes };
+}

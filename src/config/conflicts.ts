@@ -13,7 +13,27 @@ const HEARTBEATS_PER_ELECTION_TIMEOUT_MIN = 3;
 const DERIVED = ['controlListen', 'peerListen', 'gossipListen', 'metricsListen'] as const;
 
 export function conflictsOf(config: Config): Conflict[] {
-  return [...raftTiming(config), ...founding(config), ...ports(config), ...unlocking(config)];
+  return [
+    ...raftTiming(config),
+    ...founding(config),
+    ...ports(config),
+    ...unlocking(config),
+    ...engine(config),
+  ];
+}
+
+/** Options of the embedded engine that somebody who sets them relies on. The others are ignored. */
+function engine({ postgres, ephemeral, join, gossipKey }: Config): Conflict[] {
+  if (postgres === '') return [];
+  const refused = (option: OptionName, why: string) => ({
+    option,
+    message: `${flagOf(option)} does not go with --postgres: ${why}. Leave one of them out`,
+  });
+  return [
+    ...(ephemeral ? [refused('ephemeral', 'the database keeps the data')] : []),
+    ...(join.length > 0 ? [refused('join', 'nodes find each other in the database')] : []),
+    ...(gossipKey.length > 0 ? [refused('gossipKey', 'nodes share a key through the database')] : []),
+  ];
 }
 
 function raftTiming({ electionTimeoutMs, heartbeatMs }: Config): Conflict[] {

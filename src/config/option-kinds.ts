@@ -107,6 +107,17 @@ export function optionalText(placeholder: string, meaning: string) {
   return option(z.string(), { placeholder, range: `a ${placeholder}`, default: '', meaning });
 }
 
+/** A name that SQL takes as it is. PostgreSQL reserves the prefix `pg_`. */
+export function sqlName(byDefault: string, meaning: string) {
+  return option(z.string().regex(/^(?!pg_)[a-z_][a-z0-9_]{0,62}$/), {
+    placeholder: 'name',
+    range:
+      'a name of up to 63 lower-case letters, digits and underscores that begins with no digit and not with pg_',
+    default: byDefault,
+    meaning,
+  });
+}
+
 export function oddInteger(min: number, max: number, byDefault: number, meaning: string) {
   const isOdd = (value: unknown) => typeof value === 'number' && value % 2 === 1;
   return option(numeric(Number, min, max).refine(isOdd), {

@@ -17,9 +17,12 @@ import {
   originList,
   size,
   sizeOrNone,
+  sqlName,
   text,
   toggle,
 } from './option-kinds.js';
+
+export const POSTGRES_PARTITIONS = 64;
 
 /**
  * Every option of a node. Flags, variables, the file, `--help` and docs/reference/configuration.md derive from this table.
@@ -30,6 +33,11 @@ export const OPTIONS = {
   ephemeral: toggle(
     'Keep all data in memory and lose it when the node stops. Meant for tests; ignores --data-dir.',
   ),
+  postgres: optionalText(
+    'URL',
+    'Keep the data in this PostgreSQL database, and nothing on disk: postgres://user@host/database. Nodes with the same database form a cluster. Prefer the environment variable, because other users can see flags.',
+  ),
+  postgresSchema: sqlName('ringfold', "Schema for Ringfold's tables in the --postgres database."),
   listen: address('127.0.0.1:7400', 'Address for clients. Port 0 picks a free port.'),
   controlListen: optionalAddress(
     'the --listen address with its port + 1',
@@ -103,7 +111,7 @@ export const OPTIONS = {
     'Time without contact before followers elect a new leader, plus a random delay of up to 50 %. Must be at least 3 times --heartbeat-ms.',
   ),
   confirmEveryRead: toggle(
-    'Ask a majority before every linearizable read instead of using leases, so that reads do not depend on clocks. Set it on all nodes.',
+    'Ask a majority, or the --postgres database, before every linearizable read instead of using leases, so that reads do not depend on clocks. Set it on all nodes.',
   ),
   replaceAfterMs: duration(
     '1s',
@@ -133,7 +141,12 @@ export const OPTIONS = {
     'file',
     'TypeScript or JavaScript files with your model. An aggregate replaces a built-in one of the same type.',
   ),
-  partitions: integer(1, 4096, 8, 'Number of partitions in a new cluster. Splits add more later.'),
+  partitions: integer(
+    1,
+    4096,
+    8,
+    `Number of partitions in a new cluster. Splits add more later. With --postgres they never do, and the default is ${POSTGRES_PARTITIONS}.`,
+  ),
   foldCacheBytes: cacheSize(
     { divisor: 16, atMost: '512MiB' },
     'Memory for caching states. Lookups of cached customers are fastest.',
@@ -142,7 +155,10 @@ export const OPTIONS = {
     { divisor: 32, atMost: '256MiB' },
     'Memory for caching the customer metadata that appends need. If all active customers fit, appends do not read from disk.',
   ),
-  storeCacheBytes: cacheSize({ divisor: 32, atMost: '1GiB' }, 'Memory for caching blocks of the data files.'),
+  storeCacheBytes: cacheSize(
+    { divisor: 32, atMost: '1GiB' },
+    'Memory for caching blocks of the data files, or rows of the --postgres database.',
+  ),
   mailboxRequestsMax: integer(
     1,
     1_000_000,

@@ -111,6 +111,18 @@ export interface NodeView {
   readonly portsLack?: readonly string[];
   /** Absent if there are none, or the node is too old to report them. */
   readonly consumers?: readonly ConsumerProgress[];
+  /** Absent unless the node keeps its data in PostgreSQL. */
+  readonly database?: DatabaseStatus;
+}
+
+/** A PostgreSQL database, as one node sees it. */
+export interface DatabaseStatus {
+  /** Hosts, database and schema. It has no password. */
+  readonly location: string;
+  /** Why the node cannot use it at the moment. Empty when it can. */
+  readonly problem: string;
+  /** Settings that can lose acknowledged writes. */
+  readonly warnings: readonly string[];
 }
 
 /** A consumer in the partitions that the node leads. */

@@ -8,7 +8,8 @@ import type { BackgroundWrites } from '../ports/background-writes.js';
 import type { Cancel, Clock } from '../ports/clock.js';
 import type { Digest } from '../ports/digest.js';
 import type { LogErasure, PartitionLog } from '../ports/partition-log.js';
-import type { ByteRange, RowScan, ScanOptions, Storage } from '../ports/storage.js';
+import type { RemoteRows } from '../ports/remote-rows.js';
+import type { ByteRange, PartitionStorage, RowScan, ScanOptions } from '../ports/storage.js';
 import { Tail } from './feed/tail.js';
 import { beingRestored, Restoration } from './restore/restoration.js';
 import { CheckpointRows } from './rows/checkpoint-rows.js';
@@ -20,7 +21,7 @@ import type { Outcome } from './write/outcome.js';
 
 /** What the copies of all partitions on a node share. */
 export interface CopyEnvironment {
-  storage: Storage;
+  storage: PartitionStorage;
   writes: BackgroundWrites;
   logErasure: LogErasure;
   clock: Clock;
@@ -41,7 +42,8 @@ export interface CopyEnvironment {
 export class PartitionCopy implements RowReader {
   readonly number: number;
   readonly keys: SlotKeys;
-  readonly storage: Storage;
+  readonly storage: PartitionStorage;
+  readonly remote: RemoteRows | undefined;
   readonly writes: BackgroundWrites;
   readonly logErasure: LogErasure;
   readonly clock: Clock;
@@ -71,6 +73,7 @@ export class PartitionCopy implements RowReader {
     this.keys.range = range;
     this.openedRange = range;
     this.storage = storage;
+    this.remote = storage.remote;
     this.writes = environment.writes;
     this.logErasure = environment.logErasure;
     this.clock = clock;
@@ -153,10 +156,13 @@ export class PartitionCopy implements RowReader {
   }
 
   quarantineFor(reason: string): void {
+    const remedy =
+      this.remote === undefined
+        ? 'Stop the node and run `ringfold recover` to see what is lost'
+        : 'Restore the database, or a backup into a new schema, and start the node again';
     this.damage ??= new RingfoldError(
       'STORAGE_DAMAGED',
-      `partition ${this.number} is damaged and not served: ${reason}. Stop the node and run ` +
-        '`ringfold recover` to see what is lost',
+      `partition ${this.number} is damaged and not served: ${reason}. ${remedy}`,
       { details: { partition: this.number } },
     );
     this.end(this.damage);

@@ -7,6 +7,7 @@ import { type CustomerRecord, headOf, type StreamHead, type Tombstone } from '..
 import { PackedRows } from '../lib/packed-rows.js';
 import type { WakeUp } from '../lib/wake-up.js';
 import type { Cancel, Clock } from '../ports/clock.js';
+import type { RemoteRows, RowHold } from '../ports/remote-rows.js';
 import type { ByteRange, Row, RowBatch, RowScan, ScanOptions } from '../ports/storage.js';
 import type { PartitionCopy } from './copy.js';
 import type { Tail } from './feed/tail.js';
@@ -50,6 +51,7 @@ export class PartitionScope implements RowReader {
   readonly partition: number;
   readonly range: KeyRange;
   readonly keys: SlotKeys;
+  readonly remote: RemoteRows | undefined;
   readonly clock: Clock;
   readonly feedStepEventsMax: number;
   /** Its reason is a `RingfoldError`. */
@@ -62,6 +64,7 @@ export class PartitionScope implements RowReader {
     this.partition = copy.number;
     this.range = copy.keys.range;
     this.keys = copy.keys;
+    this.remote = copy.remote;
     this.clock = copy.clock;
     this.feedStepEventsMax = copy.feedStepEventsMax;
     this.signal = job?.signal ?? copy.signal;
@@ -106,6 +109,12 @@ export class PartitionScope implements RowReader {
 
   tombstone(address: CustomerAddress): Tombstone | undefined {
     return this.read(() => this.copy.customers.tombstone(address));
+  }
+
+  /** For a remote store: holds the rows that `customer`, `head` and `tombstone` read. */
+  holdCustomer(address: CustomerAddress, hold: RowHold): void {
+    hold.add(this.keys.customer(address));
+    this.copy.customers.expectTombstone(address, hold);
   }
 
   /** Where the partition's views and consumers stand. */
@@ -182,6 +191,11 @@ export class PartitionScope implements RowReader {
   /** The last index whose rows are durable and visible. */
   get appliedIndex(): number {
     return this.copy.log.appliedIndex;
+  }
+
+  /** The index that all restored rows share. 0: the partition was never restored. */
+  get restoredAtIndex(): number {
+    return this.copy.restoration.restoredAtIndex;
   }
 
   get marks(): HistoryMarks {

@@ -2,6 +2,7 @@ import type { ClusterCommand } from '../core/cluster/commands.js';
 import type { ClusterRecord } from '../core/cluster/record.js';
 import type {
   ClusterAdmin,
+  DatabaseStatus,
   MemberView,
   MoveRequest,
   PartitionView,
@@ -15,7 +16,7 @@ import type { BackgroundWrites } from './background-writes.js';
 import type { Cancel } from './clock.js';
 import type { Metrics } from './metrics.js';
 import type { PeerCallContext, PeerCallOptions } from './peer-transport.js';
-import type { Storage } from './storage.js';
+import type { PartitionStorage } from './storage.js';
 
 /**
  * The seam between a node and what makes its data durable. An engine gives each partition storage and a
@@ -27,8 +28,8 @@ export interface Engine<Partitions = never> {
   readonly catalog: Catalog;
   readonly ownership: Ownership;
   readonly peers: Peers;
-  /** The rows of the partitions on this node. Only the engine commits to it. */
-  readonly storage: Storage;
+  /** The rows of the partitions on this node. Only the engine changes them. */
+  readonly storage: PartitionStorage;
   readonly writes: BackgroundWrites;
   readonly admin: EngineAdmin;
   /** Why the engine cannot do its share of the cluster's work. Empty when it can. */
@@ -151,4 +152,6 @@ export interface EngineAdmin extends Pick<ClusterAdmin, 'transferLeader' | 'upgr
   /** The copies of partitions on this node. */
   localCopies(): ReplicaStatus[];
   readonly movesInProgress: number;
+  /** Absent for an engine that keeps the data itself. */
+  readonly database?: DatabaseStatus;
 }

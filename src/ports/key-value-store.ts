@@ -39,6 +39,13 @@ export interface ScanOptions {
   reverse?: boolean;
   /** The most rows in total. Default: no limit. */
   limit?: number;
+  /**
+   * A remote store reads each page at a moment of its own, unless this is set. Such a scan must be opened between two
+   * batches, in the `fill` of a background write.
+   */
+  isOfOneMoment?: boolean;
+  /** The store may leave out commits and tombstones that have nothing after this index of the partition's log. */
+  afterIndex?: number;
 }
 
 export interface RowScan {

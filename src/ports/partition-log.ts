@@ -1,6 +1,7 @@
 import type { RingfoldError } from '../core/errors.js';
 import type { HistoryMarks } from '../core/stream/history-marks.js';
 import type { Cancel } from './clock.js';
+import type { RowHold } from './remote-rows.js';
 import type { RowBatch } from './storage.js';
 
 /**
@@ -73,8 +74,11 @@ export interface StateMachine<Entry, Outcome> {
   /**
    * Decides an entry from replicated rows only, those of earlier entries that are not written yet among them, and puts
    * the rows it becomes into `rows`. Every replica decides alike. Must not throw for anything an entry may contain.
+   * @throws RowNotLoaded before it has put or changed anything
    */
   apply(entry: Entry, index: number, rows: RowBatch): Outcome;
+  /** For a remote store: adds the rows that `apply` will probably read. Some are known only once others are loaded. */
+  expectRows?(entry: Entry, hold: RowHold): void;
   /** The rows of everything applied so far are in the batch that is written next; those of later entries are not. */
   seal(): void;
   /** The sealed rows are durable: show them to readers. */

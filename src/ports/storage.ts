@@ -1,22 +1,22 @@
 import type { EntryLog } from './entry-log.js';
 import type { ByteRange, RowScan, ScanOptions } from './key-value-store.js';
+import type { RemoteRows } from './remote-rows.js';
 import type { RowBatch } from './row-batch.js';
 
 export type { ByteRange, Row, RowScan, ScanOptions } from './key-value-store.js';
 export type { RowBatch } from './row-batch.js';
 
 /**
- * Checked storage: what partitions and the node's loop work with. Every row carries a CRC32 over key and value,
- * every batch a row with its sequence number, and one batch is in flight at a time.
+ * The rows of the partitions on a node, on any engine.
  *
  * Errors are RingfoldError: STORAGE_DAMAGED when a row's checksum is wrong (details: `keyHex`), STORAGE_FULL,
- * STORAGE_FAILED, CLOSED.
+ * STORAGE_FAILED, CLOSED; UNAVAILABLE from a remote store.
  */
-export interface Storage {
+export interface PartitionStorage {
   readonly state: StorageState;
-  /** Absent for a store that cannot have a write-ahead log. Replicas then keep their entries in rows. */
-  readonly entryLog?: EntryLog | undefined;
-  /** The value without its checksum, or undefined. Goes on working while `stopped`. */
+  /** Absent for a local store, which reads any key at once. */
+  readonly remote?: RemoteRows | undefined;
+  /** The value without its checksum, or undefined. Goes on working while `stopped`. @throws RowNotLoaded */
   getSync(key: Uint8Array): Uint8Array | undefined;
   /** As KeyValueStore.scan; a damaged row fails `next`. Goes on working while `stopped`. */
   scan(range: ByteRange, options?: ScanOptions): RowScan;
@@ -24,14 +24,23 @@ export interface Storage {
   readonly scansBegun: number;
   /** The first scans, up to this number, have all ended. `compact` keeps the rows that an open scan can see. */
   readonly scansEnded: number;
+  /** Gets the range's overwritten and deleted rows off the disk, and all of them out of the write-ahead log. */
+  compact(range: ByteRange): Promise<void>;
+}
+
+/**
+ * Checked storage: what the Raft engine works with. Every row carries a CRC32 over key and value, every batch a row
+ * with its sequence number, and one batch is in flight at a time.
+ */
+export interface Storage extends PartitionStorage {
+  /** Absent for a store that cannot have a write-ahead log. Replicas then keep their entries in rows. */
+  readonly entryLog?: EntryLog | undefined;
   batch(): CountedBatch;
   /**
    * Makes the batch durable. Never two at a time (asserted). After a failure the store is `stopped`: nothing is
    * committed on this handle again, since LevelDB would acknowledge what the next open drops.
    */
   commit(batch: RowBatch): Promise<void>;
-  /** Gets the range's overwritten and deleted rows off the disk, and all of them out of the write-ahead log. */
-  compact(range: ByteRange): Promise<void>;
   /** The range's approximate size on disk, without the latest writes. 0 for a store without a disk. */
   sizeBytes(range: ByteRange): Promise<number>;
   close(): Promise<void>;

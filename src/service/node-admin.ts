@@ -142,6 +142,7 @@ export class NodeAdmin implements ClusterAdmin {
       derived: views.status(),
       consumers: consumers.progress,
       ...this.exposure(),
+      ...(admin.database && { database: admin.database }),
     };
   }
 

@@ -1,15 +1,16 @@
 /**
  * The tests in this directory hold for every engine. They use public calls only, and get their nodes here.
- * RINGFOLD_TEST_ENGINE chooses the engine.
+ * RINGFOLD_TEST_ENGINE chooses the engine, and test/postgres/contract.test.ts runs them on PostgreSQL.
  */
 import type { RingfoldNode } from '../../src/service/node.js';
 import type { Database, EngineUnderTest, NodeOptions as OpenOptions } from './engines/engine-under-test.js';
+import { postgresEngine } from './engines/postgres.js';
 import { raftEngine } from './engines/raft.js';
 
 export type { Database };
 export type NodeOptions = OpenOptions & { database?: Database };
 
-const ENGINES: Readonly<Record<string, EngineUnderTest>> = { raft: raftEngine };
+const ENGINES: Readonly<Record<string, EngineUnderTest>> = { raft: raftEngine, postgres: postgresEngine };
 
 export const engine = engineNamed(process.env.RINGFOLD_TEST_ENGINE ?? 'raft');
 

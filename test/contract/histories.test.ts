@@ -10,9 +10,10 @@ import { anAppend, appendIdOf } from '../support/store-requests.js';
 import { openNode } from './engine.js';
 
 const nodes: RingfoldNode[] = [];
-afterEach(async () => {
+async function closeNodes(): Promise<void> {
   for (const node of nodes.splice(0)) await node.close();
-});
+}
+afterEach(closeNodes);
 
 const cart = (skuLengthMax: number, name: string) =>
   defineAggregate({
@@ -138,6 +139,7 @@ describe('the histories of a store', () => {
           expect(await again.store.append(appendOf(made, at), anyCall)).toMatchObject({ repeated: true });
         }
         expect(plain(await exported(again))).toEqual(plain(histories));
+        await closeNodes();
       }),
       { numRuns: 25, seed: 14 },
     );

@@ -61,6 +61,7 @@ const CONSENSUS = 'engines/raft/consensus/';
 export const COMPOSITION_ROOTS: readonly string[] = [
   'main.ts',
   'embedded.ts',
+  'backends.ts',
   'http-ports.ts',
   'recovery.ts',
   'software-version.ts',

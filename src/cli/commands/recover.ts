@@ -17,7 +17,7 @@ export function addRecoverCommand(program: Command, parts: ProgramParts): void {
   const command = program
     .command('recover')
     .description('Check the data directory of a stopped node, and repair it.')
-    .requiredOption('--data-dir <directory>', 'data directory of the node')
+    .requiredOption('--data-dir <directory>', 'data directory of the node; a node on PostgreSQL has none')
     .option('--accept-loss', 'repair the directory and give up the lost data')
     .option(
       '--force-new-cluster',
@@ -48,6 +48,8 @@ Stop the node first. Without --accept-loss this command changes nothing. Copy
 the directory before you add that option.
 In a cluster, a node replaces damaged data from the other nodes by itself.
 --accept-loss is then refused, unless you add --force-new-cluster.
+A node on PostgreSQL has nothing to recover: repair or restore the database,
+or run \`ringfold restore\` into a new schema.
 See docs/reference/recovery.md.
 Exit code 6: the directory is damaged and was not repaired.`;
 

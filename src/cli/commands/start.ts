@@ -45,6 +45,7 @@ Examples:
   $ ringfold start --data-dir /var/lib/ringfold --listen 127.0.0.1:7500
   $ ringfold start --ephemeral --model ./my-model.ts
   $ ringfold start --data-dir ./b --listen 127.0.0.1:7410 --join 127.0.0.1:7403
+  $ ringfold start --postgres postgres://shop@localhost/shop
 
 A flag takes precedence over an environment variable, and a variable over the
 file.`;
@@ -128,7 +129,9 @@ async function warnOfDamage({ notes, colours }: Session, node: RunningNode): Pro
   );
   await notes.prose(
     `${colours.red('warning:')} these partitions are damaged and not served:\n${partitions.join('')}` +
-      `Stop the node and run: ringfold recover --data-dir ${node.dataDirectory}`,
+      (node.database === undefined
+        ? `Stop the node and run: ringfold recover --data-dir ${node.dataDirectory}`
+        : 'Restore the database, or a backup into a new schema.'),
   );
 }
 

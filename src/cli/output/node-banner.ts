@@ -25,7 +25,7 @@ export function nodeJson(node: RunningNode): string {
     ...{ nodeId, clusterId: clusterId || null, dataDirectory: dataDirectory ?? null },
     // A node that is still joining does not know the cluster's count.
     partitionCount: clusterId === '' ? null : partitionCount,
-    ...{ quarantined, pid: process.pid },
+    ...{ database: node.database, quarantined, pid: process.pid },
   });
 }
 
@@ -54,8 +54,12 @@ function facts({ colours }: Session, node: RunningNode, join: readonly string[])
     ...(node.httpUrl === undefined ? [] : [['HTTP API', cyan(node.httpUrl)]]),
     ...(consoleUrl === undefined ? [] : [['console', cyan(consoleUrl)]]),
     ['monitoring', cyan(`http://${node.metricsAddress}/metrics`)],
-    ['gossip', `${cyan(node.gossipAddress)} (UDP)`],
-    ['data', node.dataDirectory ?? 'in memory, lost when the node stops'],
+    ...(node.database === undefined
+      ? [
+          ['gossip', `${cyan(node.gossipAddress)} (UDP)`],
+          ['data', node.dataDirectory ?? 'in memory, lost when the node stops'],
+        ]
+      : [['data', `PostgreSQL at ${printable(node.database)}`]]),
     ...(isMember
       ? [['partitions', String(node.partitionCount)]]
       : join.map((seed, at) => [at === 0 ? 'joins' : '', printable(seed)])),
@@ -89,6 +93,8 @@ function suggestions(
       'To add a node on this machine:',
       `  ${shellCommand(ringfold, anotherNode(node, place, config.model))}`,
     );
+  else if (node.database !== undefined)
+    lines.push('', 'To add a node, start it with the same database and another --listen address.');
   return lines.join('\n');
 }
 

@@ -38,6 +38,8 @@ export type FindingKind =
   | 'consumer_lagging'
   | 'consumer_parked'
   | 'ports_unprotected'
+  | 'database_unavailable'
+  | 'database_unsafe'
   | 'upgrade_waits';
 
 /** With fewer members the loss of any one is the loss of a majority. */
@@ -46,6 +48,7 @@ const TOLERANT_MEMBERS_MIN = 3;
 /** Returns the cluster's problems, followed by its warnings. */
 export function findingsOf(status: ClusterStatus, idOf: (nodeId: string) => string): Finding[] {
   const outages = withoutMajority(status);
+  const isOnDatabase = databaseOf(status) !== undefined;
   const found = [
     ...outages,
     ...leaderless(status),
@@ -55,8 +58,8 @@ export function findingsOf(status: ClusterStatus, idOf: (nodeId: string) => stri
     ...models(status, idOf),
     ...derived(status),
     ...consumerFindings(status),
-    ...voters(status),
-    ...(outages.length === 0 ? tolerance(status) : []),
+    ...(isOnDatabase ? database(status, idOf) : voters(status)),
+    ...(outages.length === 0 && !isOnDatabase ? tolerance(status) : []),
     ...ports(status, idOf),
     ...upgrades(status),
   ];
@@ -200,6 +203,36 @@ function tolerance({ members, replicationFactor }: ClusterStatus): Finding[] {
   if (possible >= replicationFactor) return [];
   const message = `${possible} voters instead of ${replicationFactor} in each partition: add more nodes`;
   return [{ severity: 'warning', kind: 'too_few_nodes', message }];
+}
+
+/** Where the nodes keep their data, if that is PostgreSQL. */
+export function databaseOf({ members }: ClusterStatus): string | undefined {
+  return members.find(({ node }) => node?.database)?.node?.database?.location;
+}
+
+/** The database replicates the data, so one more node is enough to survive a failure. */
+function database({ members }: ClusterStatus, idOf: (nodeId: string) => string): Finding[] {
+  const failing = members.filter(({ node }) => node?.database?.problem);
+  const problems = [...groupBy(failing, ({ node }) => node!.database!.problem)].map(
+    ([problem, of]): Finding => {
+      const ids = of.map(({ member }) => idOf(member.nodeId)).join(', ');
+      const message = `${of.length === 1 ? 'node' : 'nodes'} ${ids} cannot use ${problem}`;
+      return { severity: 'problem', kind: 'database_unavailable', message };
+    },
+  );
+  const warnings = [...new Set(members.flatMap(({ node }) => node?.database?.warnings ?? []))].map(
+    (warning): Finding => ({
+      severity: 'warning',
+      kind: 'database_unsafe',
+      message: `PostgreSQL: ${warning}`,
+    }),
+  );
+  if (members.filter(isThere).length === 1) {
+    const message =
+      'there is only one node. If it fails, nobody answers. Start another one with the same --postgres';
+    warnings.push({ severity: 'warning', kind: 'no_tolerance', message });
+  }
+  return [...problems, ...warnings];
 }
 
 function models({ members }: ClusterStatus, idOf: (nodeId: string) => string): Finding[] {

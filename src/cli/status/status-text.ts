@@ -8,7 +8,7 @@ import { wrapWords } from '../../lib/wrap-words.js';
 import type { Session } from '../../tools/terminal/session.js';
 import { type Column, renderTable } from '../output/table.js';
 import type { ClusterStatus, MemberStatusView } from './cluster-status.js';
-import { type Finding, isDegraded } from './findings.js';
+import { databaseOf, type Finding, isDegraded } from './findings.js';
 import { numberRanges } from './number-ranges.js';
 import { partitionGroups } from './partition-groups.js';
 import { shortIds } from './short-ids.js';
@@ -31,6 +31,8 @@ export function statusText(
   if (findings.length > 0)
     sections.push(findings.map((finding) => findingText(finding, colours, columnsMax)).join('\n'));
   sections.push(memberTable(status, shown, colours), partitionTable(status, shown, colours));
+  const database = databaseOf(status);
+  if (database !== undefined) sections.push(`data: PostgreSQL at ${printable(database)}`);
   // An older cluster does not know of its backups.
   if (status.featureLevel >= FEATURE_LEVELS.rowBackups) sections.push(backupText(status));
   return sections.join('\n\n');

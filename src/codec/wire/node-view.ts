@@ -1,4 +1,10 @@
-import type { ConsumerProgress, DerivedStatus, NodeView, ReplicaStatus } from '../../core/cluster-admin.js';
+import type {
+  ConsumerProgress,
+  DatabaseStatus,
+  DerivedStatus,
+  NodeView,
+  ReplicaStatus,
+} from '../../core/cluster-admin.js';
 import { ringfold } from '../generated/messages.js';
 import { coding } from '../method.js';
 import { describeNodeRequestFromWire, describeNodeRequestToWire } from './admin-requests.js';
@@ -24,6 +30,7 @@ function nodeViewToWire(view: NodeView): ringfold.v1.IDescribeNodeResponse {
     derived: view.derived as DerivedStatus[],
     portsLack: view.portsLack?.slice(),
     consumers: view.consumers?.slice(),
+    database: view.database && { ...view.database, warnings: view.database.warnings.slice() },
   };
 }
 
@@ -37,7 +44,13 @@ function nodeViewFromWire(message: ringfold.v1.DescribeNodeResponse): NodeView {
     derived: message.derived.map(derivedStatusFromWire),
     ...(message.portsLack.length > 0 && { portsLack: message.portsLack }),
     ...(message.consumers.length > 0 && { consumers: message.consumers.map(consumerProgressFromWire) }),
+    ...(message.database && { database: databaseStatusFromWire(message.database) }),
   };
+}
+
+function databaseStatusFromWire(message: ringfold.v1.IDatabaseStatus): DatabaseStatus {
+  const { location, problem, warnings } = message as ringfold.v1.DatabaseStatus;
+  return { location, problem, warnings };
 }
 
 function consumerProgressFromWire(message: ringfold.v1.IConsumerProgress): ConsumerProgress {

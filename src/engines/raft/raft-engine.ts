@@ -11,6 +11,7 @@ import type { Membership } from '../../ports/membership.js';
 import type { Metrics } from '../../ports/metrics.js';
 import type { PeerTransport } from '../../ports/peer-transport.js';
 import { Ticker } from '../../ports/ticker.js';
+import { commitMeter } from '../engine-metrics.js';
 import { ClusterMembership } from './cluster/cluster-membership.js';
 import { ClusterProposals } from './cluster/cluster-proposals.js';
 import { ClusterState } from './cluster/cluster-state.js';
@@ -38,7 +39,7 @@ import { OpeningReplicas } from './replica/opening-replicas.js';
 import { PartitionMachine } from './replica/partition-machine.js';
 import type { Replica } from './replica/replica.js';
 import { SlotRegistry } from './replica/slot-registry.js';
-import { commitMeter, type RaftNumbers, reportRaft } from './report-raft.js';
+import { type RaftNumbers, reportRaft } from './report-raft.js';
 import { PartitionGrowth, pollIntervalMs } from './split/partition-growth.js';
 import { COPY_QUESTION, PartitionSplitter } from './split/partition-splitter.js';
 

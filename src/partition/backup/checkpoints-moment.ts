@@ -15,14 +15,14 @@ import {
 } from '../../core/stream/checkpoints-chunk.js';
 import { inheritCursor } from '../../core/stream/inherited-cursor.js';
 import { asBuffer } from '../../lib/bytes.js';
-import type { Row, RowScan, Storage } from '../../ports/storage.js';
+import type { PartitionStorage, Row, RowScan } from '../../ports/storage.js';
 import { consumerOf, fingerprintOf, settingsOf } from '../consumers/consumer-checkpoints.js';
 import { customerAddress, parseDerivedKey, parseTruncationVersionKey, type SlotKeys } from '../rows/keys.js';
-import type { KindsWhere } from '../rows/row-kinds.js';
+import type { KindsWhere, RowKind } from '../rows/row-kinds.js';
 import { customerOfTotal, customersNamedBy, withoutCustomers } from './checkpoints-section.js';
 
 export interface CheckpointsMomentOptions {
-  storage: Storage;
+  storage: PartitionStorage;
   keys: SlotKeys;
   /** The partition's range at the moment. */
   range: KeyRange;
@@ -56,11 +56,8 @@ export class CheckpointsMoment {
     this.range = range;
     this.checkpoints = new Map(records.map((record) => [record.number, portable(record, options)]));
     if (records.length === 0) return;
-    this.scans = {
-      cutVersion: storage.scan(keys.all('cutVersion')),
-      customerKeys: storage.scan(keys.all('customerKeys')),
-      total: storage.scan(keys.all('total')),
-    };
+    const open = (kind: RowKind) => storage.scan(keys.all(kind), { isOfOneMoment: true });
+    this.scans = { cutVersion: open('cutVersion'), customerKeys: open('customerKeys'), total: open('total') };
   }
 
   get hasConsumers(): boolean {

@@ -1,5 +1,5 @@
 import type { KeyRange } from '../../core/key-range.js';
-import type { RowScan, Storage } from '../../ports/storage.js';
+import type { PartitionStorage, RowScan } from '../../ports/storage.js';
 import { hashOf, type SlotKeys } from '../rows/keys.js';
 import { BACKUP_ROW_KINDS, type BackupRowKind } from '../rows/row-kinds.js';
 import type { BackupRow } from './backup-rows.js';
@@ -11,9 +11,11 @@ const ROWS_PER_PAGE = 256;
 export class MomentRows {
   private readonly scans: KindScan[] = [];
 
-  constructor(storage: Storage, keys: SlotKeys, range: KeyRange) {
+  constructor(storage: PartitionStorage, keys: SlotKeys, range: KeyRange) {
     for (const kind of BACKUP_ROW_KINDS)
-      this.scans.push(new KindScan(kind, keys, storage.scan(keys.ofHashes(kind, range))));
+      this.scans.push(
+        new KindScan(kind, keys, storage.scan(keys.ofHashes(kind, range), { isOfOneMoment: true })),
+      );
   }
 
   /** Yields the rows that can be merged without another read. Includes removed rows that are still on disk. */

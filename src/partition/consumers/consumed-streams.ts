@@ -8,8 +8,9 @@ import type { TotalChange } from '../../core/stream/log-entry.js';
 import { asBuffer } from '../../lib/bytes.js';
 import { parseDerivedKey } from '../rows/keys.js';
 import type { PartitionScope, Row } from '../scope.js';
+import { type HeldStream, HeldStreams } from './held-streams.js';
 import type { SavedPosition } from './saved-position.js';
-import { isGone, removedAtIndex, type StreamName } from './stream-reads.js';
+import { idOf, isGone, removedAtIndex, type StreamName } from './stream-reads.js';
 
 /** A change of a stream's row that is not durable yet. */
 interface StreamChange extends StreamName {
@@ -20,6 +21,7 @@ interface StreamChange extends StreamName {
   /** The applied index when the change was computed. */
   derivedAtIndex: number;
   readonly onWritten: OnDecided[];
+  readonly rows: HeldStream | undefined;
 }
 
 /** `removed`: the stream was removed, so nothing is stored. `unknown`: the run has ended. */
@@ -32,15 +34,16 @@ const CHANGE_OVERHEAD_BYTES = 64;
 
 /** A consumer's row for each stream of a partition, including changes that are not durable yet. */
 export class ConsumedStreams {
+  /** A stream must be held while it is read or changed. */
+  readonly held: HeldStreams;
   private readonly scope: PartitionScope;
-  private readonly saved: SavedPosition;
   private readonly changed = new Map<string, StreamChange>();
   private isClosed = false;
   private readonly underWay = new Map<string, StreamChange & { value: Uint8Array | undefined }>();
 
   constructor(scope: PartitionScope, saved: SavedPosition) {
     this.scope = scope;
-    this.saved = saved;
+    this.held = new HeldStreams(scope, saved);
   }
 
   get hasChanges(): boolean {
@@ -76,10 +79,10 @@ export class ConsumedStreams {
       return;
     }
     const id = idOf(name);
-    const onWritten = this.changed.get(id)?.onWritten ?? [];
+    const { onWritten = [], rows = this.held.hold(name) } = this.changed.get(id) ?? {};
     if (onDecided !== undefined) onWritten.push(onDecided);
     const { customerId, aggregateType } = name;
-    this.changed.set(id, { customerId, aggregateType, stream, revision, derivedAtIndex, onWritten });
+    this.changed.set(id, { customerId, aggregateType, stream, revision, derivedAtIndex, onWritten, rows });
   }
 
   /** Takes the changes for the next entry. Call `written` when it is applied. */
@@ -106,22 +109,33 @@ export class ConsumedStreams {
   /** The entry is applied. The log has dropped the changes of streams that were removed after `derivedAtIndex`. */
   written(): void {
     for (const [id, change] of this.underWay) {
-      const { value, revision, onWritten, customerId, aggregateType } = change;
+      const { value, revision, onWritten, customerId, aggregateType, rows } = change;
       const isWritten = value === undefined || this.rowOf(change)?.equals(value) === true;
       const isDecided = isWritten || isGone(this.scope, change, revision);
       // Only now: if a read above fails, `close` must still find the change and answer its waiters.
       this.underWay.delete(id);
       if (isDecided) {
         for (const notify of onWritten) notify(isWritten ? 'written' : 'removed');
+        rows?.release();
         continue;
       }
       // The stream has returned since its removal. The change was dropped because the entry held an older one.
       const newer = this.changed.get(id);
-      if (newer !== undefined) newer.onWritten.unshift(...onWritten);
-      else {
+      if (newer !== undefined) {
+        newer.onWritten.unshift(...onWritten);
+        rows?.release();
+      } else {
         const { stream } = change;
         const derivedAtIndex = this.scope.appliedIndex;
-        this.changed.set(id, { customerId, aggregateType, stream, revision, derivedAtIndex, onWritten });
+        this.changed.set(id, {
+          customerId,
+          aggregateType,
+          stream,
+          revision,
+          derivedAtIndex,
+          onWritten,
+          rows,
+        });
       }
     }
   }
@@ -130,12 +144,13 @@ export class ConsumedStreams {
     this.isClosed = true;
     for (const { onWritten } of [...this.changed.values(), ...this.underWay.values()])
       for (const notify of onWritten) notify('unknown');
+    this.held.close();
   }
 
   private rowOf({ customerId, aggregateType }: StreamName): Buffer | undefined {
-    const { scope, saved } = this;
+    const { scope, held } = this;
     // An aggregate that the filter has just added has no checkpoint yet.
-    const record = saved.records.find((one) => one.aggregateType === aggregateType);
+    const record = held.records.find((one) => one.aggregateType === aggregateType);
     const bytes = record && scope.get(scope.keys.ofCheckpoint('total', record.number, encodeKey(customerId)));
     return bytes && asBuffer(decodeTotal(bytes).value);
   }
@@ -157,9 +172,4 @@ export async function* storedStreams(
       yield { name: { customerId, aggregateType }, row, hasMoved: !keys.has(customerHash('', customerId)) };
     }
   }
-}
-
-/** Aggregate types hold no zero byte, so the parts cannot run into each other. */
-export function idOf({ customerId, aggregateType }: StreamName): string {
-  return `${aggregateType}\0${customerId}`;
 }

@@ -3,6 +3,7 @@ import type { ConsumerSettings, DeliveryDone, DeliveryFailed } from '../../core/
 import type { RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { Cursor } from '../../core/stream/cursor.js';
+import { RowNotLoaded } from '../../ports/remote-rows.js';
 import { messageSizeBytes } from '../read/message-size.js';
 import { ConsumedStreams, storedStreams } from './consumed-streams.js';
 import type { ConsumerContext } from './consumer-context.js';
@@ -17,6 +18,8 @@ import { type Place, Window } from './window.js';
 
 /** The approximate size of the rows that one log entry saves. */
 const ENTRY_BYTES_MAX = 512 * 1024;
+/** A remote store fetches the rows of this many streams together. */
+const RESUMED_AT_ONCE = 256;
 const REST_MS_MAX = 60_000;
 /** Timers go by the wall clock, which may be set forward at any time. */
 const REST_WITH_TIMERS_MS_MAX = 500;
@@ -61,6 +64,7 @@ export class Consumption {
     let stopSaving: (() => void) | undefined;
     try {
       this.position = await saved.load();
+      if (scope.remote !== undefined) await this.streams.held.followRecords();
       this.window = new Window(this.position);
       const reader = new EventReader(this.context, saved.filter, this.position);
       const dispatcher = new Dispatcher(this.context, { saved, ledger, failures, outbox, reader });
@@ -140,7 +144,8 @@ export class Consumption {
       const error = RingfoldError.from(thrown);
       const { code } = error;
       // A failed read is the node's fault, and must not count as a failed attempt.
-      if (code === 'STORAGE_FAILED' || code === 'STORAGE_DAMAGED') this.context.pacer.fail(thrown);
+      if (code === 'STORAGE_FAILED' || code === 'STORAGE_DAMAGED' || error instanceof RowNotLoaded)
+        this.context.pacer.fail(thrown);
       onFinished(error);
     }
   }
@@ -152,7 +157,7 @@ export class Consumption {
 
   private async round(reader: EventReader, dispatcher: Dispatcher): Promise<void> {
     const { streams, saved } = this;
-    const { pacer } = this.context;
+    const { scope, pacer } = this.context;
     if (this.wantsMoreOf(reader)) await reader.read(this.admit);
     pacer.check();
     dispatcher.addDue();
@@ -161,6 +166,7 @@ export class Consumption {
     if (streams.hasChanges || saved.dueInMs(this.position) <= 0 || !areAlike(reader.filter, saved.filter)) {
       const { totals, derivedAtIndex } = streams.take(ENTRY_BYTES_MAX);
       await saved.save(this.position, reader.filter, totals, derivedAtIndex);
+      if (scope.remote !== undefined) await streams.held.followRecords();
       streams.written();
     }
     if (streams.hasChanges || this.wantsMoreOf(reader)) pacer.wake();
@@ -169,7 +175,9 @@ export class Consumption {
   /** Positions are saved at intervals. A backup must not miss the last one, or its restore repeats those events. */
   private async savePosition(): Promise<void> {
     if (this.isEnded) return;
-    const written = this.window.doneAhead.flatMap((place) => this.recordDone(place) ?? []);
+    const written = this.window.doneAhead.map((place) =>
+      this.ledger.held.during(place.event, () => this.recordDone(place)),
+    );
     if (written.length > 0 || this.saved.isOutdated)
       await Promise.all([...written, this.saved.requestSave()]);
   }
@@ -226,10 +234,18 @@ export class Consumption {
   /** Takes up the timers, retries and writes that earlier runs have left. */
   private async resumeAll(): Promise<void> {
     const { scope, pacer } = this.context;
+    let resuming: Promise<void>[] = [];
     for await (const { name, hasMoved } of storedStreams(scope, this.saved.records)) {
-      if (hasMoved) this.ledger.change(name, undefined);
-      else if (!this.streams.isChanging(name)) this.resume(name);
+      const resume = () => {
+        if (hasMoved) this.ledger.change(name, undefined);
+        else if (!this.streams.isChanging(name)) this.resume(name);
+      };
+      resuming.push(this.ledger.held.during(name, resume).catch(pacer.fail));
+      if (resuming.length < RESUMED_AT_ONCE) continue;
+      await Promise.all(resuming);
+      resuming = [];
     }
+    await Promise.all(resuming);
     pacer.wake();
   }
 
@@ -238,9 +254,8 @@ export class Consumption {
     const stream = ledger.get(name);
     ledger.tracked.update(name, stream);
     if (stream.writes.length > 0)
-      this.outbox
-        .flush(name)
-        .then(() => ledger.forgetLater(name))
+      ledger.held
+        .during(name, () => this.outbox.flush(name).then(() => ledger.forgetLater(name)))
         .catch(this.context.pacer.fail);
     else if (stream.state.length === 0) ledger.forgetLater(name);
   }

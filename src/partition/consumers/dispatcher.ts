@@ -132,6 +132,11 @@ export class Dispatcher {
     const { customerId } = lane;
     for (let item = lane.items[0]; item !== undefined; item = lane.items[0]) {
       const name = { customerId, aggregateType: ('event' in item ? item.event : item).aggregateType };
+      const loading = this.hold(lane, name);
+      if (loading !== undefined) {
+        loading.then(() => this.release(lane), pacer.fail);
+        return undefined;
+      }
       const stream = ledger.get(name);
       if (stream.writes.length > 0 || item.kind === 'due') {
         const prepared = stream.writes.length > 0 ? outbox.flush(name) : this.replaceDue(lane, name);
@@ -169,6 +174,15 @@ export class Dispatcher {
     }
     this.lanes.release(lane);
     return undefined;
+  }
+
+  /** Keeps the stream's rows readable for as long as the lane exists. Returns a promise if they must be fetched. */
+  private hold(lane: Lane, name: StreamName): Promise<void> | undefined {
+    const held = lane.held?.get(name.aggregateType) ?? this.parts.ledger.held.hold(name);
+    if (held === undefined) return undefined;
+    lane.held ??= new Map();
+    lane.held.set(name.aggregateType, held);
+    return held.loaded();
   }
 
   /** Any process gets the timers of an aggregate that the consumer has dropped. */

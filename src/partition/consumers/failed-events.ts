@@ -29,10 +29,15 @@ export class FailedEvents {
     return { waitingCount: waitingCount + this.held.size, parkedCount };
   }
 
-  /** Events that hold up the position come first. */
-  *events(): Iterable<TroubledEvent> {
-    yield* this.held.keys();
-    for (const name of this.ledger.tracked.failing()) yield* this.eventsOf(name, this.ledger.get(name));
+  /** Returns up to `countMax` events. Events that hold up the position come first. */
+  async events(countMax: number): Promise<TroubledEvent[]> {
+    const { ledger } = this;
+    const events = [...this.held.keys()];
+    const names = [...ledger.tracked.failing()];
+    const read = (name: StreamName) => ledger.held.during(name, () => this.eventsOf(name, ledger.get(name)));
+    for (let at = 0; at < names.length && events.length < countMax; at += RESOLVED_AT_ONCE)
+      events.push(...(await Promise.all(names.slice(at, at + RESOLVED_AT_ONCE).map(read))).flat());
+    return events.slice(0, countMax);
   }
 
   /** Shows a failure that cannot be stored, until the delay is over or an operator says what to do. */
@@ -75,7 +80,9 @@ export class FailedEvents {
     for (const [, end] of held) end(action);
     let count = held.length;
     for (let at = 0; at < names.length; at += RESOLVED_AT_ONCE) {
-      const changes = names.slice(at, at + RESOLVED_AT_ONCE).map((name) => this.resolveStream(action, name));
+      const changes = names
+        .slice(at, at + RESOLVED_AT_ONCE)
+        .map((name) => this.ledger.held.during(name, () => this.resolveStream(action, name)));
       for (const resolved of await Promise.all(changes)) count += resolved;
     }
     return count;

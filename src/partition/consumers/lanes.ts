@@ -1,5 +1,6 @@
 import { LIMITS } from '../../core/limits.js';
 import { Queue } from '../../lib/queue.js';
+import type { HeldStream } from './held-streams.js';
 import type { WorkItem } from './stream-progress.js';
 
 /** @limit consumer Due timers and retries held in memory, per partition. The rest wait in the store. */
@@ -17,6 +18,8 @@ export interface Lane {
   readonly items: (WorkItem | DueStream)[];
   /** Processes in a row that were lost while they had the first item. */
   losses: number;
+  /** With a remote store: the streams that its items have needed, by aggregate type. */
+  held?: Map<string, HeldStream>;
 }
 
 /** What decides which processes may get an item. A timer has no event type. */
@@ -100,8 +103,10 @@ export class Lanes {
   }
 
   release(lane: Lane): void {
-    if (lane.items.length === 0) this.lanes.delete(lane.customerId);
-    else if (lane.losses === 0) this.ready.push(lane);
+    if (lane.items.length === 0) {
+      this.lanes.delete(lane.customerId);
+      for (const stream of lane.held?.values() ?? []) stream.release();
+    } else if (lane.losses === 0) this.ready.push(lane);
     else (isSuspect(lane.losses) ? this.suspects : this.orphans).push(lane);
   }
 }

@@ -3,6 +3,7 @@ import type { Cursor } from '../../core/stream/cursor.js';
 import { Queue } from '../../lib/queue.js';
 import type { PartitionScope } from '../scope.js';
 import type { ConsumedStreams, OnDecided } from './consumed-streams.js';
+import type { HeldStreams } from './held-streams.js';
 import type { Pacer } from './pacer.js';
 import type { StreamName } from './stream-reads.js';
 import { TRACKED_STREAMS_MAX, TrackedStreams } from './tracked-streams.js';
@@ -30,6 +31,10 @@ export class Ledger {
     this.streams = streams;
     this.scope = scope;
     this.pacer = pacer;
+  }
+
+  get held(): HeldStreams {
+    return this.streams.held;
   }
 
   get(name: StreamName): ConsumedStream {
@@ -69,9 +74,12 @@ export class Ledger {
   }
 
   private forget({ name, nextRevision }: SpentRow): void {
-    const stream = this.get(name);
-    // By now the row may cover a later event, which the position has not passed.
-    if (stream.nextRevision === nextRevision && isForgettable(stream)) this.change(name, undefined);
+    const forget = () => {
+      const stream = this.get(name);
+      // By now the row may cover a later event, which the position has not passed.
+      if (stream.nextRevision === nextRevision && isForgettable(stream)) this.change(name, undefined);
+    };
+    this.held.during(name, forget).catch(this.pacer.fail);
   }
 
   private causeOf(stream: ConsumedStream | undefined): { revision: number; derivedAtIndex: number } {

@@ -1,12 +1,12 @@
 import type { WriteRequest } from '../../core/customer-store.js';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
 import { asBuffer } from '../../lib/bytes.js';
-import { idOf } from './consumed-streams.js';
 import type { ConsumerContext } from './consumer-context.js';
 import type { FailedEvents, HeldFailure } from './failed-events.js';
 import type { Ledger } from './ledger.js';
 import { originOfWrites, withoutFirstWrite, withParkedWrite } from './stream-progress.js';
 import type { StreamName } from './stream-reads.js';
+import { idOf } from './stream-reads.js';
 
 const RETRY_MS_MIN = 50;
 const RETRY_MS_MAX = 5_000;
@@ -33,7 +33,9 @@ export class Outbox {
   /** Resolves when each write of the stream is done or parked. They must be durable. */
   flush(name: StreamName): Promise<void> {
     const id = idOf(name);
-    const flushed = this.underWay.get(id) ?? this.sendAll(name).finally(() => this.underWay.delete(id));
+    const flushed =
+      this.underWay.get(id) ??
+      this.ledger.held.during(name, () => this.sendAll(name)).finally(() => this.underWay.delete(id));
     this.underWay.set(id, flushed);
     return flushed;
   }

@@ -18,6 +18,11 @@ export interface StreamName {
 const FIRST_PAGE_ROWS = 2;
 const PAGE_ROWS_MAX = 256;
 
+/** Aggregate types hold no zero byte, so the parts cannot run into each other. */
+export function idOf({ customerId, aggregateType }: StreamName): string {
+  return `${aggregateType}\0${customerId}`;
+}
+
 export function headOfStream(scope: PartitionScope, name: StreamName): StreamHead | undefined {
   return scope.head(addressOf(name), name.aggregateType);
 }
@@ -96,6 +101,6 @@ export async function firstUnreadRevision(
   return Math.max(unread, firstRevision);
 }
 
-function addressOf({ customerId }: StreamName): CustomerAddress {
+export function addressOf({ customerId }: StreamName): CustomerAddress {
   return customerAddress('', customerId, customerHash('', customerId));
 }

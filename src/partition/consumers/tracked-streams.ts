@@ -1,7 +1,7 @@
 import type { ConsumedStream } from '../../core/stream/consumed-stream.js';
 import { DueQueue } from '../../lib/due-queue.js';
-import { idOf } from './consumed-streams.js';
 import type { StreamName } from './stream-reads.js';
+import { idOf } from './stream-reads.js';
 
 /**
  * @limit consumer Streams per partition with failed events or pending timers. An event that fails or sets a timer in a

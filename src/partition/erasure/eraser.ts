@@ -2,6 +2,7 @@ import { decodeErasure, decodeFoldedState } from '../../codec/rows.js';
 import type { Digest } from '../../ports/digest.js';
 import { customerDigest, hashOf, parseDigestKey, parseStreamKey, type SlotKeys } from '../rows/keys.js';
 import { cellOf, kindsWhere, type RowKind } from '../rows/row-kinds.js';
+import { withRows } from '../rows/with-rows.js';
 import type { ByteRange, PartitionScope, Row, RowBatch } from '../scope.js';
 import type { Splitting } from '../split/splitting.js';
 import { ERASED_VALUES } from '../write/apply-append.js';
@@ -70,7 +71,13 @@ export class Eraser {
     }
     const { erasures, files } = this.deleted;
     if (!(await files.goOn(scope))) return 0;
-    await scope.write((batch) => forget(scope, erasures, batch));
+    await withRows(
+      scope,
+      () => scope.write((batch) => forget(scope, erasures, batch)),
+      (hold) => {
+        for (const { key } of erasures) hold.add(key);
+      },
+    );
     if (erasures.some(({ isOfPartition }) => isOfPartition))
       this.endedClearedAtMs = scope.clock.monotonicMs();
     this.deleted = undefined;

@@ -3,10 +3,12 @@ import { customerHash } from '../../core/hash.js';
 import type { Model } from '../../core/model/model.js';
 import type { Cursor, ScanCursor } from '../../core/stream/cursor.js';
 import { asBuffer } from '../../lib/bytes.js';
+import type { RowHold } from '../../ports/remote-rows.js';
 import { newestShape } from '../read/newest-shape.js';
 import type { PlacedCommit } from '../read/recorded-event.js';
 import { lastRowKey } from '../read/stream-reader.js';
-import { customerAddress, parseStreamKey, type StreamKeyParts } from '../rows/keys.js';
+import { type CustomerAddress, customerAddress, parseStreamKey, type StreamKeyParts } from '../rows/keys.js';
+import { expectCustomers, withRows } from '../rows/with-rows.js';
 import type { ByteRange, PartitionScope, Row } from '../scope.js';
 import { type FeedFilter, FeedStep, type FeedStepSource } from './feed-step.js';
 import { isRemoval, type TailCommit, type TailRemoval } from './packed-entries.js';
@@ -26,6 +28,8 @@ export type FeedScope = Pick<
   | 'partition'
   | 'feedStepEventsMax'
   | 'keys'
+  | 'remote'
+  | 'restoredAtIndex'
   | 'tail'
   | 'appliedIndex'
   | 'check'
@@ -150,7 +154,11 @@ export class Feed {
    * passed.
    */
   async step(): Promise<FeedStep> {
-    const step = await this.scope.read(() => (this.needsScan ? this.stepScan() : this.stepTail()));
+    const step = await withRows(
+      this.scope,
+      () => this.scope.read(() => (this.needsScan ? this.stepScan() : this.stepTail())),
+      (hold) => this.expectTailRows(hold),
+    );
     // The tail is held only until the feed has caught up, because a subscriber may follow it for years.
     if (!this.isBehind) this.close();
     return step;
@@ -194,10 +202,29 @@ export class Feed {
    * The tail keeps events that retention has dropped. The past is sent as a scan would find it, whichever of the two is
    * read. A live follower still gets every event that the tail has.
    */
-  private isCutOff({ customerId, aggregateType, firstRevision, index }: TailCommit): boolean {
+  private isCutOff(entry: TailCommit): boolean {
+    const { customerId, aggregateType, firstRevision } = entry;
+    return this.mayBeCutOff(entry) && firstRevision < (this.firstRevisionOf(customerId, aggregateType) ?? 0);
+  }
+
+  private mayBeCutOff({ aggregateType, index }: TailCommit): boolean {
     if (index > this.beganAtIndex) return false;
-    if (!this.model.aggregates.some(({ type, retain }) => type === aggregateType && retain)) return false;
-    return firstRevision < (this.firstRevisionOf(customerId, aggregateType) ?? 0);
+    return this.model.aggregates.some(({ type, retain }) => type === aggregateType && retain);
+  }
+
+  /** A step moves the position as it goes, so it must find all of its rows loaded. */
+  private expectTailRows(hold: RowHold): void {
+    const { fromIndex } = this.position;
+    if (this.needsScan || fromIndex >= this.beganAtIndex) return;
+    for (const entry of this.scope.tail.after(fromIndex, STEP_COMMITS_MAX, STEP_TAIL_BYTES_MAX))
+      if (!isRemoval(entry) && this.mayBeCutOff(entry))
+        hold.add(this.scope.keys.customer(addressOf(entry.customerId)));
+  }
+
+  /** Restored rows share one index, so an index before theirs says nothing about how many rows follow it. */
+  private get passedIndex(): number | undefined {
+    const { fromIndex } = this.position;
+    return fromIndex > 0 && fromIndex >= this.scope.restoredAtIndex ? fromIndex : undefined;
   }
 
   /** False when it has to wait for the next step. */
@@ -230,7 +257,7 @@ export class Feed {
    */
   private passWrite(commits: readonly TailCommit[], step: FeedStep): void {
     const { index, customerId } = commits[0]!;
-    const address = customerAddress('', customerId, customerHash('', customerId));
+    const address = addressOf(customerId);
     const keyOf = ({ aggregateType }: TailCommit) => this.scope.keys.commit(address, aggregateType, 0);
     const sorted = commits.toSorted((one, other) => Buffer.compare(keyOf(one), keyOf(other)));
     const lastRemoval = this.filter.removals ? PAST_ALL_REMOVALS : undefined;
@@ -257,7 +284,7 @@ export class Feed {
     const scan = this.position.scan ?? this.beginScan();
     if (this.filter.removals && !hasPassedAll(scan)) return await this.scanRemovals(scan);
     const step = new FeedStep(this.source, this.filter);
-    const reading = this.scope.scan(await this.scanRange(scan));
+    const reading = this.scope.scan(await this.scanRange(scan), { afterIndex: this.passedIndex });
     try {
       // Most of the past may be of no interest: a step that has found too little goes on for a while.
       const eventsMin = this.filter.inBulk ? BULK_EVENTS_MIN : 1;
@@ -265,7 +292,8 @@ export class Feed {
         const rows = await reading.next(passed === 0 ? STEP_COMMITS_MAX : PASSED_PAGE_ROWS);
         // A page may be short for reasons of the store; only an empty one is the end.
         if (rows.length === 0) this.endScan(scan);
-        if (rows.length === 0 || !this.passRows(rows, scan.toIndex, step)) break;
+        const pass = () => rows.length > 0 && this.passRows(rows, scan.toIndex, step);
+        if (!(await withRows(this.scope, pass, expectCustomers(this.scope, rows)))) break;
         passed += rows.length;
       }
     } finally {
@@ -314,6 +342,7 @@ export class Feed {
     };
     const rows = await this.scope.page(tombstonesAfter(this.scope.keys, lastRemoval), {
       limit: STEP_COMMITS_MAX,
+      afterIndex: this.passedIndex,
     });
     for (const row of rows) {
       for (const scanned of removalsOf(row, lastRemoval)) {
@@ -353,7 +382,7 @@ export class Feed {
     if (last === undefined) return keys.all('commit');
     // The last event may be in the middle of a commit: find the one that holds it.
     const { customerId, aggregateType, revision } = last;
-    const address = customerAddress('', customerId, customerHash('', customerId));
+    const address = addressOf(customerId);
     const holder = await lastRowKey(this.scope, keys.commits(address, aggregateType, 0, revision + 1));
     const start = holder ?? keys.commit(address, aggregateType, revision + 1);
     const all = keys.all('commit');
@@ -422,9 +451,13 @@ export class Feed {
 
   /** Undefined when nothing of the stream is left. */
   private firstRevisionOf(customerId: string, aggregateType: string): number | undefined {
-    const address = customerAddress('', customerId, customerHash('', customerId));
+    const address = addressOf(customerId);
     return this.scope.head(address, aggregateType, 'peek')?.firstRevision;
   }
+}
+
+function addressOf(customerId: string): CustomerAddress {
+  return customerAddress('', customerId, customerHash('', customerId));
 }
 
 function placedOf({ customerId, aggregateType, firstRevision, row }: TailCommit): PlacedCommit {

@@ -28,6 +28,7 @@ import {
 import { RowCursor } from '../rows/row-cursor.js';
 import type { RowKind } from '../rows/row-kinds.js';
 import type { RowReader } from '../rows/row-reader.js';
+import { fetchingCustomers, withRows } from '../rows/with-rows.js';
 import type { Row } from '../scope.js';
 import { KnownAppends } from '../write/known-appends.js';
 
@@ -77,9 +78,13 @@ export async function* exportHistories(
       appendId: NO_BYTES,
     },
   };
-  const open = (kind: Exclude<keyof ExportCursor, 'partition'>) =>
-    new RowCursor(source.rows, keys.after(kind, position[kind], rangeOf(kind)));
-  const [tombstones, values, commits] = [open('tombstone'), open('value'), open('commit')];
+  const open = (
+    kind: Exclude<keyof ExportCursor, 'partition'>,
+    from: Pick<RowReader, 'scan'> = source.rows,
+  ) => new RowCursor(from, keys.after(kind, position[kind], rangeOf(kind)));
+  const withCustomers = fetchingCustomers(source.rows);
+  const tombstones = open('tombstone');
+  const [values, commits] = [open('value', withCustomers), open('commit', withCustomers)];
   const appendIds = hasKnownAppends ? open('appendId') : undefined;
   const known = new KnownAppends(source, { lastIndex, intake }, hash ?? hashAfterSlot(position.appendId));
   const isWanted = (history: CustomerHistory) =>
@@ -108,12 +113,12 @@ export async function* exportHistories(
       position.tombstone = keys.afterSlot(row.key);
     }
     for (let row = await values.nextIf(isOfHash); row; row = await values.nextIf(isOfHash)) {
-      chunks.addValue(livingValue(source, row, customerId));
+      chunks.addValue(await withRows(source.rows, () => livingValue(source, row, customerId)));
       position.value = keys.afterSlot(row.key);
       if (chunks.isFull) yield take();
     }
     for (let row = await commits.nextIf(isOfHash); row; row = await commits.nextIf(isOfHash)) {
-      chunks.addEvents(eventsOf(source, row, lastIndex, customerId));
+      chunks.addEvents(await withRows(source.rows, () => eventsOf(source, row, lastIndex, customerId)));
       position.commit = keys.afterSlot(row.key);
       if (chunks.isFull) yield take();
     }
@@ -169,7 +174,7 @@ export async function* removedHistories(source: HistorySource, row: Row): AsyncG
   const { hash, customerDigest: digest } = parseDigestKey(row.key);
   const alive = await livingCustomer(source, hash, digest);
   const named = { customerId: alive?.customerId ?? '', customerHash: hash, customerDigest: digest };
-  const streams = alive && (source.rows.customer(alive)?.streams ?? []);
+  const streams = alive && ((await withRows(source.rows, () => source.rows.customer(alive)))?.streams ?? []);
   let isFirst = true;
   for await (const removedAppends of removedAppendsOf(
     source,
@@ -216,7 +221,8 @@ export async function* removedAppendsOf(
   for (let row = await appendIds.next(); row !== undefined; row = await appendIds.next()) {
     const { firstRevision, lastRevision, requestDigest, index } = decodeAppendRecord(row.value);
     const appendId = parseDigestKey(row.key).rest;
-    if (index > lastIndex || (alive !== undefined && isAlive(source, alive, appendId, firstRevision)))
+    if (index > lastIndex) continue;
+    if (alive && (await withRows(source.rows, () => isAlive(source, alive, appendId, firstRevision))))
       continue;
     removedAppends.push({ appendId, firstRevision, lastRevision, requestDigest });
     if (removedAppends.length < REMOVED_APPENDS_MAX) continue;

@@ -18,6 +18,7 @@ import { NO_BYTES, utf8Text } from '../../lib/bytes.js';
 import type { Digest } from '../../ports/digest.js';
 import type { PartitionCopy } from '../copy.js';
 import { type CustomerAddress, customerAddress, customerDigest } from '../rows/keys.js';
+import { withRows } from '../rows/with-rows.js';
 import type { Outcome } from '../write/outcome.js';
 import { checkStoredEvent } from '../write/prepare-append.js';
 
@@ -103,11 +104,15 @@ export async function restoreHistory(
     const offered = entries.slice(at, at + LIMITS.restoredAtATimeMax);
     const contexts = offered.map(() => options.context);
     const outcomes = acceptedOutcomes(await options.copy.log.proposeAll(offered, contexts));
-    for (const [place, outcome] of outcomes.entries()) {
-      const { commit } = offered[place]!;
-      if (commit !== undefined) checkSame(commit, outcome, options.copy, address);
-      count(outcome, commit?.commit.events.length ?? 0, result);
-    }
+    // Side by side, so that a remote store fetches the commits together.
+    await Promise.all(
+      outcomes.map(async (outcome, place) => {
+        const { commit } = offered[place]!;
+        count(outcome, commit?.commit.events.length ?? 0, result);
+        if (commit !== undefined)
+          await withRows(options.copy, () => checkSame(commit, outcome, options.copy, address));
+      }),
+    );
     at += outcomes.length;
   }
   return result;

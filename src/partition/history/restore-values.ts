@@ -4,6 +4,7 @@ import type { AppendEntry } from '../../core/stream/log-entry.js';
 import { type CustomerRecord, removedValueVersion, type Tombstone } from '../../core/stream/records.js';
 import { NO_BYTES } from '../../lib/bytes.js';
 import { type CustomerAddress, customerAddress } from '../rows/keys.js';
+import { withRows } from '../rows/with-rows.js';
 import type { RestoredCounts, RestoreOptions } from './restore-history.js';
 
 /**
@@ -23,9 +24,10 @@ export async function restoreValues(
   const propose = (entry: AppendEntry) => copy.log.propose(entry, context);
   const result = { values: 0, repeatedValues: 0, removedValues: 0, index: 0 };
   await copy.readIndex();
-  const before = rows.latestTombstone(address);
+  const tombstone = () => withRows(copy, () => rows.latestTombstone(address));
+  const before = await tombstone();
   for (const value of values) {
-    if (!revivesValues && isRemoved(value, rows.latest(address), before)) {
+    if (!revivesValues && isRemoved(value, await withRows(copy, () => rows.latest(address)), before)) {
       result.removedValues++;
       continue;
     }
@@ -38,7 +40,7 @@ export async function restoreValues(
     result.index = outcome.index;
     await copy.readIndex();
     // A removal may have come between the check and the value.
-    if (rows.latestTombstone(address)?.customerRemovedIndex === before?.customerRemovedIndex) {
+    if ((await tombstone())?.customerRemovedIndex === before?.customerRemovedIndex) {
       result.values++;
       continue;
     }

@@ -100,7 +100,8 @@ class MomentRows {
 
   constructor(scope: PartitionScope) {
     const { keys, range } = scope;
-    const open = (kind: RowKind) => new ScanCursor(scope.scan(keys.ofHashes(kind, range)), keys);
+    const open = (kind: RowKind) =>
+      new ScanCursor(scope.scan(keys.ofHashes(kind, range), { isOfOneMoment: true }), keys);
     this.customers = open('customer');
     this.commits = open('commit');
     this.values = open('value');

@@ -18,9 +18,10 @@ import type { MarkedPosition } from '../../core/stream/history-marks.js';
 import { type FoldedState, headOf } from '../../core/stream/records.js';
 import type { PartitionCopy } from '../copy.js';
 import { customerAddress } from '../rows/keys.js';
+import { withRows } from '../rows/with-rows.js';
 import { PartitionScope } from '../scope.js';
 import { movedOn } from '../split/moved-on.js';
-import { readValues } from '../values/values.js';
+import { askedHeads, readValues } from '../values/values.js';
 import { explainValue } from './explain-value.js';
 import type { Found, Lookups } from './lookup.js';
 import { newestShape } from './newest-shape.js';
@@ -71,6 +72,7 @@ export class CustomerReads {
     this.copy.checkServing();
     const barrier = this.barrierOf(request);
     const result = barrier === undefined ? this.valuesNow(request, hash, room) : undefined;
+    if (result instanceof Promise) return result.then((late) => late ?? this.values(request, hash, room));
     return result ?? this.valuesLater(request, hash, room, barrier);
   }
 
@@ -85,7 +87,7 @@ export class CustomerReads {
     const address = customerAddress('', request.customerId, hash);
     const scope = new PartitionScope(copy);
     try {
-      const head = headOf(copy.customer(address), request.aggregateType);
+      const head = headOf(await withRows(copy, () => copy.customer(address)), request.aggregateType);
       if (head === undefined) return;
       for await (const { events, lastRevision } of readStream(copy, address, head, request)) {
         this.checkHere(hash);
@@ -199,14 +201,22 @@ export class CustomerReads {
     request: GetValuesRequest,
     hash: number,
     room: AnswerRoom | undefined,
-  ): GetValuesResult | undefined {
+  ): GetValuesResult | undefined | Promise<GetValuesResult | undefined> {
     const { copy } = this;
     this.checkHere(hash);
     copy.operations++;
     room?.check();
-    const values = copy.guard(() => readValues(copy, customerAddress('', request.customerId, hash), request));
-    room?.claim(values?.reduce((sum, { value }) => sum + value.length, 0) ?? 0);
-    return values && { values, sessionToken: this.positions.sessionToken() };
+    const address = customerAddress('', request.customerId, hash);
+    const read = () => {
+      const values = copy.guard(() => readValues(copy, address, request));
+      room?.claim(values?.reduce((sum, { value }) => sum + value.length, 0) ?? 0);
+      return values && { values, sessionToken: this.positions.sessionToken() };
+    };
+    return withRows(copy, read, (hold) => {
+      if (!copy.customers.expect(address, hold) || request.namesOnly) return;
+      for (const { name } of askedHeads(copy.customer(address), request.names))
+        hold.add(copy.keys.value(address, name));
+    });
   }
 
   private async valuesLater(
@@ -219,7 +229,7 @@ export class CustomerReads {
     await barrier;
     for (;;) {
       copy.checkServing();
-      const result = this.valuesNow(request, hash, room);
+      const result = await this.valuesNow(request, hash, room);
       if (result !== undefined) return result;
       await copy.log.whenApplied(copy.log.appliedIndex + 1);
     }

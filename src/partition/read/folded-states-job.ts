@@ -3,6 +3,7 @@ import type { FoldedState } from '../../core/stream/records.js';
 import { WakeUp } from '../../lib/wake-up.js';
 import type { Job } from '../jobs.js';
 import type { CustomerAddress } from '../rows/keys.js';
+import { withRows } from '../rows/with-rows.js';
 import type { PartitionScope } from '../scope.js';
 
 interface OfferedState {
@@ -42,7 +43,14 @@ export class FoldedStatesJob implements Job {
       while (this.waiting.size === 0) await scope.sleep(Number.POSITIVE_INFINITY, this.offered);
       await scope.nextRound(GATHERING_MS);
       const taken = [...this.waiting];
-      await write(scope, [...this.waiting.values()]);
+      const states = [...this.waiting.values()];
+      await withRows(
+        scope,
+        () => write(scope, states),
+        (hold) => {
+          for (const { address } of states) hold.add(scope.keys.customer(address));
+        },
+      );
       for (const [stream, state] of taken)
         if (this.waiting.get(stream) === state) this.waiting.delete(stream);
       this.waitingBytes = [...this.waiting.values()].reduce(

@@ -5,14 +5,16 @@ import type { Aggregate } from '../../core/model/aggregate.js';
 import { isBuiltIn } from '../../core/model/built-in-versions.js';
 import { type FoldedState, headOf, type StreamHead } from '../../core/stream/records.js';
 import { utf8Text } from '../../lib/bytes.js';
+import type { RowHold } from '../../ports/remote-rows.js';
 import type { PartitionCopy } from '../copy.js';
 import { inNewestVersion, notRetained, stateBefore } from '../retention/truncated-states.js';
 import type { CacheUse } from '../rows/customer-rows.js';
 import type { CustomerAddress } from '../rows/keys.js';
+import { withRows } from '../rows/with-rows.js';
 import { CachedState, type SlotFoldCache } from './fold-cache.js';
 import type { FoldedStatesJob } from './folded-states-job.js';
 import type { PlacedCommit } from './recorded-event.js';
-import { type FoldStart, type FoldTarget, StreamFold } from './stream-fold.js';
+import { type FoldProgress, type FoldStart, type FoldTarget, StreamFold } from './stream-fold.js';
 
 /** A lookup's answer, before it becomes a GetResult. */
 export type Found =
@@ -98,6 +100,27 @@ export class Lookups {
     asOf: GetRequest['asOf'],
     attemptNumber: number,
   ): Found | Promise<Found> {
+    return withRows(
+      this.copy,
+      () => this.attemptLoaded(address, aggregate, asOf, attemptNumber),
+      (hold) => this.expectRows(address, aggregate, hold),
+    );
+  }
+
+  private expectRows(address: CustomerAddress, { type }: Aggregate, hold: RowHold): void {
+    const { customers, keys } = this.copy;
+    if (customers.expect(address, hold) && headOf(customers.published(address, 'peek'), type) === undefined)
+      customers.expectTombstone(address, hold);
+    else if (this.cache.peek(address.customerId, type) === undefined)
+      hold.add(keys.foldedState(address, type));
+  }
+
+  private attemptLoaded(
+    address: CustomerAddress,
+    aggregate: Aggregate,
+    asOf: GetRequest['asOf'],
+    attemptNumber: number,
+  ): Found | Promise<Found> {
     const head = this.head(address, aggregate, asOf === undefined ? 'fill' : 'peek');
     if (head === undefined) return this.absent(address, aggregate);
     const outside = asOf?.kind === 'revision' ? this.outsideOf(head, asOf.revision, address) : undefined;
@@ -110,7 +133,7 @@ export class Lookups {
     return this.goOn(address, aggregate, asOf, fold, head, attemptNumber, progress);
   }
 
-  /** The rest of a fold that is too long for one turn, or that met a missing commit. */
+  /** The rest of a fold that is too long for one turn, or that met a commit which is missing or not loaded. */
   private async goOn(
     address: CustomerAddress,
     aggregate: Aggregate,
@@ -118,19 +141,24 @@ export class Lookups {
     fold: StreamFold,
     head: StreamHead,
     attemptNumber: number,
-    progressSoFar: 'more' | 'missing',
+    progressSoFar: FoldProgress,
   ): Promise<Found> {
-    let progress: ReturnType<StreamFold['advance']> = progressSoFar;
-    while (progress === 'more') {
-      await new Promise<void>((resolve) => this.copy.clock.defer(resolve));
-      progress = fold.advance(COMMITS_PER_TURN);
+    let progress = progressSoFar;
+    while (progress === 'more' || progress === 'unloaded') {
+      if (progress === 'unloaded') progress = await fold.fetchAndAdvance(COMMITS_PER_TURN);
+      else {
+        await new Promise<void>((resolve) => this.copy.clock.defer(resolve));
+        progress = fold.advance(COMMITS_PER_TURN);
+      }
     }
-    const now = this.head(address, aggregate);
-    if (progress === 'done') return this.finish(address, aggregate, fold, head, asOf, now);
-    const wasRemoved = now === undefined || now.firstRevision > fold.nextRevision;
-    if (!wasRemoved || attemptNumber >= ATTEMPTS_MAX)
-      throw missingCommit(address, aggregate, fold.nextRevision);
-    return this.attempt(address, aggregate, asOf, attemptNumber + 1);
+    return withRows(this.copy, () => {
+      const now = this.head(address, aggregate);
+      if (progress === 'done') return this.finish(address, aggregate, fold, head, asOf, now);
+      const wasRemoved = now === undefined || now.firstRevision > fold.nextRevision;
+      if (!wasRemoved || attemptNumber >= ATTEMPTS_MAX)
+        throw missingCommit(address, aggregate, fold.nextRevision);
+      return this.attempt(address, aggregate, asOf, attemptNumber + 1);
+    });
   }
 
   private outsideOf(head: StreamHead, revision: number, address: CustomerAddress): Found | undefined {

@@ -4,8 +4,8 @@ import { LIMITS } from '../../core/limits.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
 import type { Commit, FoldedState } from '../../core/stream/records.js';
 import { utf8Text } from '../../lib/bytes.js';
-import type { Storage } from '../../ports/storage.js';
-import type { CustomerAddress, SlotKeys } from '../rows/keys.js';
+import type { PartitionStorage } from '../../ports/storage.js';
+import { type CustomerAddress, firstRevisionOfCommitKey, type SlotKeys } from '../rows/keys.js';
 
 /** Where a fold ends: at a revision, or before the first event recorded after a time. */
 export interface FoldTarget {
@@ -19,15 +19,18 @@ export interface FoldStart {
   from: FoldedState | undefined;
 }
 
-/** done: the target is reached. more: call again. missing: a commit that should be there is not. */
-export type FoldProgress = 'done' | 'more' | 'missing';
+/**
+ * done: the target is reached. more: call again. missing: a commit that should be there is not. unloaded: call
+ * `fetchAndAdvance`.
+ */
+export type FoldProgress = 'done' | 'more' | 'missing' | 'unloaded';
 
 /**
  * Folds the commits of one stream, some at a time. Commits are read by their keys: revisions have no gaps, so each
  * commit gives the key of the next, and a missing one is noticed.
  */
 export class StreamFold {
-  private readonly storage: Storage;
+  private readonly storage: PartitionStorage;
   private readonly keys: SlotKeys;
   private readonly address: CustomerAddress;
   private readonly aggregate: Aggregate;
@@ -42,7 +45,7 @@ export class StreamFold {
   foldedEvents = 0;
 
   constructor(
-    source: { storage: Storage; keys: SlotKeys },
+    source: { storage: PartitionStorage; keys: SlotKeys },
     address: CustomerAddress,
     aggregate: Aggregate,
     start: FoldStart,
@@ -65,13 +68,33 @@ export class StreamFold {
       if (this.nextRevision > this.target.lastRevision) return 'done';
       this.key ??= this.keys.commit(this.address, this.aggregate.type, this.nextRevision);
       this.keys.moveCommit(this.key, this.nextRevision);
+      if (this.storage.remote?.isLoaded(this.key) === false) return 'unloaded';
       const row = this.storage.getSync(this.key);
       if (row === undefined) return 'missing';
-      const commit = decodeCommit(row);
-      if (commit.recordedAtMs > this.target.recordedAtMsMax) return 'done';
-      this.add(commit);
+      if (!this.addIfInTime(row)) return 'done';
     }
     return this.nextRevision > this.target.lastRevision ? 'done' : 'more';
+  }
+
+  /** As `advance`, with one scan of a remote store. */
+  async fetchAndAdvance(commitsMax: number): Promise<FoldProgress> {
+    const { keys, address, aggregate, target } = this;
+    const range = keys.commits(address, aggregate.type, this.nextRevision, target.lastRevision + 1);
+    const scan = this.storage.scan(range, { limit: commitsMax });
+    const rows = await scan.next(commitsMax).finally(() => scan.close());
+    if (rows.length === 0) return 'missing';
+    for (const { key, value } of rows) {
+      if (firstRevisionOfCommitKey(key) !== this.nextRevision) return 'missing';
+      if (!this.addIfInTime(value)) return 'done';
+    }
+    return this.nextRevision > target.lastRevision ? 'done' : 'more';
+  }
+
+  private addIfInTime(row: Uint8Array): boolean {
+    const commit = decodeCommit(row);
+    if (commit.recordedAtMs > this.target.recordedAtMsMax) return false;
+    this.add(commit);
+    return true;
   }
 
   /** There was nothing to begin with, and no event. */

@@ -6,6 +6,7 @@ import type { ByteRange, Row } from '../../ports/storage.js';
 import { notRetained, stateBefore } from '../retention/truncated-states.js';
 import { type CustomerAddress, parseStreamKey } from '../rows/keys.js';
 import type { RowReader } from '../rows/row-reader.js';
+import { withRows } from '../rows/with-rows.js';
 import { messageSizeBytes } from './message-size.js';
 import { recordedEvent } from './recorded-event.js';
 
@@ -27,7 +28,7 @@ export async function* readStream(
   head: StreamHead,
   request: ReadRequest,
 ): AsyncGenerator<ReadBatch> {
-  checkRetained(source, address, head, request);
+  await withRows(source, () => checkRetained(source, address, head, request));
   const reverse = request.direction === 'backwards';
   const { lastRevision } = head;
   let next = firstRevision(request, head);
@@ -37,7 +38,7 @@ export async function* readStream(
     const range = await rangeFrom(source, address, head, next, reverse);
     const rows = await readRows(source, range, reverse, Math.min(left, ROWS_PER_BATCH));
     const batch = firstOf(eventsOf(rows, next, reverse).slice(0, left));
-    checkNoGap(batch, next, source, address, head, reverse);
+    await withRows(source, () => checkNoGap(batch, next, source, address, head, reverse));
     yield { events: batch, lastRevision };
     left -= batch.length;
     next = batch.at(-1)!.revision + (reverse ? -1 : 1);

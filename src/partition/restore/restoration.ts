@@ -1,11 +1,11 @@
 import { decodeRestoration, encodeRestoration } from '../../codec/restoration.js';
 import { RingfoldError } from '../../core/errors.js';
 import { NEVER_RESTORED, type RestorationRecord } from '../../core/stream/restoration.js';
-import type { RowBatch, Storage } from '../../ports/storage.js';
+import type { PartitionStorage, RowBatch } from '../../ports/storage.js';
 import type { SlotKeys } from '../rows/keys.js';
 
 export interface RestorationOptions {
-  storage: Storage;
+  storage: PartitionStorage;
   keys: SlotKeys;
   /** The last restore that this node knows to be finished, so that its accounts are in force here. */
   finishedRestoreId: () => string | undefined;

@@ -24,6 +24,7 @@ import { customerOfTotal } from '../backup/checkpoints-section.js';
 import { consumerOf } from '../consumers/consumer-checkpoints.js';
 import type { PartitionCopy } from '../copy.js';
 import { customerAddress } from '../rows/keys.js';
+import { withRows } from '../rows/with-rows.js';
 import { idOf } from '../views/derive-step.js';
 import { checkDerivedRows, checkedCheckpointsChunk, outOfOrder } from './check-checkpoints.js';
 import { mergedTotal } from './merged-total.js';
@@ -84,13 +85,22 @@ export class RestoredCheckpoints {
     propose: Propose,
   ): Promise<void> {
     const streamOf = (customerId: string) => this.restoredStream(customerId, record, chunk.asOfIndex);
-    const customers = chunk.customers
-      .filter(({ customerId }) => streamOf(customerId) !== undefined)
-      .map((row) => ({ ...row, areAdded: false }));
-    const totals = chunk.totals.flatMap((row) => {
-      const head = streamOf(customerOfTotal(row));
-      if (head === undefined) return [];
-      return consumerOf(record) === undefined ? row : withinStream(row, head);
+    const restoredRows = () => ({
+      customers: chunk.customers
+        .filter(({ customerId }) => streamOf(customerId) !== undefined)
+        .map((row) => ({ ...row, areAdded: false })),
+      totals: chunk.totals.flatMap((row) => {
+        const head = streamOf(customerOfTotal(row));
+        if (head === undefined) return [];
+        return consumerOf(record) === undefined ? row : withinStream(row, head);
+      }),
+    });
+    const { customers, totals } = await withRows(this.copy, restoredRows, (hold) => {
+      for (const id of [
+        ...chunk.customers.map((row) => row.customerId),
+        ...chunk.totals.map(customerOfTotal),
+      ])
+        hold.add(this.copy.keys.customer(customerAddress('', id, customerHash('', id))));
     });
     if (customers.length + totals.length === 0) return;
     await propose({ keepers: [changeOf(record, { customers, totals })], cursor: record.cursor, dropped: [] });
@@ -127,16 +137,24 @@ export class RestoredCheckpoints {
       const record = this.recordOf(keeperId);
       const taken = record.counter - 1;
       if (taken < totalsBefore) throw outOfOrder(`comes before earlier totals of ${keeperId}`);
-      const merged: KeyedTotal[] = [];
-      let sizeBytes = 0;
-      for (const total of totals.slice(taken - totalsBefore)) {
-        const row = checkpoints.latestRow(keys.ofCheckpoint('total', record.number, total.key));
-        const next =
-          row === undefined ? total : mergedTotal(decodeTotal(row), total, projection, clock.nowMs());
-        merged.push(next);
-        sizeBytes += derivedRowBytes(next);
-        if (sizeBytes >= 2 * CHECKPOINTS_CHUNK_BYTES) break;
-      }
+      const left = totals.slice(taken - totalsBefore);
+      const rowKeyOf = ({ key }: KeyedTotal) => keys.ofCheckpoint('total', record.number, key);
+      const mergeSome = () => {
+        const some: KeyedTotal[] = [];
+        let sizeBytes = 0;
+        for (const total of left) {
+          const row = checkpoints.latestRow(rowKeyOf(total));
+          const next =
+            row === undefined ? total : mergedTotal(decodeTotal(row), total, projection, clock.nowMs());
+          some.push(next);
+          sizeBytes += derivedRowBytes(next);
+          if (sizeBytes >= 2 * CHECKPOINTS_CHUNK_BYTES) break;
+        }
+        return some;
+      };
+      const merged = await withRows(this.copy, mergeSome, (hold) => {
+        for (const total of left) hold.add(rowKeyOf(total));
+      });
       if (merged.length === 0) return;
       const change = changeOf(record, { counter: taken + merged.length, totals: merged });
       await propose({ keepers: [change], cursor: record.cursor, dropped: [] });

@@ -6,6 +6,7 @@ import { utf8Text } from '../../lib/bytes.js';
 import type { RestoreOptions } from '../history/restore-history.js';
 import { customerAddress } from '../rows/keys.js';
 import type { RowReader } from '../rows/row-reader.js';
+import { withRows } from '../rows/with-rows.js';
 import { inNewestVersion, stateBefore } from './truncated-states.js';
 
 /**
@@ -18,19 +19,30 @@ export async function* withStatesBefore(
 ): AsyncGenerator<ExportChunk> {
   let last: RecordedEvent | undefined;
   for await (const chunk of chunks) {
-    const customers = chunk.customers.map((history) => {
-      let hasTruncation = false;
-      const events = history.events.map((event) => {
-        const cut = isNext(last, event) ? undefined : truncateBefore(source, history, event);
-        if (cut !== undefined && last !== undefined && isOfSame(last, event)) throw truncatedMeanwhile(event);
-        last = event;
-        hasTruncation ||= cut !== undefined;
-        return cut === undefined ? event : withState(event, cut);
-      });
-      return hasTruncation ? { ...history, events } : history;
-    });
+    const customers = await withRows(source, () => completed(source, chunk.customers, last));
+    last = customers.findLast(({ events }) => events.length > 0)?.events.at(-1) ?? last;
     yield { ...chunk, customers };
   }
+}
+
+/** @param before the last event of earlier chunks */
+function completed(
+  source: RowReader,
+  histories: readonly CustomerHistory[],
+  before: RecordedEvent | undefined,
+): CustomerHistory[] {
+  let last = before;
+  return histories.map((history) => {
+    let hasTruncation = false;
+    const events = history.events.map((event) => {
+      const cut = isNext(last, event) ? undefined : truncateBefore(source, history, event);
+      if (cut !== undefined && last !== undefined && isOfSame(last, event)) throw truncatedMeanwhile(event);
+      last = event;
+      hasTruncation ||= cut !== undefined;
+      return cut === undefined ? event : withState(event, cut);
+    });
+    return hasTruncation ? { ...history, events } : history;
+  });
 }
 
 function isNext(last: RecordedEvent | undefined, event: RecordedEvent): boolean {

@@ -23,6 +23,7 @@ import {
   parseCustomerKey,
   parseStreamKey,
 } from '../rows/keys.js';
+import { withRows } from '../rows/with-rows.js';
 import type { PartitionScope } from '../scope.js';
 import { idOf } from '../views/derive-step.js';
 
@@ -173,23 +174,25 @@ export class RetentionJob implements Job {
       const { space, customerId } = parseCustomerKey(key)!;
       const address = customerAddress(space, customerId, hashOf(key));
       for (const head of decodeCustomerRecord(value).streams)
-        if (this.byType.has(head.aggregateType) && this.hasTooMuch(scope, address, head, nowMs))
+        if (this.byType.has(head.aggregateType) && (await this.hasTooMuch(scope, address, head, nowMs)))
           this.queue(address, head.aggregateType);
     }
     this.sweptTo = rows.length < limit ? undefined : keys.afterSlot(rows.at(-1)!.key);
   }
 
-  private hasTooMuch(
+  private async hasTooMuch(
     scope: PartitionScope,
     address: CustomerAddress,
     head: StreamHead,
     nowMs: number,
-  ): boolean {
+  ): Promise<boolean> {
     const { aggregateType, firstRevision, lastRevision } = head;
     const retain = this.byType.get(aggregateType)!;
     if ('maxCount' in retain)
       return lastRevision - firstRevision + 1 >= retain.maxCount + slackOf(retain.maxCount);
-    const row = scope.get(scope.keys.commit(address, aggregateType, firstRevision));
+    const row = await withRows(scope, () =>
+      scope.get(scope.keys.commit(address, aggregateType, firstRevision)),
+    );
     // The row is missing if the stream was truncated or removed just now.
     return row !== undefined && decodeCommit(row).recordedAtMs < nowMs - retain.maxAgeMs * (1 + SLACK);
   }
@@ -202,8 +205,8 @@ export class RetentionJob implements Job {
     nowMs: number,
   ): Promise<boolean> {
     const { model, truncationIntervalMs = TRUNCATION_INTERVAL_MS } = this.environment;
-    const head = scope.head(address, aggregateType);
-    if (head === undefined || !this.hasTooMuch(scope, address, head, nowMs)) return true;
+    const head = await withRows(scope, () => scope.head(address, aggregateType));
+    if (head === undefined || !(await this.hasTooMuch(scope, address, head, nowMs))) return true;
     // A round that finds nothing to truncate must not delay the next one.
     this.nextRoundAtMs = scope.clock.monotonicMs() + truncationIntervalMs;
     const first = await this.firstToStay(scope, address, head, nowMs);
@@ -211,7 +214,8 @@ export class RetentionJob implements Job {
     const { firstRevision } = first;
     const countedIndex = first.index - 1;
     if (!(await this.isCounted(scope, aggregateType, countedIndex, first.recordedAtMs, nowMs))) return false;
-    if (this.isAwaited(scope, address, aggregateType, firstRevision)) return false;
+    if (await withRows(scope, () => this.isAwaited(scope, address, aggregateType, firstRevision)))
+      return false;
 
     const found = await scope.read(() =>
       this.lookups.find(address, model.aggregate(aggregateType), {

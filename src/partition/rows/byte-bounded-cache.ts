@@ -4,8 +4,8 @@ import { LRUCache } from 'lru-cache';
 const NULL = {};
 
 /** Keeps the most recently used values, up to `sizeBytesMax` by the sizes that `set` is given. */
-export class ByteBoundedCache<Value extends object | null> {
-  private readonly entries: LRUCache<string, object>;
+export class ByteBoundedCache<Value extends object | string | null> {
+  private readonly entries: LRUCache<string, object | string>;
 
   constructor(sizeBytesMax: number) {
     this.entries = new LRUCache({ maxSize: Math.max(1, sizeBytesMax) });

@@ -2,7 +2,7 @@ import { decodeCheckpoints, encodeCheckpoints } from '../../codec/derived-rows.j
 import { type CheckpointRecord, type Checkpoints, NO_CHECKPOINTS } from '../../core/stream/checkpoints.js';
 import { latin1Text } from '../../lib/bytes.js';
 import type { Cancel } from '../../ports/clock.js';
-import type { RowBatch, Storage } from '../../ports/storage.js';
+import type { PartitionStorage, RowBatch } from '../../ports/storage.js';
 import type { SlotKeys } from './keys.js';
 
 /** Rows that were put and are not durable yet, by key. Null stands for a deletion. */
@@ -22,7 +22,7 @@ class StagedRows {
  * durable yet: the rows in the batch under way, and the rows for the next one.
  */
 export class CheckpointRows {
-  private readonly storage: Storage;
+  private readonly storage: PartitionStorage;
   private readonly keys: SlotKeys;
   private staged = new StagedRows();
   private sealed = new StagedRows();
@@ -31,7 +31,7 @@ export class CheckpointRows {
   /** There may be rows of dropped views or consumers. */
   hasDropped = true;
 
-  constructor(storage: Storage, keys: SlotKeys) {
+  constructor(storage: PartitionStorage, keys: SlotKeys) {
     this.storage = storage;
     this.keys = keys;
   }

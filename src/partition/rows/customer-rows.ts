@@ -12,10 +12,11 @@ import { APPEND_ID_BYTES } from '../../core/limits.js';
 import type { RestoredRow, ValueWrite } from '../../core/stream/log-entry.js';
 import type { AppendRecord, CustomerRecord, Tombstone, ValueHead } from '../../core/stream/records.js';
 import { assert } from '../../lib/assert.js';
-import { latin1Text, NO_BYTES } from '../../lib/bytes.js';
+import { asBuffer, latin1Text, NO_BYTES } from '../../lib/bytes.js';
 import { Scratch } from '../../lib/scratch.js';
 import type { Digest } from '../../ports/digest.js';
-import type { RowBatch, Storage } from '../../ports/storage.js';
+import type { RowHold } from '../../ports/remote-rows.js';
+import type { PartitionStorage, RowBatch } from '../../ports/storage.js';
 import type { TailCommit } from '../feed/packed-entries.js';
 import { ValueVersions } from '../values/value-versions.js';
 import { AppendIdTimes } from '../write/append-id-times.js';
@@ -97,7 +98,7 @@ class StagedRows {
  */
 export class CustomerRows {
   readonly versions: ValueVersions;
-  private readonly storage: Storage;
+  private readonly storage: PartitionStorage;
   private readonly keys: SlotKeys;
   private readonly digest: Digest;
   private readonly cache: CustomerRecordCache;
@@ -105,7 +106,7 @@ export class CustomerRows {
   private sealed = new StagedRows();
   private appendIds = new AppendIdTimes(undefined);
 
-  constructor(storage: Storage, keys: SlotKeys, digest: Digest, cache: CustomerRecordCache) {
+  constructor(storage: PartitionStorage, keys: SlotKeys, digest: Digest, cache: CustomerRecordCache) {
     this.storage = storage;
     this.keys = keys;
     this.digest = digest;
@@ -161,6 +162,31 @@ export class CustomerRows {
     if (known !== undefined) return known;
     const row = this.latestRow(this.keys.tombstone(address.hash, this.digestOf(address)));
     return row === undefined ? undefined : decodeTombstone(row);
+  }
+
+  /** Whether `latest` and `published` can read the customer now. */
+  isLoaded(address: CustomerAddress): boolean {
+    const { remote } = this.storage;
+    return remote === undefined || this.isCached(address) || remote.isLoaded(this.keys.customer(address));
+  }
+
+  /** For a remote store: holds the customer's row unless it is cached. Returns whether it can be read now. */
+  expect(address: CustomerAddress, hold: RowHold): boolean {
+    return this.isCached(address) || hold.add(this.keys.customer(address));
+  }
+
+  private isCached({ customerId }: CustomerAddress): boolean {
+    if (this.staged.hasRestored || this.sealed.hasRestored) return false;
+    return this.cache.peek(customerId)?.slot === this.keys.slot;
+  }
+
+  expectTombstone(address: CustomerAddress, hold: RowHold): void {
+    hold.add(this.keys.tombstone(address.hash, this.digestOf(address)));
+  }
+
+  expectAppend(address: CustomerAddress, appendId: Uint8Array, hold: RowHold): void {
+    if (appendId.length > 0 && !this.appendIds.isNew(asBuffer(appendId), 0))
+      hold.add(this.appendKey(address, appendId));
   }
 
   /** For a row that no staged decision has changed. */

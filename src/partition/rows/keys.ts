@@ -446,6 +446,10 @@ export function parseStreamKey(bytes: Uint8Array): StreamKeyParts | undefined {
   }
 }
 
+export function firstRevisionOfCommitKey(key: Uint8Array): number {
+  return readRevision(asBuffer(key), key.length - REVISION_BYTES);
+}
+
 /** Parses the key of a `cutVersion` row. */
 export function parseTruncationVersionKey(bytes: Uint8Array): {
   aggregateType: string;

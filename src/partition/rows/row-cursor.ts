@@ -1,16 +1,16 @@
-import type { ByteRange, Row, Storage } from '../../ports/storage.js';
+import type { ByteRange, PartitionStorage, Row } from '../../ports/storage.js';
 
 const ROWS_PER_PAGE = 256;
 
 /** The rows of a range one by one, read in pages. No iterator of the store is held between pages. */
 export class RowCursor implements AsyncIterable<Row> {
-  private readonly storage: Pick<Storage, 'scan'>;
+  private readonly storage: Pick<PartitionStorage, 'scan'>;
   private range: ByteRange;
   private page: readonly Row[] = [];
   private at = 0;
   private isAtEnd = false;
 
-  constructor(storage: Pick<Storage, 'scan'>, range: ByteRange) {
+  constructor(storage: Pick<PartitionStorage, 'scan'>, range: ByteRange) {
     this.storage = storage;
     this.range = range;
   }

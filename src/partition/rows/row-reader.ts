@@ -1,10 +1,13 @@
 import type { CustomerRecord } from '../../core/stream/records.js';
+import type { RemoteRows } from '../../ports/remote-rows.js';
 import type { ByteRange, RowScan, ScanOptions } from '../../ports/storage.js';
 import type { CustomerAddress, SlotKeys } from './keys.js';
 
 /** Reads a partition's durable rows. A copy and a scope both can, so code that only reads works with either. */
 export interface RowReader {
   readonly keys: SlotKeys;
+  /** Where this is set, `get` and `customer` must run inside `withRows`. */
+  readonly remote: RemoteRows | undefined;
   get(key: Uint8Array): Uint8Array | undefined;
   /** The customer's record as readers may see it. */
   customer(address: CustomerAddress): CustomerRecord | undefined;

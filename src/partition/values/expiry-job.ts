@@ -3,6 +3,7 @@ import { assert } from '../../lib/assert.js';
 import { NO_BYTES } from '../../lib/bytes.js';
 import { type Job, PROPOSAL_TIMEOUT_MS } from '../jobs.js';
 import { customerAddress, type ExpiryKeyParts, parseExpiryKey } from '../rows/keys.js';
+import { withRows } from '../rows/with-rows.js';
 import type { PartitionScope } from '../scope.js';
 
 /** @limit node Expired values that a partition deletes at a time. The rest follow in the next batch. */
@@ -55,7 +56,7 @@ export class ExpiryJob implements Job {
         this.expect(expiry.expiresAtMs);
         break;
       }
-      const deletion = deletionOf(scope, expiry, nowMs);
+      const deletion = await withRows(scope, () => deletionOf(scope, expiry, nowMs));
       if (deletion !== undefined) deletions.push(deletion);
     }
     return deletions;

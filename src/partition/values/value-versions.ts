@@ -1,5 +1,5 @@
 import { decodeVersionOffset, encodeVersionOffset } from '../../codec/rows.js';
-import type { RowBatch, Storage } from '../../ports/storage.js';
+import type { PartitionStorage, RowBatch } from '../../ports/storage.js';
 import type { SlotKeys } from '../rows/keys.js';
 
 /**
@@ -16,12 +16,12 @@ export function highestVersion(row: Uint8Array | undefined, appliedIndex: number
  * even that of a deleted value.
  */
 export class ValueVersions {
-  private readonly storage: Storage;
+  private readonly storage: PartitionStorage;
   private readonly keys: SlotKeys;
   /** As of the last applied entry. Undefined until the row is read. */
   private offset: number | undefined;
 
-  constructor(storage: Storage, keys: SlotKeys) {
+  constructor(storage: PartitionStorage, keys: SlotKeys) {
     this.storage = storage;
     this.keys = keys;
   }

@@ -2,7 +2,7 @@ import { decodeCustomerRecord, decodeStoredValue } from '../../codec/rows.js';
 import type { CustomerValue, GetValuesRequest, ValueChange } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
-import type { CustomerRecord, StoredValue } from '../../core/stream/records.js';
+import type { CustomerRecord, StoredValue, ValueHead } from '../../core/stream/records.js';
 import { NO_BYTES } from '../../lib/bytes.js';
 import type { CustomerAddress } from '../rows/keys.js';
 import type { RowReader } from '../rows/row-reader.js';
@@ -36,10 +36,9 @@ export function readValues(
   { names, namesOnly }: Pick<GetValuesRequest, 'names' | 'namesOnly'>,
 ): CustomerValue[] | undefined {
   const record = source.customer(address);
-  const heads = (record?.values ?? []).filter(({ name }) => names.length === 0 || names.includes(name));
   const values: CustomerValue[] = [];
   let sizeBytes = 0;
-  for (const { name, version, expiresAtMs } of heads) {
+  for (const { name, version, expiresAtMs } of askedHeads(record, names)) {
     const stored = namesOnly ? undefined : storedValue(source, address, name);
     if (!namesOnly && stored?.version !== version) {
       if (hasNewer(source, address, record!)) return undefined;
@@ -51,6 +50,11 @@ export function readValues(
     values.push({ name, value, version, expiresAtMs });
   }
   return values.sort((a, b) => (a.name < b.name ? -1 : 1));
+}
+
+/** @param names empty for all */
+export function askedHeads(record: CustomerRecord | undefined, names: readonly string[]): ValueHead[] {
+  return (record?.values ?? []).filter(({ name }) => names.length === 0 || names.includes(name));
 }
 
 function storedValue(source: RowReader, address: CustomerAddress, name: string): StoredValue | undefined {

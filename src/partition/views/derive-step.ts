@@ -5,17 +5,21 @@ import { customerHash } from '../../core/hash.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
 import type { Index, ProjectedEvent, Projection } from '../../core/model/derived.js';
 import type { Model } from '../../core/model/model.js';
+import { encodeKey } from '../../core/model/ordered-key.js';
 import { projectedEvent } from '../../core/model/projected-event.js';
 import type { CheckpointRecord } from '../../core/stream/checkpoints.js';
 import type { CheckpointDefinition } from '../../core/stream/checkpoints-chunk.js';
 import type { CheckpointChange } from '../../core/stream/log-entry.js';
 import { utf8Text } from '../../lib/bytes.js';
 import type { Semaphore } from '../../lib/semaphore.js';
+import type { RowHold } from '../../ports/remote-rows.js';
 import type { Found, Lookups } from '../read/lookup.js';
 import type { PlacedCommit } from '../read/recorded-event.js';
 import type { CacheUse } from '../rows/customer-rows.js';
 import { type CustomerAddress, customerAddress } from '../rows/keys.js';
+import { withRows } from '../rows/with-rows.js';
 import type { PartitionScope } from '../scope.js';
+import { customerPart } from '../write/apply-set.js';
 import { ExpiringTotals } from './derive-expiring-totals.js';
 import { EventKeys, StateKeys } from './derive-keys.js';
 import { Totals } from './derive-totals.js';
@@ -65,6 +69,8 @@ export class DeriveStep {
   private readonly cacheUse: CacheUse;
   private readonly indexes: StateKeys[] = [];
   private readonly counters: DefinedCounter[] = [];
+  /** Set while the author's functions run, if they have asked for a state that is not folded yet. */
+  private lateState: Promise<unknown> | undefined;
 
   /** @param views with their checkpoints; a new view has none */
   constructor(
@@ -82,15 +88,15 @@ export class DeriveStep {
       if (definition.kind === 'projection') {
         const counter =
           definition.expiresAfterMs === undefined
-            ? new Totals(definition, rowsOf('total'))
+            ? new Totals(this.guarded(definition), rowsOf('total'))
             : new ExpiringTotals(
-                definition,
+                this.guarded(definition),
                 rowsOf('total'),
                 environment.featureLevel() >= FEATURE_LEVELS.totalRuns,
               );
         this.counters.push({ definition, counter });
       } else if (definition.keysOfEvent !== undefined) {
-        this.counters.push({ definition, counter: new EventKeys(definition) });
+        this.counters.push({ definition, counter: new EventKeys(this.guarded(definition)) });
       } else {
         this.indexes.push(new StateKeys(definition, rowsOf('customerKeys')));
       }
@@ -123,6 +129,21 @@ export class DeriveStep {
   isOfInterest({ aggregateType, type }: RecordedEvent): boolean {
     for (const definition of this.views.keys()) if (takes(definition, aggregateType, type)) return true;
     return false;
+  }
+
+  /** For a remote store. The keys of totals that customers share are known only once the author's function has run. */
+  expectRows(events: readonly { event: RecordedEvent }[], hold: RowHold): void {
+    const { keys } = this.context.scope;
+    for (const [definition, record] of this.views) {
+      const concerned = events.filter(({ event }) => takes(definition, event.aggregateType, event.type));
+      for (const customerId of new Set(concerned.map(({ event }) => event.customerId))) {
+        if (definition.kind === 'index' && definition.keysOfEvent === undefined) {
+          hold.add(keys.customer(addressOf(customerId)));
+          if (record) hold.add(keys.ofCheckpoint('customerKeys', record.number, customerPart(customerId)));
+        } else if (record && definition.kind === 'projection' && definition.isByCustomer)
+          hold.add(keys.ofCheckpoint('total', record.number, encodeKey(customerId)));
+      }
+    }
   }
 
   /**
@@ -209,46 +230,68 @@ export class DeriveStep {
    * functions, which are pure, run again.
    */
   private count(event: RecordedEvent, counters: readonly DefinedCounter[]): Promise<void> | undefined {
-    const aggregate = this.context.environment.model.aggregate(event.aggregateType);
+    const { scope, environment } = this.context;
+    const aggregate = environment.model.aggregate(event.aggregateType);
     const data: unknown = JSON.parse(utf8Text(event.data));
     const metadata = event.metadata.length === 0 ? NO_METADATA : JSON.parse(utf8Text(event.metadata));
-    let late: Promise<unknown> | undefined;
     const project = (find: () => unknown): ProjectedEvent =>
       projectedEvent(aggregate, { ...event, data, metadata }, () => {
         const state = find();
         if (!(state instanceof Promise)) return state === undefined ? aggregate.initial : state;
-        late = state;
-        throw new RingfoldError('UNAVAILABLE', 'the state is not folded yet');
+        this.lateState = state;
+        throw notFoldedYet();
       });
-    const projected = project(() => this.stateAt(event, aggregate));
-    for (const [at, counter] of counters.entries()) {
-      if (this.countOne(counter, projected, () => late !== undefined)) continue;
-      const countLeft = (find: () => unknown) => {
-        const again = project(find);
-        for (const left of counters.slice(at)) this.countOne(left, again, () => false);
-      };
-      return late!.then(
-        (state) => countLeft(() => state),
-        (thrown) =>
-          countLeft(() => {
-            throw thrown;
-          }),
-      );
-    }
-    return undefined;
+    let projected = project(() => this.lateState ?? this.stateAt(event, aggregate));
+    let at = 0;
+    // A counter changes nothing before it has its total and its state, so counting goes on with the one that waited.
+    const countRest = (): Promise<void> | undefined => {
+      for (; at < counters.length; at++) {
+        const late = this.countOne(counters[at]!, projected);
+        if (late === undefined) continue;
+        return late.then(
+          (state) => countWith(() => state),
+          (thrown) =>
+            countWith(() => {
+              throw thrown;
+            }),
+        );
+      }
+      return undefined;
+    };
+    const countWith = (find: () => unknown) => {
+      projected = project(find);
+      return countRest();
+    };
+    return withRows<void>(scope, countRest) ?? undefined;
   }
 
-  /** Returns false if the state is not folded yet. */
+  /** Returns the state that the counter has to wait for, if any. */
   private countOne(
     { definition, counter }: DefinedCounter,
     event: ProjectedEvent,
-    isLate: () => boolean,
-  ): boolean {
-    return this.orLeaveOut(definition, () => counter.count(event), isLate);
+  ): Promise<unknown> | undefined {
+    const isLate = () => this.lateState !== undefined;
+    this.orLeaveOut(definition, () => counter.count(event), isLate);
+    const { lateState } = this;
+    this.lateState = undefined;
+    return lateState;
   }
 
-  /** Runs an author's function and records its problems. Returns false if it must run again, once the state is folded. */
-  private orLeaveOut(definition: Derived, derive: () => void, isLate: () => boolean = () => false): boolean {
+  /** An author's function may catch the error that stands for a late state. Its result must not count then. */
+  private guarded<View extends Derived>(view: View): View {
+    const guard =
+      <Given extends unknown[], Result>(derive: (...given: Given) => Result) =>
+      (...given: Given) => {
+        const result = derive(...given);
+        if (this.lateState !== undefined) throw notFoldedYet();
+        return result;
+      };
+    if (view.kind === 'projection') return { ...view, keyOf: guard(view.keyOf), add: guard(view.add) };
+    return { ...view, keysOfEvent: view.keysOfEvent && guard(view.keysOfEvent) };
+  }
+
+  /** Runs an author's function and records its problems, unless it must run again once the state is folded. */
+  private orLeaveOut(definition: Derived, derive: () => void, isLate: () => boolean = () => false): void {
     const { clock } = this.context.scope;
     const { timeSlice, viewProblems } = this.context.environment;
     const beganAtMs = clock.monotonicMs();
@@ -259,12 +302,11 @@ export class DeriveStep {
       const usedMs = durationMs > DERIVE_MS_MAX ? Math.min(durationMs, timeSlice.usedMs) : 0;
       if (usedMs > DERIVE_MS_MAX) viewProblems.recordSlow(definition, usedMs);
     } catch (thrown) {
-      if (isLate()) return false;
+      if (isLate()) return;
       const error = RingfoldError.from(thrown);
       if (error.code !== 'FOLD_FAILED') throw error;
       viewProblems.recordFailure(definition, error);
     }
-    return true;
   }
 }
 
@@ -283,6 +325,10 @@ interface DefinedCounter {
 }
 
 const NO_METADATA = Object.freeze({});
+
+function notFoldedYet(): RingfoldError {
+  return new RingfoldError('UNAVAILABLE', 'the state is not folded yet');
+}
 
 function addressOf(customerId: string): CustomerAddress {
   return customerAddress('', customerId, customerHash('', customerId));

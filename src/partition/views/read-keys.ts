@@ -20,6 +20,7 @@ import {
   parseDerivedKey,
   type SlotKeys,
 } from '../rows/keys.js';
+import { withRows } from '../rows/with-rows.js';
 import type { ByteRange, PartitionScope, Row } from '../scope.js';
 import { customerPart } from '../write/apply-set.js';
 import type { PostingFiltersJob } from './posting-filters-job.js';
@@ -35,13 +36,19 @@ export function findOne(
   filters: PostingFiltersJob,
   checkpoint: number,
   key: Uint8Array,
-): KeyPage | undefined {
+): KeyPage | undefined | Promise<KeyPage | undefined> {
   if (!filters.mayHave(checkpoint, key)) return NO_PAGE;
-  const row = scope.get(scope.keys.ofCheckpoint('posting', checkpoint, key));
-  if (row === undefined) {
+  const rowKey = scope.keys.ofCheckpoint('posting', checkpoint, key);
+  const read = () => {
+    const row = scope.get(rowKey);
+    if (row !== undefined) return pageOfOne(scope, key, row);
     filters.recordMiss(checkpoint);
     return NO_PAGE;
-  }
+  };
+  return withRows(scope, read, (hold) => hold.add(rowKey));
+}
+
+function pageOfOne(scope: PartitionScope, key: Uint8Array, row: Uint8Array): KeyPage | undefined {
   const { customerId, more } = decodePosting(row);
   if (more > 0) return undefined;
   if (!scope.keys.has(customerHash('', customerId))) return NO_PAGE;
@@ -118,12 +125,14 @@ async function* postings(scope: PartitionScope, checkpoint: number, query: KeyQu
     const customerId = row === undefined ? '' : decodePosting(row).customerId;
     return customerId === '' ? undefined : { key, who: customerPart(customerId), value: NO_BYTES };
   };
+  const ownRowOf = (key: Uint8Array) =>
+    withRows(scope, () => scope.get(keys.ofCheckpoint('posting', checkpoint, key)));
   let current: Uint8Array = NO_BYTES;
   let own: KeyRow | undefined;
   if (query.after !== undefined && !query.isDescending) {
     // The scan starts after the key's own row, but that row's customer may belong on this page.
     current = query.after.key;
-    own = ownOf(current, scope.get(keys.ofCheckpoint('posting', checkpoint, current)));
+    own = ownOf(current, await ownRowOf(current));
   }
   for await (const row of rowsOf(scope, checkpoint, 'posting', query)) {
     const { rest } = parseDerivedKey(row.key);
@@ -132,7 +141,7 @@ async function* postings(scope: PartitionScope, checkpoint: number, query: KeyQu
     if (!asBuffer(key).equals(current)) {
       if (own !== undefined) yield own;
       current = key;
-      own = ownOf(key, isOwnRow ? row.value : scope.get(keys.ofCheckpoint('posting', checkpoint, key)));
+      own = ownOf(key, isOwnRow ? row.value : await ownRowOf(key));
     }
     if (isOwnRow) continue;
     const other: KeyRow = { key, who: rest.subarray(key.length), value: NO_BYTES };
@@ -152,9 +161,11 @@ async function* rowsOf(
   query: KeyQuery,
 ): AsyncIterable<Row> {
   const scan = scope.scan(rangeOf(scope.keys, checkpoint, kind, query), { reverse: query.isDescending });
+  // Only the rows of one read are of one moment in a remote store.
+  const rowsMax = scope.remote === undefined ? Math.min(query.limit + 1, PAGE_ROWS) : query.limit + 2;
   try {
     for (;;) {
-      const rows = await scan.next(Math.min(query.limit + 1, PAGE_ROWS));
+      const rows = await scan.next(rowsMax);
       if (rows.length === 0) return;
       yield* rows;
     }

@@ -41,6 +41,9 @@ export async function movedCustomers(
   { number, isByCustomer }: CheckpointRecord,
 ): Promise<{ customers: CustomerKeysChange[]; totals: TotalChange[] }> {
   const { keys, range } = scope;
+  // Only a split writes this row. Without it, a new owner need not read all totals.
+  if (scope.remote !== undefined && scope.get(keys.rangeRow()) === undefined)
+    return { customers: [], totals: [] };
   const keyAt = (hash: number) =>
     hash === HASH_SPACE_SIZE
       ? keys.ofCheckpoint('customerKeys', number + 1)

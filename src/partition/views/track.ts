@@ -11,7 +11,7 @@ import { CursorFeed, type FedEvent } from '../feed/cursor-feed.js';
 import type { FeedFilter } from '../feed/feed-step.js';
 import { checkFeatureLevel } from '../history/restore-history.js';
 import type { PlacedCommit } from '../read/recorded-event.js';
-import type { CacheUse } from '../rows/customer-rows.js';
+import { withRows } from '../rows/with-rows.js';
 import { saveCheckpoints } from '../write/save-checkpoints.js';
 import { type DeriveContext, type Derived, DeriveStep, idOf, noChangeOf } from './derive-step.js';
 
@@ -96,7 +96,12 @@ export class Track {
     // Readers see an append whole or not at all, however many steps it takes.
     while (isAmidAppend(this.feed.cursor)) events.push(...(await this.feed.step()));
     this.putBackAfter(derivedAtIndex, events);
-    const changes = await this.derive(events, cacheUse);
+    const newStep = () => new DeriveStep(this.context, this.views, cacheUse);
+    const changes = await withRows(
+      scope,
+      () => this.derive(events, newStep()),
+      (hold) => newStep().expectRows(events, hold),
+    );
     if (events.length > 0) this.changedAtMs = scope.clock.monotonicMs();
     const hasChanges = changes.some((change) => changesRows(change) || change.counter === 0);
     this.unsavedSteps++;
@@ -141,9 +146,8 @@ export class Track {
   }
 
   /** Returns what the events change. Events that do not fit into one entry are left to the next step. */
-  private async derive(events: readonly FedEvent[], cacheUse: CacheUse): Promise<CheckpointChange[]> {
+  private async derive(events: readonly FedEvent[], step: DeriveStep): Promise<CheckpointChange[]> {
     const { scope, environment } = this.context;
-    const step = new DeriveStep(this.context, this.views, cacheUse);
     const commits = commitsOfStreams(events);
     for (let at = 0; at < events.length; at++) {
       const { event, after } = events[at]!;

@@ -74,10 +74,10 @@ export class ViewsJob implements Job {
       const oneKey = definition?.kind === 'index' && after === undefined ? equals : undefined;
       const record =
         oneKey && typeof index === 'number' ? this.deriver.counted(definition!, index) : undefined;
-      return (
-        (record && findOne(scope, this.filters, record.number, oneKey!)) ??
-        this.readPage(scope, query, oneKey, context, index)
-      );
+      const found = record && findOne(scope, this.filters, record.number, oneKey!);
+      if (found instanceof Promise)
+        return found.then((late) => late ?? this.readPage(scope, query, oneKey, context, index));
+      return found ?? this.readPage(scope, query, oneKey, context, index);
     });
   }
 
@@ -121,7 +121,7 @@ export class ViewsJob implements Job {
     const record = await this.deriver.reach(definition, index, untilMs);
     if (definition.kind === 'projection') return await readTotals(scope, record, query);
     return (
-      (oneKey && findOne(scope, this.filters, record.number, oneKey)) ??
+      (oneKey && (await findOne(scope, this.filters, record.number, oneKey))) ??
       (await readPostings(scope, record.number, query))
     );
   }

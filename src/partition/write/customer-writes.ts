@@ -13,7 +13,7 @@ import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { Model } from '../../core/model/model.js';
 import { expectationFailure, IMPOSSIBLE_REVISION } from '../../core/stream/expected-revision.js';
 import type { AppendEntry, RemoveEntry } from '../../core/stream/log-entry.js';
-import { headOf } from '../../core/stream/records.js';
+import { type CustomerRecord, headOf } from '../../core/stream/records.js';
 import { assert } from '../../lib/assert.js';
 import { NO_BYTES } from '../../lib/bytes.js';
 import { promised } from '../../lib/reply.js';
@@ -24,7 +24,8 @@ import type { Random } from '../../ports/random.js';
 import type { PartitionCopy } from '../copy.js';
 import { checkFeatureLevel } from '../history/restore-history.js';
 import type { Positions } from '../read/positions.js';
-import { customerAddress } from '../rows/keys.js';
+import { type CustomerAddress, customerAddress } from '../rows/keys.js';
+import { withRows } from '../rows/with-rows.js';
 import { movedOn } from '../split/moved-on.js';
 import { hasValueRoom, tooManyValues } from '../values/values.js';
 import { checkEventLevels } from './customer-event-levels.js';
@@ -123,7 +124,11 @@ export class CustomerWrites {
   }
 
   /** The first answer, if the request is a retry. Call it after `catchUp`. @throws APPEND_ID_REUSED */
-  recall(incoming: IncomingWrite, hash: number): WriteResult | undefined {
+  recall(incoming: IncomingWrite, hash: number): WriteResult | undefined | Promise<WriteResult | undefined> {
+    return withRows(this.copy, () => this.recallLoaded(incoming, hash));
+  }
+
+  private recallLoaded(incoming: IncomingWrite, hash: number): WriteResult | undefined {
     this.checkHere(hash);
     const { customers } = this.copy;
     const { request } = incoming;
@@ -143,8 +148,7 @@ export class CustomerWrites {
   async checkExpected(customerId: string, streams: readonly StreamEvents[], hash: number): Promise<void> {
     await this.catchUp(hash);
     this.checkHere(hash);
-    const { customers } = this.copy;
-    const customer = this.copy.guard(() => customers.latest(customerAddress('', customerId, hash)));
+    const customer = await this.latestCustomer(customerAddress('', customerId, hash));
     for (const { aggregateType, expected } of streams) {
       const actual = headOf(customer, aggregateType)?.lastRevision;
       const failure = expectationFailure(expected, actual, { aggregateType, customerId });
@@ -194,6 +198,17 @@ export class CustomerWrites {
     this.copy.guard(() => checkStoredRequest(request, address, this.copy, this.environment.model));
   }
 
+  private latestCustomer(
+    address: CustomerAddress,
+  ): CustomerRecord | undefined | Promise<CustomerRecord | undefined> {
+    const { copy } = this;
+    return withRows(
+      copy,
+      () => copy.guard(() => copy.customers.latest(address)),
+      (hold) => copy.customers.expect(address, hold),
+    );
+  }
+
   private checkHere(hash: number): void {
     this.copy.checkServing();
     if (!this.copy.keys.has(hash)) throw movedOn();
@@ -233,48 +248,51 @@ export class CustomerWrites {
       const what = 'keep values or append to several aggregates at once';
       checkFeatureLevel(this.environment.featureLevel(), FEATURE_LEVELS.customerValues, what);
     }
-    if (values.length === 0 || this.hasValueRoom(call)) this.proposeAppend(entry, call, answer);
-    else
-      this.refuseWithoutRoom(call)
-        .then(() => this.proposeAppend(entry, call, answer))
-        .catch((error) => call.reject(error));
+    const mayLackRoom = values.length > 0 && !this.seemsToHaveRoom(call);
+    this.proposeAppend(entry, call, answer, mayLackRoom ? () => this.refuseWithoutRoom(call) : undefined);
   }
 
   private proposeAppend<Request, Result>(
     entry: AppendEntry,
     call: WriteCall<Request, Result>,
     answer: Answerer<Request, Result>,
+    check?: () => Promise<void>,
   ): void {
     if (!this.copy.keys.has(call.hash)) throw movedOn();
     checkEventLevels(entry.streams, this.environment.model, this.environment.featureLevel());
     const expected = entry.streams[0]?.expected;
     const isDryRun = expected?.kind === 'exact' && expected.revision === IMPOSSIBLE_REVISION;
-    if (!isDryRun) this.runs.add(entry, call, answer);
-    else
-      this.refuseUnlessRepeat(entry, call.hash).then(
-        () => this.runs.add(entry, call, answer),
-        (error) => call.reject(error),
-      );
+    this.runs.add(entry, call, answer, isDryRun ? this.dryRunCheck(entry, call.hash, check) : check);
   }
 
-  private hasValueRoom({ request, hash }: WriteCall<WriteRequest, WriteResult>): boolean {
+  private dryRunCheck(entry: AppendEntry, hash: number, before?: () => Promise<void>): () => Promise<void> {
+    return async () => {
+      await before?.();
+      await this.catchUp(hash);
+      await withRows(this.copy, () => this.refuseUnlessRepeat(entry, hash));
+    };
+  }
+
+  /** False also if the customer's row is not loaded. */
+  private seemsToHaveRoom({ request, hash }: WriteCall<WriteRequest, WriteResult>): boolean {
+    const { copy } = this;
     const address = customerAddress('', request.customerId, hash);
-    const latest = this.copy.guard(() => this.copy.customers.latest(address));
-    return hasValueRoom(latest, request.values);
+    if (!copy.customers.isLoaded(address)) return false;
+    return hasValueRoom(
+      copy.guard(() => copy.customers.latest(address)),
+      request.values,
+    );
   }
 
   /** A follower that is behind must not refuse what the leader has room for. @throws REQUEST_TOO_LARGE */
-  private async refuseWithoutRoom(call: WriteCall<WriteRequest, WriteResult>): Promise<void> {
+  private async refuseWithoutRoom({ request, hash }: WriteCall<WriteRequest, WriteResult>): Promise<void> {
     await this.copy.log.readBarrier();
-    if (!this.hasValueRoom(call)) throw tooManyValues(call.request.customerId);
+    const latest = await this.latestCustomer(customerAddress('', request.customerId, hash));
+    if (!hasValueRoom(latest, request.values)) throw tooManyValues(request.customerId);
   }
 
   /** Keeps the data of a dry run out of the log. Only the log can answer a repeat. @throws REVISION_CONFLICT */
-  private async refuseUnlessRepeat(
-    { customerId, appendId, streams }: AppendEntry,
-    hash: number,
-  ): Promise<void> {
-    await this.catchUp(hash);
+  private refuseUnlessRepeat({ customerId, appendId, streams }: AppendEntry, hash: number): void {
     this.checkHere(hash);
     const { customers } = this.copy;
     const address = customerAddress('', customerId, hash);
@@ -292,16 +310,27 @@ export class CustomerWrites {
 
   private readonly answerAppend: Answerer<AppendRequest, AppendResult> = ({ request, hash }, outcome) => {
     const { streams, repeated, index, isUnchecked } = appended(outcome);
-    if (isUnchecked) this.checkRepeat({ ...request, streams: [request], values: [] }, hash);
     const { firstRevision, lastRevision, beganStream } = streams[0]!;
     const sessionToken = this.positions.writeToken(hash, index);
-    return { firstRevision, lastRevision, repeated, beganStream, sessionToken };
+    const result = { firstRevision, lastRevision, repeated, beganStream, sessionToken };
+    return isUnchecked ? this.ifRepeat({ ...request, streams: [request], values: [] }, hash, result) : result;
   };
 
   private readonly answerWrite: Answerer<WriteRequest, WriteResult> = (call, outcome) => {
-    if (appended(outcome).isUnchecked) this.checkRepeat(call.request, call.hash);
-    return this.writeResult(call, outcome);
+    const result = this.writeResult(call, outcome);
+    return appended(outcome).isUnchecked ? this.ifRepeat(call.request, call.hash, result) : result;
   };
+
+  private ifRepeat<Result>(
+    request: WriteRequest,
+    hash: number,
+    result: Result | Promise<Result>,
+  ): Result | Promise<Result> {
+    return withRows(this.copy, () => {
+      this.checkRepeat(request, hash);
+      return result;
+    });
+  }
 
   private readonly writeResult: Answerer<WriteRequest, WriteResult> = ({ request, hash }, outcome) => {
     const { streams, repeated, index, valueVersion } = appended(outcome);

@@ -1,7 +1,7 @@
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { LogEntry } from '../../core/stream/log-entry.js';
-import type { Reply } from '../../lib/reply.js';
+import { type Reply, relay } from '../../lib/reply.js';
 import type { PartitionCopy } from '../copy.js';
 import type { Outcome } from './outcome.js';
 
@@ -13,7 +13,10 @@ export interface WriteCall<Request, Result> extends Reply<Result> {
 }
 
 /** Builds the answer from the outcome of an entry that was not refused. If it throws, only that call fails. */
-export type Answerer<Request, Result> = (call: WriteCall<Request, Result>, outcome: Outcome) => Result;
+export type Answerer<Request, Result> = (
+  call: WriteCall<Request, Result>,
+  outcome: Outcome,
+) => Result | Promise<Result>;
 
 interface Proposal<Request = unknown, Result = unknown> {
   readonly entry: LogEntry;
@@ -31,17 +34,40 @@ const AFTER_RUNNING_CODE = Promise.resolve();
 export class EntryRuns {
   private readonly copy: PartitionCopy;
   private waiting: Proposal[] | undefined;
+  /** By customer: settles when the customer's last delayed entry is added or refused. */
+  private readonly delayed = new Map<string, Promise<void>>();
 
   constructor(copy: PartitionCopy) {
     this.copy = copy;
   }
 
+  /** @param check refuses the entry by rejecting. The customer's later entries wait for it, and so keep their order. */
   add<Request, Result>(
     entry: LogEntry,
     call: WriteCall<Request, Result>,
     answer: Answerer<Request, Result>,
+    check?: () => Promise<void>,
   ): void {
     const proposal = { entry, call, answer } as Proposal;
+    const earlier = this.delayed.size === 0 ? undefined : this.delayed.get(entry.customerId);
+    if (earlier === undefined && check === undefined) this.gather(proposal);
+    else this.delay(proposal, earlier?.then(check) ?? check!());
+  }
+
+  private delay(proposal: Proposal, checked: Promise<void>): void {
+    const { customerId } = proposal.entry;
+    const added = checked
+      .then(
+        () => this.gather(proposal),
+        (error) => proposal.call.reject(error),
+      )
+      .finally(() => {
+        if (this.delayed.get(customerId) === added) this.delayed.delete(customerId);
+      });
+    this.delayed.set(customerId, added);
+  }
+
+  private gather(proposal: Proposal): void {
     if (this.waiting !== undefined) {
       this.waiting.push(proposal);
       return;
@@ -76,7 +102,8 @@ export class EntryRuns {
       call.reject(thrown);
       return;
     }
-    call.resolve(result);
+    if (result instanceof Promise) relay(result, call);
+    else call.resolve(result);
   }
 }
 

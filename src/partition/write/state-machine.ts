@@ -14,6 +14,7 @@ import type {
 import type { RemovedStream, StreamHead } from '../../core/stream/records.js';
 import { latin1Text } from '../../lib/bytes.js';
 import type { StateMachine } from '../../ports/partition-log.js';
+import type { RowHold } from '../../ports/remote-rows.js';
 import type { RowBatch } from '../../ports/storage.js';
 import type { PartitionCopy } from '../copy.js';
 import { applyRemove } from '../erasure/apply-remove.js';
@@ -34,6 +35,7 @@ import type { Splitting } from '../split/splitting.js';
 import type { ExpiryJob } from '../values/expiry-job.js';
 import { type AppendDecision, applyAppend, type Erasure } from './apply-append.js';
 import { applySet, keptOf } from './apply-set.js';
+import { expectRowsOfCustomer, expectRowsOfSet } from './expected-rows.js';
 import type { Outcome } from './outcome.js';
 
 export interface StateMachineOptions {
@@ -151,6 +153,14 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
       // A damaged row: nothing was put yet. This copy can decide nothing any more.
       return { kind: 'refused', error: reported };
     }
+  }
+
+  expectRows(entry: LogEntry, hold: RowHold): void {
+    const { target } = this;
+    if (entry.kind === 'set') expectRowsOfSet(entry, target, hold);
+    else if (entry.kind === 'restoration') {
+      if (entry.step.kind === 'keepers') expectRowsOfSet(entry.step.set, target, hold);
+    } else if (entry.kind !== 'split') expectRowsOfCustomer(entry, addressOf(entry), target, hold);
   }
 
   seal(): void {

@@ -5,6 +5,7 @@ import { RingfoldError } from '../../core/errors.js';
 import { PartitionMoment } from '../../partition/backup/partition-moment.js';
 import type { LocalPartitions } from '../../partition/local-partitions.js';
 import type { Partition } from '../../partition/partition.js';
+import { withRows } from '../../partition/rows/with-rows.js';
 import { nodeIsStopping } from '../../ports/call-checks.js';
 import type { Cancel, Clock } from '../../ports/clock.js';
 import type { Engine } from '../../ports/engine.js';
@@ -135,7 +136,7 @@ export class LocalMoments {
     };
     // Between two batches, all scans see the store at the same applied index. A full disk takes no more batches.
     if (storage.state === 'stopped') openScans();
-    else await writes.write(openScans);
+    else await withRows(storage, () => writes.write(openScans));
     return [...parts].map(([partition, { position }]) => ({ partition, nodeId, ...position }));
   }
 

@@ -200,14 +200,10 @@ export class ConsumerGroup implements Consumer {
     };
   }
 
-  view(limit: number): ConsumerView {
+  async view(limit: number): Promise<ConsumerView> {
     const all = this.consumptions;
     const events: ConsumerView['events'][number][] = [];
-    for (const consumption of all)
-      for (const event of consumption.failures.events()) {
-        if (events.length >= limit) break;
-        events.push(event);
-      }
+    for (const { failures } of all) events.push(...(await failures.events(limit - events.length)));
     const { processes: sessions, ...progress } = this.progress;
     const filter = joinFilters(all.length === 0 ? [this.settings] : all.map((one) => one.filter));
     return { ...progress, ...filter, sessions, events };

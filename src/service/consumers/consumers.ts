@@ -103,7 +103,7 @@ export class Consumers implements EventConsumers {
     const groups = [...this.groups.values()].filter(
       ({ settings }) => request.consumer === undefined || settings.name === request.consumer,
     );
-    const views = groups.map((group) => group.view(request.limit));
+    const views = await Promise.all(groups.map((group) => group.view(request.limit)));
     return request.withInventory ? await Promise.all(views.map((view) => this.withInventory(view))) : views;
   }
 

@@ -58,7 +58,7 @@ export const SUBSCRIPTION_BUGS: readonly PlantedBug[] = [
     patches: [
       replace(
         'src/partition/feed/feed.ts',
-        'await this.scope.page(tombstonesAfter(this.scope.keys, lastRemoval), { limit: STEP_COMMITS_MAX, })',
+        'await this.scope.page(tombstonesAfter(this.scope.keys, lastRemoval), { limit: STEP_COMMITS_MAX, afterIndex: this.passedIndex, })',
         '[]',
       ),
     ],

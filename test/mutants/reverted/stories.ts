@@ -70,7 +70,7 @@ export const REVERTED_STORY_FIXES: readonly RevertedFix[] = [
     patches: [
       {
         file: 'src/partition/consumers/consumption.ts',
-        find: "if (code === 'STORAGE_FAILED' || code === 'STORAGE_DAMAGED') this.context.pacer.fail(thrown);",
+        find: "if (code === 'STORAGE_FAILED' || code === 'STORAGE_DAMAGED' || error instanceof RowNotLoaded) this.context.pacer.fail(thrown);",
         replace: '',
       },
     ],

@@ -1,6 +1,7 @@
 import { RingfoldError } from '../../../core/errors.js';
 import type { Cancel, Clock } from '../../../ports/clock.js';
 import type { CountedBatch, RowBatch, Storage } from '../../../ports/storage.js';
+import type { CommitMeter } from '../../engine-metrics.js';
 import type { OutgoingFrames } from './outgoing-frames.js';
 import type { StorageSupervisor } from './storage-supervisor.js';
 
@@ -14,9 +15,6 @@ export interface BatchMember {
   /** The commit failed. The collected rows may or may not be durable. */
   fail(error: RingfoldError): void;
 }
-
-/** Receives the duration and size of each durable batch. */
-export type CommitMeter = (durationMs: number, sizeBytes: number, rowCount: number) => void;
 
 export interface GroupCommitOptions {
   storage: Pick<Storage, 'batch' | 'commit' | 'entryLog'> & Pick<StorageSupervisor, 'handleFailure'>;

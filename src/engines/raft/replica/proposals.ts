@@ -3,7 +3,7 @@ import type { Position } from '../../../core/raft/types.js';
 import { Queue } from '../../../lib/queue.js';
 import type { Clock } from '../../../ports/clock.js';
 import type { ProposeOptions } from '../../../ports/partition-log.js';
-import { RETRY_WHEN_FULL_MS } from '../../../ports/partition-log.js';
+import { mailboxFull, whyNotToExecute } from '../../refusals.js';
 import type { Command } from './command.js';
 
 export type Results<Outcome> = readonly (Outcome | RingfoldError)[];
@@ -78,7 +78,7 @@ export class Proposals<Value, Outcome> {
     const to = Math.min(length, this.waitingMax - this.waitingCount);
     if (to > 0) this.waiting.push({ run, from: 0, to });
     this.waitingCount += to;
-    if (to < length) run.reject(to, length, this.mailboxFull());
+    if (to < length) run.reject(to, length, mailboxFull(this.waitingMax));
   }
 
   /**
@@ -176,14 +176,6 @@ export class Proposals<Value, Outcome> {
     run.results[this.claimedAt] = result;
     return run;
   }
-
-  private mailboxFull(): RingfoldError {
-    return new RingfoldError(
-      'RESOURCE_EXHAUSTED',
-      `the partition has ${this.waitingMax} requests waiting; try again in ${RETRY_WHEN_FULL_MS} ms`,
-      { retryAfterMs: RETRY_WHEN_FULL_MS },
-    );
-  }
 }
 
 export function confirmSpans<Value, Outcome>(spans: readonly Span<Value, Outcome>[]): void {
@@ -195,16 +187,6 @@ export function rejectSpans<Value, Outcome>(
   error: RingfoldError,
 ): void {
   for (const { run, from, to } of spans) run.reject(from, to, error);
-}
-
-function whyNotToExecute(options: ProposeOptions, nowMs: number): RingfoldError | undefined {
-  if (options.isCancelled ?? options.signal?.aborted)
-    return new RingfoldError('CANCELLED', 'the caller cancelled before the request was started');
-  if (options.deadlineMs > nowMs) return undefined;
-  return new RingfoldError(
-    'DEADLINE_EXCEEDED',
-    'the deadline passed before the request was started; nothing was done',
-  );
 }
 
 function superseded(): RingfoldError {

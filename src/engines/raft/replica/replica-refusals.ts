@@ -10,11 +10,6 @@ export function electionUnderWay(): RingfoldError {
   });
 }
 
-export function notReached(index: number): RingfoldError {
-  const message = `commit ${index} of this partition has not reached this node; try again, or another one`;
-  return new RingfoldError('UNAVAILABLE', message, { retryAfterMs: RETRY_ELECTION_MS });
-}
-
 export function fateUnknown(): RingfoldError {
   return new RingfoldError(
     'UNAVAILABLE',

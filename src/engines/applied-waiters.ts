@@ -1,4 +1,4 @@
-import { RingfoldError } from '../../../core/errors.js';
+import { RingfoldError } from '../core/errors.js';
 
 interface Waiter {
   index: number;

@@ -1,0 +1,165 @@
+/** Reads a URL as libpq does: https://www.postgresql.org/docs/current/libpq-connect.html. No error quotes the URL. */
+import { existsSync, readFileSync } from 'node:fs';
+import { homedir, userInfo } from 'node:os';
+import { join } from 'node:path';
+import type { ConnectionOptions } from 'node:tls';
+import { RingfoldError } from '../../core/errors.js';
+
+export interface Server {
+  /** A name, an IP address, or the directory of a Unix socket. */
+  readonly host: string;
+  readonly port: number;
+}
+
+export interface ConnectionSettings {
+  /** Tried in turn until one is the primary. */
+  readonly servers: readonly Server[];
+  readonly user: string;
+  readonly password: string | undefined;
+  readonly database: string;
+  readonly applicationName: string;
+  readonly options: string | undefined;
+  readonly connectTimeoutMs: number;
+  readonly usesChannelBinding: boolean;
+  /** Undefined: no TLS. */
+  readonly tls: ConnectionOptions | undefined;
+  /** Whether a server without TLS is accepted. */
+  readonly allowsPlainText: boolean;
+}
+
+type Environment = Readonly<Record<string, string | undefined>>;
+
+/** The parameters that Ringfold knows, with their environment variables. */
+const PARAMETERS = {
+  host: 'PGHOST',
+  port: 'PGPORT',
+  user: 'PGUSER',
+  password: 'PGPASSWORD',
+  dbname: 'PGDATABASE',
+  application_name: 'PGAPPNAME',
+  options: 'PGOPTIONS',
+  connect_timeout: 'PGCONNECT_TIMEOUT',
+  target_session_attrs: 'PGTARGETSESSIONATTRS',
+  channel_binding: 'PGCHANNELBINDING',
+  sslmode: 'PGSSLMODE',
+  sslrootcert: 'PGSSLROOTCERT',
+  sslcert: 'PGSSLCERT',
+  sslkey: 'PGSSLKEY',
+  sslpassword: '',
+} as const;
+type Parameter = keyof typeof PARAMETERS;
+type Parameters = Partial<Record<Parameter, string>>;
+
+const SSL_MODES = ['disable', 'allow', 'prefer', 'require', 'verify-ca', 'verify-full'];
+const DEFAULT_PORT = 5432;
+const CONNECT_TIMEOUT_MS = 3000;
+const URL_PARTS = /^postgres(?:ql)?:\/\/(?:([^:@/]*)(?::([^/]*))?@)?([^@/?]*)(?:\/([^@?]*))?(?:\?(.*))?$/;
+
+/** @throws INVALID_CONFIGURATION */
+export function connectionSettings(url: string, environment: Environment): ConnectionSettings {
+  const inUrl = parametersOf(url);
+  const given: Parameters = {};
+  for (const name of Object.keys(PARAMETERS) as Parameter[])
+    given[name] = inUrl[name] || environment[PARAMETERS[name]] || undefined;
+  const { target_session_attrs: target = 'any', connect_timeout: timeout } = given;
+  if (!['any', 'read-write', 'primary'].includes(target))
+    throw invalid('target_session_attrs must be read-write or primary, because nodes write');
+  if (timeout !== undefined && !/^\d+$/.test(timeout)) throw invalid('connect_timeout must be whole seconds');
+  const user = given.user ?? userInfo().username;
+  const mode = given.sslmode ?? (given.sslrootcert === 'system' ? 'verify-full' : 'prefer');
+  if (!SSL_MODES.includes(mode)) throw invalid(`sslmode must be one of ${SSL_MODES.join(', ')}`);
+  return {
+    servers: serversOf(given),
+    user,
+    password: given.password,
+    database: given.dbname ?? user,
+    applicationName: given.application_name ?? 'ringfold',
+    options: given.options,
+    connectTimeoutMs: Number(timeout) * 1000 || CONNECT_TIMEOUT_MS,
+    usesChannelBinding: given.channel_binding !== 'disable',
+    tls: mode === 'disable' ? undefined : tlsOf(mode, given),
+    allowsPlainText: SSL_MODES.indexOf(mode) < SSL_MODES.indexOf('require'),
+  };
+}
+
+export function serverText({ host, port }: Server): string {
+  return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
+}
+
+function parametersOf(url: string): Parameters {
+  const parts = URL_PARTS.exec(url.trim());
+  if (parts === null) throw malformed();
+  const [, user = '', password = '', hosts = '', dbname = '', query = ''] = parts;
+  const servers = hosts.split(',').map((one) => /^(?:\[([^\]]+)\]|([^:]*))(?::(\d*))?$/.exec(one));
+  if (servers.includes(null)) throw malformed();
+  const ports = servers.map((server) => server![3] ?? '');
+  const parameters: Parameters = {
+    ...{ user: decoded(user), password: decoded(password), dbname: decoded(dbname) },
+    host: servers.map((server) => decoded(server![1] ?? server![2]!)).join(','),
+    port: ports.join('') && ports.join(','),
+  };
+  for (const pair of query.split('&').filter(Boolean)) {
+    const [name = '', ...value] = pair.split('=');
+    // The name is not shown: it may be the end of a password with an ampersand.
+    if (!Object.hasOwn(PARAMETERS, name))
+      throw invalid(`the URL has an unknown parameter. Known are: ${Object.keys(PARAMETERS).join(', ')}`);
+    parameters[name as Parameter] = decoded(value.join('='));
+  }
+  return parameters;
+}
+
+function serversOf({ host = '', port = '' }: Parameters): Server[] {
+  const ports = port.split(',');
+  return host.split(',').map((name, at) => {
+    const number = Number((ports.length === 1 ? ports[0] : ports[at]) || DEFAULT_PORT);
+    if (!Number.isInteger(number) || number < 1 || number > 65_535)
+      throw invalid('a port must be 1 to 65535');
+    return { host: name || 'localhost', port: number };
+  });
+}
+
+function tlsOf(mode: string, { sslrootcert, sslcert, sslkey, sslpassword }: Parameters): ConnectionOptions {
+  const usesSystem = sslrootcert === 'system';
+  if (usesSystem && mode !== 'verify-full') throw invalid('sslrootcert=system needs sslmode=verify-full');
+  const ca = usesSystem ? undefined : fileOf('sslrootcert', sslrootcert, 'root.crt');
+  if (mode === 'verify-ca' && ca === undefined) throw invalid('sslmode=verify-ca needs sslrootcert');
+  const cert = fileOf('sslcert', sslcert, 'postgresql.crt');
+  return {
+    ...(ca && { ca }),
+    ...(cert && { cert, key: fileOf('sslkey', sslkey, 'postgresql.key'), passphrase: sslpassword }),
+    rejectUnauthorized: mode === 'verify-full' || ca !== undefined,
+    ...(mode !== 'verify-full' && { checkServerIdentity: () => undefined }),
+  };
+}
+
+/** Without a path, the file in `~/.postgresql` is used if there is one. */
+function fileOf(parameter: Parameter, path: string | undefined, defaultName: string): Buffer | undefined {
+  const found = path ?? join(homedir(), '.postgresql', defaultName);
+  if (path === undefined && !existsSync(found)) return undefined;
+  try {
+    return readFileSync(found);
+  } catch (thrown) {
+    throw invalid(`${parameter} cannot be read: ${(thrown as Error).message}`);
+  }
+}
+
+function decoded(text: string): string {
+  try {
+    return decodeURIComponent(text);
+  } catch {
+    throw malformed();
+  }
+}
+
+function malformed(): RingfoldError {
+  return invalid(
+    'the URL must look like postgres://user:password@host:5432/database. ' +
+      'In a password, write / as %2F, % as %25 and & as %26',
+  );
+}
+
+function invalid(message: string): RingfoldError {
+  return new RingfoldError('INVALID_CONFIGURATION', `--postgres: ${message}`, {
+    details: { option: 'postgres' },
+  });
+}

@@ -1,0 +1,57 @@
+import pg from 'pg';
+import { DatabaseError } from '../../ports/sql-database.js';
+
+/** As PostgreSQL's own error for a write to a standby. */
+export const READ_ONLY = '25006';
+const DISK_FULL = '53100';
+
+/** What to do about errors that waiting does not mend, by SQLSTATE. */
+const MISCONFIGURATIONS: Readonly<Record<string, string>> = {
+  '28000': "Check the user in --postgres, and the server's pg_hba.conf",
+  '28P01': 'Check the password in --postgres, PGPASSWORD or ~/.pgpass',
+  '3D000': 'Create the database, or correct its name in --postgres',
+  '42501': 'Grant the rights that `ringfold postgres schema` lists',
+  [READ_ONLY]: 'Name the primary in --postgres, or all servers with commas between them',
+};
+
+const REMEDIES: Readonly<Record<string, string>> = {
+  ...MISCONFIGURATIONS,
+  [DISK_FULL]: "Make room on the database's disk",
+  '53300': 'Raise max_connections, or connect through a pooler such as pgbouncer',
+};
+
+/**
+ * Only the message of PostgreSQL's error is passed on, because its detail may quote customers' rows.
+ * @param wasSent false while connecting
+ */
+export function databaseError(thrown: unknown, location: string, wasSent: boolean): DatabaseError {
+  const sqlState = thrown instanceof pg.DatabaseError ? (thrown.code ?? '') : '';
+  const reason = reasonOf(thrown);
+  const remedy = REMEDIES[sqlState] ?? (wasSent ? undefined : connectionRemedy(reason));
+  // Class 08 comes from a pooler whose own connection broke, and class 57 may interrupt a commit.
+  const isRefusal = sqlState !== '' && !/^(08|57|58|XX)/.test(sqlState);
+  return new DatabaseError(
+    sqlState === DISK_FULL ? 'STORAGE_FULL' : 'UNAVAILABLE',
+    `PostgreSQL at ${location}: ${reason}${remedy === undefined ? '' : `. ${remedy}`}`,
+    {
+      sqlState,
+      isRolledBack: !wasSent || isRefusal,
+      isMisconfigured: sqlState in MISCONFIGURATIONS || (!wasSent && OF_SETTINGS.test(reason)),
+    },
+  );
+}
+
+/** A pooler, the driver and OpenSSL give no SQLSTATE of their own for these. */
+const OF_SETTINGS = /password|SASL|authentication|certificate|SSL|no such (database|user)/i;
+
+function connectionRemedy(reason: string): string {
+  if (/certificate|SSL/i.test(reason)) return 'Check sslmode and sslrootcert in --postgres';
+  if (/password|SASL|authentication/i.test(reason)) return MISCONFIGURATIONS['28P01']!;
+  return 'Check that the server runs, and the URL in --postgres';
+}
+
+/** Node.js tries each address of a name, and reports them together without a message. */
+function reasonOf(thrown: unknown): string {
+  if (thrown instanceof AggregateError) return reasonOf(thrown.errors[0]);
+  return (thrown instanceof Error ? thrown.message : String(thrown)).replace(/\.$/, '');
+}

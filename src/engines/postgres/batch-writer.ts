@@ -1,0 +1,212 @@
+import { RingfoldError } from '../../core/errors.js';
+import { PackedRows } from '../../lib/packed-rows.js';
+import { Queue } from '../../lib/queue.js';
+import type { BackgroundWrites } from '../../ports/background-writes.js';
+import type { Clock } from '../../ports/clock.js';
+import { DatabaseError, type SqlDatabase } from '../../ports/sql-database.js';
+import type { RowBatch } from '../../ports/storage.js';
+import type { CommitMeter } from '../engine-metrics.js';
+import type { PostgresStorage } from './postgres-storage.js';
+import { slotOf } from './stored-rows.js';
+import { type Tenure, type TenureHost, tenureEnded } from './tenure.js';
+import { type PartitionBatch, writeStatement } from './write-statement.js';
+
+export interface BatchWriterOptions extends Pick<TenureHost, 'onLost'> {
+  database: SqlDatabase;
+  schema: string;
+  storage: PostgresStorage;
+  clock: Clock;
+  batchBytesMax: number;
+  /** Deciding or publishing has failed, which is a bug. */
+  onFatal(error: RingfoldError): void;
+}
+
+interface BackgroundWrite {
+  readonly fill: (batch: RowBatch) => void;
+  readonly resolve: () => void;
+  readonly reject: (error: RingfoldError) => void;
+  /** The partitions that it has put rows into. */
+  readonly tenures: Set<Tenure>;
+}
+
+/** Far more than the background work of all partitions ever queues. */
+const WAITING_MAX = 10_000;
+/** PostgreSQL has rolled the statement back because of another one: a serialization failure, or a deadlock. */
+const CONFLICTS: readonly string[] = ['40001', '40P01'];
+const ATTEMPTS_MAX = 5;
+
+/** Writes one batch at a time, with all that the node's partitions have gathered meanwhile. */
+export class BatchWriter implements BackgroundWrites {
+  meter: CommitMeter | undefined;
+  /** Why the last batch has failed. */
+  failure: RingfoldError | undefined;
+  private readonly options: BatchWriterOptions;
+  private readonly waiting = new Queue<BackgroundWrite>(WAITING_MAX);
+  private readonly woken = new Set<Tenure>();
+  private running: Promise<void> | undefined;
+  private closedBy: RingfoldError | undefined;
+
+  constructor(options: BatchWriterOptions) {
+    this.options = options;
+  }
+
+  write(fill: (batch: RowBatch) => void): Promise<void> {
+    if (this.closedBy !== undefined) return Promise.reject(this.closedBy);
+    return new Promise((resolve, reject) => {
+      if (this.waiting.push({ fill, resolve, reject, tenures: new Set() })) this.running ??= this.run();
+      else
+        reject(
+          new RingfoldError('RESOURCE_EXHAUSTED', `${WAITING_MAX} background writes are waiting already`),
+        );
+    });
+  }
+
+  wake(tenure: Tenure): void {
+    if (this.closedBy !== undefined) return;
+    this.woken.add(tenure);
+    this.running ??= this.run();
+  }
+
+  /** Finishes the batch in flight. */
+  async close(error: RingfoldError): Promise<void> {
+    this.closedBy ??= error;
+    await this.running;
+    for (let write = this.waiting.shift(); write !== undefined; write = this.waiting.shift())
+      write.reject(error);
+  }
+
+  private async run(): Promise<void> {
+    try {
+      do {
+        // Requests that the event loop has read in this turn join the batch.
+        await new Promise<void>((resolve) => this.options.clock.defer(resolve));
+        if (this.closedBy === undefined) await this.turn();
+      } while (this.closedBy === undefined && this.waiting.size + this.woken.size > 0);
+    } catch (thrown) {
+      this.closedBy = RingfoldError.from(thrown);
+      this.options.onFatal(this.closedBy);
+    }
+    this.running = undefined;
+  }
+
+  private async turn(): Promise<void> {
+    const { storage, batchBytesMax } = this.options;
+    const touched = new Set<Tenure>();
+    let roomBytes = batchBytesMax;
+    const writes: BackgroundWrite[] = [];
+    while (roomBytes > 0 && this.waiting.size > 0) {
+      const write = this.waiting.shift()!;
+      const sizeBytes = this.fill(write);
+      if (sizeBytes === undefined) continue;
+      roomBytes -= sizeBytes;
+      writes.push(write);
+      for (const tenure of write.tenures) touched.add(tenure);
+    }
+    const moment = storage.openMoment();
+    // A partition that has more goes to the end of the line.
+    for (const tenure of [...this.woken]) {
+      if (roomBytes <= 0) break;
+      const before = tenure.batch.sizeBytes;
+      tenure.decide(before + roomBytes);
+      roomBytes -= tenure.batch.sizeBytes - before;
+      touched.add(tenure);
+      this.woken.delete(tenure);
+      if (tenure.hasWork) this.woken.add(tenure);
+    }
+    if (moment !== undefined) await moment;
+    const failures = await this.commit([...touched], batchBytesMax - roomBytes);
+    for (const { tenures, resolve, reject } of writes) {
+      const failure = [...tenures].map((tenure) => failures.get(tenure)).find(Boolean);
+      if (failure === undefined) resolve();
+      else reject(failure);
+    }
+  }
+
+  /** Puts all of the write's rows, and returns their size. Rejects the write and returns undefined if it puts none. */
+  private fill(write: BackgroundWrite): number | undefined {
+    const { tenures } = this.options.storage;
+    const rows = new PackedRows();
+    try {
+      write.fill(rows);
+      rows.visit((key) => {
+        const tenure = tenures.get(slotOf(key));
+        if (tenure === undefined || tenure.stopped !== undefined) throw tenureEnded();
+        write.tenures.add(tenure);
+      });
+    } catch (thrown) {
+      write.reject(RingfoldError.from(thrown));
+      return undefined;
+    }
+    rows.visit((key, value) => {
+      const { batch } = tenures.get(slotOf(key))!;
+      if (value === undefined) batch.delete(key);
+      else batch.put(key, value);
+    });
+    return rows.sizeBytes;
+  }
+
+  /** Returns the tenures whose batches are not known to be durable. */
+  private async commit(touched: readonly Tenure[], sizeBytes: number): Promise<Map<Tenure, RingfoldError>> {
+    const failures = new Map<Tenure, RingfoldError>();
+    const batches = new Map<Tenure, PartitionBatch>();
+    let markSettled = () => {};
+    const settled = new Promise<void>((resolve) => {
+      markSettled = resolve;
+    });
+    for (const tenure of touched) {
+      if (tenure.stopped !== undefined) failures.set(tenure, tenure.readError);
+      const batch = tenure.seal();
+      if (batch === undefined) continue;
+      batches.set(tenure, batch);
+      tenure.writing = settled;
+    }
+    if (batches.size === 0) return failures;
+    const answer = await this.send([...batches.values()], sizeBytes);
+    this.failure = answer instanceof DatabaseError ? answer : undefined;
+    for (const tenure of batches.keys()) {
+      const error = this.errorOf(tenure, answer);
+      if (error === undefined) tenure.settle();
+      else {
+        tenure.fail(error);
+        failures.set(tenure, error);
+      }
+    }
+    markSettled();
+    return failures;
+  }
+
+  private errorOf(tenure: Tenure, answer: ReadonlySet<number> | DatabaseError): RingfoldError | undefined {
+    const { onLost } = this.options;
+    if (!(answer instanceof DatabaseError)) {
+      if (answer.has(tenure.number)) return undefined;
+      onLost(tenure, 'the database names another owner, or has lost writes');
+      return tenure.stopped;
+    }
+    if (answer.failure.isRolledBack) return answer;
+    // The commit may still land. A takeover waits for it or fences it out, and then reads what is there.
+    onLost(tenure, `the outcome of a write is unknown (${answer.message})`);
+    const message = `${answer.message}. The write may or may not be done: an append is safe to repeat with the same append id`;
+    return new RingfoldError('UNAVAILABLE', message, { retryAfterMs: answer.retryAfterMs });
+  }
+
+  /** Returns the partitions whose fences have held. */
+  private async send(
+    batches: readonly PartitionBatch[],
+    sizeBytes: number,
+  ): Promise<ReadonlySet<number> | DatabaseError> {
+    const { database, schema, clock } = this.options;
+    const { text, values } = writeStatement(schema, batches);
+    const startedAtMs = clock.monotonicMs();
+    for (let attempt = 1; ; attempt++) {
+      try {
+        const fenced = await database.writes.query<[number]>(text, values);
+        const rowCount = batches.reduce((sum, { rows }) => sum + rows.size, 0);
+        this.meter?.(clock.monotonicMs() - startedAtMs, sizeBytes, rowCount);
+        return new Set(fenced.map(([partition]) => partition));
+      } catch (thrown) {
+        if (!(thrown instanceof DatabaseError)) throw thrown;
+        if (attempt === ATTEMPTS_MAX || !CONFLICTS.includes(thrown.failure.sqlState)) return thrown;
+      }
+    }
+  }
+}

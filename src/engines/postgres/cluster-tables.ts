@@ -1,0 +1,183 @@
+import { decodeClusterRecord, encodeClusterRecord } from '../../codec/cluster-record.js';
+import type { MemberProfile } from '../../core/cluster/commands.js';
+import type { ClusterRecord } from '../../core/cluster/record.js';
+import { ROW_KINDS } from '../../partition/rows/row-kinds.js';
+import type { SqlQueries } from '../../ports/sql-database.js';
+import type { Fence } from './read-statements.js';
+
+/** The cluster's row. The record has no members: they are the rows of `nodes`. */
+export interface StoredRecord {
+  /** Random, and new with each change. A counter could repeat after a failover that lost commits. */
+  readonly mark: number;
+  readonly record: ClusterRecord;
+}
+
+export interface NodeRow {
+  readonly profile: MemberProfile;
+  readonly isLeaving: boolean;
+  /** Grows with each renewal of the node's lease. */
+  readonly beat: number;
+  /** The time since that renewal, by the database's clock. */
+  readonly ageMs: number;
+}
+
+export interface PartitionRow extends Fence {
+  readonly partition: number;
+  /** The node that took it last, unless that has released it. */
+  readonly owner: string | undefined;
+  /** The number of takeovers. */
+  readonly term: number;
+}
+
+export interface TakenPartition extends Omit<PartitionRow, 'owner'> {
+  /** The index that the takeover has used for its mark. */
+  readonly head: number;
+  readonly appendIdsUntilMs: number;
+}
+
+export interface Takeover {
+  readonly partition: number;
+  /** The takeover fails if the partition's mark is no longer this one. */
+  readonly seenMark: number;
+  readonly mark: number;
+  /** The value of the row that records the mark. */
+  readonly markRow: Uint8Array;
+}
+
+/** The statements on the tables `cluster`, `nodes` and `partitions`. All throw DatabaseError. */
+export class ClusterTables {
+  private readonly queries: SqlQueries;
+  private readonly schema: string;
+
+  constructor(queries: SqlQueries, schema: string) {
+    this.queries = queries;
+    this.schema = schema;
+  }
+
+  /** Stores the record unless there is one already. Returns the cluster's record and key. */
+  async found(
+    proposed: StoredRecord,
+    proposedKey: Uint8Array,
+  ): Promise<StoredRecord & { peerKey: Uint8Array }> {
+    const { queries, schema } = this;
+    await queries.query(
+      `with founded as (
+         insert into ${schema}.cluster (mark, record, peer_key) values ($1, $2, $3) on conflict do nothing returning 1)
+       insert into ${schema}.partitions (partition) select generate_series(0, $4 - 1) from founded`,
+      [proposed.mark, encodeClusterRecord(proposed.record), proposedKey, proposed.record.partitions.length],
+    );
+    const [row] = await queries.query<[number, Uint8Array, Uint8Array]>(
+      `select mark, record, peer_key from ${schema}.cluster`,
+    );
+    return { mark: row![0], record: decodeClusterRecord(row![1]), peerKey: row![2] };
+  }
+
+  /** Returns false if the record has changed since it had `seenMark`. */
+  async replaceRecord(seenMark: number, { mark, record }: StoredRecord): Promise<boolean> {
+    const rows = await this.queries.query(
+      `update ${this.schema}.cluster set mark = $2, record = $3 where mark = $1 returning 1`,
+      [seenMark, mark, encodeClusterRecord(record)],
+    );
+    return rows.length > 0;
+  }
+
+  async register(profile: MemberProfile): Promise<void> {
+    await this.queries.query(
+      `insert into ${this.schema}.nodes (node_id, profile) values ($1, $2) on conflict do nothing`,
+      [profile.nodeId, JSON.stringify(profile)],
+    );
+  }
+
+  /**
+   * Renews a node's lease, and reads all nodes. Returns undefined if the node has no row any more.
+   * @param knownMark the record is returned only if it has another one
+   */
+  async renew(
+    nodeId: string,
+    isLeaving: boolean,
+    knownMark: number,
+  ): Promise<{ nodes: NodeRow[]; changed: StoredRecord | undefined } | undefined> {
+    const { schema } = this;
+    const [row] = await this.queries.query<[NodeRow[], number | null, Uint8Array | null]>(
+      `with renewed as (
+         update ${schema}.nodes set beat = beat + 1, renewed_at = clock_timestamp(), is_leaving = $2
+         where node_id = $1 returning 1)
+       select (
+           select json_agg(json_build_object('profile', profile, 'isLeaving', is_leaving, 'beat', beat,
+             'ageMs', extract(epoch from clock_timestamp() - renewed_at) * 1000))
+           from ${schema}.nodes),
+         mark, record
+       from renewed left join ${schema}.cluster on mark <> $3`,
+      [nodeId, isLeaving, knownMark],
+    );
+    if (row === undefined) return undefined;
+    const [nodes, mark, record] = row;
+    return { nodes, changed: mark === null ? undefined : { mark, record: decodeClusterRecord(record!) } };
+  }
+
+  /** Ends a node's lease, unless it was renewed after `beat`. Returns whether it has. */
+  async expire(nodeId: string, beat: number): Promise<boolean> {
+    const rows = await this.queries.query(
+      `delete from ${this.schema}.nodes where node_id = $1 and beat = $2 returning 1`,
+      [nodeId, beat],
+    );
+    return rows.length > 0;
+  }
+
+  /** Ends the node's own lease, which frees all of its partitions. */
+  async leave(nodeId: string): Promise<void> {
+    await this.queries.query(`delete from ${this.schema}.nodes where node_id = $1`, [nodeId]);
+  }
+
+  async partitions(): Promise<Map<number, PartitionRow>> {
+    const rows = await this.queries.query<[number, string | null, number, number, number]>(
+      `select partition, owner, term, mark, batch from ${this.schema}.partitions`,
+    );
+    return new Map(
+      rows.map(([partition, owner, term, mark, batchCount]) => [
+        partition,
+        { partition, owner: owner ?? undefined, term, mark, batchCount },
+      ]),
+    );
+  }
+
+  /**
+   * Gives each partition a new mark, which fences out all earlier owners, and uses one index for it. A partition whose
+   * row is locked by a write is left out, so that this never delays the renewal of the lease.
+   */
+  async take(nodeId: string, takeovers: readonly Takeover[]): Promise<TakenPartition[]> {
+    const { schema } = this;
+    const column = <Name extends keyof Takeover>(name: Name) => takeovers.map((takeover) => takeover[name]);
+    const rows = await this.queries.query<[number, number, number, number, number, number]>(
+      `with taken as (
+         update ${schema}.partitions stored set owner = $1, term = term + 1, mark = given.mark, head = head + 1
+         from unnest($2::integer[], $3::bigint[], $4::bigint[], $5::bytea[]) given (partition, seen, mark, mark_row)
+         where stored.partition = given.partition and stored.mark = given.seen
+           and stored.partition in (
+             select partition from ${schema}.partitions where partition = any ($2) for update skip locked)
+         returning stored.*, mark_row),
+       marked as (
+         insert into ${schema}.rows (partition, key, value)
+         select partition, substring(int4send(${ROW_KINDS.mark}) from 4) || int8send(head), mark_row from taken)
+       select partition, term, mark, batch, head, append_ids_until_ms from taken`,
+      [nodeId, column('partition'), column('seenMark'), column('mark'), column('markRow')],
+    );
+    return rows.map(([partition, term, mark, batchCount, head, appendIdsUntilMs]) => ({
+      ...{ partition, term, mark, batchCount, head, appendIdsUntilMs },
+    }));
+  }
+
+  /** Frees partitions that the node has stopped serving. Returns them, without those that a write has locked. */
+  async release(nodeId: string, partitions: readonly number[]): Promise<number[]> {
+    const { schema } = this;
+    const rows = await this.queries.query<[number]>(
+      `update ${schema}.partitions set owner = null
+       where partition in (
+         select partition from ${schema}.partitions where partition = any ($2::integer[]) and owner = $1
+         for update skip locked)
+       returning partition`,
+      [nodeId, partitions],
+    );
+    return rows.map(([partition]) => partition);
+  }
+}

@@ -1,0 +1,246 @@
+import { encodeMark } from '../../codec/replica-rows.js';
+import type { MemberProfile } from '../../core/cluster/commands.js';
+import { type Placement, placementOf } from '../../core/cluster/placement.js';
+import type { ClusterRecord } from '../../core/cluster/record.js';
+import type { MakeRing } from '../../core/cluster/ring.js';
+import { RingfoldError } from '../../core/errors.js';
+import { FEATURE_LEVEL } from '../../core/feature-levels.js';
+import { markOf } from '../../core/stream/history-marks.js';
+import { type Clock, within } from '../../ports/clock.js';
+import type { Logger } from '../../ports/logger.js';
+import type { Random } from '../../ports/random.js';
+import { Ticker } from '../../ports/ticker.js';
+import type { ClusterTables, PartitionRow, StoredRecord } from './cluster-tables.js';
+import { LEASE_MS, type Members } from './members.js';
+import type { OwnedPartitions } from './owned-partitions.js';
+import type { PostgresCatalog } from './postgres-catalog.js';
+import type { PostgresOwnership } from './postgres-ownership.js';
+import type { Tenure } from './tenure.js';
+
+export interface CoordinatorOptions {
+  profile: MemberProfile;
+  tables: ClusterTables;
+  members: Members;
+  catalog: PostgresCatalog;
+  ownership: PostgresOwnership;
+  owned: OwnedPartitions;
+  clock: Clock;
+  random: Random;
+  logger: Logger;
+  makeRing: MakeRing;
+  confirmEveryRead: boolean;
+  /** Called with an error that waiting cannot mend. */
+  onFatal(error: RingfoldError): void;
+}
+
+const POLL_INTERVAL_MS = 400;
+/** The node stops trusting its lease this much earlier than others may end it, because clocks run at different speeds. */
+const LEASE_MARGIN_MS = 500;
+/** A partition is released after its last write, unless that takes longer than this. */
+const LAST_WRITE_MS_MAX = 200;
+
+/**
+ * Polls the database: renews this node's lease, ends the leases of silent nodes, and releases and takes partitions until
+ * the node has those that the ring gives it. One poll runs at a time.
+ */
+export class Coordinator {
+  /** Why the last poll has failed. */
+  failure: RingfoldError | undefined;
+  placement: Placement = [];
+  /** The node hands its partitions to the others. */
+  isLeaving = false;
+  private readonly options: CoordinatorOptions;
+  private readonly ticker: Ticker;
+  private placedRecord: ClusterRecord | undefined;
+  /** When the last renewal that succeeded was sent. */
+  private renewedAt: { monotonicMs: number; wallMs: number } | undefined;
+  private running: Promise<void> | undefined;
+  private next: Promise<void> | undefined;
+  private isStopped = false;
+
+  constructor(options: CoordinatorOptions) {
+    this.options = options;
+    this.ticker = new Ticker(options.clock, POLL_INTERVAL_MS, () => this.pollSoon());
+  }
+
+  /** Resolves when the node serves the partitions that are free now. @throws INVALID_MODEL, DatabaseError */
+  async start(): Promise<void> {
+    await this.refresh();
+    await this.options.owned.openAll();
+    this.options.ownership.publish();
+    this.ticker.start();
+  }
+
+  async stop(): Promise<void> {
+    this.isStopped = true;
+    this.ticker.stop();
+    await this.running?.catch(() => undefined);
+  }
+
+  /** As in `TenureHost`. The monotonic clock stands still while a machine is suspended, so the wall clock counts too. */
+  awaitLease(): Promise<void> | undefined {
+    const { renewedAt, options } = this;
+    if (renewedAt === undefined || options.confirmEveryRead) return this.refresh();
+    const { clock } = options;
+    const elapsedMs = Math.max(clock.monotonicMs() - renewedAt.monotonicMs, clock.nowMs() - renewedAt.wallMs);
+    return elapsedMs < LEASE_MS - LEASE_MARGIN_MS ? undefined : this.refresh();
+  }
+
+  /** Resolves after a poll that begins after the call. @throws DatabaseError */
+  refresh(): Promise<void> {
+    this.next ??= this.pollNext();
+    return this.next;
+  }
+
+  pollSoon(): void {
+    // The poll logs its failure.
+    this.refresh().catch(() => undefined);
+  }
+
+  /** As `TenureHost.onLost`. The next poll takes the partition anew if it is still this node's. */
+  lose(tenure: Tenure, reason: string): void {
+    if (!this.drop(tenure)) return;
+    this.options.logger.warn({ partition: tenure.number }, `partition dropped with its cache: ${reason}`);
+    this.options.ownership.publish();
+    this.pollSoon();
+  }
+
+  private async pollNext(): Promise<void> {
+    await this.running?.catch(() => undefined);
+    this.next = undefined;
+    if (this.isStopped) throw new RingfoldError('UNAVAILABLE', 'the node is stopping');
+    this.running = this.poll().then(
+      () => this.record(undefined),
+      (thrown: unknown) => {
+        throw this.record(RingfoldError.from(thrown));
+      },
+    ) as Promise<void>;
+    await this.running;
+  }
+
+  private record(failure: RingfoldError | undefined): RingfoldError | undefined {
+    const { logger, onFatal } = this.options;
+    const before = this.failure;
+    this.failure = failure;
+    // The first poll's failure is that of the start.
+    if (this.placedRecord === undefined) return failure;
+    if (failure?.retryable === false) onFatal(failure);
+    else if (failure !== undefined && failure.message !== before?.message) logger.error({}, failure.message);
+    else if (failure === undefined && before !== undefined) logger.info({}, 'the database answers again');
+    return failure;
+  }
+
+  private async poll(): Promise<void> {
+    const { tables, members, catalog, ownership, owned, clock, logger, profile } = this.options;
+    const sentAt = { monotonicMs: clock.monotonicMs(), wallMs: clock.nowMs() };
+    const sentAtCounts = [...owned.byNumber.values()].map(
+      ({ tenure }) => [tenure, tenure.batchCount] as const,
+    );
+    // Partitions are read before nodes. An owner that is missing afterwards has lost the lease under which it took them.
+    const rows = await tables.partitions();
+    const renew = () => tables.renew(profile.nodeId, this.isLeaving, catalog.mark);
+    let renewal = await renew();
+    const isNewMember = renewal === undefined;
+    if (renewal === undefined) {
+      this.renewedAt = undefined;
+      for (const [tenure] of sentAtCounts) this.lose(tenure, "other nodes have ended this node's lease");
+      await tables.register(profile);
+      renewal = await renew();
+      if (renewal === undefined) throw new RingfoldError('UNAVAILABLE', "this node's lease ended at once");
+    }
+    checkRecord(renewal.changed, catalog.clusterId);
+    // A batch in flight may be ahead of this node, and is checked when it is answered.
+    for (const [tenure, count] of sentAtCounts) void tenure.verify(rows.get(tenure.number), count);
+    this.renewedAt = sentAt;
+
+    for (const { profile: silent, beat } of members.observe(renewal.nodes)) {
+      if (!(await tables.expire(silent.nodeId, beat))) continue;
+      members.markDeparted(silent.nodeId);
+      logger.warn(
+        { nodeId: silent.nodeId },
+        `node ${silent.nodeId} has not renewed its lease, and is left out`,
+      );
+    }
+    ownership.rows = rows;
+    members.publish(this.isLeaving);
+    catalog.learn(renewal.changed, members.all);
+    this.place(catalog.record!);
+    const hasReleased = await this.releaseUnplaced(rows);
+    const hasTaken = await this.takePlaced(rows);
+    ownership.publish();
+    if (isNewMember || hasReleased || hasTaken) void members.nudge();
+    this.openTaken();
+  }
+
+  private place(record: ClusterRecord): void {
+    if (record.members === this.placedRecord?.members) return;
+    this.placedRecord = record;
+    this.placement = placementOf(record, this.options.makeRing);
+  }
+
+  /** While all nodes are leaving, none is placed anywhere, and each keeps what it has. */
+  private isPlacedElsewhere(partition: number): boolean {
+    const [placed] = this.placement[partition] ?? [];
+    return placed !== undefined && placed !== this.options.profile.nodeId;
+  }
+
+  private async releaseUnplaced(rows: Map<number, PartitionRow>): Promise<boolean> {
+    const { tables, owned, profile, clock } = this.options;
+    const unplaced = [...rows.values()]
+      .filter(({ partition, owner }) => owner === profile.nodeId && this.isPlacedElsewhere(partition))
+      .map(({ partition }) => partition);
+    if (unplaced.length === 0) return false;
+    const tenures = unplaced.flatMap((partition) => owned.byNumber.get(partition)?.tenure ?? []);
+    for (const tenure of tenures) this.drop(tenure);
+    await within(clock, LAST_WRITE_MS_MAX, Promise.all(tenures.map(({ writing }) => writing)));
+    return (await tables.release(profile.nodeId, unplaced)).length > 0;
+  }
+
+  private async takePlaced(rows: ReadonlyMap<number, PartitionRow>): Promise<boolean> {
+    const { tables, owned, members, random, profile } = this.options;
+    const isFree = ({ partition, owner }: PartitionRow) =>
+      !owned.byNumber.has(partition) &&
+      (owner === undefined || owner === profile.nodeId || !members.isPresent(owner));
+    const takeovers = [...rows.values()]
+      .filter((row) => this.placement[row.partition]?.[0] === profile.nodeId && isFree(row))
+      .map(({ partition, mark: seenMark }) => {
+        const mark = markOf(random.uuid());
+        return { partition, seenMark, mark, markRow: encodeMark(mark) };
+      });
+    if (takeovers.length === 0) return false;
+    const taken = await tables.take(profile.nodeId, takeovers);
+    for (const partition of taken) owned.add(partition);
+    return taken.length > 0;
+  }
+
+  /** Not awaited, because slow reads must not delay the next renewal. The next poll tries again after a failure. */
+  private openTaken(): void {
+    const { owned, ownership, logger, onFatal } = this.options;
+    owned
+      .openAll()
+      .catch((thrown: unknown) => {
+        const error = RingfoldError.from(thrown);
+        if (error.retryable) logger.debug({}, `a partition cannot be opened yet: ${error.message}`);
+        else onFatal(error);
+      })
+      .then(() => ownership.publish());
+  }
+
+  private drop(tenure: Tenure): boolean {
+    const error = new RingfoldError('NOT_OWNER', "this node no longer owns the customer's partition");
+    return this.options.owned.drop(tenure, error);
+  }
+}
+
+/** @throws INVALID_CONFIGURATION for a record that this node must not serve */
+export function checkRecord(stored: StoredRecord | undefined, clusterId: string): void {
+  if (stored === undefined) return;
+  const { clusterId: storedId, featureLevel } = stored.record;
+  if (storedId !== clusterId) {
+    const message = `the database now holds cluster ${storedId}, not ${clusterId}. Start this node again to join it`;
+    throw new RingfoldError('INVALID_CONFIGURATION', message);
+  }
+  if (featureLevel <= FEATURE_LEVEL) return;
+  const message = `the cluster has feature level ${featureLevel}, and this Ringfold knows ${FEATURE_LEVEL}. Start a newer one`;
+  throw new RingfoldError('INVALID_CONFIGURATION', message);
+}

@@ -1,0 +1,151 @@
+import { decodePeerRequest } from '../../codec/peer-request.js';
+import type { Member } from '../../core/cluster/record.js';
+import type { MemberHealth } from '../../core/cluster-admin.js';
+import { RingfoldError } from '../../core/errors.js';
+import { NO_BYTES } from '../../lib/bytes.js';
+import type { Cancel, Clock } from '../../ports/clock.js';
+import type { Peers } from '../../ports/engine.js';
+import type { PeerHandlers, PeerTransport } from '../../ports/peer-transport.js';
+import { PeerCalls } from '../peer-calls.js';
+import type { NodeRow } from './cluster-tables.js';
+
+/** @limit postgres Time without a renewal after which a node's lease ends. Other nodes take over its partitions. */
+export const LEASE_MS = 3000;
+/** A node is suspect after this time without a renewal. */
+const SUSPECT_MS = 1500;
+/** Watchers of the topology get this long to see that a node has left. */
+const DEPARTED_MS = 30_000;
+const NUDGE_METHOD = 'PollDatabase';
+const NUDGE_MS_MAX = 500;
+
+interface Watched {
+  row: NodeRow;
+  /** When this node first saw the row's beat. The other node began to count its lease before that. */
+  sinceMs: number;
+  health: MemberHealth;
+}
+
+/** The nodes in the table `nodes`, and calls to them. */
+export class Members extends PeerCalls implements Peers {
+  /** Sorted by node id, with nodes that have just left. It is replaced when anything in it changes. */
+  all: readonly Member[] = [];
+  private readonly nodeId: string;
+  private readonly clock: Clock;
+  private readonly links: PeerTransport;
+  private readonly watched = new Map<string, Watched>();
+  private readonly listeners = new Set<() => void>();
+  private observedAtMs: number | undefined;
+  private shown = '';
+
+  /** @param onNudge another node has changed something in the database */
+  constructor(nodeId: string, transport: PeerTransport, clock: Clock, onNudge: () => void) {
+    super(transport);
+    this.nodeId = nodeId;
+    this.clock = clock;
+    this.links = transport;
+    this.handle(NUDGE_METHOD, () => {
+      onNudge();
+      return NO_BYTES;
+    });
+  }
+
+  /** What the transport passes incoming calls to. */
+  get receiver(): PeerHandlers {
+    return {
+      onFrame: () => undefined,
+      onDisconnected: () => undefined,
+      onCall: async (bytes, context) => await this.answer(callOf(bytes), context),
+      onStream: (bytes, context) => this.answerStream(callOf(bytes), context),
+    };
+  }
+
+  otherNodeIds(): string[] {
+    return [...this.watched.keys()].filter((nodeId) => nodeId !== this.nodeId && this.isPresent(nodeId));
+  }
+
+  /** Whether the node has a lease, as far as this one knows. */
+  isPresent(nodeId: string): boolean {
+    return this.healthOf(nodeId) !== 'left';
+  }
+
+  healthOf(nodeId: string): MemberHealth {
+    return this.watched.get(nodeId)?.health ?? 'left';
+  }
+
+  seemsFailed(nodeId: string): boolean {
+    return this.healthOf(nodeId) !== 'alive';
+  }
+
+  lastHeardMs(nodeId: string): number | undefined {
+    return this.isPresent(nodeId) ? this.watched.get(nodeId)!.sinceMs : undefined;
+  }
+
+  follow(listener: () => void): Cancel {
+    this.listeners.add(listener);
+    return () => this.listeners.delete(listener);
+  }
+
+  /** Asks the other nodes to read the database now. Those that do not get the call read it soon anyway. */
+  async nudge(): Promise<void> {
+    const options = { principal: '', deadlineMs: this.clock.monotonicMs() + NUDGE_MS_MAX };
+    await Promise.allSettled(
+      this.otherNodeIds().map((nodeId) => this.call(nodeId, NUDGE_METHOD, NO_BYTES, options)),
+    );
+  }
+
+  /**
+   * Takes the table's rows, and returns those whose leases have run out. Only this node's monotonic clock measures that,
+   * because the database's clock may jump in a failover. A node that has just started has to go by the database's.
+   */
+  observe(rows: readonly NodeRow[]): NodeRow[] {
+    const nowMs = this.clock.monotonicMs();
+    const isFirst = this.observedAtMs === undefined;
+    // While this node could not reach the database, the others probably could not either.
+    const wasAway = !isFirst && nowMs - this.observedAtMs! > SUSPECT_MS;
+    this.observedAtMs = nowMs;
+    const present = new Set(rows.map(({ profile }) => profile.nodeId));
+    for (const nodeId of this.watched.keys()) if (!present.has(nodeId)) this.markDeparted(nodeId);
+    const expired: NodeRow[] = [];
+    for (const row of rows) {
+      const { nodeId } = row.profile;
+      const known = this.watched.get(nodeId);
+      const isUnchanged = known?.row.beat === row.beat && known.health !== 'left' && !wasAway;
+      const sinceMs = isUnchanged ? known.sinceMs : nowMs - (isFirst ? Math.max(0, row.ageMs) : 0);
+      const silentMs = nodeId === this.nodeId ? 0 : nowMs - sinceMs;
+      this.watched.set(nodeId, { row, sinceMs, health: silentMs < SUSPECT_MS ? 'alive' : 'suspect' });
+      if (silentMs >= LEASE_MS) expired.push(row);
+    }
+    return expired;
+  }
+
+  markDeparted(nodeId: string): void {
+    const nowMs = this.clock.monotonicMs();
+    const known = this.watched.get(nodeId)!;
+    if (known.health !== 'left') this.watched.set(nodeId, { ...known, sinceMs: nowMs, health: 'left' });
+    else if (nowMs - known.sinceMs > DEPARTED_MS) this.watched.delete(nodeId);
+  }
+
+  /** Shows what was observed. @param isLeaving whether this node is, which its own row says a moment later */
+  publish(isLeaving: boolean): void {
+    const all = [...this.watched.values()]
+      .map(({ row, health }): Member => {
+        const isDraining = row.profile.nodeId === this.nodeId ? isLeaving : row.isLeaving;
+        const status = health === 'left' ? 'removed' : isDraining ? 'draining' : 'active';
+        return { ...row.profile, status, joinedAtIndex: 0 };
+      })
+      .sort((one, other) => (one.nodeId < other.nodeId ? -1 : 1));
+    const shown = JSON.stringify(all.map(({ nodeId, status }) => [nodeId, status, this.healthOf(nodeId)]));
+    if (shown === this.shown) return;
+    this.shown = shown;
+    this.all = all;
+    const others = all.filter(({ nodeId, status }) => nodeId !== this.nodeId && status !== 'removed');
+    this.links.setPeers(new Map(others.map(({ nodeId, addresses }) => [nodeId, addresses.peer])));
+    for (const listener of this.listeners) listener();
+  }
+}
+
+function callOf(bytes: Uint8Array) {
+  const request = decodePeerRequest(bytes);
+  if (request.kind === 'customer_call') return request;
+  throw new RingfoldError('INVALID_ARGUMENT', `a node on PostgreSQL does not answer \`${request.kind}\``);
+}

@@ -1,0 +1,99 @@
+import { applyClusterCommand } from '../../core/cluster/apply-command.js';
+import type { ClusterCommand } from '../../core/cluster/commands.js';
+import type { ClusterRecord, Member } from '../../core/cluster/record.js';
+import { RingfoldError } from '../../core/errors.js';
+import { markOf } from '../../core/stream/history-marks.js';
+import { checkFeatureLevel } from '../../partition/history/restore-history.js';
+import type { Cancel } from '../../ports/clock.js';
+import type { Catalog } from '../../ports/engine.js';
+import type { Random } from '../../ports/random.js';
+import type { ClusterTables, StoredRecord } from './cluster-tables.js';
+
+export interface PostgresCatalogOptions {
+  tables: ClusterTables;
+  random: Random;
+  /** Resolves when this node has read the database after the call. */
+  refresh(): Promise<void>;
+  /** Has the other nodes read it too. */
+  nudge(): Promise<void>;
+}
+
+/** Each attempt that fails has lost to a change that succeeded. */
+const ATTEMPTS_MAX = 100;
+
+/** The cluster's record: its row in the database, with the nodes that have leases as its members. */
+export class PostgresCatalog implements Catalog {
+  readonly clusterId: string;
+  /** Its index is this node's own count of changes, which does not fall even if the database loses commits. */
+  private published: ClusterRecord | undefined;
+  private highestLevel: number;
+  private stored: StoredRecord;
+  private readonly options: PostgresCatalogOptions;
+  private readonly listeners = new Set<(record: ClusterRecord) => void>();
+
+  constructor(stored: StoredRecord, options: PostgresCatalogOptions) {
+    this.stored = stored;
+    this.clusterId = stored.record.clusterId;
+    this.highestLevel = stored.record.featureLevel;
+    this.options = options;
+  }
+
+  get record(): ClusterRecord | undefined {
+    return this.published;
+  }
+
+  get featureLevel(): number {
+    return this.highestLevel;
+  }
+
+  /** The mark of the stored record that this node knows. */
+  get mark(): number {
+    return this.stored.mark;
+  }
+
+  follow(listener: (record: ClusterRecord) => void): Cancel {
+    this.listeners.add(listener);
+    return () => this.listeners.delete(listener);
+  }
+
+  /** @param changed undefined if the stored record is the known one */
+  learn(changed: StoredRecord | undefined, members: readonly Member[]): void {
+    if (changed === undefined && members === this.published?.members) return;
+    this.stored = changed ?? this.stored;
+    this.highestLevel = Math.max(this.highestLevel, this.stored.record.featureLevel);
+    this.published = { ...this.stored.record, index: (this.published?.index ?? 0) + 1, members };
+    for (const listener of this.listeners) listener(this.published);
+  }
+
+  async propose(command: ClusterCommand): Promise<number> {
+    const { tables, random, refresh, nudge } = this.options;
+    for (let attempt = 0; attempt < ATTEMPTS_MAX; attempt++) {
+      await refresh();
+      const { mark, record: before } = this.stored;
+      const { record, outcome } = applyClusterCommand(this.record, command, before.index + 1);
+      if (outcome.kind === 'refused') throw outcome.error;
+      if (record === this.record) return record!.index;
+      const after = { mark: markOf(random.uuid()), record: { ...record!, members: [] } };
+      if (!(await tables.replaceRecord(mark, after))) continue;
+      await Promise.all([refresh(), nudge()]);
+      return this.record!.index;
+    }
+    throw new RingfoldError('UNAVAILABLE', "other changes of the cluster's record came first; try again");
+  }
+
+  async requireLevel(needed: number, what: string): Promise<void> {
+    if (this.featureLevel < needed) await this.options.refresh();
+    checkFeatureLevel(this.featureLevel, needed, what);
+  }
+
+  async confirmRefusal(error: unknown): Promise<unknown> {
+    const needed = error instanceof RingfoldError ? error.details.neededFeatureLevel : undefined;
+    if (needed === undefined) return error;
+    await this.options.refresh();
+    if (this.featureLevel < Number(needed)) return error;
+    return new RingfoldError(
+      'UNAVAILABLE',
+      `a node has only now learned of feature level ${needed}; try again`,
+    );
+  }
+}

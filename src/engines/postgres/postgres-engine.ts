@@ -1,0 +1,295 @@
+import { applyClusterCommand } from '../../core/cluster/apply-command.js';
+import type { MemberProfile } from '../../core/cluster/commands.js';
+import type { ClusterRecord } from '../../core/cluster/record.js';
+import type { MakeRing } from '../../core/cluster/ring.js';
+import { RingfoldError } from '../../core/errors.js';
+import { FEATURE_LEVEL } from '../../core/feature-levels.js';
+import { PartitionMap } from '../../core/partition-map.js';
+import { markOf } from '../../core/stream/history-marks.js';
+import { assert } from '../../lib/assert.js';
+import { uuidText } from '../../lib/uuid.js';
+import type { LocalPartitions } from '../../partition/local-partitions.js';
+import { type Clock, sleep, within } from '../../ports/clock.js';
+import type { Engine, ServiceAddresses } from '../../ports/engine.js';
+import type { Logger } from '../../ports/logger.js';
+import type { Metrics } from '../../ports/metrics.js';
+import type { PeerTransport } from '../../ports/peer-transport.js';
+import type { Random } from '../../ports/random.js';
+import { DatabaseError, type SqlDatabase } from '../../ports/sql-database.js';
+import { Ticker } from '../../ports/ticker.js';
+import { commitMeter, reportPartitions } from '../engine-metrics.js';
+import { BatchWriter } from './batch-writer.js';
+import { ClusterTables, type StoredRecord } from './cluster-tables.js';
+import { Coordinator, checkRecord } from './coordinator.js';
+import { Members } from './members.js';
+import { type OwnedPartition, OwnedPartitions } from './owned-partitions.js';
+import { PostgresAdmin } from './postgres-admin.js';
+import { PostgresCatalog } from './postgres-catalog.js';
+import { PostgresOwnership } from './postgres-ownership.js';
+import { PostgresStorage } from './postgres-storage.js';
+import { prepareSchema, quoted } from './schema.js';
+
+export interface PostgresParts {
+  /** The engine closes it. */
+  database: SqlDatabase;
+  clock: Clock;
+  random: Random;
+  logger: Logger;
+  /** @param key the cluster's, which all nodes read from the database */
+  peers(self: { nodeId: string; clusterId: () => string }, key: Uint8Array): PeerTransport;
+  /** Turns an address that is listened on into the one that others use. */
+  advertised(bound: string): string;
+  makeRing: MakeRing;
+  /** The node has given up its partitions, and must be stopped. */
+  onFatal(error: RingfoldError): void;
+}
+
+/** src/config/options.ts has their meanings. */
+export interface PostgresSettings {
+  postgresSchema: string;
+  partitions: number;
+  zone: string;
+  storeCacheBytes: number;
+  batchBytesMax: number;
+  mailboxRequestsMax: number;
+  confirmEveryRead?: boolean;
+}
+
+const HEALTH_INTERVAL_MS = 10_000;
+const HAND_OVER_POLL_MS = 10;
+/** A node that stops waits this long for each of its last queries. Without them, its lease just runs out. */
+const LAST_QUERY_MS_MAX = 2000;
+
+/** The engine that keeps all rows in PostgreSQL. Each partition has one owner, which holds a lease and fences its writes. */
+export class PostgresEngine implements Engine<LocalPartitions> {
+  readonly nodeId: string;
+  readonly catalog: PostgresCatalog;
+  readonly ownership: PostgresOwnership;
+  readonly peers: Members;
+  readonly storage: PostgresStorage;
+  readonly writes: BatchWriter;
+  readonly admin: PostgresAdmin;
+  private readonly parts: PostgresParts;
+  private readonly settings: PostgresSettings;
+  private readonly tables: ClusterTables;
+  private readonly transport: PeerTransport;
+  private readonly healthTicker: Ticker;
+  private owned: OwnedPartitions | undefined;
+  /** Undefined until the start. */
+  private coordinator: Coordinator | undefined;
+  private leaving: Promise<void> | undefined;
+  private closing: Promise<void> | undefined;
+
+  /** Creates the schema and the cluster if they do not exist. @throws INVALID_CONFIGURATION, UNAVAILABLE, STORAGE_FULL */
+  static async create(parts: PostgresParts, settings: PostgresSettings): Promise<PostgresEngine> {
+    const { database, random } = parts;
+    try {
+      await prepareSchema(database, settings.postgresSchema);
+      const tables = new ClusterTables(database.leases, quoted(settings.postgresSchema));
+      const proposed = { mark: markOf(random.uuid()), record: newRecord(random, settings) };
+      const { peerKey, ...stored } = await tables.found(
+        proposed,
+        Buffer.concat([random.uuid(), random.uuid()]),
+      );
+      checkRecord(stored, stored.record.clusterId);
+      return new PostgresEngine(parts, settings, tables, stored, peerKey);
+    } catch (thrown) {
+      await database.close();
+      throw errorAtStart(thrown);
+    }
+  }
+
+  private constructor(
+    parts: PostgresParts,
+    settings: PostgresSettings,
+    tables: ClusterTables,
+    stored: StoredRecord,
+    peerKey: Uint8Array,
+  ) {
+    const { database, clock, random } = parts;
+    const { clusterId, partitions, foundedPartitionCount } = stored.record;
+    const schema = quoted(settings.postgresSchema);
+    const nodeId = uuidText(random.uuid());
+    const transport = parts.peers({ nodeId, clusterId: () => clusterId }, peerKey);
+    const members = new Members(nodeId, transport, clock, () => this.coordinator?.pollSoon());
+    const storage = new PostgresStorage(database, schema, clock, settings.storeCacheBytes);
+    const failure = () => this.coordinator?.failure;
+    this.nodeId = nodeId;
+    this.parts = parts;
+    this.settings = settings;
+    this.tables = tables;
+    this.transport = transport;
+    this.peers = members;
+    this.storage = storage;
+    this.writes = new BatchWriter({
+      ...{ database, schema, storage, clock, batchBytesMax: settings.batchBytesMax },
+      onLost: (tenure, reason) => this.started.lose(tenure, reason),
+      onFatal: (error) => this.fail(error),
+    });
+    this.catalog = new PostgresCatalog(stored, {
+      ...{ tables, random },
+      refresh: () => this.started.refresh(),
+      nudge: () => members.nudge(),
+    });
+    this.ownership = new PostgresOwnership({
+      ...{ nodeId, members, failure, map: new PartitionMap(partitions, foundedPartitionCount) },
+      owned: (partition) => this.owned?.byNumber.get(partition),
+    });
+    this.admin = new PostgresAdmin({
+      ...{
+        database,
+        schemaName: settings.postgresSchema,
+        members,
+        catalog: this.catalog,
+        ownership: this.ownership,
+      },
+      failure: () => failure() ?? this.writes.failure,
+      owned: () => this.allOwned,
+      placement: () => this.coordinator?.placement ?? [],
+    });
+    this.healthTicker = new Ticker(clock, HEALTH_INTERVAL_MS, () => void this.admin.readHealth());
+  }
+
+  /** Where other nodes send calls. Available after `start`. */
+  get peerAddress(): string {
+    return this.transport.address;
+  }
+
+  get unreadyReasons(): string[] {
+    const { coordinator, ownership, nodeId } = this;
+    if (coordinator?.failure !== undefined) return [coordinator.failure.message];
+    const awaited = coordinator?.placement.filter(
+      ([placed], at) => placed === nodeId && !ownership.ownerOf(at),
+    );
+    return awaited?.length ? [`partitions that this node is still taking over: ${awaited.length}`] : [];
+  }
+
+  meter(metrics: Metrics): void {
+    this.writes.meter = commitMeter(metrics);
+    metrics.onScrape((report) =>
+      reportPartitions(report, {
+        leaderlessPartitions: this.ownership.map.inOrder.filter((one) => !this.ownership.ownerOf(one)).length,
+        isStoreStopped: this.admin.database.problem !== '',
+        mailboxes: this.allOwned.map(({ tenure }) => tenure.waitingCount),
+        replicas: this.admin.localCopies(),
+      }),
+    );
+  }
+
+  // ---- life cycle
+
+  /** A node has no partitions of its own to open. It takes them from `start` on. */
+  async open(partitions: LocalPartitions): Promise<void> {
+    const { storage, writes, settings } = this;
+    const { database, clock } = this.parts;
+    this.owned = new OwnedPartitions({
+      ...{ database, schema: quoted(settings.postgresSchema), storage, writes, partitions },
+      host: {
+        ...{ clock, waitingMax: settings.mailboxRequestsMax, rows: storage.remote },
+        awaitLease: () => this.started.awaitLease(),
+        wake: (tenure) => writes.wake(tenure),
+        onLost: (tenure, reason) => this.started.lose(tenure, reason),
+      },
+    });
+  }
+
+  /** @throws also INVALID_MODEL, and as `create` */
+  async start({ client, control }: ServiceAddresses): Promise<void> {
+    const { nodeId, tables, catalog, ownership, owned, peers: members, transport, parts, settings } = this;
+    assert(owned !== undefined, 'the engine is opened before it is started');
+    await transport.start(members.receiver);
+    const addresses = { client, control, peer: parts.advertised(transport.address) };
+    this.coordinator = new Coordinator({
+      ...{ ...parts, tables, members, catalog, ownership, owned },
+      profile: { nodeId, addresses, zone: settings.zone, featureLevelMax: FEATURE_LEVEL },
+      confirmEveryRead: settings.confirmEveryRead === true,
+      onFatal: (error) => this.fail(error),
+    });
+    await Promise.all([this.coordinator.start(), this.admin.readHealth()]).catch((thrown: unknown) => {
+      throw errorAtStart(thrown);
+    });
+    for (const warning of this.admin.database.warnings) parts.logger.warn({}, `PostgreSQL: ${warning}`);
+    this.healthTicker.start();
+  }
+
+  async handOver(withinMs: number): Promise<void> {
+    const { coordinator, ownership, nodeId, peers } = this;
+    const { clock } = this.parts;
+    if (coordinator === undefined || peers.otherNodeIds().length === 0) return;
+    const endsAtMs = clock.monotonicMs() + withinMs;
+    const isHandedOver = () =>
+      ownership.map.inOrder.every((one) => (ownership.ownerOf(one) ?? nodeId) !== nodeId);
+    coordinator.isLeaving = true;
+    while (!isHandedOver() && clock.monotonicMs() < endsAtMs) {
+      await within(
+        clock,
+        endsAtMs - clock.monotonicMs(),
+        coordinator.refresh().catch(() => undefined),
+      );
+      await sleep(clock, HAND_OVER_POLL_MS);
+    }
+  }
+
+  close(): Promise<void> {
+    this.closing ??= this.leave(new RingfoldError('UNAVAILABLE', 'the node has stopped')).then(async () => {
+      await this.transport.close();
+      await this.parts.database.close();
+    });
+    return this.closing;
+  }
+
+  private get started(): Coordinator {
+    if (this.coordinator !== undefined) return this.coordinator;
+    throw new RingfoldError('UNAVAILABLE', 'the node is starting; try again');
+  }
+
+  private get allOwned(): OwnedPartition[] {
+    return [...(this.owned?.byNumber.values() ?? [])].sort(
+      (one, other) => one.tenure.number - other.tenure.number,
+    );
+  }
+
+  /** Other nodes get the partitions even if the program that embeds this one lives on. */
+  private fail(error: RingfoldError): void {
+    if (this.leaving !== undefined) return;
+    void this.leave(new RingfoldError('UNAVAILABLE', `the node has failed: ${error.message}`));
+    this.parts.onFatal(error);
+  }
+
+  private leave(reason: RingfoldError): Promise<void> {
+    this.leaving ??= this.giveUpLease(reason);
+    return this.leaving;
+  }
+
+  private async giveUpLease(reason: RingfoldError): Promise<void> {
+    const { clock } = this.parts;
+    this.healthTicker.stop();
+    const stopped = Promise.all([this.coordinator?.stop(), this.writes.close(reason)]);
+    await within(clock, LAST_QUERY_MS_MAX, stopped);
+    for (const { tenure } of this.allOwned) this.owned!.drop(tenure, reason);
+    if (this.coordinator === undefined) return;
+    const left = this.tables.leave(this.nodeId).then(() => this.peers.nudge());
+    await within(clock, LAST_QUERY_MS_MAX, left).catch(() => undefined);
+  }
+}
+
+/** The database replicates the data, so each partition has one copy. */
+function newRecord(random: Random, { partitions: partitionCount }: PostgresSettings): ClusterRecord {
+  // The command needs a member, which is not stored.
+  const addresses = { client: 'none:1', control: 'none:1', peer: 'none:1' };
+  const member: MemberProfile = { nodeId: 'founder', addresses, zone: '', featureLevelMax: FEATURE_LEVEL };
+  const founding = { clusterId: uuidText(random.uuid()), partitionCount, replicationFactor: 1, member };
+  const { record, outcome } = applyClusterCommand(
+    undefined,
+    { kind: 'found', featureLevel: FEATURE_LEVEL, ...founding },
+    1,
+  );
+  if (outcome.kind === 'refused') throw outcome.error;
+  return { ...record!, members: [] };
+}
+
+/** A node that runs waits for any failure to pass. One that starts names a wrong setting as such. */
+function errorAtStart(thrown: unknown): unknown {
+  if (!(thrown instanceof DatabaseError) || !thrown.failure.isMisconfigured) return thrown;
+  return new RingfoldError('INVALID_CONFIGURATION', thrown.message, { details: { option: 'postgres' } });
+}

@@ -1,0 +1,74 @@
+/** Prefetch, then decide: reads stay synchronous on a store whose rows must be fetched first. */
+import { type RemoteRows, type RowHold, RowNotLoaded } from '../../ports/remote-rows.js';
+import type { RowScan, ScanOptions } from '../../ports/storage.js';
+import { customerAddress, parseStreamKey } from './keys.js';
+import type { RowReader } from './row-reader.js';
+
+/** Adds the rows that a read will need, so that one query fetches them. It runs again whenever rows have arrived. */
+export type ExpectRows = (hold: RowHold) => void;
+
+/**
+ * Runs `read`. If it meets a row that is not loaded, the row is fetched and `read` runs again, so it must change nothing
+ * before its last row. The result is synchronous if nothing had to be fetched, and always on a local store.
+ */
+export function withRows<Result>(
+  { remote }: { readonly remote?: RemoteRows | undefined },
+  read: () => Result | Promise<Result>,
+  expect?: ExpectRows,
+): Result | Promise<Result> {
+  if (remote === undefined) return read();
+  const hold = remote.hold();
+  const afterFailure = (thrown: unknown): Result | Promise<Result> => {
+    if (!(thrown instanceof RowNotLoaded)) throw thrown;
+    hold.add(thrown.key);
+    return attempt();
+  };
+  const attempt = (): Result | Promise<Result> => {
+    expect?.(hold);
+    const loading = hold.loaded();
+    if (loading !== undefined) return loading.then(attempt);
+    try {
+      const result = read();
+      return result instanceof Promise ? result.catch(afterFailure) : result;
+    } catch (thrown) {
+      return afterFailure(thrown);
+    }
+  };
+  let result: Result | Promise<Result> | undefined;
+  try {
+    result = attempt();
+    return result instanceof Promise ? result.finally(() => hold.release()) : result;
+  } finally {
+    if (!(result instanceof Promise)) hold.release();
+  }
+}
+
+/** Expects the customers of rows whose keys name a stream or a value. */
+export function expectCustomers(
+  { keys }: Pick<RowReader, 'keys'>,
+  rows: readonly { key: Uint8Array }[],
+): ExpectRows {
+  return (hold) => {
+    let last: string | undefined;
+    for (const { key } of rows) {
+      const { space, customerId, hash } = parseStreamKey(key)!;
+      if (customerId !== last) hold.add(keys.customer(customerAddress(space, customerId, hash)));
+      last = customerId;
+    }
+  };
+}
+
+/** Scans streams or values, and fetches the customers of each page with it. They may be evicted before they are read. */
+export function fetchingCustomers(source: RowReader): Pick<RowReader, 'scan'> {
+  if (source.remote === undefined) return source;
+  return {
+    scan(range, options?: ScanOptions): RowScan {
+      const scan = source.scan(range, options);
+      const next = async (rowsMax: number) => {
+        const rows = await scan.next(rowsMax);
+        return await withRows(source, () => rows, expectCustomers(source, rows));
+      };
+      return { next, close: () => scan.close() };
+    },
+  };
+}

@@ -1,0 +1,30 @@
+import { RingfoldError } from '../core/errors.js';
+
+/**
+ * The rows of a store that is across a network. Its `getSync` reads only rows that are in memory. For any other key it
+ * throws `RowNotLoaded`, and never says "absent". Loaded rows follow all later writes.
+ */
+export interface RemoteRows {
+  isLoaded(key: Uint8Array): boolean;
+  hold(): RowHold;
+}
+
+/** Keeps rows in memory until it is released. Rows that are added in one turn of the event loop share a query. */
+export interface RowHold {
+  /** Fetches the row unless it is loaded. Returns whether it can be read now. */
+  add(key: Uint8Array): boolean;
+  /** Undefined if all rows that were added can be read. @throws UNAVAILABLE */
+  loaded(): Promise<void> | undefined;
+  /** Idempotent. */
+  release(): void;
+}
+
+/** Callers load the row and read again. If one does not, its own caller gets an error that invites a retry. */
+export class RowNotLoaded extends RingfoldError {
+  readonly key: Uint8Array;
+
+  constructor(key: Uint8Array) {
+    super('UNAVAILABLE', 'a row is not loaded from the database yet; try again');
+    this.key = Uint8Array.from(key);
+  }
+}

@@ -1,0 +1,53 @@
+import { RingfoldError } from '../core/errors.js';
+
+/** A row as an array. `bytea` is a Uint8Array, integers are numbers, and `json` is parsed. */
+export type SqlRow = readonly unknown[];
+
+export interface SqlQueries {
+  /** Bytes are sent in PostgreSQL's binary form. Without values, the text may have several statements. @throws DatabaseError */
+  query<Row extends SqlRow>(text: string, values?: readonly unknown[]): Promise<Row[]>;
+}
+
+/**
+ * Connections to the primary of a PostgreSQL database. Each query is a transaction of its own, and uses no state of its
+ * session, so a pooler may stand in between. Each purpose has its own connections: no read can delay a lease.
+ */
+export interface SqlDatabase {
+  /** Hosts and database, for messages. It has no password. */
+  readonly location: string;
+  readonly leases: SqlQueries;
+  readonly writes: SqlQueries;
+  /** Takes `READ_CONNECTIONS` queries at a time. */
+  readonly reads: SqlQueries;
+  /** Begins a read-only transaction. Its first query fixes the moment that all later ones see. @throws DatabaseError */
+  openSnapshot(): Promise<SqlSnapshot>;
+  close(): Promise<void>;
+}
+
+export interface SqlSnapshot extends SqlQueries {
+  /** Idempotent, and never rejects. */
+  close(): Promise<void>;
+}
+
+export const READ_CONNECTIONS = 4;
+
+export interface DatabaseFailure {
+  /** PostgreSQL's SQLSTATE; empty if the server has not answered. */
+  readonly sqlState: string;
+  /** The statement is known to have had no effect. Otherwise its commit may have landed, or may still land. */
+  readonly isRolledBack: boolean;
+  /** Waiting will not help, unless an operator changes the URL or the server. */
+  readonly isMisconfigured: boolean;
+}
+
+/** STORAGE_FULL or UNAVAILABLE. Even a wrong password invites a retry, because a running node has connected before. */
+export class DatabaseError extends RingfoldError {
+  readonly failure: DatabaseFailure;
+
+  constructor(code: 'UNAVAILABLE' | 'STORAGE_FULL', message: string, failure: DatabaseFailure) {
+    super(code, message, { retryAfterMs: RETRY_MS });
+    this.failure = failure;
+  }
+}
+
+const RETRY_MS = 100;

@@ -1,0 +1,87 @@
+import { randomUUID } from 'node:crypto';
+import { grpcPeerTransport } from '../../src/adapters/grpc-peer/grpc-peer-transport.js';
+import { makeHashringRing } from '../../src/adapters/hashring-ring.js';
+import { connectionSettings } from '../../src/adapters/postgres/connection-url.js';
+import { PgDatabase } from '../../src/adapters/postgres/pg-database.js';
+import { sha256Digest } from '../../src/adapters/sha256-digest.js';
+import { systemClock } from '../../src/adapters/system-clock.js';
+import { systemRandom } from '../../src/adapters/system-random.js';
+import { customerModel } from '../../src/core/model/index.js';
+import { PostgresEngine, type PostgresSettings } from '../../src/engines/postgres/postgres-engine.js';
+import type { SqlDatabase } from '../../src/ports/sql-database.js';
+import { type NodeSettings, RingfoldNode } from '../../src/service/node.js';
+import { nobody } from './nobody.js';
+import { silentLogger, type TestNodeOptions, testSettings } from './open-node.js';
+
+export interface PostgresNodeOptions extends Pick<TestNodeOptions, 'model' | 'clock' | 'logger' | 'onFatal'> {
+  url: string;
+  schema: string;
+  settings?: Partial<NodeSettings & PostgresSettings>;
+  /** Whether the node listens for other nodes. Default: it does. */
+  hasPeers?: boolean;
+  /** Stands between the node and its connections. */
+  wrap?: (database: SqlDatabase) => SqlDatabase;
+}
+
+export function newSchemaName(): string {
+  return `test_${randomUUID().replaceAll('-', '')}`;
+}
+
+export function connectDatabase(url: string): PgDatabase {
+  return new PgDatabase(connectionSettings(url, process.env));
+}
+
+const NO_SERVERS = { client: '127.0.0.1:1', control: '127.0.0.1:1' };
+
+/** A started node on PostgreSQL in this process, without servers for clients. */
+export async function startPostgresNode(options: PostgresNodeOptions): Promise<RingfoldNode> {
+  const node = await openPostgresNode(options);
+  await node.start(NO_SERVERS);
+  return node;
+}
+
+/** As `startPostgresNode`, but only the engine is started. The node serves, and runs no jobs until its own `start`. */
+export async function openPostgresNode(options: PostgresNodeOptions): Promise<RingfoldNode> {
+  const {
+    clock = systemClock,
+    logger = silentLogger,
+    hasPeers = true,
+    wrap = (database) => database,
+  } = options;
+  const settings = {
+    ...testSettings,
+    storeCacheBytes: 1024 * 1024,
+    postgresSchema: options.schema,
+    ...options.settings,
+  };
+  const system = { clock, logger, random: systemRandom };
+  const engine = await PostgresEngine.create(
+    {
+      ...system,
+      database: wrap(connectDatabase(options.url)),
+      peers: (self, key) =>
+        hasPeers ? grpcPeerTransport({ ...system, listen: '127.0.0.1:0', self, keys: [key] }) : nobody,
+      advertised: (address) => address,
+      makeRing: makeHashringRing,
+      onFatal:
+        options.onFatal ??
+        ((error) => {
+          throw error;
+        }),
+    },
+    settings,
+  );
+  const parts = {
+    ...system,
+    model: options.model ?? customerModel,
+    digest: sha256Digest,
+    softwareVersion: 'test',
+  };
+  const node = await RingfoldNode.open(engine, parts, settings);
+  await engine.start(NO_SERVERS).catch(async (error: unknown) => {
+    await node.close();
+    throw error;
+  });
+  engine.start = async () => undefined;
+  return node;
+}
