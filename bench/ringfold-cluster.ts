@@ -20,6 +20,8 @@ export interface ClusterOptions {
   partitions: number;
   /** `['--fold-cache-bytes', '1MiB']` */
   nodeArguments?: readonly string[];
+  /** The URL of the database that keeps the data. Default: the nodes do. */
+  postgres?: string;
 }
 
 export interface ClusterNode {
@@ -79,7 +81,7 @@ export class RingfoldCluster {
   }
 
   private async startNode(dataDirectory: string, listen: string): Promise<ClusterNode> {
-    const { partitions, nodeArguments = [] } = this.options;
+    const { partitions, nodeArguments = [], postgres } = this.options;
     const others = this.nodes.filter((node) => node.dataDirectory !== dataDirectory);
     const anyPort = ['control', 'peer', 'gossip', 'metrics', 'http', 'control-http'].flatMap((of) => [
       `--${of}-listen`,
@@ -89,21 +91,28 @@ export class RingfoldCluster {
       ...[MAIN, 'start', '--json', '--data-dir', dataDirectory, '--listen', listen, ...anyPort],
       ...['--log-level', 'warn', '--partitions', String(partitions)],
       ...['--concurrent-moves', String(CONCURRENT_MOVES), ...nodeArguments],
-      ...others.flatMap(({ gossipAddress }) => ['--join', gossipAddress]),
+      ...(postgres === undefined
+        ? others.flatMap(({ gossipAddress }) => ['--join', gossipAddress])
+        : ['--postgres', postgres]),
     ]);
     return { ...(JSON.parse(await server.firstLine()) as ClusterNode), server, dataDirectory };
   }
 
   /** Resolves when every partition has as many replicas as it is to have, and a leader. */
-  async settled(): Promise<void> {
-    const replicas = Math.min(this.nodes.length, REPLICATION_FACTOR);
-    await this.until((partitions) => {
-      const placed = new Set(partitions.flatMap(({ placement }) => placement));
-      return (
-        this.nodes.every(({ nodeId }) => placed.has(nodeId)) &&
-        partitions.every((one) => one.placement.length === replicas && isPlaced(one))
-      );
-    }, 'partitions are not where they are to be');
+  async settled(pollIntervalMs = POLL_INTERVAL_MS): Promise<void> {
+    const replicas =
+      this.options.postgres === undefined ? Math.min(this.nodes.length, REPLICATION_FACTOR) : 1;
+    await this.until(
+      (partitions) => {
+        const placed = new Set(partitions.flatMap(({ placement }) => placement));
+        return (
+          this.nodes.every(({ nodeId }) => placed.has(nodeId)) &&
+          partitions.every((one) => one.placement.length === replicas && isPlaced(one))
+        );
+      },
+      'partitions are not where they are to be',
+      pollIntervalMs,
+    );
   }
 
   /** Resolves when every partition is led from where it is to be led, which takes some seconds longer. */
@@ -126,6 +135,7 @@ export class RingfoldCluster {
   private async until(
     condition: (partitions: readonly PartitionView[]) => boolean,
     what: string,
+    pollIntervalMs = POLL_INTERVAL_MS,
   ): Promise<void> {
     const deadlineMs = performance.now() + SETTLED_WITHIN_MS;
     await this.asked(async (admin) => {
@@ -133,7 +143,7 @@ export class RingfoldCluster {
         const { partitions } = await admin.listPartitions({ deadlineMs: ASKED_WITHIN_MS });
         if (condition(partitions)) return;
         checkThat(performance.now() < deadlineMs, what);
-        await pause(POLL_INTERVAL_MS);
+        await pause(pollIntervalMs);
       }
     });
   }

@@ -21,8 +21,14 @@ const PIPELINED_CONNECTIONS = 8;
 const CUSTOMERS_PER_FILL = 100;
 const ORDERS_PER_FILL = 20_000;
 
+export interface RunningPostgresql extends RunningPeer {
+  readonly url: string;
+  /** The size of a schema's tables and their indexes. */
+  schemaSizeBytes(schema: string): Promise<number>;
+}
+
 /** One node as shipped but for its memory; commits wait for the disk. */
-export const postgresql: Peer = {
+export const postgresql: Omit<Peer, 'start'> & { start(options: PeerOptions): Promise<RunningPostgresql> } = {
   name: 'PostgreSQL',
   programs: ['postgres', 'initdb'],
   debianPackage: 'postgresql',
@@ -41,7 +47,11 @@ export const postgresql: Peer = {
       await fillOrders(pool, orders);
       await pool.query('vacuum analyze');
       const pipelined = await Pipelined.connect(address);
-      return await running(pool, pipelined, server, options);
+      return {
+        ...(await running(pool, pipelined, server, options)),
+        url: `postgres://bench@127.0.0.1:${port}/postgres`,
+        schemaSizeBytes: (schema) => schemaSizeBytes(pool, schema),
+      };
     } catch (error) {
       await pool.end();
       await server.stop('SIGINT');
@@ -111,6 +121,14 @@ async function running(
       await server.stop('SIGINT');
     },
   };
+}
+
+async function schemaSizeBytes(pool: pg.Pool, schema: string): Promise<number> {
+  const { rows } = await pool.query<{ size: string }>(
+    "select sum(pg_total_relation_size(oid)) as size from pg_class where relnamespace = $1::regnamespace and relkind = 'r'",
+    [schema],
+  );
+  return Number(rows[0]!.size);
 }
 
 function insert(pool: pg.Pool, customers: number, appended: { count: number }): Operation {

@@ -17,6 +17,7 @@ import { lookupPatternsScenario } from './lookup-patterns.js';
 import { lookupsScenario } from './lookups.js';
 import { largerThanCacheScenario, manyCustomersScenario, manyWritersScenario } from './many-customers.js';
 import { nodeAddScenario } from './node-add.js';
+import { onPostgresScenario, postgresTakeoverScenario } from './on-postgres.js';
 import { oneNodeScenario } from './one-node.js';
 import { openLoopScenario } from './open-loop.js';
 import { startupScenario } from './startup.js';
@@ -49,6 +50,8 @@ export const SCENARIOS: readonly Scenario[] = [
   consumersScenario,
   failoverScenario,
   nodeAddScenario,
+  onPostgresScenario,
+  postgresTakeoverScenario,
   appendsScenario,
   lookupsScenario,
   startupScenario,
