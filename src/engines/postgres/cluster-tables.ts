@@ -15,7 +15,7 @@ export interface StoredRecord {
 export interface NodeRow {
   readonly profile: MemberProfile;
   readonly isLeaving: boolean;
-  /** Grows with each renewal of the node's lease. */
+  /** Random, and new with each renewal. A counter would repeat when the node registers again. */
   readonly beat: number;
   /** The time since that renewal, by the database's clock. */
   readonly ageMs: number;
@@ -94,13 +94,13 @@ export class ClusterTables {
    */
   async renew(
     nodeId: string,
-    isLeaving: boolean,
+    { beat, isLeaving }: Pick<NodeRow, 'beat' | 'isLeaving'>,
     knownMark: number,
   ): Promise<{ nodes: NodeRow[]; changed: StoredRecord | undefined } | undefined> {
     const { schema } = this;
     const [row] = await this.queries.query<[NodeRow[], number | null, Uint8Array | null]>(
       `with renewed as (
-         update ${schema}.nodes set beat = beat + 1, renewed_at = clock_timestamp(), is_leaving = $2
+         update ${schema}.nodes set beat = $4, renewed_at = clock_timestamp(), is_leaving = $2
          where node_id = $1 returning 1)
        select (
            select json_agg(json_build_object('profile', profile, 'isLeaving', is_leaving, 'beat', beat,
@@ -108,7 +108,7 @@ export class ClusterTables {
            from ${schema}.nodes),
          mark, record
        from renewed left join ${schema}.cluster on mark <> $3`,
-      [nodeId, isLeaving, knownMark],
+      [nodeId, isLeaving, knownMark, beat],
     );
     if (row === undefined) return undefined;
     const [nodes, mark, record] = row;

@@ -56,6 +56,8 @@ export class Coordinator {
   private renewedAt: { monotonicMs: number; wallMs: number } | undefined;
   private running: Promise<void> | undefined;
   private next: Promise<void> | undefined;
+  /** Until then, `start` reports what fails. */
+  private hasStarted = false;
   private isStopped = false;
 
   constructor(options: CoordinatorOptions) {
@@ -67,6 +69,7 @@ export class Coordinator {
   async start(): Promise<void> {
     await this.refresh();
     await this.options.owned.openAll();
+    this.hasStarted = true;
     this.options.ownership.publish();
     this.ticker.start();
   }
@@ -122,8 +125,7 @@ export class Coordinator {
     const { logger, onFatal } = this.options;
     const before = this.failure;
     this.failure = failure;
-    // The first poll's failure is that of the start.
-    if (this.placedRecord === undefined) return failure;
+    if (!this.hasStarted) return failure;
     if (failure?.retryable === false) onFatal(failure);
     else if (failure !== undefined && failure.message !== before?.message) logger.error({}, failure.message);
     else if (failure === undefined && before !== undefined) logger.info({}, 'the database answers again');
@@ -131,14 +133,15 @@ export class Coordinator {
   }
 
   private async poll(): Promise<void> {
-    const { tables, members, catalog, ownership, owned, clock, logger, profile } = this.options;
+    const { tables, members, catalog, ownership, owned, clock, random, logger, profile } = this.options;
     const sentAt = { monotonicMs: clock.monotonicMs(), wallMs: clock.nowMs() };
     const sentAtCounts = [...owned.byNumber.values()].map(
       ({ tenure }) => [tenure, tenure.batchCount] as const,
     );
     // Partitions are read before nodes. An owner that is missing afterwards has lost the lease under which it took them.
     const rows = await tables.partitions();
-    const renew = () => tables.renew(profile.nodeId, this.isLeaving, catalog.mark);
+    const renew = () =>
+      tables.renew(profile.nodeId, { beat: markOf(random.uuid()), isLeaving: this.isLeaving }, catalog.mark);
     let renewal = await renew();
     const isNewMember = renewal === undefined;
     if (renewal === undefined) {
@@ -169,7 +172,7 @@ export class Coordinator {
     const hasTaken = await this.takePlaced(rows);
     ownership.publish();
     if (isNewMember || hasReleased || hasTaken) void members.nudge();
-    this.openTaken();
+    if (this.hasStarted) this.openTaken();
   }
 
   private place(record: ClusterRecord): void {

@@ -147,7 +147,11 @@ export class PostgresEngine implements Engine<LocalPartitions> {
       owned: () => this.allOwned,
       placement: () => this.coordinator?.placement ?? [],
     });
-    this.healthTicker = new Ticker(clock, HEALTH_INTERVAL_MS, () => void this.admin.readHealth());
+    this.healthTicker = new Ticker(clock, HEALTH_INTERVAL_MS, () => {
+      // A node that gets no more writes must not report the last one's failure for ever.
+      this.writes.failure = undefined;
+      void this.admin.readHealth();
+    });
   }
 
   /** Where other nodes send calls. Available after `start`. */
@@ -233,7 +237,7 @@ export class PostgresEngine implements Engine<LocalPartitions> {
   close(): Promise<void> {
     this.closing ??= this.leave(new RingfoldError('UNAVAILABLE', 'the node has stopped')).then(async () => {
       await this.transport.close();
-      await this.parts.database.close();
+      await within(this.parts.clock, LAST_QUERY_MS_MAX, this.parts.database.close());
     });
     return this.closing;
   }
