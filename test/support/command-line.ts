@@ -3,6 +3,7 @@ import { loadModel } from '../../src/adapters/model-file.js';
 import { type RunParts, runCommandLine } from '../../src/cli/run.js';
 import type { AdminClient } from '../../src/client/admin-types.js';
 import type { ConnectOptions } from '../../src/client/types.js';
+import { schemaScript } from '../../src/engines/postgres/schema.js';
 import type { Terminal } from '../../src/tools/terminal/terminal.js';
 import { FakeClient } from './fake-client.js';
 
@@ -77,6 +78,7 @@ export async function run(
     startNode: options.startNode ?? (() => Promise.reject(new Error('not in this test'))),
     loadModel,
     lowerPriority: () => {},
+    postgresSchema: async (name, isForCitus) => schemaScript(name, isForCitus),
     recover: options.recover ?? (() => Promise.reject(new Error('not in this test'))),
     launchNode: options.launchNode ?? (() => Promise.reject(new Error('not in this test'))),
     areFree: options.areFree ?? (async () => true),

@@ -17,6 +17,7 @@ export function feedOver(rows: FeedRows, filter: FeedFilter, cursor: Cursor): Fe
   const { partition = 0, keys, scan, tail, encodeCursor = () => NO_BYTES, firstRevisionOf = () => 0 } = rows;
   const scope: FeedScope = {
     ...{ partition, keys, scan, tail, feedStepEventsMax: Number.POSITIVE_INFINITY },
+    ...{ remote: undefined, restoredAtIndex: 0 },
     get appliedIndex() {
       return rows.appliedIndex;
     },

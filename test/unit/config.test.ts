@@ -16,6 +16,8 @@ describe('without a word of the user', () => {
     expect(parseConfig({})).toEqual({
       dataDir: './ringfold-data',
       ephemeral: false,
+      postgres: '',
+      postgresSchema: 'ringfold',
       listen: '127.0.0.1:7400',
       controlListen: '',
       peerListen: '',
