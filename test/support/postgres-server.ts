@@ -159,8 +159,11 @@ export async function testDatabase(): Promise<TestDatabase> {
     : { url, stop: async () => undefined };
 }
 
-/** Runs pgbouncer in transaction mode in front of the server. */
-export async function startPgbouncer(program: string, server: PostgresServer): Promise<TestDatabase> {
+/** Runs pgbouncer in transaction mode in front of the server. Its Unix socket is in `directory`. */
+export async function startPgbouncer(
+  program: string,
+  server: PostgresServer,
+): Promise<TestDatabase & { directory: string; port: number }> {
   const [directory, [port]] = await Promise.all([serverDirectory(), freePorts(1)]);
   const file = join(directory, 'pgbouncer.ini');
   writeFileSync(
@@ -170,7 +173,7 @@ postgres = host=127.0.0.1 port=${server.port} user=postgres
 [pgbouncer]
 listen_addr = 127.0.0.1
 listen_port = ${port}
-unix_socket_dir =
+unix_socket_dir = ${directory}
 auth_type = any
 pool_mode = transaction
 server_round_robin = 1
@@ -184,7 +187,7 @@ server_round_robin = 1
     await end(pooler, 'SIGKILL');
     await rm(directory, { recursive: true, force: true });
   };
-  return { url, stop };
+  return { url, directory, port: port!, stop };
 }
 
 function startLogged(program: string, args: readonly string[], directory: string): ChildProcess {
