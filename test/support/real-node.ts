@@ -6,10 +6,10 @@ import { silentLogger } from './open-node.js';
 
 const ANY_PORT = '127.0.0.1:0';
 
-/** A whole node in this process, in memory, at free ports. */
+/** A whole node in this process, at free ports. Its data is in memory, unless `postgres` is given. */
 export function startRealNode(options: StartNodeOptions = {}): Promise<RunningNode> {
   return startNode({
-    ephemeral: true,
+    ephemeral: options.postgres === undefined,
     ...{ listen: ANY_PORT, controlListen: ANY_PORT, peerListen: ANY_PORT },
     ...{ gossipListen: ANY_PORT, metricsListen: ANY_PORT },
     logger: silentLogger,

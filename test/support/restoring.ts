@@ -21,15 +21,18 @@ export class TestCluster {
 
   /** Several nodes have their share of the leaders when it resolves. */
   static async start(options: StartNodeOptions, nodeCount = 1): Promise<TestCluster> {
+    const isEmbedded = options.postgres === undefined;
     const nodes = [await startRealNode(options)];
-    while (nodes.length < nodeCount)
-      nodes.push(await startRealNode({ ...options, join: [nodes[0]!.gossipAddress] }));
+    const join = isEmbedded ? [nodes[0]!.gossipAddress] : [];
+    while (nodes.length < nodeCount) nodes.push(await startRealNode({ ...options, join }));
     const cluster = new TestCluster(nodes);
     onTestFinished(() => cluster.destroy());
+    const copies = isEmbedded ? nodeCount : 1;
     const isPlaced = async () =>
+      (await nodes[0]!.admin.describeCluster()).members.length === nodeCount &&
       (await cluster.partitions()).every(
         ({ leaderNodeId, placement, replicas }) =>
-          placement.length === nodeCount && replicas.length === nodeCount && leaderNodeId === placement[0],
+          placement.length === copies && replicas.length === copies && leaderNodeId === placement[0],
       );
     if (nodeCount > 1) await waitUntil(isPlaced, 'the placement of all partitions', 120_000);
     return cluster;
