@@ -5,6 +5,7 @@ import type { Client } from '../../src/client/types.js';
 import type { RunningNode, StartNodeOptions } from '../../src/embedded.js';
 import { type CommandLineResult, run } from './command-line.js';
 import type { FakeClient } from './fake-client.js';
+import { anyCall } from './open-node.js';
 import { runAt, startRealNode } from './real-node.js';
 import { temporaryDirectory } from './temporary-directory.js';
 import { waitUntil } from './wait-until.js';
@@ -29,7 +30,7 @@ export class TestCluster {
     onTestFinished(() => cluster.destroy());
     const copies = isEmbedded ? nodeCount : 1;
     const isPlaced = async () =>
-      (await nodes[0]!.admin.describeCluster()).members.length === nodeCount &&
+      (await nodes[0]!.admin.describeCluster(anyCall)).members.length === nodeCount &&
       (await cluster.partitions()).every(
         ({ leaderNodeId, placement, replicas }) =>
           placement.length === copies && replicas.length === copies && leaderNodeId === placement[0],
