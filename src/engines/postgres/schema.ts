@@ -99,11 +99,11 @@ language sql immutable parallel safe as $$
     E'\\\\\\\\', chr(1)), E'\\\\u0000', E'\\\\ufffd'), chr(1), E'\\\\\\\\')::json
 $$;
 
--- Whole seconds and the rest are added apart, because a float would lose microseconds.
+-- Whole days and the rest are added apart, because a float would lose microseconds.
 create function ${schema}.time_of(ms bigint) returns timestamptz
 language sql stable parallel safe as $$
   select case when ms < -210866803200000 then '-infinity'
-    else to_timestamp(ms / 1000) + ms % 1000 * interval '1 millisecond' end
+    else to_timestamp(ms / 86400000 * 86400) + ms % 86400000 * interval '1 millisecond' end
 $$;
 
 create view ${schema}.events as
