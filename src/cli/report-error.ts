@@ -54,6 +54,10 @@ export function reportOutputFailure(terminal: Terminal, style: ErrorStyle): numb
   return exitCode;
 }
 
+const NO_DIRECTORY =
+  'A node on PostgreSQL has none, and nothing to recover: repair or restore the database, or run ' +
+  '`ringfold restore` into a new schema';
+
 function usageError(thrown: CommanderError): RingfoldError {
   const message = plainUsage(thrown.message);
   if (/^unknown option '--token\b/.test(message))
@@ -61,6 +65,8 @@ function usageError(thrown: CommanderError): RingfoldError {
       'INVALID_ARGUMENT',
       'put the token in RINGFOLD_TOKEN: other users can read a command line',
     );
+  if (message === '--data-dir is missing')
+    return new RingfoldError('INVALID_ARGUMENT', `${message}\n${NO_DIRECTORY}`);
   // Shops issue ids like `-MabCdEf`, while a real option with one dash has one letter.
   const advice = /^unknown option '-[^-'][^']/.test(message)
     ? '\nFor a customer id, put -- before it: `ringfold get -- -1a2b`'
