@@ -10,7 +10,8 @@ export interface SqlQueries {
 
 /**
  * Connections to the primary of a PostgreSQL database. Each query is a transaction of its own, and uses no state of its
- * session, so a pooler may stand in between. Each purpose has its own connections: no read can delay a lease.
+ * session, so a pooler may stand in between. A query that loses a conflict with another transaction is sent again.
+ * Each purpose has its own connections: no read can delay a lease.
  */
 export interface SqlDatabase {
   /** Hosts and database, for messages. It has no password. */

@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { homedir, userInfo } from 'node:os';
 import { join } from 'node:path';
-import type { ConnectionOptions } from 'node:tls';
+import { type ConnectionOptions, createSecureContext } from 'node:tls';
 import { RingfoldError } from '../../core/errors.js';
 
 export interface Server {
@@ -16,11 +16,13 @@ export interface ConnectionSettings {
   readonly servers: readonly Server[];
   readonly user: string;
   readonly password: string | undefined;
+  /** Used only without a password. It need not exist. */
+  readonly passwordFile: string;
   readonly database: string;
   readonly applicationName: string;
   readonly options: string | undefined;
   readonly connectTimeoutMs: number;
-  readonly usesChannelBinding: boolean;
+  readonly channelBinding: 'disable' | 'prefer' | 'require';
   /** Undefined: no TLS. */
   readonly tls: ConnectionOptions | undefined;
   /** Whether a server without TLS is accepted. */
@@ -35,6 +37,7 @@ const PARAMETERS = {
   port: 'PGPORT',
   user: 'PGUSER',
   password: 'PGPASSWORD',
+  passfile: 'PGPASSFILE',
   dbname: 'PGDATABASE',
   application_name: 'PGAPPNAME',
   options: 'PGOPTIONS',
@@ -68,17 +71,23 @@ export function connectionSettings(url: string, environment: Environment): Conne
   const user = given.user ?? userInfo().username;
   const mode = given.sslmode ?? (given.sslrootcert === 'system' ? 'verify-full' : 'prefer');
   if (!SSL_MODES.includes(mode)) throw invalid(`sslmode must be one of ${SSL_MODES.join(', ')}`);
+  const { channel_binding: channelBinding = 'prefer' } = given;
+  if (channelBinding !== 'disable' && channelBinding !== 'prefer' && channelBinding !== 'require')
+    throw invalid('channel_binding must be one of disable, prefer, require');
+  if (channelBinding === 'require' && mode === 'disable')
+    throw invalid('channel_binding=require needs TLS, which sslmode=disable turns off');
   return {
     servers: serversOf(given),
     user,
     password: given.password,
+    passwordFile: given.passfile ?? join(homedir(), '.pgpass'),
     database: given.dbname ?? user,
     applicationName: given.application_name ?? 'ringfold',
     options: given.options,
     connectTimeoutMs: Number(timeout) * 1000 || CONNECT_TIMEOUT_MS,
-    usesChannelBinding: given.channel_binding !== 'disable',
+    channelBinding,
     tls: mode === 'disable' ? undefined : tlsOf(mode, given),
-    allowsPlainText: SSL_MODES.indexOf(mode) < SSL_MODES.indexOf('require'),
+    allowsPlainText: SSL_MODES.indexOf(mode) < SSL_MODES.indexOf('require') && channelBinding !== 'require',
   };
 }
 
@@ -109,8 +118,9 @@ function parametersOf(url: string): Parameters {
 }
 
 function serversOf({ host = '', port = '' }: Parameters): Server[] {
-  const ports = port.split(',');
-  return host.split(',').map((name, at) => {
+  const [hosts, ports] = [host.split(','), port.split(',')];
+  if (ports.length > 1 && ports.length !== hosts.length) throw invalid('give one port, or one for each host');
+  return hosts.map((name, at) => {
     const number = Number((ports.length === 1 ? ports[0] : ports[at]) || DEFAULT_PORT);
     if (!Number.isInteger(number) || number < 1 || number > 65_535)
       throw invalid('a port must be 1 to 65535');
@@ -118,18 +128,32 @@ function serversOf({ host = '', port = '' }: Parameters): Server[] {
   });
 }
 
-function tlsOf(mode: string, { sslrootcert, sslcert, sslkey, sslpassword }: Parameters): ConnectionOptions {
+function tlsOf(mode: string, given: Parameters): ConnectionOptions {
+  const { sslrootcert } = given;
   const usesSystem = sslrootcert === 'system';
   if (usesSystem && mode !== 'verify-full') throw invalid('sslrootcert=system needs sslmode=verify-full');
   const ca = usesSystem ? undefined : fileOf('sslrootcert', sslrootcert, 'root.crt');
   if (mode === 'verify-ca' && ca === undefined) throw invalid('sslmode=verify-ca needs sslrootcert');
-  const cert = fileOf('sslcert', sslcert, 'postgresql.crt');
   return {
     ...(ca && { ca }),
-    ...(cert && { cert, key: fileOf('sslkey', sslkey, 'postgresql.key'), passphrase: sslpassword }),
+    ...identityOf(given),
     rejectUnauthorized: mode === 'verify-full' || ca !== undefined,
     ...(mode !== 'verify-full' && { checkServerIdentity: () => undefined }),
   };
+}
+
+/** The node's own certificate, if it has one. */
+function identityOf({ sslcert, sslkey, sslpassword }: Parameters): ConnectionOptions | undefined {
+  const cert = fileOf('sslcert', sslcert, 'postgresql.crt');
+  if (cert === undefined) return undefined;
+  const identity = { cert, key: fileOf('sslkey', sslkey, 'postgresql.key'), passphrase: sslpassword };
+  if (identity.key === undefined) throw invalid('sslcert needs sslkey');
+  try {
+    createSecureContext(identity);
+  } catch (thrown) {
+    throw invalid(`sslcert, sslkey and sslpassword do not fit together: ${(thrown as Error).message}`);
+  }
+  return identity;
 }
 
 /** Without a path, the file in `~/.postgresql` is used if there is one. */

@@ -3,11 +3,13 @@ import { DatabaseError } from '../../ports/sql-database.js';
 
 /** As PostgreSQL's own error for a write to a standby. */
 export const READ_ONLY = '25006';
+/** No rule of pg_hba.conf admits the connection, or the user does not exist. */
+export const NOT_ADMITTED = '28000';
 const DISK_FULL = '53100';
 
 /** What to do about errors that waiting does not mend, by SQLSTATE. */
 const MISCONFIGURATIONS: Readonly<Record<string, string>> = {
-  '28000': "Check the user in --postgres, and the server's pg_hba.conf",
+  [NOT_ADMITTED]: "Check the user, sslmode and sslcert in --postgres, and the server's pg_hba.conf",
   '28P01': 'Check the password in --postgres, PGPASSWORD or ~/.pgpass',
   '3D000': 'Create the database, or correct its name in --postgres',
   '42501': 'Grant the rights that `ringfold postgres schema` lists',
@@ -42,10 +44,11 @@ export function databaseError(thrown: unknown, location: string, wasSent: boolea
 }
 
 /** A pooler, the driver and OpenSSL give no SQLSTATE of their own for these. */
-const OF_SETTINGS = /password|SASL|authentication|certificate|SSL|no such (database|user)/i;
+const OF_SETTINGS = /password|SASL|authenticat|certificate|SSL|no such (database|user)/i;
 
 function connectionRemedy(reason: string): string {
-  if (/certificate|SSL/i.test(reason)) return 'Check sslmode and sslrootcert in --postgres';
+  if (/channel binding/.test(reason)) return 'Have the server use TLS and scram-sha-256';
+  if (/certificate|SSL/i.test(reason)) return 'Check sslmode, sslrootcert and sslcert in --postgres';
   if (/password|SASL|authentication/i.test(reason)) return MISCONFIGURATIONS['28P01']!;
   return 'Check that the server runs, and the URL in --postgres';
 }

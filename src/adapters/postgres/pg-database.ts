@@ -10,8 +10,10 @@ import {
   type SqlRow,
   type SqlSnapshot,
 } from '../../ports/sql-database.js';
+import { ChannelBoundClient } from './channel-bound-client.js';
 import { type ConnectionSettings, type Server, serverText } from './connection-url.js';
-import { databaseError, READ_ONLY } from './database-errors.js';
+import { databaseError, NOT_ADMITTED, READ_ONLY } from './database-errors.js';
+import { passwordFor } from './password-file.js';
 
 /** @limit postgres Time for the database to renew a lease or change the catalog. The connection is replaced. */
 const LEASE_QUERY_MS_MAX = 3000;
@@ -22,6 +24,9 @@ const SNAPSHOT_CONNECTIONS_MAX = 12;
 /** A change of the catalog does not delay the renewal of the lease. */
 const LEASE_CONNECTIONS = 2;
 const KEEP_ALIVE_MS = 10_000;
+/** PostgreSQL has rolled the statement back because of another one: a serialization failure, or a deadlock. */
+const CONFLICTS: readonly string[] = ['40001', '40P01'];
+const ATTEMPTS_MAX = 10;
 
 /** The driver's parsers, except that a `bigint` is a number: Ringfold stores none above 2^53. */
 const TYPES = new pg.TypeOverrides();
@@ -92,11 +97,16 @@ class Connections implements SqlQueries {
   }
 
   async query<Row extends SqlRow>(text: string, values?: readonly unknown[]): Promise<Row[]> {
-    const connection = await this.connect();
-    try {
-      return await connection.query<Row>(text, values);
-    } finally {
-      connection.release();
+    for (let attempt = 1; ; attempt++) {
+      const connection = await this.connect();
+      try {
+        return await connection.query<Row>(text, values);
+      } catch (thrown) {
+        if (attempt === ATTEMPTS_MAX || !CONFLICTS.includes((thrown as DatabaseError).failure.sqlState))
+          throw thrown;
+      } finally {
+        connection.release();
+      }
     }
   }
 
@@ -130,19 +140,27 @@ class Connections implements SqlQueries {
 
   private async connectTo(at: number): Promise<pg.PoolClient> {
     const { tls, plain } = this.pools[at]!;
+    let refusal: unknown;
     if (tls !== undefined && !this.withoutTls.has(at)) {
       try {
         return await tls.connect();
       } catch (thrown) {
-        if (plain === undefined || !/does not support SSL/.test(String(thrown))) throw thrown;
+        if (isNotAdmitted(thrown)) refusal = thrown;
+        else if (!/does not support SSL/.test(String(thrown))) throw thrown;
+        if (plain === undefined) throw thrown;
         this.withoutTls.add(at);
       }
     }
     return await plain!.connect().catch((thrown: unknown) => {
       this.withoutTls.delete(at);
-      throw thrown;
+      // If the server admits neither, its objection to the encrypted connection is the one to mend.
+      throw isNotAdmitted(thrown) ? (refusal ?? thrown) : thrown;
     });
   }
+}
+
+function isNotAdmitted(thrown: unknown): boolean {
+  return thrown instanceof pg.DatabaseError && thrown.code === NOT_ADMITTED;
 }
 
 class Connection implements SqlQueries {
@@ -183,31 +201,34 @@ function newPool(
   max: number,
   queryMsMax: number,
 ): pg.Pool {
-  const { user, password, database, options } = settings;
+  const { user, database, options, channelBinding } = settings;
   // The driver names the host only if it is no IP address. Node.js would then check the certificate against localhost.
   const identity = isIP(host) !== 0 && {
     checkServerIdentity: (_: string, certificate: Parameters<typeof checkServerIdentity>[1]) =>
       checkServerIdentity(host, certificate),
   };
   const pool = new pg.Pool({
-    ...{ host, port, user, password, database, options, max },
+    ...{ host, port, user, database, options, max },
+    password: () => passwordFor(settings, { host, port }),
     ssl: withTls && { ...identity, ...settings.tls },
-    enableChannelBinding: settings.usesChannelBinding,
+    enableChannelBinding: channelBinding !== 'disable',
+    Client: channelBinding === 'require' ? ChannelBoundClient : pg.Client,
     application_name: settings.applicationName,
     connectionTimeoutMillis: settings.connectTimeoutMs,
     query_timeout: queryMsMax,
     keepAlive: true,
     keepAliveInitialDelayMillis: KEEP_ALIVE_MS,
     types: TYPES,
-    onConnect: refuseStandby,
+    onConnect: checkConnection,
   });
   // An idle connection that breaks just leaves the pool. One in use fails its query.
   pool.on('error', () => undefined);
   return pool;
 }
 
-async function refuseStandby(client: pg.ClientBase): Promise<void> {
+async function checkConnection(client: pg.ClientBase): Promise<void> {
   client.on('error', () => undefined);
+  if (client instanceof ChannelBoundClient) client.checkBound();
   const { rows } = await client.query('show transaction_read_only');
   if (rows[0].transaction_read_only === 'off') return;
   throw Object.assign(new pg.DatabaseError('the server is read-only', 0, 'error'), { code: READ_ONLY });

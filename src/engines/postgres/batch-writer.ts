@@ -31,9 +31,6 @@ interface BackgroundWrite {
 
 /** Far more than the background work of all partitions ever queues. */
 const WAITING_MAX = 10_000;
-/** PostgreSQL has rolled the statement back because of another one: a serialization failure, or a deadlock. */
-const CONFLICTS: readonly string[] = ['40001', '40P01'];
-const ATTEMPTS_MAX = 5;
 
 /** Writes one batch at a time, with all that the node's partitions have gathered meanwhile. */
 export class BatchWriter implements BackgroundWrites {
@@ -197,16 +194,14 @@ export class BatchWriter implements BackgroundWrites {
     const { database, schema, clock } = this.options;
     const { text, values } = writeStatement(schema, batches);
     const startedAtMs = clock.monotonicMs();
-    for (let attempt = 1; ; attempt++) {
-      try {
-        const fenced = await database.writes.query<[number]>(text, values);
-        const rowCount = batches.reduce((sum, { rows }) => sum + rows.size, 0);
-        this.meter?.(clock.monotonicMs() - startedAtMs, sizeBytes, rowCount);
-        return new Set(fenced.map(([partition]) => partition));
-      } catch (thrown) {
-        if (!(thrown instanceof DatabaseError)) throw thrown;
-        if (attempt === ATTEMPTS_MAX || !CONFLICTS.includes(thrown.failure.sqlState)) return thrown;
-      }
+    try {
+      const fenced = await database.writes.query<[number]>(text, values);
+      const rowCount = batches.reduce((sum, { rows }) => sum + rows.size, 0);
+      this.meter?.(clock.monotonicMs() - startedAtMs, sizeBytes, rowCount);
+      return new Set(fenced.map(([partition]) => partition));
+    } catch (thrown) {
+      if (thrown instanceof DatabaseError) return thrown;
+      throw thrown;
     }
   }
 }

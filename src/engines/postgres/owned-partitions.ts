@@ -71,8 +71,11 @@ export class OwnedPartitions {
       owned.opening ??= this.open(owned).finally(() => {
         owned.opening = undefined;
       });
-    const errors = (await Promise.allSettled(closed.map(({ opening }) => opening))).flatMap((result) =>
-      result.status === 'rejected' ? RingfoldError.from(result.reason) : [],
+    const results = await Promise.allSettled(closed.map(({ opening }) => opening));
+    // A partition fails to open if it is handed over meanwhile, as when several nodes start at once.
+    const isKept = (owned: OwnedPartition) => this.byNumber.get(owned.tenure.number) === owned;
+    const errors = results.flatMap((result, at) =>
+      result.status === 'rejected' && isKept(closed[at]!) ? RingfoldError.from(result.reason) : [],
     );
     if (errors.length > 0) throw errors.find(({ retryable }) => !retryable) ?? errors[0];
   }
