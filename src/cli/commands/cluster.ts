@@ -59,7 +59,8 @@ Examples:
   $ ringfold cluster -- --model ./my-model.ts --partitions 16
 
 Run it again with the same directory to continue with the same cluster. If a
-node exits, the command shows how to restart it.
+node exits, the command shows how to restart it. With RINGFOLD_POSTGRES, the
+nodes join the cluster in that database, and the directory has only their logs.
 Press Ctrl-C twice to stop without waiting for the nodes. Without a terminal,
 and with --json, the command prints one line for each change.`;
 

@@ -52,8 +52,10 @@ export class ClusterDisplay {
   private nodeLine(node: LocalNode): string {
     const { plan, pid, facts, end } = node;
     const name = `node ${plan.number} (pid ${pid})`;
-    if (end === undefined)
-      return `${name} listens on ${facts?.address}, for operators on ${facts?.controlAddress}`;
+    if (end === undefined) {
+      const data = facts?.database === undefined ? '' : `; its data is in PostgreSQL at ${facts.database}`;
+      return `${name} listens on ${facts?.address}, for operators on ${facts?.controlAddress}${data}`;
+    }
     const line = `${name} ${endText(end)}`;
     return this.isStopping ? line : `${line}\n${restartHint(node, this.ringfold)}`;
   }

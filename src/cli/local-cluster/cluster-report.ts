@@ -1,6 +1,7 @@
 import type { ClusterStatus } from '../status/cluster-status.js';
 import { type Finding, findingsOf, isDegraded } from '../status/findings.js';
 import { shortIds } from '../status/short-ids.js';
+import type { NodeFacts } from './launched-node.js';
 import type { LocalNode } from './local-cluster.js';
 
 /** The result of one poll of a local cluster. */
@@ -25,12 +26,11 @@ export function reportOf(
   if (status === 'refused') return { ...reportOf(nodes, nodeCount, undefined), isRefused: true };
   if (status === undefined) return { nodes, back: new Set(), status, findings: [], isReady: false };
   const findings = findingsOf(status, shortIds(status.members.map(({ member }) => member.nodeId)));
-  const there = new Set(
-    status.members
-      .filter(({ member, node }) => member.status === 'active' && node !== undefined)
-      .map(({ member }) => member.nodeId),
-  );
-  const members = nodes.filter(({ facts }) => facts !== undefined && there.has(facts.nodeId));
+  const there = status.members.filter(({ member, node }) => member.status === 'active' && node !== undefined);
+  // A node on PostgreSQL has a new id after each start.
+  const isThere = ({ nodeId, address, database }: NodeFacts) =>
+    there.some(({ member }) => member.nodeId === nodeId || (database && member.addresses.client === address));
+  const members = nodes.filter(({ facts }) => facts !== undefined && isThere(facts));
   const back = members.filter(({ end }) => end !== undefined).map(({ facts }) => facts!.nodeId);
   // A consumer can only recover once the cluster is ready.
   const ofNodes = findings.filter(({ kind }) => kind !== 'consumer_blocked');

@@ -6,6 +6,8 @@ export interface NodeFacts {
   readonly metricsAddress: string;
   readonly controlHttpUrl?: string;
   readonly nodeId: string;
+  /** Where in PostgreSQL the data is. Such nodes find each other there. */
+  readonly database?: string;
 }
 
 /** How a process ended: by itself, or by a signal. */

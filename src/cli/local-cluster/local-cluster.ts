@@ -56,9 +56,10 @@ export class LocalCluster {
   async start(): Promise<void> {
     const { plans, hasStore } = this.options;
     const first = firstOf(plans, hasStore);
-    const { gossipAddress } = await this.startNode(first, undefined);
+    const { gossipAddress, database } = await this.startNode(first, undefined);
+    const join = database === undefined ? gossipAddress : undefined;
     const others = plans.filter((plan) => plan !== first && !this.isStopping);
-    await Promise.all(others.map((plan) => this.startNode(plan, gossipAddress)));
+    await Promise.all(others.map((plan) => this.startNode(plan, join)));
   }
 
   /** Asks all nodes to finish; resolves when every process has ended. */
