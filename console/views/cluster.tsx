@@ -29,6 +29,13 @@ const REMEDIES: Readonly<Record<string, string>> = {
   'warning even_voters': 'This is normal while a replica moves.',
 };
 
+/** The database holds the data, so nodes have no replicas, majorities or disks to look after. */
+const REMEDIES_ON_POSTGRES: Readonly<Record<string, string>> = {
+  'problem no_leader': 'Another node takes over within seconds. If this lasts, check the database.',
+  'problem member_silent': REMEDIES['problem member_silent']!,
+  'warning member_suspect': 'If this lasts, check its load and its connection to the database.',
+};
+
 interface ClusterProps {
   cluster: Cluster;
   onDone(): void;
@@ -68,12 +75,13 @@ export function ClusterView() {
   );
 }
 
-function summaryOf({ clusterId, members, partitions, lastBackup }: Cluster): string {
+function summaryOf({ clusterId, members, partitions, database, lastBackup }: Cluster): string {
   const backup = lastBackup === undefined ? [] : [`last backup ${ageText(lastBackup.ageMs)} ago`];
   return [
     shortId(clusterId),
     counted(members.length, 'node'),
     counted(partitions.length, 'partition'),
+    ...(database === undefined ? [] : [`PostgreSQL at ${printable(database)}`]),
     ...backup,
   ].join(' · ');
 }
@@ -85,6 +93,7 @@ function Overview() {
     members: status.value.members.filter(({ status }) => status !== 'removed'),
   };
   const about = cluster && summaryOf(cluster);
+  const remedies = cluster?.database === undefined ? REMEDIES : REMEDIES_ON_POSTGRES;
   return (
     <>
       <Heading title="Cluster" about={about}>
@@ -107,7 +116,7 @@ function Overview() {
         {cluster?.findings.map(({ severity, kind, message }) => (
           <div key={message} class={`notice ${severity}`}>
             <strong>{withCode(sentence(message))}</strong>
-            <p>{withCode(REMEDIES[`${severity} ${kind}`] ?? '')}</p>
+            <p>{withCode(remedies[`${severity} ${kind}`] ?? '')}</p>
           </div>
         ))}
       </div>
@@ -134,7 +143,7 @@ function withoutMajority({ members, partitions }: Cluster): Set<number> {
 
 function Outage({ cluster }: { cluster: Cluster }) {
   const { size } = withoutMajority(cluster);
-  if (size === 0) return null;
+  if (size === 0 || cluster.database !== undefined) return null;
   return (
     <div class="notice problem">
       <strong>
@@ -178,9 +187,10 @@ function Nodes({ cluster, onDone }: ClusterProps) {
           Replicas: ({ replicas }) => replicas,
           Size: ({ sizeBytes }) => sizeText(sizeBytes),
           Version: ({ softwareVersion = '–' }) => softwareVersion,
-          ...(cluster.members.length > 1 && {
-            Actions: (member: Member) => <Drain key={member.status} member={member} onDone={onDone} />,
-          }),
+          ...(cluster.members.length > 1 &&
+            cluster.database === undefined && {
+              Actions: (member: Member) => <Drain key={member.status} member={member} onDone={onDone} />,
+            }),
         }}
       />
     </Card>
@@ -245,7 +255,7 @@ function Partitions({ cluster, onDone }: ClusterProps) {
           </button>
         ))}
       </div>
-      {chosen && <PartitionDetails {...chosen} onDone={onDone} />}
+      {chosen && <PartitionDetails {...chosen} canSplit={cluster.database === undefined} onDone={onDone} />}
     </Card>
   );
 }
@@ -256,8 +266,9 @@ function PartitionDetails({
   replicas,
   lagEntries,
   sizeBytes,
+  canSplit,
   onDone,
-}: Partition & { onDone(): void }) {
+}: Partition & { canSplit: boolean; onDone(): void }) {
   const candidates = replicas.filter(({ nodeId, role }) => role === 'voter' && nodeId !== leaderNodeId);
   const transfer = (form: FormData) =>
     operate(withQuery(`partitions/${partition}/transfer-leader`, { to: String(form.get('to')) }));
@@ -295,15 +306,17 @@ function PartitionDetails({
             <p class="muted">The cluster may later move the leader back.</p>
           </Change>
         )}
-        <Change
-          label="Split"
-          question={`Split partition ${partition}?`}
-          isDangerous
-          run={() => operate(`partitions/${partition}/split`)}
-          onDone={onDone}
-        >
-          <p>A new partition takes over a part of its customers. Partitions cannot be merged again.</p>
-        </Change>
+        {canSplit && (
+          <Change
+            label="Split"
+            question={`Split partition ${partition}?`}
+            isDangerous
+            run={() => operate(`partitions/${partition}/split`)}
+            onDone={onDone}
+          >
+            <p>A new partition takes over a part of its customers. Partitions cannot be merged again.</p>
+          </Change>
+        )}
       </div>
     </div>
   );

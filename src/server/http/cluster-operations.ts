@@ -99,6 +99,7 @@ function clusterJson({
     clusterId,
     nodeId,
     replicationFactor,
+    database: members.find(({ node }) => node?.database)?.node?.database?.location,
     healthy: findings.every(({ severity }) => severity !== 'problem'),
     findings,
     lastBackup,

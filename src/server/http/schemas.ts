@@ -305,6 +305,10 @@ export const Cluster = named(
     clusterId: z.string(),
     nodeId: z.string().describe('The node that answers.'),
     replicationFactor: count,
+    database: z
+      .string()
+      .optional()
+      .describe('The PostgreSQL hosts, database and schema, if the data is there.'),
     healthy: z.boolean(),
     findings: listOf(
       z.object({ severity: z.enum(['problem', 'warning']), kind: z.string(), message: z.string() }),
