@@ -49,6 +49,7 @@ describe.runIf(hasNamespaces())('the runner of pages', () => {
 it.each([
   ['a\n…\nd', 'a\nb\nc\nd\n', true],
   ['at 2026-01-02T03:04:05.678Z in 1.5 s', 'at 2027-11-12T13:14:15.000Z  in 20 ms', true],
+  ['2 events backed up', 'backup 70%  1 event\n2 events backed up\n', true],
   ['revision 1', 'revision 12', false],
   ['a.c', 'abc', false],
   ['', 'a warning', false],

@@ -52,12 +52,15 @@ const VARYING = [
   /\b\d+(?:\.\d+)? ?(?:µs|ms|s|seconds?)\b/g,
 ];
 
+/** A command prints such a line only if it runs for several seconds, as on a busy machine. */
+const PROGRESS_LINE = /^[a-z]+ \d+% {2}.*\n/gm;
+
 /** Whether the output is what the page shows. `…` matches anything, and the amount of white space does not count. */
 export function matchesShown(shown: string, output: string): boolean {
   const parts = normalized(shown)
     .split(/ ?… ?/)
     .map((part) => part.replace(/[\\^$.*+?()[\]{}|]/g, '\\$&'));
-  return new RegExp(`^${parts.join('.*')}$`).test(normalized(output));
+  return new RegExp(`^${parts.join('.*')}$`).test(normalized(output.replace(PROGRESS_LINE, '')));
 }
 
 function normalized(text: string): string {
