@@ -14,6 +14,7 @@ export function addPostgresCommand(program: Command, parts: ProgramParts): void 
   const command = program
     .command('postgres')
     .description('Prepare a PostgreSQL database for Ringfold.')
+    .addHelpText('after', EXAMPLES)
     .command('schema')
     .description('Print the SQL that creates the tables, for nodes that may not create them.')
     .option(
