@@ -3,6 +3,7 @@ import { ORDERED_NODE } from './ordered-node.js';
 import { CONSUMER_BUGS } from './planted/consumers.js';
 import { LEASE_BUGS } from './planted/leases.js';
 import type { PlantedBug } from './planted/planted-bug.js';
+import { POSTGRES_BUGS } from './planted/postgres.js';
 import { RAFT_BUGS } from './planted/raft.js';
 import { READ_BUGS } from './planted/reads.js';
 import { REMOVAL_BUGS } from './planted/removal.js';
@@ -36,6 +37,7 @@ export const REVERTED_FIXES: readonly RevertedFix[] = [...REVERTED_REPLICA_FIXES
 
 export const MUTANTS: readonly Mutant[] = [
   ...PLANTED_BUGS,
+  ...POSTGRES_BUGS,
   ...REVERTED_FIXES,
   ...TIMING_CHANGES,
   ORDERED_NODE,

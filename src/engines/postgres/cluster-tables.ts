@@ -167,16 +167,20 @@ export class ClusterTables {
     }));
   }
 
-  /** Frees partitions that the node has stopped serving. Returns them, without those that a write has locked. */
-  async release(nodeId: string, partitions: readonly number[]): Promise<number[]> {
+  /**
+   * Frees partitions that the node has stopped serving. Returns them, without those that a write has locked. It goes by
+   * their marks, because the statement may arrive after the node has given up on it and has taken them again.
+   */
+  async release(partitions: readonly PartitionRow[]): Promise<number[]> {
     const { schema } = this;
     const rows = await this.queries.query<[number]>(
       `update ${schema}.partitions set owner = null
        where partition in (
-         select partition from ${schema}.partitions where partition = any ($2::integer[]) and owner = $1
+         select partition from ${schema}.partitions
+         where (partition, mark) in (select * from unnest($1::integer[], $2::bigint[]))
          for update skip locked)
        returning partition`,
-      [nodeId, partitions],
+      [partitions.map(({ partition }) => partition), partitions.map(({ mark }) => mark)],
     );
     return rows.map(([partition]) => partition);
   }

@@ -189,14 +189,14 @@ export class Coordinator {
 
   private async releaseUnplaced(rows: Map<number, PartitionRow>): Promise<boolean> {
     const { tables, owned, profile, clock } = this.options;
-    const unplaced = [...rows.values()]
-      .filter(({ partition, owner }) => owner === profile.nodeId && this.isPlacedElsewhere(partition))
-      .map(({ partition }) => partition);
+    const unplaced = [...rows.values()].filter(
+      ({ partition, owner }) => owner === profile.nodeId && this.isPlacedElsewhere(partition),
+    );
     if (unplaced.length === 0) return false;
-    const tenures = unplaced.flatMap((partition) => owned.byNumber.get(partition)?.tenure ?? []);
+    const tenures = unplaced.flatMap(({ partition }) => owned.byNumber.get(partition)?.tenure ?? []);
     for (const tenure of tenures) this.drop(tenure);
     await within(clock, LAST_WRITE_MS_MAX, Promise.all(tenures.map(({ writing }) => writing)));
-    return (await tables.release(profile.nodeId, unplaced)).length > 0;
+    return (await tables.release(unplaced)).length > 0;
   }
 
   private async takePlaced(rows: ReadonlyMap<number, PartitionRow>): Promise<boolean> {

@@ -1,0 +1,42 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { readFile, writeFile } from 'node:fs/promises';
+import { join, resolve } from 'node:path';
+import { expect } from 'vitest';
+import type { JsonTestResults } from 'vitest/reporters';
+import type { Mutant } from './mutant.js';
+import { buildMutated } from './mutated-build.js';
+
+const VITEST = resolve('node_modules/vitest/vitest.mjs');
+
+/** Node.js loads the bundles itself. Vite would take longer to transform them than the scenarios take to run. */
+const CONFIG = `export default {
+  test: { isolate: false, maxWorkers: 1, testTimeout: 120_000, server: { deps: { external: [/[.]js$/] } } },
+};`;
+
+/**
+ * Runs test files with the mutants applied, and returns the first error of each failed file and test.
+ * @param testName only tests whose full names match this pattern run
+ */
+export async function errorsOf(
+  files: readonly string[],
+  mutants: readonly Mutant[],
+  testName = '.',
+): Promise<string[]> {
+  const cwd = await buildMutated(files, mutants);
+  await writeFile(join(cwd, 'vitest.config.js'), CONFIG);
+  const args = [VITEST, 'run', '--reporter=json', '--outputFile=report.json', '--testNamePattern', testName];
+  await once(spawn(process.execPath, args, { cwd, stdio: ['ignore', 'ignore', 'inherit'] }), 'exit');
+  const { testResults }: JsonTestResults = JSON.parse(await readFile(join(cwd, 'report.json'), 'utf8'));
+  expect(testResults).toHaveLength(files.length);
+  return testResults.flatMap(({ name, message, assertionResults }) => [
+    ...(message ? [`${name} failed: ${message}`] : []),
+    ...assertionResults.flatMap(({ failureMessages }) => failureMessages?.slice(0, 1) ?? []),
+  ]);
+}
+
+/** A load error, a timeout or a broken invariant of the product would show nothing about the scenario. */
+export function expectFailedAssertions(errors: readonly string[]): void {
+  expect(errors, 'the scenario passed').not.toEqual([]);
+  expect(errors.filter((error) => !/^AssertionError: (?!broken invariant)/.test(error))).toEqual([]);
+}

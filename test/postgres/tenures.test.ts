@@ -1,0 +1,292 @@
+/** Stories in which a query or an answer is late or lost. test/mutants/planted/postgres.ts has the bugs that they catch. */
+import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished } from 'vitest';
+import { systemClock } from '../../src/adapters/system-clock.js';
+import { RingfoldError } from '../../src/core/errors.js';
+import { customerHash } from '../../src/core/hash.js';
+import { utf8Bytes } from '../../src/lib/bytes.js';
+import { customerAddress } from '../../src/partition/rows/keys.js';
+import type { RingfoldNode } from '../../src/service/node.js';
+import { anyCall } from '../support/open-node.js';
+import { patiently } from '../support/patiently.js';
+import { newSchemaName, openPostgresNode, type PostgresNodeOptions } from '../support/postgres-node.js';
+import { hasTestDatabase, sql, type TestDatabase, testDatabase } from '../support/postgres-server.js';
+import { aGet, anAppend, anOrder, appendIdOf, aRemove } from '../support/store-requests.js';
+import { waitUntil } from '../support/wait-until.js';
+import { Gates } from './gated-database.js';
+
+const WITHIN_MS = 60_000;
+const NO_SERVERS = { client: '127.0.0.1:1', control: '127.0.0.1:1' };
+const TABLES = ['partitions', 'commits', 'customers', 'rows'];
+
+type GatedNode = RingfoldNode & { readonly gates: Gates };
+
+let database: TestDatabase;
+let schema: string;
+
+describe.skipIf(!hasTestDatabase())('on PostgreSQL', () => {
+  beforeAll(async () => {
+    database = await testDatabase();
+  });
+  afterAll(() => database.stop());
+  beforeEach(() => {
+    schema = newSchemaName();
+  });
+
+  describe('a deposed owner', () => {
+    it('cannot write', async () => {
+      const first = await openNode();
+      await append(first, 1);
+      first.gates.writes.close();
+      const late = append(first, 2);
+      const write = await first.gates.writes.next();
+      const second = await depose(first);
+      await write.execute();
+      const stored = await storedOrders();
+      await append(second, 3);
+      await second.close();
+      write.pass();
+      first.gates.open();
+      await late;
+      expect(stored).toEqual([1]);
+      expect(await storedOrders()).toEqual([1, 3, 2]);
+    });
+
+    it('serves no stale read after a pause', async () => {
+      expect(await readAfterTakeover(await openNode(), () => undefined)).toMatchObject({ revision: 1 });
+    });
+
+    it('serves no stale read after its machine was suspended', async () => {
+      let suspendedAtMs: number | undefined;
+      const clock = { ...systemClock, monotonicMs: () => suspendedAtMs ?? systemClock.monotonicMs() };
+      const suspend = () => {
+        suspendedAtMs = systemClock.monotonicMs();
+      };
+      const found = await readAfterTakeover(await openNode({ clock }), suspend);
+      suspendedAtMs = undefined;
+      expect(found).toMatchObject({ revision: 1 });
+    });
+
+    it("does not take its successor's rows for its own", async () => {
+      const first = await openNode({ settings: { storeCacheBytes: 1 } });
+      await append(first, 1);
+      const second = await depose(first, { settings: { eraseWithinMs: 1000 } });
+      await second.start(NO_SERVERS);
+      await patiently(() => second.store.remove(aRemove('ada'), anyCall), WITHIN_MS);
+      const isErased = async () => (await sql(database.url, `table ${schema}.commits`)).length === 0;
+      await waitUntil(isErased, 'the erasure', WITHIN_MS);
+      // It knows the stream's head, and finds no commit for it.
+      const lookUp = async () => await first.store.get(aGet('ada', { consistency: 'eventual' }), anyCall);
+      expect(await lookUp().catch(RingfoldError.from)).toMatchObject({ code: 'UNAVAILABLE' });
+    });
+
+    it('forgets its cache before it owns the partition again', async () => {
+      const first = await openNode();
+      await append(first, 1);
+      await get(first);
+      const second = await depose(first);
+      await append(second, 2);
+      await second.close();
+      first.gates.open();
+      expect(await get(first)).toMatchObject({ revision: 1 });
+    });
+  });
+
+  describe('an append whose connection breaks', () => {
+    it('is not acknowledged unless it is stored', async () => {
+      const node = await openNode();
+      node.gates.writes.close();
+      const appended = append(node, 1);
+      (await node.gates.writes.next()).breakConnection();
+      node.gates.open();
+      await appended;
+      expect(await storedOrders()).toEqual([1]);
+    });
+
+    it('is stored once if its commit has landed', async () => {
+      const node = await openNode();
+      node.gates.writes.close();
+      const appended = append(node, 1);
+      const write = await node.gates.writes.next();
+      await write.execute();
+      write.breakConnection();
+      node.gates.open();
+      expect(await appended).toMatchObject({ firstRevision: 0, repeated: true });
+      expect(await storedOrders()).toEqual([1]);
+    });
+
+    it('cannot land after its node has gone on', async () => {
+      const node = await openNode();
+      node.gates.writes.close();
+      const failed = node.store.append(anAppend('ada', [anOrder('1')]), anyCall).catch(RingfoldError.from);
+      const write = await node.gates.writes.next();
+      write.breakConnection();
+      node.gates.open();
+      expect(await failed).toMatchObject({ code: 'UNAVAILABLE' });
+      expect(await get(node)).toMatchObject({ status: 'not_found' });
+      await write.execute();
+      expect(await storedOrders()).toEqual([]);
+    });
+  });
+
+  describe('an owner whose database has lost commits', () => {
+    it('appends nothing behind the gap', async () => {
+      const node = await openNode();
+      const loseSecondOrder = await appendTwoOrders(node);
+      node.gates.writes.close();
+      const appended = append(node, 3);
+      const write = await node.gates.writes.next();
+      await loseSecondOrder();
+      await write.execute();
+      write.pass();
+      node.gates.open();
+      expect(await appended).toMatchObject({ firstRevision: 1 });
+    });
+
+    it('stops serving them', async () => {
+      const node = await openNode();
+      const loseSecondOrder = await appendTwoOrders(node);
+      await get(node);
+      await loseSecondOrder();
+      node.gates.open();
+      await pollsOf(node, 2);
+      expect(await get(node)).toMatchObject({ revision: 0 });
+    });
+  });
+
+  it('a slow load does not replace a newer write', async () => {
+    const { engine, local, gates } = await openNode();
+    const address = customerAddress('', 'ada', customerHash('', 'ada'));
+    const key = local.partition(0).copy.keys.foldedState(address, 'customer');
+    gates.reads.close(/get_byte/);
+    const hold = engine.storage.remote!.hold();
+    hold.add(key);
+    const loaded = hold.loaded();
+    const load = await gates.reads.next();
+    await load.execute();
+    await engine.writes.write((batch) => batch.put(key, utf8Bytes('newer')));
+    load.pass();
+    await loaded;
+    expect(engine.storage.getSync(key)).toEqual(Buffer.from('newer'));
+  });
+
+  it('a late release does not free a partition that its node has taken again', async () => {
+    const settings = { partitions: 32 };
+    const first = await openNode({ settings });
+    first.gates.leases.close(/set owner = null/);
+    const second = await openNode({ settings });
+    const release = await first.gates.leases.next();
+    await second.close();
+    release.breakConnection();
+    first.gates.open();
+    await waitUntil(() => first.local.owned().length === settings.partitions, 'all partitions', WITHIN_MS);
+    await release.execute();
+    expect(await sql(database.url, `select partition from ${schema}.partitions where owner is null`)).toEqual(
+      [],
+    );
+  });
+
+  it("a late end of a node's lease does not end its next one", async () => {
+    const first = await openNode();
+    const { nodeId } = first.engine;
+    const lease = `${schema}.nodes where node_id = '${nodeId}'`;
+    const beginNewLease = async () => {
+      await silence(first);
+      await sql(database.url, `delete from ${lease}`);
+      await pollsOf(first, 1);
+      await silence(first);
+    };
+    await beginNewLease();
+    const gates = new Gates();
+    gates.leases.close(/^delete .* and beat/);
+    const opening = openNode({}, gates);
+    const expiry = await gates.leases.next();
+    // Each of the two leases has been renewed once.
+    await beginNewLease();
+    await expiry.execute();
+    const leases = await sql(database.url, `select from ${lease}`);
+    expiry.pass();
+    gates.open();
+    await opening;
+    expect(leases).toHaveLength(1);
+  });
+});
+
+/** A node that runs no jobs and reaches no other node. The cluster has one partition. */
+async function openNode(options: Partial<PostgresNodeOptions> = {}, gates = new Gates()): Promise<GatedNode> {
+  const node = await openPostgresNode({
+    ...{ ...options, url: database.url, schema, hasPeers: false, wrap: gates.wrap },
+    settings: { partitions: 1, ...options.settings },
+  });
+  onTestFinished(async () => {
+    gates.open();
+    await node.close();
+  });
+  return Object.assign(node, { gates });
+}
+
+/** Stops the node's polls between two of them, until its gates are opened. */
+async function silence({ gates }: GatedNode): Promise<void> {
+  gates.leases.close(/^select partition, owner/);
+  await gates.leases.reached();
+}
+
+/** Silences the owner, and returns a new node when that has ended the lease and taken over. */
+async function depose(owner: GatedNode, options: Partial<PostgresNodeOptions> = {}): Promise<GatedNode> {
+  await silence(owner);
+  const successor = await openNode(options);
+  await waitUntil(() => successor.engine.ownership.owns(0), 'the takeover', WITHIN_MS);
+  return successor;
+}
+
+/** Waits until the node has begun this many more polls. */
+async function pollsOf(node: GatedNode, count: number): Promise<void> {
+  for (let poll = 0; poll < count; poll++) {
+    await silence(node);
+    node.gates.open();
+  }
+}
+
+/** Asks a deposed owner for a state that it has cached, and that has changed since. */
+async function readAfterTakeover(first: GatedNode, onSilence: () => void) {
+  await append(first, 1);
+  await get(first);
+  await silence(first);
+  onSilence();
+  const second = await depose(first);
+  await append(second, 2);
+  await second.close();
+  const found = get(first);
+  first.gates.open();
+  return await found;
+}
+
+/** The function that it returns silences the node, and puts the tables back to where they were after the first order. */
+async function appendTwoOrders(node: GatedNode): Promise<() => Promise<void>> {
+  const forAllTables = (statements: (table: string) => string) =>
+    sql(database.url, TABLES.map((table) => statements(`${schema}.${table}`)).join(';'));
+  await append(node, 1);
+  await forAllTables((table) => `create table ${table}_before as table ${table}`);
+  await append(node, 2);
+  return async () => {
+    await silence(node);
+    await forAllTables((table) => `delete from ${table}; insert into ${table} table ${table}_before`);
+  };
+}
+
+/** Retries with the same append id, as a client does. */
+function append({ store }: RingfoldNode, order: number) {
+  const request = anAppend('ada', [anOrder(String(order))], { appendId: appendIdOf(order) });
+  return patiently(() => store.append(request, anyCall), WITHIN_MS);
+}
+
+function get({ store }: RingfoldNode) {
+  return patiently(() => store.get(aGet('ada'), anyCall), WITHIN_MS);
+}
+
+async function storedOrders(): Promise<number[]> {
+  const rows = await sql<{ id: string }>(
+    database.url,
+    `select data::json ->> 'orderId' as id from ${schema}.events order by revision`,
+  );
+  return rows.map(({ id }) => Number(id));
+}
