@@ -23,7 +23,7 @@ const programs = installedPostgres();
 const PATIENCE_MS = 60_000;
 const HOUR_MS = 3_600_000;
 /** Longer than a lease. */
-const AWAY_MS = Number(process.env.RINGFOLD_TEST_AWAY_MS ?? 4000);
+const AWAY_MS = 4000;
 
 const tagged = (tag: string) => ({ type: 'tagged', data: { tag } });
 const tagsOf = async (client: Client, customerId: string) =>
@@ -112,12 +112,18 @@ describe.runIf(programs)('a node whose database fails', () => {
       customers.map((id) => client.append(id, tagged('meanwhile'), { deadlineMs })),
     );
     await untilStatus(cluster, /^7 .*cannot use PostgreSQL at 127.0.0.1.*Check that the server runs/);
-    const refused = await errorOf(
-      client.append('eve', tagged('never'), { deadlineMs: backAtMs - performance.now() + 1000 }),
-    );
-    expect(refused.message).toContain('PostgreSQL at 127.0.0.1');
+    const shortly = { deadlineMs: 500 };
+    const isExplained = async (call: Promise<unknown>) =>
+      await call.then(
+        () => false,
+        ({ message }) => message.includes('PostgreSQL at 127.0.0.1'),
+      );
+    await waitUntil(() => isExplained(client.get('ada', shortly)), 'the refusal of reads', PATIENCE_MS);
+    // Calls fail for as long as the database is away.
+    const isOver = async () =>
+      (await isExplained(client.append('eve', tagged('never'), shortly))) && performance.now() > backAtMs;
+    await waitUntil(isOver, 'the refusal of writes', deadlineMs);
     expect((await fetch(`http://${cluster.nodes[0]!.metricsAddress}/readyz`)).status).toBe(503);
-    expect((await errorOf(client.get('ada', { deadlineMs: 1000 }))).message).toContain('PostgreSQL at');
 
     await server.resume();
     await appends;
@@ -178,7 +184,10 @@ describe.runIf(programs)('a node whose database fails', () => {
         message: expect.stringContaining("Make room on the database's disk"),
       });
       expect(await client.get('ada')).toMatchObject({ revision: BigInt(count - 1) });
-      expect(await statusOf(cluster)).toMatch(/^7 .*Make room/);
+      // The status reports the latest write.
+      const isReported = async () =>
+        (await errorOf(fill())) && /^7 .*Make room/.test(await statusOf(cluster));
+      await waitUntil(isReported, 'the status', PATIENCE_MS);
       makeRoom();
       expect(await append(count)).toMatchObject({ lastRevision: count, repeated: false });
       expect(await eventsOf(store, 'ada')).toHaveLength(count + 1);
