@@ -49,3 +49,13 @@ jobs:
           docker compose up --build --wait
           docker compose exec -T ringfold-1 ringfold append alice registered '{"name":"Alice"}'
           docker compose exec -T ringfold-2 ringfold get alice
+          docker compose down --volumes
+      - name: Start nodes on PostgreSQL
+        env:
+          COMPOSE_FILE: deploy/docker-compose.postgres.yml
+        run: |
+          POSTGRES_PASSWORD=$(openssl rand -hex 16)
+          export POSTGRES_PASSWORD
+          docker compose up --build --wait
+          docker compose exec -T ringfold-1 ringfold append bob registered '{"name":"Bob"}'
+          docker compose exec -T ringfold-2 ringfold get bob

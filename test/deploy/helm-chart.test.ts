@@ -1,4 +1,5 @@
 import { spawnSync } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it, onTestFinished } from 'vitest';
@@ -8,12 +9,16 @@ import { codeBlocks } from '../docs/markdown.js';
 import { AppendLoad } from '../support/append-load.js';
 import { hasNamespaces } from '../support/network-namespaces.js';
 import { hasProgram } from '../support/not-tested.js';
+import { installedPostgres, sql } from '../support/postgres-server.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
+import { waitUntil } from '../support/wait-until.js';
 import { Cluster } from './kubernetes/cluster.js';
+import { startPostgresOn } from './postgres-host.js';
 
 const CHART = 'deploy/helm/ringfold';
 const KEY = Buffer.alloc(32, 7).toString('base64');
 const REQUIRED = `image.repository=registry.example.com/ringfold,gossipKey.value=${KEY}`;
+const ON_POSTGRES = 'gossipKey.value=,postgres.existingSecret=database';
 const UPGRADE = `helm upgrade ringfold ${CHART} --reset-then-reuse-values`;
 
 const hasHelm = hasProgram('helm', 'version');
@@ -27,6 +32,7 @@ describe.runIf(hasHelm)('the Helm chart', () => {
   it.each([
     REQUIRED,
     `${REQUIRED},tls.existingSecret=tls,model.source=text,backup.existingClaim=backups,backup.scrubAfter=7d`,
+    `${REQUIRED},${ON_POSTGRES},replicas=1,model.source=text,backup.s3=s3://backups`,
   ])('passes helm lint with %s', (values) => {
     const { status, stdout } = helm('lint', '--strict', '--kube-version=1.30.0', CHART, '--set', values);
     expect(status, stdout).toBe(0);
@@ -42,6 +48,9 @@ describe.runIf(hasHelm)('the Helm chart', () => {
     ['gossipKey.existingSecret=key', 'set either gossipKey.existingSecret or gossipKey.value'],
     ['gossipKey.value=secret', 'gossipKey'],
     ['replicas=2', 'replicas'],
+    ['postgres.existingSecret=database', 'gossipKey does not go with postgres.existingSecret'],
+    [`${ON_POSTGRES},tls.existingSecret=tls`, 'tls.existingSecret does not go with postgres.existingSecret'],
+    [`${ON_POSTGRES},replicas=0`, 'replicas'],
     ['replicaCount=5', 'replicaCount'],
     ['backup.s3=backups/shop', 's3'],
     ['backup.keep=forever', 'keep'],
@@ -155,6 +164,58 @@ describe.runIf(hasHelm)('the Helm chart', () => {
         ended.map(({ exitCode }) => `${name}: ${exitCode}`),
       );
       expect(ends.filter((end) => !end.endsWith(': 0') && end !== 'ringfold-3: 8')).toEqual([]);
+    },
+  );
+
+  it.runIf(hasNamespaces() && hasKubernetes() && installedPostgres())(
+    'runs nodes on PostgreSQL through an update and a change of their number, and loses nothing',
+    { timeout: 900_000 },
+    async () => {
+      const install = codeBlocks('docs/guides/postgres.md').find(({ text }) => text.includes(CHART))!.text;
+      const cluster = await Cluster.start();
+      const { kubelet, network } = cluster;
+      const url = await startPostgresOn(network, undefined, { user: 'shop', password: 'secret' });
+      const hasNodes = async (count: number) => {
+        const isSettled = () => kubelet.pods.length === count && kubelet.pods.every(({ isReady }) => isReady);
+        await waitUntil(isSettled, `${count} ready pods`, 180_000);
+        await cluster.retry(
+          `kubectl exec ${kubelet.pods[0]!.name} -- ringfold status | grep '${count} nodes'`,
+        );
+      };
+
+      await cluster.run('kubectl label namespace default pod-security.kubernetes.io/enforce=restricted');
+      await cluster.run(`IMAGE=registry.example.com/ringfold
+        RINGFOLD_POSTGRES=postgres://shop:secret@${network.gatewayAddress}/shop
+        ${install}`);
+      await hasNodes(2);
+      await cluster.run('kubectl wait pdb/ringfold --for=jsonpath={.status.disruptionsAllowed}=1');
+      expect(await cluster.run('kubectl get statefulset,pvc --output=name')).toBe('');
+      const toEmbedded = `${UPGRADE} --set postgres.existingSecret=,gossipKey.value=${KEY},replicas=3`;
+      expect((await cluster.attempt(toEmbedded)).stderr).toContain('the data would stay behind');
+
+      const load = AppendLoad.onAll(
+        { clients: () => cluster.clients(), partitionCount: 8 },
+        { pauseMs: 200, attemptDeadlineMs: 2000 },
+      ).start();
+      onTestFinished(() => load.stop());
+      writeFileSync(join(cluster.directory, 'model.ts'), MODEL);
+      await cluster.run(`${UPGRADE} --wait --set-file model.source=model.ts`);
+      await hasNodes(2);
+      expect(kubelet.started).toHaveLength(4);
+      await cluster.retry(
+        `kubectl exec ${kubelet.pods[0]!.name} -- ringfold append ada stamped {} --aggregate card --append-id ${randomUUID()}`,
+      );
+      await cluster.run(`${UPGRADE} --wait --set replicas=1`);
+      await waitUntil(() => kubelet.pods.length === 1, 'the end of a pod', 180_000);
+      await load.stop();
+
+      expect(load.failures).toEqual([]);
+      expect(await load.history.violations(cluster.clients()[0]!)).toEqual([]);
+      const stamps = await sql(url, "select customer_id from ringfold.events where aggregate = 'card'");
+      expect(stamps).toEqual([{ customer_id: 'ada' }]);
+      expect(kubelet.started.flatMap(({ ended }) => ended.map(({ exitCode }) => exitCode))).toEqual([
+        0, 0, 0,
+      ]);
     },
   );
 });

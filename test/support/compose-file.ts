@@ -1,4 +1,5 @@
 import { readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { parse } from 'yaml';
 
 /** A service as docker-compose.yml and the image that it is built into have it. */
@@ -20,29 +21,37 @@ interface RawService {
   pull_policy: string;
   command: string[];
   environment: Record<string, string>;
-  volumes: string[];
-  ports: string[];
+  volumes?: string[];
+  ports?: string[];
+  healthcheck?: { test: string[] };
   restart: string;
 }
 
-/** @param environment what `${…}` in the file stands for. @throws when a variable must be set and is not */
+/**
+ * `services` run Ringfold's image. The `others` are returned as the file has them.
+ * @param environment what `${…}` in the file stands for
+ * @throws when a variable must be set and is not
+ */
 export function readComposeFile(
   path: string,
   environment: Readonly<Record<string, string | undefined>>,
-): { services: ComposeService[]; volumes: string[] } {
+): { services: ComposeService[]; others: Record<string, RawService>; volumes: string[] } {
   const text = interpolate(readFileSync(path, 'utf8'), environment);
   const file = parse(text, { merge: true }) as {
     services: Record<string, RawService>;
     volumes: Record<string, unknown>;
   };
   const image = readDockerfile('Dockerfile');
-  const raws = Object.values(file.services);
+  const all = Object.entries(file.services);
+  const builders = Object.values(file.services).filter(({ build }) => build !== undefined);
   // Several that build one image at the same time get into each other's way.
-  if (raws.filter(({ build }) => build === '.').length !== 1) throw new Error('one service builds the image');
-  if (raws.some((raw) => raw.image !== raws[0]!.image || raw.pull_policy !== 'never'))
-    throw new Error('all services use the image that one of them builds');
-  const services = Object.entries(file.services).map(([name, raw]) => service(name, raw, image));
-  return { services, volumes: Object.keys(file.volumes) };
+  if (builders.length !== 1 || join(dirname(path), builders[0]!.build!) !== '.')
+    throw new Error('one service must build the image, from the root of the repository');
+  const nodes = all.filter(([, raw]) => raw.image === builders[0]!.image);
+  if (nodes.some(([, raw]) => raw.pull_policy !== 'never')) throw new Error('no node may pull the image');
+  const services = nodes.map(([name, raw]) => service(name, raw, image));
+  const others = Object.fromEntries(all.filter((entry) => !nodes.includes(entry)));
+  return { services, others, volumes: Object.keys(file.volumes) };
 }
 
 /** `${NAME:?what to do}` and `${NAME}`, which are all that is used. */
@@ -61,11 +70,11 @@ function service(name: string, raw: RawService, image: Image): ComposeService {
     command: [...image.entrypoint, ...(raw.command ?? image.command)],
     environment: { ...image.environment, ...raw.environment },
     healthcheck: image.healthcheck,
-    volumes: raw.volumes.map((text) => {
+    volumes: (raw.volumes ?? []).map((text) => {
       const [volume = '', path = ''] = text.split(':');
       return { volume, path };
     }),
-    ports: raw.ports.map((text) => {
+    ports: (raw.ports ?? []).map((text) => {
       const [host = '', hostPort, port] = text.split(':');
       return { host, hostPort: Number(hostPort), port: Number(port) };
     }),

@@ -6,8 +6,14 @@ image:
   # Names of Secrets for the registry.
   pullSecrets: []
 
-# At least 3. Drain a node before you lower this number.
+# At least 3. Drain a node before you lower this number. On PostgreSQL: at least 1, and nothing needs draining.
 replicas: 3
+
+postgres:
+  # Keeps the data in PostgreSQL. The nodes then form a Deployment, without `gossipKey`, `storage` and `tls`.
+  # A Secret that has the URL in RINGFOLD_POSTGRES. Its other keys are files that the URL can name, such as
+  # sslrootcert=/etc/ringfold/postgres/ca.crt. Nodes read it when they start, so restart them after a change.
+  existingSecret: ""
 
 # The key with which nodes recognise each other: `openssl rand -base64 32`. Set one of the two.
 gossipKey:

@@ -24,7 +24,7 @@ kubectl() {
 export class Cluster {
   readonly directory: string;
   readonly kubelet: Kubelet;
-  private readonly network: NamespaceNetwork;
+  readonly network: NamespaceNetwork;
   private readonly kubeconfig: string;
   private readonly connected = new Map<string, Client>();
 

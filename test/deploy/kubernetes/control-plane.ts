@@ -49,7 +49,7 @@ export class ControlPlane {
     await waitUntil(isUp, () => `${plane.log}\nthe API server is up`, START_MS_MAX);
     plane.run(network, 'kube-controller-manager', {
       kubeconfig: plane.kubeconfig,
-      controllers: 'statefulset,job,disruption,pvc-protection',
+      controllers: 'statefulset,deployment,replicaset,job,disruption,pvc-protection',
       'leader-elect': 'false',
       'secure-port': '0',
     });

@@ -106,7 +106,7 @@ export class Kubelet {
     await this.setLink(host, 'up');
     const running: RunningPod = new RunningPod({
       ...{ pod, network: this.network, host, root: join(this.directory, uid), mounts },
-      environment: await this.environmentOf(pod),
+      environment: await this.environmentOf(pod, this.network.addressOf(host)),
       reach: (port) => this.published.get(`${this.network.addressOf(host)}:${port}`)!,
       onChange: () => this.report(running),
     });
@@ -169,23 +169,25 @@ export class Kubelet {
     return directory;
   }
 
-  private async environmentOf(pod: Pod): Promise<Record<string, string>> {
+  private async environmentOf(pod: Pod, address: string): Promise<Record<string, string>> {
     const { env, envFrom = [] } = pod.spec.containers[0];
     const all: Record<string, string> = {};
     for (const { secretRef } of envFrom) Object.assign(all, await this.secret(secretRef.name));
     for (const { name, value = '', valueFrom } of env)
       all[name] = valueFrom
-        ? await this.valueFrom(pod, valueFrom)
+        ? await this.valueFrom(pod, address, valueFrom)
         : value.replace(/\$\((\w+)\)/g, (whole, earlier: string) => all[earlier] ?? whole);
     return all;
   }
 
   private async valueFrom(
     { metadata }: Pod,
+    address: string,
     { secretKeyRef, fieldRef }: NonNullable<Variable['valueFrom']>,
   ): Promise<string> {
     if (secretKeyRef) return (await this.secret(secretKeyRef.name))[secretKeyRef.key]!;
     if (fieldRef!.fieldPath === 'metadata.name') return metadata.name;
+    if (fieldRef!.fieldPath === 'status.podIP') return address;
     const [, label] = /^metadata\.labels\['(.*)'\]$/.exec(fieldRef!.fieldPath)!;
     return metadata.labels?.[label!] ?? '';
   }

@@ -79,11 +79,18 @@ RINGFOLD_KEY: /etc/ringfold/tls/tls.key
 {{- $name := include "ringfold.name" . }}
 {{- $domain := include "ringfold.podDomain" . }}
 {{- $service := printf "%s.%s" $name .Release.Namespace }}
+{{- if .Values.postgres.existingSecret }}
+RINGFOLD_ADVERTISE: $(POD_IP)
+{{- else }}
 # Kubernetes writes this name into the pod's /etc/hosts, so it is right before DNS is.
 RINGFOLD_ADVERTISE: $(POD_NAME).{{ $domain }}
 # The first three pods create the cluster once all of them are up. Other pods join them, so scaling restarts no pod.
 RINGFOLD_BOOTSTRAP: "true"
 RINGFOLD_JOIN: {{ $name }}-0.{{ $domain }}:7403,{{ $name }}-1.{{ $domain }}:7403,{{ $name }}-2.{{ $domain }}:7403
+# For commands in `kubectl exec`. The certificate does not name 127.0.0.1.
+RINGFOLD_ADDRESS: $(POD_NAME).{{ $domain }}:7400
+RINGFOLD_CONTROL: $(POD_NAME).{{ $domain }}:7401
+{{- end }}
 RINGFOLD_ZONE: $(POD_ZONE)
 RINGFOLD_HTTP_HOST: {{ $name }},{{ $service }},{{ $service }}.svc,{{ include "ringfold.serviceHost" . }}
 {{- with concat .Values.model.files (ternary (list) (list "/etc/ringfold/model/model.ts") (empty .Values.model.source)) }}
@@ -96,10 +103,15 @@ RINGFOLD_TLS_KEY: /etc/ringfold/tls/tls.key
 RINGFOLD_TLS_CA: /etc/ringfold/tls/ca.crt
 {{- end }}
 {{- end }}
-# For commands in `kubectl exec`. The certificate does not name 127.0.0.1.
-RINGFOLD_ADDRESS: $(POD_NAME).{{ $domain }}:7400
-RINGFOLD_CONTROL: $(POD_NAME).{{ $domain }}:7401
 {{- include "ringfold.commandTls" . }}
+{{- end }}
+
+{{/* The new nodes would start without the data, and the Service would lead to them. */}}
+{{- define "ringfold.refuseEngineChange" -}}
+{{- $other := ternary "Deployment" "StatefulSet" (empty .Values.postgres.existingSecret) }}
+{{- if lookup "apps/v1" $other .Release.Namespace (include "ringfold.name" .) }}
+{{- fail "an upgrade cannot set or clear postgres.existingSecret, because the data would stay behind. Install another release, and restore a backup into it" }}
+{{- end }}
 {{- end }}
 
 {{/* Removing pods that still hold replicas can cost partitions their majority. A drained node has exited. */}}

@@ -1,4 +1,5 @@
-# A partition has three replicas, so it survives the loss of one pod, however many there are.
+# A partition has three replicas, so it survives the loss of one pod, however many there are. On PostgreSQL, a pod that
+# stops needs another one to hand its partitions to.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

@@ -1,5 +1,9 @@
 {{- /* The chart never generates a key: tools that render it without a cluster would get a new one each time. */}}
-{{- if eq (empty .Values.gossipKey.value) (empty .Values.gossipKey.existingSecret) }}
+{{- if .Values.postgres.existingSecret }}
+{{- if or .Values.gossipKey.value .Values.gossipKey.existingSecret }}
+{{- fail "gossipKey does not go with postgres.existingSecret: nodes share a key through the database" }}
+{{- end }}
+{{- else if eq (empty .Values.gossipKey.value) (empty .Values.gossipKey.existingSecret) }}
 {{- fail "set either gossipKey.existingSecret or gossipKey.value. `openssl rand -base64 32` makes a key" }}
 {{- end }}
 {{- if .Values.gossipKey.value -}}

@@ -12,7 +12,7 @@ spec:
     - { name: http, port: 7405 }
     - { name: control-http, port: 7406 }
 ---
-# Gives each pod a name. Nodes must find each other before they can be ready.
+# Lists all pods for monitoring, and gives those of a StatefulSet names. These nodes must find each other to become ready.
 apiVersion: v1
 kind: Service
 metadata:

@@ -1,15 +1,29 @@
+{{- include "ringfold.refuseEngineChange" . }}
 {{- include "ringfold.refuseUndrainedScaleDown" . }}
-{{- $name := include "ringfold.name" . -}}
+{{- $name := include "ringfold.name" . }}
+{{- $postgres := .Values.postgres.existingSecret }}
+{{- if and $postgres .Values.tls.existingSecret }}
+{{- fail "tls.existingSecret does not go with postgres.existingSecret: these pods advertise their IP addresses, which one certificate cannot name. End TLS at a proxy or in a service mesh" }}
+{{- end }}
+{{- if and (not $postgres) (lt (int .Values.replicas) 3) }}
+{{- fail "replicas must be at least 3, unless postgres.existingSecret is set" }}
+{{- end -}}
 apiVersion: apps/v1
-kind: StatefulSet
+kind: {{ if $postgres }}Deployment{{ else }}StatefulSet{{ end }}
 metadata:
   name: {{ $name }}
   labels: {{- include "ringfold.labels" . | nindent 4 }}
 spec:
-  serviceName: {{ $name }}-nodes
   replicas: {{ .Values.replicas }}
+  {{- if $postgres }}
+  # An old pod stops only after a new one has taken its share.
+  strategy:
+    rollingUpdate: { maxSurge: 1, maxUnavailable: 0 }
+  {{- else }}
+  serviceName: {{ $name }}-nodes
   # No node is ready alone, so starting them in order would never get past the first.
   podManagementPolicy: Parallel
+  {{- end }}
   selector:
     matchLabels: {{- include "ringfold.nodeLabels" . | nindent 6 }}
   template:
@@ -45,31 +59,45 @@ spec:
           {{- include "ringfold.container" . | nindent 10 }}
           args: [start]
           env:
-            - name: POD_NAME
-              valueFrom:
-                fieldRef:
-                  fieldPath: metadata.name
             # Kubernetes 1.35 and later copy this label from the host. Without it, each node is a zone of its own.
             - name: POD_ZONE
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.labels['topology.kubernetes.io/zone']
+            {{- if $postgres }}
+            - name: POD_IP
+              valueFrom:
+                fieldRef:
+                  fieldPath: status.podIP
+            - name: RINGFOLD_POSTGRES
+              valueFrom:
+                secretKeyRef:
+                  name: {{ quote $postgres }}
+                  key: RINGFOLD_POSTGRES
+            {{- else }}
+            - name: POD_NAME
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.name
             - name: RINGFOLD_GOSSIP_KEY
               valueFrom:
                 secretKeyRef:
                   name: {{ .Values.gossipKey.existingSecret | default (print $name "-gossip-key") | quote }}
                   key: RINGFOLD_GOSSIP_KEY
+            {{- end }}
             {{- $options := mergeOverwrite (include "ringfold.nodeOptions" . | fromYaml) .Values.env }}
             {{- include "ringfold.env" $options | trim | nindent 12 }}
           ports:
             - { name: client, containerPort: 7400 }
             - { name: control, containerPort: 7401 }
             - { name: peer, containerPort: 7402 }
+            {{- if not $postgres }}
             - { name: gossip, containerPort: 7403, protocol: UDP }
+            {{- end }}
             - { name: metrics, containerPort: 7404 }
             - { name: http, containerPort: 7405 }
             - { name: control-http, containerPort: 7406 }
-          # A node checks every file of its store before it listens. This allows an hour.
+          # A node with a store checks every file of it before it listens. This allows an hour.
           startupProbe:
             httpGet: { path: /healthz, port: metrics }
             periodSeconds: 2
@@ -92,7 +120,12 @@ spec:
               sleep: { seconds: 5 }
           resources: {{- toYaml .Values.resources | nindent 12 }}
           volumeMounts:
+            {{- if $postgres }}
+            # For the certificates that the URL names.
+            - { name: postgres, mountPath: /etc/ringfold/postgres, readOnly: true }
+            {{- else }}
             - { name: data, mountPath: /data }
+            {{- end }}
             # For commands in `kubectl exec`, such as `import`.
             - { name: tmp, mountPath: /tmp }
             {{- if .Values.model.source }}
@@ -104,6 +137,10 @@ spec:
       volumes:
         - name: tmp
           emptyDir: {}
+        {{- with $postgres }}
+        - name: postgres
+          secret: { secretName: {{ quote . }} }
+        {{- end }}
         {{- if .Values.model.source }}
         - name: model
           configMap: { name: {{ $name }}-model }
@@ -112,6 +149,7 @@ spec:
         - name: tls
           secret: { secretName: {{ quote . }} }
         {{- end }}
+  {{- if not $postgres }}
   volumeClaimTemplates:
     - metadata:
         name: data
@@ -123,3 +161,4 @@ spec:
         resources:
           requests:
             storage: {{ .Values.storage.size }}
+  {{- end }}

@@ -1,0 +1,64 @@
+# PostgreSQL, and two nodes that keep their data in it:
+#
+#   export POSTGRES_PASSWORD=$(openssl rand -hex 16)     # keep it: the database remembers the first one
+#   docker compose -f deploy/docker-compose.postgres.yml up --build --wait
+#   docker compose -f deploy/docker-compose.postgres.yml exec ringfold-1 ringfold status
+#
+# Clients on this machine connect to 127.0.0.1:7400 or :7410. The data is in the database's volume, and has no second
+# copy. `docker compose down --volumes` deletes it.
+name: ringfold-postgres
+
+x-node: &node
+  # The first node builds it; no registry is asked.
+  image: ringfold
+  pull_policy: never
+  depends_on:
+    postgres: { condition: service_healthy }
+  restart: unless-stopped
+  init: true
+
+x-environment: &environment
+  RINGFOLD_POSTGRES: postgres://ringfold@postgres/ringfold
+  PGPASSWORD: "${POSTGRES_PASSWORD}"
+
+services:
+  postgres:
+    image: postgres:18
+    environment:
+      POSTGRES_USER: ringfold
+      POSTGRES_PASSWORD: "${POSTGRES_PASSWORD:?make a password with `openssl rand -hex 16` and export it}"
+    volumes: [postgres:/var/lib/postgresql]
+    # Over TCP, because the server that sets up a new database listens only on its socket.
+    healthcheck:
+      test: [CMD, pg_isready, --host=127.0.0.1, --username=ringfold]
+      interval: 2s
+      retries: 30
+    restart: unless-stopped
+
+  ringfold-1:
+    <<: *node
+    build: ..
+    environment:
+      <<: *environment
+      RINGFOLD_ADVERTISE: ringfold-1
+    ports:
+      - 127.0.0.1:7400:7400
+      - 127.0.0.1:7401:7401
+      - 127.0.0.1:7404:7404
+      - 127.0.0.1:7405:7405
+      - 127.0.0.1:7406:7406
+
+  ringfold-2:
+    <<: *node
+    environment:
+      <<: *environment
+      RINGFOLD_ADVERTISE: ringfold-2
+    ports:
+      - 127.0.0.1:7410:7400
+      - 127.0.0.1:7411:7401
+      - 127.0.0.1:7414:7404
+      - 127.0.0.1:7415:7405
+      - 127.0.0.1:7416:7406
+
+volumes:
+  postgres:
