@@ -111,7 +111,7 @@ export const ERROR_TEXTS: Readonly<Record<ErrorCode, ErrorText>> = {
   UNAVAILABLE: {
     region: 'temporary',
     meaning:
-      'No node answers, or the node is starting, stopping or recovering. For a query, the index or projection may still be being built.',
+      'No node answers, or the node is starting, stopping, recovering or cannot reach PostgreSQL. For a query, the index or projection may still be being built.',
     remedy: 'Check that the node is running and reachable. Run `ringfold status`.',
   },
   NOT_OWNER: {
@@ -122,7 +122,7 @@ export const ERROR_TEXTS: Readonly<Record<ErrorCode, ErrorText>> = {
   STORAGE_FULL: {
     region: 'temporary',
     meaning:
-      "The node's disk is full, or it cannot open more files. Reads still work. A command that writes files also reports its own full disk this way.",
+      'The disk of the node or of PostgreSQL is full, or the node cannot open more files. Reads still work. A command that writes files also reports its own full disk this way.',
     remedy: 'Free some space, or raise the limit on open files. The node recovers by itself.',
   },
   DEADLINE_EXCEEDED: {
@@ -149,7 +149,8 @@ export const ERROR_TEXTS: Readonly<Record<ErrorCode, ErrorText>> = {
   },
   INVALID_CONFIGURATION: {
     region: 'start',
-    meaning: 'An option is wrong, an address cannot be used, or the port does not belong to a Ringfold node.',
+    meaning:
+      'An option is wrong, an address cannot be used, or the port does not belong to a Ringfold node. On PostgreSQL, the login, the rights or the schema may be wrong.',
     remedy: 'Correct the setting that the message names.',
   },
   INVALID_MODEL: {

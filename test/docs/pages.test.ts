@@ -1,8 +1,12 @@
 import { describe, it } from 'vitest';
 import { hasNamespaces } from '../support/network-namespaces.js';
+import { installedPostgres } from '../support/postgres-server.js';
 import { codeBlocks, testedPages } from './markdown.js';
 import { runPage } from './run-page.js';
 
 describe.runIf(hasNamespaces())('runs as printed:', () => {
-  for (const page of testedPages()) it(page, () => runPage(page, codeBlocks(page)));
+  for (const page of testedPages()) {
+    const canRun = page !== 'docs/guides/postgres.md' || installedPostgres() !== undefined;
+    it.runIf(canRun)(page, () => runPage(page, codeBlocks(page)));
+  }
 });
