@@ -153,6 +153,32 @@ describe.skipIf(!hasTestDatabase())('on PostgreSQL', () => {
     });
   });
 
+  describe('a node whose polls are far apart', () => {
+    /** Returns whether a silent node still has its lease after the other has polled with these gaps. */
+    async function hasLeaseAfter(gapsMs: readonly number[]): Promise<boolean> {
+      let nowMs = systemClock.monotonicMs();
+      const observer = await openNode({ clock: { ...systemClock, monotonicMs: () => nowMs } });
+      const silent = await openNode();
+      await silence(silent);
+      await pollsOf(observer, 2);
+      for (const gapMs of gapsMs) {
+        await silence(observer);
+        nowMs += gapMs;
+        observer.gates.open();
+      }
+      await silence(observer);
+      return observer.engine.peers.otherNodeIds().includes(silent.engine.nodeId);
+    }
+
+    it('ends no lease just after an outage', async () => {
+      expect(await hasLeaseAfter([60_000, 400, 400])).toBe(true);
+    });
+
+    it('still ends the lease of a silent node', async () => {
+      expect(await hasLeaseAfter([2000, 2000, 2000, 2000])).toBe(false);
+    });
+  });
+
   it('a slow load does not replace a newer write', async () => {
     const { engine, local, gates } = await openNode();
     const address = customerAddress('', 'ada', customerHash('', 'ada'));

@@ -13,6 +13,11 @@ import type { NodeRow } from './cluster-tables.js';
 export const LEASE_MS = 3000;
 /** A node is suspect after this time without a renewal. */
 const SUSPECT_MS = 1500;
+/**
+ * At most this much of the time between two polls counts against other nodes. If this node could not reach the database,
+ * they probably could not either. Some of it must count, or a node with slow polls would never end a lease.
+ */
+const COUNTED_GAP_MS_MAX = 1000;
 /** Watchers of the topology get this long to see that a node has left. */
 const DEPARTED_MS = 30_000;
 const NUDGE_METHOD = 'PollDatabase';
@@ -20,7 +25,7 @@ const NUDGE_MS_MAX = 500;
 
 interface Watched {
   row: NodeRow;
-  /** When this node first saw the row's beat. The other node began to count its lease before that. */
+  /** When this node first saw the row's beat, plus the time that is excused. The other node began to count its lease before that. */
   sinceMs: number;
   health: MemberHealth;
 }
@@ -100,8 +105,7 @@ export class Members extends PeerCalls implements Peers {
   observe(rows: readonly NodeRow[]): NodeRow[] {
     const nowMs = this.clock.monotonicMs();
     const isFirst = this.observedAtMs === undefined;
-    // While this node could not reach the database, the others probably could not either.
-    const wasAway = !isFirst && nowMs - this.observedAtMs! > SUSPECT_MS;
+    const excusedMs = Math.max(0, nowMs - (this.observedAtMs ?? nowMs) - COUNTED_GAP_MS_MAX);
     this.observedAtMs = nowMs;
     const present = new Set(rows.map(({ profile }) => profile.nodeId));
     for (const nodeId of this.watched.keys()) if (!present.has(nodeId)) this.markDeparted(nodeId);
@@ -109,8 +113,10 @@ export class Members extends PeerCalls implements Peers {
     for (const row of rows) {
       const { nodeId } = row.profile;
       const known = this.watched.get(nodeId);
-      const isUnchanged = known?.row.beat === row.beat && known.health !== 'left' && !wasAway;
-      const sinceMs = isUnchanged ? known.sinceMs : nowMs - (isFirst ? Math.max(0, row.ageMs) : 0);
+      const isUnchanged = known?.row.beat === row.beat && known.health !== 'left';
+      const sinceMs = isUnchanged
+        ? known.sinceMs + excusedMs
+        : nowMs - (isFirst ? Math.max(0, row.ageMs) : 0);
       const silentMs = nodeId === this.nodeId ? 0 : nowMs - sinceMs;
       this.watched.set(nodeId, { row, sinceMs, health: silentMs < SUSPECT_MS ? 'alive' : 'suspect' });
       if (silentMs >= LEASE_MS) expired.push(row);

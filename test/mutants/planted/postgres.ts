@@ -66,6 +66,13 @@ export const POSTGRES_BUGS: readonly PostgresBug[] = [
     patches: [replace(`${ENGINE}/tenure.ts`, 'fence.batchCount < sentAtCount', 'false')],
   },
   {
+    name: 'a slow poll restarts the leases of all other nodes',
+    caughtBy: 'still ends the lease of a silent node',
+    patches: [
+      replace(`${ENGINE}/members.ts`, 'known.sinceMs + excusedMs', '(excusedMs > 0 ? nowMs : known.sinceMs)'),
+    ],
+  },
+  {
     name: 'a release frees a partition whatever its mark',
     caughtBy: 'a late release',
     patches: [
