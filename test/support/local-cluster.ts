@@ -215,9 +215,9 @@ export class LocalCluster {
     return node;
   }
 
-  /** Names the other nodes, those that do not run included. */
+  /** Names the other nodes, those that do not run included. Nodes on PostgreSQL have no gossip address. */
   joinArgs(node: LocalNode): string[] {
-    const others = this.nodes.filter((one) => one !== node);
+    const others = this.nodes.filter((one) => one !== node && one.process.gossipAddress !== '');
     return others.flatMap((other) => ['--join', other.process.gossipAddress]);
   }
 

@@ -4,7 +4,7 @@ import { Prng } from '../../../src/lib/prng.js';
 import { removedAppends } from '../../sim/checkers/removed-from-disk.js';
 import { type FinalStreams, History } from '../../sim/history.js';
 import { AppendHistory } from '../../support/append-history.js';
-import { AppendLoad, customersByPartition } from '../../support/append-load.js';
+import { AppendLoad, type AppendLoadOptions, customersByPartition } from '../../support/append-load.js';
 import { finalStreams, judge, judgeThrough } from '../../support/judge-history.js';
 import { LeaderWatch } from '../../support/leader-watch.js';
 import type { LocalCluster } from '../../support/local-cluster.js';
@@ -21,6 +21,8 @@ export interface FaultRunOptions {
   seed: number;
   /** How often a call of the mixed load removes a customer: a few times during each fault. */
   removeProbability: number;
+  /** For the appends that show when writes are back. The defaults are impatient, to measure that closely. */
+  probe?: Pick<AppendLoadOptions, 'attemptDeadlineMs' | 'hedgeAfterMs'>;
 }
 
 /** Those of one run. */
@@ -91,6 +93,7 @@ export class FaultRun {
     this.probe = new AppendLoad({
       ...{ clients: cluster.clients, customerIds: customers.probed },
       ...{ history: new AppendHistory(history), hedgeAfterMs: PROBE_HEDGE_MS },
+      ...options.probe,
     }).start();
     this.mixed = new MixedLoad({
       ...{ client, customerIds: customers.mixed, seed, history, removeProbability },
