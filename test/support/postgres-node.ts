@@ -8,6 +8,7 @@ import { systemClock } from '../../src/adapters/system-clock.js';
 import { systemRandom } from '../../src/adapters/system-random.js';
 import { customerModel } from '../../src/core/model/index.js';
 import { PostgresEngine, type PostgresSettings } from '../../src/engines/postgres/postgres-engine.js';
+import { schemaScript } from '../../src/engines/postgres/schema.js';
 import type { SqlDatabase } from '../../src/ports/sql-database.js';
 import { type NodeSettings, RingfoldNode } from '../../src/service/node.js';
 import { nobody } from './nobody.js';
@@ -29,6 +30,18 @@ export function newSchemaName(): string {
 
 export function connectDatabase(url: string): PgDatabase {
   return new PgDatabase(connectionSettings(url, process.env));
+}
+
+const distributedSchemas = new Map<string, Promise<unknown>>();
+
+/** Creates a schema once, as the administrator of a Citus coordinator does. */
+async function distribute({ url, schema }: PostgresNodeOptions): Promise<void> {
+  if (!distributedSchemas.has(schema)) {
+    const database = connectDatabase(url);
+    const created = database.writes.query(schemaScript(schema, true)).finally(() => database.close());
+    distributedSchemas.set(schema, created);
+  }
+  await distributedSchemas.get(schema);
 }
 
 const NO_SERVERS = { client: '127.0.0.1:1', control: '127.0.0.1:1' };
@@ -54,6 +67,7 @@ export async function openPostgresNode(options: PostgresNodeOptions): Promise<Ri
     postgresSchema: options.schema,
     ...options.settings,
   };
+  if (process.env.RINGFOLD_TEST_CITUS !== undefined) await distribute(options);
   const system = { clock, logger, random: systemRandom };
   const engine = await PostgresEngine.create(
     {

@@ -4,6 +4,7 @@ import type { ClusterRecord } from '../../core/cluster/record.js';
 import { ROW_KINDS } from '../../partition/rows/row-kinds.js';
 import type { SqlQueries } from '../../ports/sql-database.js';
 import type { Fence } from './read-statements.js';
+import type { SchemaLayout } from './schema.js';
 
 /** The cluster's row. The record has no members: they are the rows of `nodes`. */
 export interface StoredRecord {
@@ -48,10 +49,13 @@ export interface Takeover {
 export class ClusterTables {
   private readonly queries: SqlQueries;
   private readonly schema: string;
+  /** Citus cannot lock rows of several partitions in a subquery, so there a statement waits for them. */
+  private readonly skipLocked: string;
 
-  constructor(queries: SqlQueries, schema: string) {
+  constructor(queries: SqlQueries, { schema, isDistributed }: SchemaLayout) {
     this.queries = queries;
     this.schema = schema;
+    this.skipLocked = isDistributed ? '' : 'for update skip locked';
   }
 
   /** Stores the record unless there is one already. Returns the cluster's record and key. */
@@ -154,7 +158,7 @@ export class ClusterTables {
          from unnest($2::integer[], $3::bigint[], $4::bigint[], $5::bytea[]) given (partition, seen, mark, mark_row)
          where stored.partition = given.partition and stored.mark = given.seen
            and stored.partition in (
-             select partition from ${schema}.partitions where partition = any ($2) for update skip locked)
+             select partition from ${schema}.partitions where partition = any ($2) ${this.skipLocked})
          returning stored.*, mark_row),
        marked as (
          insert into ${schema}.rows (partition, key, value)
@@ -178,7 +182,7 @@ export class ClusterTables {
        where partition in (
          select partition from ${schema}.partitions
          where (partition, mark) in (select * from unnest($1::integer[], $2::bigint[]))
-         for update skip locked)
+         ${this.skipLocked})
        returning partition`,
       [partitions.map(({ partition }) => partition), partitions.map(({ mark }) => mark)],
     );

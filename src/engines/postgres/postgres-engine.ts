@@ -27,7 +27,7 @@ import { PostgresAdmin } from './postgres-admin.js';
 import { PostgresCatalog } from './postgres-catalog.js';
 import { PostgresOwnership } from './postgres-ownership.js';
 import { PostgresStorage } from './postgres-storage.js';
-import { prepareSchema, quoted } from './schema.js';
+import { prepareSchema, quoted, type SchemaLayout } from './schema.js';
 
 export interface PostgresParts {
   /** The engine closes it. */
@@ -53,6 +53,13 @@ export interface PostgresSettings {
   batchBytesMax: number;
   mailboxRequestsMax: number;
   confirmEveryRead?: boolean;
+}
+
+interface Founded {
+  layout: SchemaLayout;
+  tables: ClusterTables;
+  stored: StoredRecord;
+  peerKey: Uint8Array;
 }
 
 const HEALTH_INTERVAL_MS = 10_000;
@@ -84,15 +91,15 @@ export class PostgresEngine implements Engine<LocalPartitions> {
   static async create(parts: PostgresParts, settings: PostgresSettings): Promise<PostgresEngine> {
     const { database, random } = parts;
     try {
-      await prepareSchema(database, settings.postgresSchema);
-      const tables = new ClusterTables(database.leases, quoted(settings.postgresSchema));
+      const layout = await prepareSchema(database, settings.postgresSchema);
+      const tables = new ClusterTables(database.leases, layout);
       const proposed = { mark: markOf(random.uuid()), record: newRecord(random, settings) };
       const { peerKey, ...stored } = await tables.found(
         proposed,
         Buffer.concat([random.uuid(), random.uuid()]),
       );
       checkRecord(stored, stored.record.clusterId);
-      return new PostgresEngine(parts, settings, tables, stored, peerKey);
+      return new PostgresEngine(parts, settings, { layout, tables, stored, peerKey });
     } catch (thrown) {
       await database.close();
       throw errorAtStart(thrown);
@@ -102,17 +109,15 @@ export class PostgresEngine implements Engine<LocalPartitions> {
   private constructor(
     parts: PostgresParts,
     settings: PostgresSettings,
-    tables: ClusterTables,
-    stored: StoredRecord,
-    peerKey: Uint8Array,
+    { layout, tables, stored, peerKey }: Founded,
   ) {
     const { database, clock, random } = parts;
     const { clusterId, partitions, foundedPartitionCount } = stored.record;
-    const schema = quoted(settings.postgresSchema);
+    const { schema } = layout;
     const nodeId = uuidText(random.uuid());
     const transport = parts.peers({ nodeId, clusterId: () => clusterId }, peerKey);
     const members = new Members(nodeId, transport, clock, () => this.coordinator?.pollSoon());
-    const storage = new PostgresStorage(database, schema, clock, settings.storeCacheBytes);
+    const storage = new PostgresStorage(database, layout, clock, settings.storeCacheBytes);
     const failure = () => this.coordinator?.failure;
     this.nodeId = nodeId;
     this.parts = parts;

@@ -2,9 +2,10 @@ import { RingfoldError } from '../../core/errors.js';
 import type { Clock } from '../../ports/clock.js';
 import type { SqlDatabase, SqlSnapshot } from '../../ports/sql-database.js';
 import type { ByteRange, PartitionStorage, Row, RowScan, ScanOptions } from '../../ports/storage.js';
-import { type Page, type RangeRead, readFences, readRanges } from './read-statements.js';
+import { type Fence, type Page, type RangeRead, readFences, readRanges } from './read-statements.js';
 import { RowCache } from './row-cache.js';
 import { RowLoader } from './row-loader.js';
+import type { SchemaLayout } from './schema.js';
 import { slotOf, storedRange } from './stored-rows.js';
 import { type Tenure, tenureEnded } from './tenure.js';
 
@@ -28,10 +29,10 @@ export class PostgresStorage implements PartitionStorage {
   /** The moment of the scans that were opened since the last batch. */
   private nextMoment: Moment | undefined;
 
-  constructor(database: SqlDatabase, schema: string, clock: Clock, cacheBytes: number) {
+  constructor(database: SqlDatabase, layout: SchemaLayout, clock: Clock, cacheBytes: number) {
     this.database = database;
-    this.schema = schema;
-    this.loader = new RowLoader(database.reads, schema, clock);
+    this.schema = layout.schema;
+    this.loader = new RowLoader(database.reads, layout, clock);
     this.remote = new RowCache(cacheBytes, this.loader, (slot) => this.tenures.get(slot));
   }
 
@@ -120,6 +121,7 @@ class Moment {
   private readonly tenures = new Set<Tenure>();
   private readonly snapshot: Promise<SqlSnapshot>;
   private settle: (opened: Promise<SqlSnapshot>) => void = () => undefined;
+  private fences = new Map<number, Fence>();
   private scanCount = 0;
 
   constructor(schema: string) {
@@ -133,7 +135,7 @@ class Moment {
     this.tenures.add(tenure);
     this.scanCount++;
     return {
-      page: async (read) => (await readRanges(await this.snapshot, this.schema, [read]))[0]!,
+      page: (read) => this.page(read),
       close: async () => {
         if (--this.scanCount === 0) await (await this.snapshot.catch(() => undefined))?.close();
       },
@@ -146,12 +148,23 @@ class Moment {
     await this.snapshot.catch(() => undefined);
   }
 
+  /** On Citus, each connection to a worker has a moment of its own. The fence shows whether the page is of this one. */
+  private async page(read: RangeRead): Promise<Page> {
+    const page = (await readRanges(await this.snapshot, this.schema, [read]))[0]!;
+    const { mark, batchCount } = this.fences.get(read.partition)!;
+    if (page.fence?.mark === mark && page.fence.batchCount === batchCount) return page;
+    throw new RingfoldError(
+      'UNAVAILABLE',
+      `partition ${read.partition} changed while it was read; try again`,
+    );
+  }
+
   private async begin(database: SqlDatabase): Promise<SqlSnapshot> {
     const tenures = [...this.tenures];
     const snapshot = await database.openSnapshot();
     const partitions = tenures.map(({ number }) => number);
-    const fences = await readFences(snapshot, this.schema, partitions);
-    for (const tenure of tenures) await tenure.verify(fences.get(tenure.number), tenure.batchCount);
+    this.fences = await readFences(snapshot, this.schema, partitions);
+    for (const tenure of tenures) await tenure.verify(this.fences.get(tenure.number), tenure.batchCount);
     const ended = tenures.find(({ stopped }) => stopped !== undefined);
     if (ended === undefined) return snapshot;
     await snapshot.close();

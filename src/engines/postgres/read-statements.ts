@@ -20,6 +20,14 @@ export interface KeyRead {
   readonly keyText: string;
 }
 
+const GIVEN_PARTITION = 'given.partition';
+
+/** Citus runs these statements only if they name their one partition by a constant. */
+function partitionSql(reads: readonly { partition: number }[]): string {
+  const { partition } = reads[0]!;
+  return reads.every((read) => read.partition === partition) ? String(partition) : GIVEN_PARTITION;
+}
+
 /** Returns each key's value or undefined, and the fences by partition. */
 export async function readKeys(
   queries: SqlQueries,
@@ -31,8 +39,10 @@ export async function readKeys(
     given.columns.partition.addNumber(partition);
     given.columns.key.addLatin1(storedKey(keyText));
   }
+  const partition = partitionSql(reads);
   const valueIn = (table: RowTable) =>
-    `(select value from ${schema}.${table} where partition = given.partition and key = given.key)`;
+    `(select value from ${schema}.${table} where partition = ${partition} and key = given.key)`;
+  const fenced = partition === GIVEN_PARTITION ? 'any ($1::integer[])' : partition;
   const parameters: unknown[] = [];
   const rows = await queries.query<[number, Uint8Array | null, number | null, number]>(
     `select n, value, null::bigint, null::bigint from (
@@ -42,7 +52,7 @@ export async function readKeys(
          else ${valueIn('rows')} end as value
        from ${given.toSql(parameters)} offset 0) found where value is not null
      union all
-     select partition, null, mark, batch from ${schema}.partitions where partition = any ($1::integer[])`,
+     select partition, null, mark, batch from ${schema}.partitions where partition = ${fenced}`,
     parameters,
   );
   const values = new Array<Uint8Array | undefined>(reads.length).fill(undefined);
@@ -101,6 +111,7 @@ export async function readRanges(
     given.columns.after_index.addNumber(afterIndex);
   }
   const order = `order by key${reads[0]!.isReverse ? ' desc' : ''}`;
+  const partition = partitionSql(reads);
   const values: unknown[] = [];
   // A page comes as one value, because the driver spends more on a row than on its bytes.
   const answers = await queries.query<[number, number, number, Uint8Array | null]>(
@@ -108,9 +119,9 @@ export async function readRanges(
        select string_agg(int4send(length(key)) || key || int4send(length(value)) || value, ''::bytea ${order})
        from (
          select key, value, sum(length(value)) over (${order} rows unbounded preceding) as size_bytes
-         from (${candidatesSql(schema, reads[0]!)} ${order} limit given.rows_max) candidates) page
+         from (${candidatesSql(schema, partition, reads[0]!)} ${order} limit given.rows_max) candidates) page
        where size_bytes - length(value) < ${PAGE_BYTES_MAX})
-     from ${given.toSql(values)} join ${schema}.partitions using (partition)`,
+     from ${given.toSql(values)} join ${schema}.partitions fence on fence.partition = ${partition}`,
     values,
   );
   const pages = new Array<Page>(reads.length).fill({ rows: [], isLast: true, fence: undefined });
@@ -119,10 +130,14 @@ export async function readRanges(
   return pages;
 }
 
-function candidatesSql(schema: string, { range, afterIndex, isByIndex }: RangeRead): string {
+function candidatesSql(
+  schema: string,
+  partition: string,
+  { range, afterIndex, isByIndex }: RangeRead,
+): string {
   const table = `${schema}.${tableOf(range.start[0]!)}`;
   const inRange = 'key >= given.start and key < given.stop';
-  const select = `select key, value from ${table} where partition = given.partition`;
+  const select = `select key, value from ${table} where partition = ${partition}`;
   if (afterIndex === undefined) return `${select} and ${inRange}`;
   // `offset 0` and `+ 0` decide on the index. The planner cannot know how many rows follow an index in one partition.
   if (isByIndex)

@@ -1,8 +1,8 @@
 import { RingfoldError } from '../../core/errors.js';
-import { groupBy } from '../../lib/group-by.js';
 import type { Clock } from '../../ports/clock.js';
 import { READ_CONNECTIONS, type SqlQueries } from '../../ports/sql-database.js';
 import { type Page, type RangeRead, readKeys, readRanges, shapeOf } from './read-statements.js';
+import type { SchemaLayout } from './schema.js';
 import type { Tenure } from './tenure.js';
 
 const KEYS_PER_QUERY_MAX = 1024;
@@ -30,23 +30,31 @@ interface RangeRequest {
 export class RowLoader {
   private readonly queries: SqlQueries;
   private readonly schema: string;
+  private readonly isDistributed: boolean;
   private readonly keys: Gatherer<KeyRequest>;
   private readonly ranges: Gatherer<RangeRequest>;
 
-  constructor(queries: SqlQueries, schema: string, clock: Clock) {
+  constructor(queries: SqlQueries, { schema, isDistributed }: SchemaLayout, clock: Clock) {
     this.queries = queries;
     this.schema = schema;
+    this.isDistributed = isDistributed;
     this.keys = new Gatherer(clock, KEYS_PER_QUERY_MAX, (requests) => this.loadKeys(requests));
     this.ranges = new Gatherer(clock, RANGES_PER_QUERY_MAX, (requests) => this.loadRanges(requests));
   }
 
   load(request: KeyRequest): void {
-    this.keys.add(request);
+    this.keys.add(this.shardOf(request.tenure), request);
   }
 
   /** @throws UNAVAILABLE */
   page(tenure: Tenure, read: RangeRead): Promise<Page> {
-    return new Promise((resolve, onFailed) => this.ranges.add({ tenure, read, resolve, onFailed }));
+    const group = `${this.shardOf(tenure)} ${shapeOf(read)}`;
+    return new Promise((resolve, onFailed) => this.ranges.add(group, { tenure, read, resolve, onFailed }));
+  }
+
+  /** On Citus, a query reads one partition. */
+  private shardOf(tenure: Tenure): number {
+    return this.isDistributed ? tenure.number : 0;
   }
 
   private async loadKeys(requests: readonly KeyRequest[]): Promise<void> {
@@ -61,15 +69,13 @@ export class RowLoader {
   }
 
   private async loadRanges(requests: readonly RangeRequest[]): Promise<void> {
-    for (const alike of groupBy(requests, ({ read }) => shapeOf(read)).values()) {
-      const sentAt = batchCountsOf(alike);
-      const reads = alike.map(({ read }) => read);
-      const pages = await readRanges(this.queries, this.schema, reads);
-      await Promise.all(alike.map(({ tenure }, at) => tenure.verify(pages[at]!.fence, sentAt.get(tenure)!)));
-      for (const [at, request] of alike.entries()) {
-        if (request.tenure.stopped === undefined) request.resolve(pages[at]!);
-        else request.onFailed(request.tenure.readError);
-      }
+    const sentAt = batchCountsOf(requests);
+    const reads = requests.map(({ read }) => read);
+    const pages = await readRanges(this.queries, this.schema, reads);
+    await Promise.all(requests.map(({ tenure }, at) => tenure.verify(pages[at]!.fence, sentAt.get(tenure)!)));
+    for (const [at, request] of requests.entries()) {
+      if (request.tenure.stopped === undefined) request.resolve(pages[at]!);
+      else request.onFailed(request.tenure.readError);
     }
   }
 }
@@ -85,7 +91,8 @@ class Gatherer<Request extends { onFailed(error: RingfoldError): void }> {
   private readonly clock: Clock;
   private readonly countMax: number;
   private readonly send: (requests: readonly Request[]) => Promise<void>;
-  private readonly waiting: Request[] = [];
+  /** By group, the longest waiting first. Only requests of one group can share a query. */
+  private readonly waiting = new Map<number | string, Request[]>();
   private underWayCount = 0;
   private isScheduled = false;
 
@@ -95,28 +102,35 @@ class Gatherer<Request extends { onFailed(error: RingfoldError): void }> {
     this.send = send;
   }
 
-  add(request: Request): void {
-    this.waiting.push(request);
+  add(group: number | string, request: Request): void {
+    const alike = this.waiting.get(group);
+    if (alike === undefined) this.waiting.set(group, [request]);
+    else alike.push(request);
     this.schedule();
   }
 
   private schedule(): void {
-    if (this.isScheduled || this.waiting.length === 0 || this.underWayCount === QUERIES_OF_A_SORT_MAX) return;
+    if (this.isScheduled || this.waiting.size === 0 || this.underWayCount === QUERIES_OF_A_SORT_MAX) return;
     this.isScheduled = true;
     this.clock.defer(() => void this.sendSome());
   }
 
   private async sendSome(): Promise<void> {
-    const requests = this.waiting.splice(0, this.countMax);
     this.isScheduled = false;
+    const [first] = this.waiting;
+    if (first === undefined) return;
+    const [group, requests] = first;
+    this.waiting.delete(group);
+    if (requests.length > this.countMax) this.waiting.set(group, requests.splice(this.countMax));
     this.underWayCount++;
     this.schedule();
     try {
       await this.send(requests);
     } catch (thrown) {
       // The waiting requests would each wait for the same failure, and pile up meanwhile.
-      for (const request of [...requests, ...this.waiting.splice(0)])
-        request.onFailed(RingfoldError.from(thrown));
+      const failed = [requests, ...this.waiting.values()].flat();
+      this.waiting.clear();
+      for (const request of failed) request.onFailed(RingfoldError.from(thrown));
     }
     this.underWayCount--;
     this.schedule();

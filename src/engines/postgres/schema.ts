@@ -9,12 +9,19 @@ export function quoted(name: string): string {
   return `"${name}"`;
 }
 
+export interface SchemaLayout {
+  /** Quoted for SQL. */
+  readonly schema: string;
+  /** Citus distributes the tables by partition, and runs fewer kinds of queries on them. */
+  readonly isDistributed: boolean;
+}
+
 /**
  * Each migration is one transaction. It records its version before it changes anything else, so of several nodes that
  * run it at once, all but one fail. Released migrations never change.
  */
-const MIGRATIONS: readonly ((schema: string) => string)[] = [
-  (schema) => `create table ${schema}.migrations (version integer primary key);
+const MIGRATIONS: readonly ((layout: SchemaLayout) => string)[] = [
+  ({ schema, isDistributed }) => `create table ${schema}.migrations (version integer primary key);
 insert into ${schema}.migrations values (1);
 
 -- One row: the accounts, the feature level, and the key with which nodes recognise each other.
@@ -122,19 +129,20 @@ select
   ${schema}.time_of(commit.recorded_at_ms) as recorded_at
 from ${schema}.customers customer
 cross join lateral json_each_text(customer.streams) stream
-cross join lateral (
-  select set_byte(customer.key, 0, ${ROW_KINDS.commit})
-    || substring(int4send(octet_length(stream.key)) from 4) || convert_to(stream.key, 'UTF8') as prefix
-) stream_key
--- offset 0 makes the planner look up each stream in the index.
-cross join lateral (
-  select key, value, layout, recorded_at_ms from ${schema}.commits
-  where partition = customer.partition
-    and key >= prefix || int8send(stream.value::bigint) and key < prefix || decode('ff', 'hex')
-  offset 0
-) commit
+${commitsOfStreamSql(schema, isDistributed)}
 cross join lateral generate_series(0, length(commit.layout) - 1, ${EVENT_LAYOUT_BYTES}) start;`,
 ];
+
+/** `offset 0` makes the planner look up each stream in the index. Citus can run a plain join only. */
+function commitsOfStreamSql(schema: string, isDistributed: boolean): string {
+  const prefix = `set_byte(customer.key, 0, ${ROW_KINDS.commit})
+    || substring(int4send(octet_length(stream.key)) from 4) || convert_to(stream.key, 'UTF8')`;
+  const isOfStream = `commit.partition = customer.partition
+  and commit.key >= ${prefix} || int8send(stream.value::bigint)
+  and commit.key < ${prefix} || decode('ff', 'hex')`;
+  if (isDistributed) return `join ${schema}.commits commit on ${isOfStream}`;
+  return `cross join lateral (select * from ${schema}.commits commit where ${isOfStream} offset 0) commit`;
+}
 
 export const SCHEMA_VERSION = MIGRATIONS.length;
 
@@ -155,7 +163,7 @@ export function schemaScript(name: string, isForCitus: boolean): string {
   return [
     'begin;',
     `create schema if not exists ${schema};`,
-    ...MIGRATIONS.map((migration) => migration(schema)),
+    ...MIGRATIONS.map((migration) => migration({ schema, isDistributed: isForCitus })),
     ...(isForCitus ? [distributed.join('\n')] : []),
     'commit;',
     grants,
@@ -166,12 +174,13 @@ export function schemaScript(name: string, isForCitus: boolean): string {
  * Creates or migrates the schema. Several nodes may do so at once.
  * @throws INVALID_CONFIGURATION, DatabaseError
  */
-export async function prepareSchema(database: SqlDatabase, name: string): Promise<void> {
+export async function prepareSchema(database: SqlDatabase, name: string): Promise<SchemaLayout> {
   const schema = quoted(name);
+  const layout = { schema, isDistributed: await isDistributed(database, name) };
   let found = await inspect(database, name);
   while (found.version < SCHEMA_VERSION) {
     const creation = found.hasSchema ? '' : `create schema ${schema};`;
-    const failure = await database.writes.query(creation + MIGRATIONS[found.version]!(schema)).then(
+    const failure = await database.writes.query(creation + MIGRATIONS[found.version]!(layout)).then(
       () => undefined,
       (thrown: unknown) => thrown,
     );
@@ -180,11 +189,21 @@ export async function prepareSchema(database: SqlDatabase, name: string): Promis
     // Otherwise the migration is done, perhaps by another node.
     if (found.version === before) throw explained(failure, database, name);
   }
-  if (found.version === SCHEMA_VERSION) return;
+  if (found.version === SCHEMA_VERSION) return layout;
   throw invalid(
     `schema ${name} in ${database.location} has version ${found.version}, and this Ringfold knows ` +
       `${SCHEMA_VERSION}. Start the newer Ringfold that migrated it`,
   );
+}
+
+async function isDistributed({ writes }: SqlDatabase, name: string): Promise<boolean> {
+  const citus = await writes.query(`select 1 from pg_extension where extname = 'citus'`);
+  if (citus.length === 0) return false;
+  const rows = await writes.query(
+    `select 1 from pg_dist_partition where logicalrelid = to_regclass($1) and partmethod = 'h'`,
+    [`${quoted(name)}.partitions`],
+  );
+  return rows.length > 0;
 }
 
 async function inspect(
