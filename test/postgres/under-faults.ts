@@ -1,4 +1,4 @@
-import { expect } from 'vitest';
+import { expect, onTestFailed } from 'vitest';
 import { connect } from '../../src/client/index.js';
 import type { Fault } from '../e2e/faults/fault.js';
 import { FaultRun } from '../e2e/faults/fault-run.js';
@@ -15,6 +15,7 @@ const ROUNDS = times(1, 4);
 const REMOVE_PROBABILITY = 0.03;
 /** On a busy machine a commit can outlast the default deadline, and retries would make that worse. */
 const PROBE = { attemptDeadlineMs: 5000, hedgeAfterMs: 1000 };
+const LOG_CHARACTERS_MAX = 4000;
 const ERASED = { timeout: 30_000, interval: 500 };
 const TINY_CACHES = ['store', 'customer', 'fold'].flatMap((cache) => [`--${cache}-cache-bytes`, '1MiB']);
 
@@ -38,6 +39,12 @@ export async function judgeUnderFaults(
     },
   };
   const cluster = await LocalCluster.start(NODE_COUNT, { hosts, partitionCount: 8, args: ERASING });
+  onTestFailed(async () => {
+    for (const { number, process } of cluster.nodes) {
+      const { exitCode, signal, stderr } = await process.ended;
+      console.log(`node ${number} ended with ${signal ?? exitCode}:\n${stderr.slice(-LOG_CHARACTERS_MAX)}`);
+    }
+  });
   await using client = connect({ addresses: cluster.nodes.map(({ process }) => process.address) });
   await using orders = new OrderLoad(client);
   const runs: FaultRun[] = [];
