@@ -250,10 +250,13 @@ export class DeriveStep {
         if (late === undefined) continue;
         return late.then(
           (state) => countWith(() => state),
-          (thrown) =>
-            countWith(() => {
+          (thrown) => {
+            // Inside the author's function, a failed query would pass for its failure, and the event would never count.
+            if (RingfoldError.from(thrown).retryable) throw thrown;
+            return countWith(() => {
               throw thrown;
-            }),
+            });
+          },
         );
       }
       return undefined;
