@@ -168,8 +168,7 @@ export class Tenure implements PartitionLog<LogEntry, Outcome> {
     this.stopped = error;
     this.next.finish(error);
     this.next = new OpenBatch();
-    for (let run = this.waiting.shift(); run !== undefined; run = this.waiting.shift())
-      this.refuse(run, error);
+    this.refuseFrom(0, error);
     this.applied.rejectAll(this.readError);
     for (const listener of this.listeners) listener();
   }
@@ -260,6 +259,7 @@ export class Tenure implements PartitionLog<LogEntry, Outcome> {
   fail(error: RingfoldError): void {
     this.machine?.discard();
     this.takeSealed().finish(error);
+    this.refuseFrom(0, error);
   }
 
   private takeSealed(): OpenBatch {
@@ -298,8 +298,8 @@ export class Tenure implements PartitionLog<LogEntry, Outcome> {
     run.isLoading = true;
     loading
       .catch((thrown: unknown) => {
-        this.waiting.replace(this.waiting.slice().filter((one) => one !== run));
-        this.refuse(run, RingfoldError.from(thrown));
+        const at = this.waiting.slice().indexOf(run);
+        if (at !== -1) this.refuseFrom(at, RingfoldError.from(thrown));
       })
       .then(() => {
         run.isLoading = false;
@@ -307,10 +307,16 @@ export class Tenure implements PartitionLog<LogEntry, Outcome> {
       });
   }
 
+  /** Refuses the waiting runs from this place on. Entries fail with those before them, or they would overtake them. */
+  private refuseFrom(at: number, error: RingfoldError): void {
+    const runs = this.waiting.slice();
+    this.waiting.replace(runs.slice(0, at));
+    for (const run of runs.slice(at)) this.refuse(run, error);
+  }
+
   /** Refuses the entries of a run that are not decided yet. */
   private refuse(run: Run, error: RingfoldError): void {
     const count = run.end - run.next;
-    if (count === 0) return;
     run.results.fill(error, run.next, run.end);
     run.next = run.end;
     run.hold.release();
