@@ -39,6 +39,12 @@ export class HeldQuery {
     const failure = { sqlState: '', isRolledBack: false, isMisconfigured: false };
     this.settle(Promise.reject(new DatabaseError('UNAVAILABLE', 'the connection broke', failure)));
   }
+
+  /** Tells the node that the database has rolled it back. */
+  rollBack(): void {
+    const failure = { sqlState: '55P03', isRolledBack: true, isMisconfigured: false };
+    this.settle(Promise.reject(new DatabaseError('UNAVAILABLE', 'a lock has timed out', failure)));
+  }
 }
 
 /** Stands in front of a node's connections of one purpose. */

@@ -3,8 +3,12 @@ import { afterAll, beforeAll, beforeEach, describe, expect, it, onTestFinished }
 import { systemClock } from '../../src/adapters/system-clock.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import { customerHash } from '../../src/core/hash.js';
-import { utf8Bytes } from '../../src/lib/bytes.js';
+import { createModel, customer, defineProjection } from '../../src/core/model/index.js';
+import { utf8Bytes, utf8Text } from '../../src/lib/bytes.js';
 import { customerAddress } from '../../src/partition/rows/keys.js';
+import { PartitionScope } from '../../src/partition/scope.js';
+import { definitionOf } from '../../src/partition/views/derive-step.js';
+import { saveCheckpoints } from '../../src/partition/write/save-checkpoints.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import { anyCall } from '../support/open-node.js';
 import { patiently } from '../support/patiently.js';
@@ -17,6 +21,14 @@ import { Gates } from './gated-database.js';
 const WITHIN_MS = 60_000;
 const NO_SERVERS = { client: '127.0.0.1:1', control: '127.0.0.1:1' };
 const TABLES = ['partitions', 'commits', 'customers', 'rows'];
+
+const byState = defineProjection({
+  ...{ name: 'by-state', version: 1, initial: 0, from: { aggregate: customer } },
+  key: ({ state }) => typeof state,
+  add: (count) => count + 1,
+  merge: (a, b) => a + b,
+});
+const withProjection = createModel([customer], [byState]);
 
 type GatedNode = RingfoldNode & { readonly gates: Gates };
 
@@ -126,6 +138,72 @@ describe.skipIf(!hasTestDatabase())('on PostgreSQL', () => {
       await write.execute();
       expect(await storedOrders()).toEqual([]);
     });
+  });
+
+  describe('an append is not overtaken by the next one', () => {
+    const send = ({ store }: RingfoldNode, order: number) =>
+      store.append(anAppend('ada', [anOrder(String(order))]), anyCall).catch(RingfoldError.from);
+
+    it('if its write is rolled back', async () => {
+      const node = await openNode({ settings: { batchBytesMax: 1 } });
+      node.gates.writes.close();
+      const sent = Promise.all([send(node, 1), send(node, 2)]);
+      (await node.gates.writes.next()).rollBack();
+      node.gates.open();
+      expect(await sent).toMatchObject([{ code: 'UNAVAILABLE' }, { code: 'UNAVAILABLE' }]);
+      await append(node, 3);
+      expect(await storedOrders()).toEqual([3]);
+    });
+
+    it('if its rows cannot be fetched', async () => {
+      const node = await openNode();
+      await get(node);
+      node.gates.reads.close(/get_byte/);
+      // Only the first append needs a query, for its id.
+      const first = node.store.append(anAppend('ada', [anOrder('1')], { appendId: appendIdOf(1) }), anyCall);
+      const load = await node.gates.reads.next();
+      const sent = Promise.all([first.catch(RingfoldError.from), send(node, 2)]);
+      await pollsOf(node, 1);
+      load.breakConnection();
+      expect(await sent).toMatchObject([{ code: 'UNAVAILABLE' }, { code: 'UNAVAILABLE' }]);
+      await append(node, 3);
+      expect(await storedOrders()).toEqual([3]);
+    });
+  });
+
+  it('a projection counts an event whose state could not be fetched at first', async () => {
+    const node = await openNode({ model: withProjection, settings: { storeCacheBytes: 1 } });
+    await append(node, 1);
+    node.gates.reads.close(/string_agg/);
+    const request = { projection: 'by-state', keys: {}, limit: 10, pageToken: '', isDescending: false };
+    const read = patiently(() => node.queries.readProjection(request, anyCall), WITHIN_MS);
+    // The first scan brings the event, and the second one the commits to fold.
+    (await node.gates.reads.next()).pass();
+    (await node.gates.reads.next()).breakConnection();
+    node.gates.open();
+    expect((await read).entries.map(({ value }) => utf8Text(value))).toEqual(['1']);
+  });
+
+  it('a backup begins while more partitions are amid a scan than it may have connections', async () => {
+    const node = await openNode({ settings: { partitions: 16 } });
+    const change = {
+      ...definitionOf(withProjection.projections.at(-1)!),
+      counter: 0,
+      customers: [],
+      totals: [],
+    };
+    const customerIds = Array.from({ length: 1000 }, (_, at) => `c${at}`);
+    for (const { copy } of node.local.all()) {
+      const customerId = customerIds.find((id) => copy.keys.has(customerHash('', id)))!;
+      const scan = { toIndex: 1, last: { customerId, aggregateType: 'customer', revision: 0 } };
+      const changes = { keepers: [change], derivedAtIndex: 1, dropped: [] };
+      await saveCheckpoints(new PartitionScope(copy), { fromIndex: 0, sentEvents: 0, scan }, changes);
+    }
+    const { parts } = await node.admin.backups.begin(
+      { clusterId: node.local.clusterId, fromHash: 0 },
+      anyCall,
+    );
+    expect(parts).toHaveLength(16);
   });
 
   describe('an owner whose database has lost commits', () => {

@@ -4,7 +4,7 @@ import { decodeCheckpoints, decodeCustomerKeys, decodeTotal } from '../../codec/
 import { decodeCustomerRecord } from '../../codec/rows.js';
 import { customerHash } from '../../core/hash.js';
 import type { KeyRange } from '../../core/key-range.js';
-import type { CheckpointRecord } from '../../core/stream/checkpoints.js';
+import type { CheckpointRecord, Checkpoints } from '../../core/stream/checkpoints.js';
 import {
   type BackedUpCheckpoint,
   CHECKPOINTS_CHUNK_BYTES,
@@ -15,6 +15,7 @@ import {
 } from '../../core/stream/checkpoints-chunk.js';
 import { inheritCursor } from '../../core/stream/inherited-cursor.js';
 import { asBuffer } from '../../lib/bytes.js';
+import type { RowHold } from '../../ports/remote-rows.js';
 import type { PartitionStorage, Row, RowScan } from '../../ports/storage.js';
 import { consumerOf, fingerprintOf, settingsOf } from '../consumers/consumer-checkpoints.js';
 import { customerAddress, parseDerivedKey, parseTruncationVersionKey, type SlotKeys } from '../rows/keys.js';
@@ -113,6 +114,19 @@ export class CheckpointsMoment {
   }
 }
 
+/** Adds the customers that a `CheckpointsMoment` of these checkpoints reads. */
+export function expectNamedCustomers(keys: SlotKeys, { keepers }: Checkpoints, hold: RowHold): void {
+  for (const record of keepers) {
+    const cursor = decodeCursor(record.cursor);
+    for (const customerId of customersNamedBy(cursor).concat(cursor.scan?.last?.customerId ?? []))
+      hold.add(customerKey(keys, customerId));
+  }
+}
+
+function customerKey(keys: SlotKeys, customerId: string): Buffer {
+  return keys.customer(customerAddress('', customerId, customerHash('', customerId)));
+}
+
 /** Replaces the indexes of this partition's log, which mean nothing in another cluster. */
 function portable(
   record: CheckpointRecord,
@@ -127,7 +141,7 @@ function portable(
   const inherited = inheritCursor([{ cursor: own, range, restoredAtIndex, indexBase, lastIndex }], range);
   // A scan that waits for a process may still name a customer who was removed long ago.
   const gone = customersNamedBy(inherited).filter((customerId) => {
-    const row = storage.getSync(keys.customer(customerAddress('', customerId, customerHash('', customerId))));
+    const row = storage.getSync(customerKey(keys, customerId));
     return row === undefined || decodeCustomerRecord(row).streams.length === 0;
   });
   const cursor = withoutCustomers(inherited, new Set(gone));

@@ -2,10 +2,11 @@ import type { BackupStep } from '../../codec/backup-step.js';
 import type { BackupItem, OpenPart, ReadBackupRequest } from '../../core/backup-admin.js';
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
+import { expectNamedCustomers } from '../../partition/backup/checkpoints-moment.js';
 import { PartitionMoment } from '../../partition/backup/partition-moment.js';
 import type { LocalPartitions } from '../../partition/local-partitions.js';
 import type { Partition } from '../../partition/partition.js';
-import { withRows } from '../../partition/rows/with-rows.js';
+import { type ExpectRows, withRows } from '../../partition/rows/with-rows.js';
 import { nodeIsStopping } from '../../ports/call-checks.js';
 import type { Cancel, Clock } from '../../ports/clock.js';
 import type { Engine } from '../../ports/engine.js';
@@ -134,9 +135,14 @@ export class LocalMoments {
       for (const { partition } of held)
         if (!parts.has(partition.number)) parts.set(partition.number, new PartitionMoment(partition));
     };
+    // After each missing row, the remaining scans would be opened at another moment, with another connection.
+    const expect: ExpectRows = (hold) => {
+      for (const { partition } of held)
+        expectNamedCustomers(partition.keys, partition.copy.checkpoints.published(), hold);
+    };
     // Between two batches, all scans see the store at the same applied index. A full disk takes no more batches.
     if (storage.state === 'stopped') openScans();
-    else await withRows(storage, () => writes.write(openScans));
+    else await withRows(storage, () => writes.write(openScans), expect);
     return [...parts].map(([partition, { position }]) => ({ partition, nodeId, ...position }));
   }
 
