@@ -1,3 +1,4 @@
+import { once } from 'node:events';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { BROWSER_PATH, launchBrowser } from '../support/browser.js';
@@ -59,6 +60,21 @@ describe.runIf(hasTestDatabase())('with RINGFOLD_POSTGRES', () => {
     const { stdout } = await finished(spawnOnPostgres(unused, 'backup', 'verify', backup, '--restore'));
     expect(stdout).toContain('the result equals the cluster');
     expect(await sql(database.url, 'select from pg_namespace where nspname = $1', [unused])).toEqual([]);
+  });
+
+  it.each([
+    ['--data-dir', true],
+    ['--postgres-schema', false],
+  ])('`ringfold start` warns that it ignores %s, a flag of the other engine', async (flag, isSet) => {
+    const options = ['--data-dir', await temporaryDirectory(), '--postgres-schema', newSchemaName()];
+    const node = spawnRingfold(
+      ['start', ...options, '--listen=127.0.0.1:0', '--partitions=1'],
+      ['env', `RINGFOLD_POSTGRES=${isSet ? database.url : ''}`],
+    );
+    const ended = finished(node);
+    await Promise.race([once(node.stdout!, 'data'), ended]);
+    node.kill('SIGTERM');
+    expect((await ended).stderr.match(/\S+ is ignored/g)).toEqual([`${flag} is ignored`]);
   });
 
   it.runIf(BROWSER_PATH)('the console names the database, and offers neither Drain nor Split', async () => {

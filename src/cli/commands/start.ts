@@ -98,6 +98,7 @@ async function serve(
         : nodeText(session, node, config, await placeForAnother(node, config, areFree)),
     );
     if (settings.json) return;
+    await warnOfOtherEngine(session, node, flags);
     await warnOfDamage(session, node);
     await reportPendingUpgrade(session, node);
   };
@@ -120,6 +121,27 @@ function inputEnd(stdin: InputStream): AbortSignal {
   for (const event of ['end', 'close', 'error']) stdin.once(event, () => ended.abort());
   stdin.resume();
   return ended.signal;
+}
+
+/** Only flags count: images and systemd units set RINGFOLD_DATA_DIR for both engines. */
+async function warnOfOtherEngine(
+  { notes, colours }: Session,
+  { database }: RunningNode,
+  { dataDir, postgresSchema }: Readonly<Record<string, unknown>>,
+): Promise<void> {
+  const warn = (text: string) => notes.prose(`${colours.red('warning:')} ${text}`);
+  if (database !== undefined && dataDir !== undefined) {
+    await warn(
+      '--data-dir is ignored: this node belongs to the cluster in PostgreSQL.\n' +
+        'To use the directory, start it without --postgres and RINGFOLD_POSTGRES.',
+    );
+  }
+  if (database === undefined && postgresSchema !== undefined) {
+    await warn(
+      '--postgres-schema is ignored: this node does not use PostgreSQL.\n' +
+        'To use it, set RINGFOLD_POSTGRES or --postgres.',
+    );
+  }
 }
 
 async function warnOfDamage({ notes, colours }: Session, node: RunningNode): Promise<void> {
