@@ -49,14 +49,17 @@ groups:
           description: The page /readyz on its metrics port gives the reasons.
 
       - alert: RingfoldNodeNotScraped
-        # RingfoldNodeDown and RingfoldClusterDown cover nodes that have really stopped.
+        # RingfoldNodeDown and RingfoldClusterDown cover nodes that have really stopped,
+        # except on PostgreSQL, where a stopped node is no longer a member.
         expr: up == 0 and on (job, namespace) (min by (job, namespace) (ringfold_member_up) == 1)
         for: 10m
         labels:
           severity: warning
         annotations:
           summary: Prometheus cannot scrape {{ $labels.instance }}, although no member is down.
-          description: Check --metrics-listen and the firewall. If the node was removed, delete its target.
+          description: >-
+            Check --metrics-listen and the firewall. If the node was removed, delete its target.
+            On PostgreSQL, the node may have stopped: start it again.
 
       - alert: RingfoldSeveralClustersInOneJob
         expr: count by (job, namespace) (group by (job, namespace, cluster) (ringfold_node_info{cluster!=""})) > 1
@@ -102,8 +105,10 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: Node {{ $labels.instance }} cannot write to its disk.
-          description: Free some space, or raise the limit of open files. The node then resumes by itself.
+          summary: Node {{ $labels.instance }} cannot write to its disk or database.
+          description: >-
+            Free some space, or raise the limit of open files. On PostgreSQL, `ringfold status` gives the reason.
+            The node resumes by itself.
 
       - alert: RingfoldDiskAlmostFull
         expr: |
@@ -123,7 +128,7 @@ groups:
           severity: warning
         annotations:
           summary: One in 100 disk writes of {{ $labels.instance }} takes more than 250 ms.
-          description: Every append waits for a write. Check the disk, and what else uses it.
+          description: Every append waits for a write. Check the disk or the database, and what else uses it.
 
       - alert: RingfoldReplicaDamaged
         expr: ringfold_replica_role{role="quarantined"}

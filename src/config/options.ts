@@ -29,13 +29,17 @@ export const POSTGRES_PARTITIONS = 64;
  * A flag is the name in kebab case, an environment variable is RINGFOLD_ and the name in capitals.
  */
 export const OPTIONS = {
-  dataDir: text('path', './ringfold-data', 'Directory for the data. Created if it does not exist.'),
+  dataDir: text(
+    'path',
+    './ringfold-data',
+    'Directory for the data. Created if it does not exist. Ignored with --postgres.',
+  ),
   ephemeral: toggle(
     'Keep all data in memory and lose it when the node stops. Meant for tests; ignores --data-dir.',
   ),
   postgres: optionalText(
     'URL',
-    'Keep the data in this PostgreSQL database, and nothing on disk: postgres://user@host/database. Nodes with the same database form a cluster. Prefer the environment variable, because other users can see flags.',
+    'Keep the data in this PostgreSQL database, and nothing on disk: postgres://user@host/database. Nodes with the same database and schema form a cluster. Options for replicas, elections, gossip and splits then have no effect. Prefer the environment variable, because other users can see flags.',
   ),
   postgresSchema: sqlName('ringfold', "Schema for Ringfold's tables in the --postgres database."),
   listen: address('127.0.0.1:7400', 'Address for clients. Port 0 picks a free port.'),
@@ -199,7 +203,7 @@ export const OPTIONS = {
     '1s',
     '1d',
     '60s',
-    'Time within which removed data is erased from the files on disk.',
+    'Time within which removed data is erased from the files on disk. With --postgres, its rows are deleted, but the database keeps copies for longer.',
   ),
   deriveIntervalMs: duration(
     '10ms',

@@ -122,11 +122,11 @@ export const NODE_METRICS = {
   commitRows: counter('ringfold_store_rows_total', 'Rows written to or deleted from the store.'),
   storeStopped: gauge(
     'ringfold_store_stopped',
-    '1 if the node has stopped writing after a failed write to the store, otherwise 0.',
+    '1 if the node has stopped writing after a failed write to the store, or cannot use PostgreSQL, otherwise 0.',
   ),
   storeFreeBytes: gauge(
     'ringfold_store_free_bytes',
-    'Free space on the disk of the data directory. Absent with `--ephemeral`.',
+    'Free space on the disk of the data directory. Absent with `--ephemeral` or `--postgres`.',
   ),
   backupAgeSeconds: gauge(
     'ringfold_backup_age_seconds',
