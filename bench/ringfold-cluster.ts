@@ -88,11 +88,11 @@ export class RingfoldCluster {
       '127.0.0.1:0',
     ]);
     const server = new ServerProcess(process.execPath, [
-      ...[MAIN, 'start', '--json', '--data-dir', dataDirectory, '--listen', listen, ...anyPort],
+      ...[MAIN, 'start', '--json', '--listen', listen, ...anyPort],
       ...['--log-level', 'warn', '--partitions', String(partitions)],
       ...['--concurrent-moves', String(CONCURRENT_MOVES), ...nodeArguments],
       ...(postgres === undefined
-        ? others.flatMap(({ gossipAddress }) => ['--join', gossipAddress])
+        ? ['--data-dir', dataDirectory, ...others.flatMap(({ gossipAddress }) => ['--join', gossipAddress])]
         : ['--postgres', postgres]),
     ]);
     return { ...(JSON.parse(await server.firstLine()) as ClusterNode), server, dataDirectory };

@@ -32,7 +32,7 @@ export const OPTIONS = {
   dataDir: text(
     'path',
     './ringfold-data',
-    'Directory for the data. Created if it does not exist. Ignored with --postgres.',
+    'Directory for the data. Created if it does not exist. Not used with --postgres.',
   ),
   ephemeral: toggle(
     'Keep all data in memory and lose it when the node stops. Meant for tests; ignores --data-dir.',

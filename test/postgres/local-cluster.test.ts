@@ -1,4 +1,4 @@
-import { once } from 'node:events';
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { BROWSER_PATH, launchBrowser } from '../support/browser.js';
@@ -63,18 +63,20 @@ describe.runIf(hasTestDatabase())('with RINGFOLD_POSTGRES', () => {
   });
 
   it.each([
-    ['--data-dir', true],
-    ['--postgres-schema', false],
-  ])('`ringfold start` warns that it ignores %s, a flag of the other engine', async (flag, isSet) => {
-    const options = ['--data-dir', await temporaryDirectory(), '--postgres-schema', newSchemaName()];
+    ['--data-dir', true, '--data-dir does not go with --postgres'],
+    ['--postgres-schema', false, '--postgres-schema needs --postgres'],
+  ])('`ringfold start` refuses %s, a flag of the other engine', async (_, isSet, message) => {
+    const [directory, schema] = [await temporaryDirectory(), newSchemaName()];
     const node = spawnRingfold(
-      ['start', ...options, '--listen=127.0.0.1:0', '--partitions=1'],
+      ['start', '--data-dir', directory, '--postgres-schema', schema, '--listen=127.0.0.1:0'],
       ['env', `RINGFOLD_POSTGRES=${isSet ? database.url : ''}`],
     );
-    const ended = finished(node);
-    await Promise.race([once(node.stdout!, 'data'), ended]);
-    node.kill('SIGTERM');
-    expect((await ended).stderr.match(/\S+ is ignored/g)).toEqual([`${flag} is ignored`]);
+    node.stdout!.once('data', () => node.kill());
+    const { exitCode, stderr } = await finished(node);
+    expect(stderr).toContain(message);
+    expect(exitCode).not.toBe(0);
+    expect(readdirSync(directory)).toEqual([]);
+    expect(await sql(database.url, 'select from pg_namespace where nspname = $1', [schema])).toEqual([]);
   });
 
   it.runIf(BROWSER_PATH)('the console names the database, and offers neither Drain nor Split', async () => {

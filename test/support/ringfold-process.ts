@@ -65,16 +65,8 @@ export async function startRingfold(
   dataDirectory: string,
   options: { args?: readonly string[]; wrapper?: readonly string[] } = {},
 ): Promise<NodeProcess> {
-  const args = [
-    'start',
-    '--json',
-    '--data-dir',
-    dataDirectory,
-    '--listen',
-    '127.0.0.1:0',
-    '--log-level',
-    'warn',
-  ];
+  const place = options.args?.includes('--postgres') ? [] : ['--data-dir', dataDirectory];
+  const args = ['start', '--json', ...place, '--listen', '127.0.0.1:0', '--log-level', 'warn'];
   const child = spawnRingfold([...args, ...(options.args ?? [])], options.wrapper);
   const ended = finished(child);
   let logged = '';

@@ -1,6 +1,13 @@
 import { once } from 'node:events';
 import { type Command, Option } from 'commander';
-import { CONFIG_FILE_ENVIRONMENT, CONFIG_OPTIONS, type ConfigOption, loadConfig } from '../../config.js';
+import {
+  CONFIG_FILE_ENVIRONMENT,
+  CONFIG_OPTIONS,
+  type Config,
+  type ConfigOption,
+  loadConfig,
+} from '../../config.js';
+import { RingfoldError } from '../../core/errors.js';
 import { printable } from '../../lib/printable.js';
 import { collect } from '../../tools/input/arguments.js';
 import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
@@ -90,6 +97,7 @@ async function serve(
 ): Promise<ExitCode> {
   const { settings, terminal, out } = session;
   const config = loadConfig({ flags, environment: terminal.environment });
+  refuseFlagOfOtherEngine(config, flags);
   const node = await startNode(config);
   const announce = async () => {
     await out.line(
@@ -98,7 +106,6 @@ async function serve(
         : nodeText(session, node, config, await placeForAnother(node, config, areFree)),
     );
     if (settings.json) return;
-    await warnOfOtherEngine(session, node, flags);
     await warnOfDamage(session, node);
     await reportPendingUpgrade(session, node);
   };
@@ -124,24 +131,22 @@ function inputEnd(stdin: InputStream): AbortSignal {
 }
 
 /** Only flags count: images and systemd units set RINGFOLD_DATA_DIR for both engines. */
-async function warnOfOtherEngine(
-  { notes, colours }: Session,
-  { database }: RunningNode,
+function refuseFlagOfOtherEngine(
+  { postgres }: Config,
   { dataDir, postgresSchema }: Readonly<Record<string, unknown>>,
-): Promise<void> {
-  const warn = (text: string) => notes.prose(`${colours.red('warning:')} ${text}`);
-  if (database !== undefined && dataDir !== undefined) {
-    await warn(
-      '--data-dir is ignored: this node belongs to the cluster in PostgreSQL.\n' +
-        'To use the directory, start it without --postgres and RINGFOLD_POSTGRES.',
+): void {
+  if (postgres !== '' && dataDir !== undefined) {
+    throw new RingfoldError(
+      'INVALID_CONFIGURATION',
+      '--data-dir does not go with --postgres or RINGFOLD_POSTGRES: the node would join the cluster in the ' +
+        'database. Leave one of them out',
     );
   }
-  if (database === undefined && postgresSchema !== undefined) {
-    await warn(
-      '--postgres-schema is ignored: this node does not use PostgreSQL.\n' +
-        'To use it, set RINGFOLD_POSTGRES or --postgres.',
+  if (postgres === '' && postgresSchema !== undefined)
+    throw new RingfoldError(
+      'INVALID_CONFIGURATION',
+      '--postgres-schema needs --postgres or RINGFOLD_POSTGRES',
     );
-  }
 }
 
 async function warnOfDamage({ notes, colours }: Session, node: RunningNode): Promise<void> {

@@ -77,7 +77,7 @@ export class LocalCluster {
 
   private async startNode(plan: NodePlan, join: string | undefined): Promise<NodeFacts> {
     const { launch, environment, extra, onChange } = this.options;
-    const words = startWords(plan, join, extra);
+    const words = startWords(plan, join, extra, environment);
     const launched = await launch({ words, environment, logFile: plan.logFile });
     this.processes.set(plan.number, launched);
     // `stop` may have been called during the launch.

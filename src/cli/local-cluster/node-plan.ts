@@ -54,9 +54,12 @@ export function startWords(
   { dataDirectory, listen }: NodePlan,
   join: string | undefined,
   extra: readonly string[],
+  environment: Readonly<Record<string, string | undefined>>,
 ): string[] {
+  const isOnPostgres = environment.RINGFOLD_POSTGRES || extra.some((word) => /^--postgres(=|$)/.test(word));
+  const place = isOnPostgres ? [] : ['--data-dir', dataDirectory];
   const joining = join === undefined ? [] : ['--join', join];
-  return ['start', '--data-dir', dataDirectory, '--listen', listen, ...joining, ...extra];
+  return ['start', ...place, '--listen', listen, ...joining, ...extra];
 }
 
 /** These options must differ between nodes, so nodes do not inherit them from the environment. */
