@@ -49,6 +49,7 @@ export class HeldQuery {
 
 /** Stands in front of a node's connections of one purpose. */
 export class Gate {
+  queryCount = 0;
   private readonly held: HeldQuery[] = [];
   private pattern: RegExp | undefined;
 
@@ -77,6 +78,7 @@ export class Gate {
   before(queries: SqlQueries): SqlQueries {
     return {
       query: <Row extends SqlRow>(text: string, values?: readonly unknown[]) => {
+        this.queryCount++;
         if (!this.pattern?.test(text)) return queries.query<Row>(text, values);
         const query = new HeldQuery(() => queries.query(text, values));
         this.held.push(query);

@@ -4,17 +4,18 @@ import { systemClock } from '../../src/adapters/system-clock.js';
 import { RingfoldError } from '../../src/core/errors.js';
 import { customerHash } from '../../src/core/hash.js';
 import { createModel, customer, defineProjection } from '../../src/core/model/index.js';
-import { utf8Bytes, utf8Text } from '../../src/lib/bytes.js';
+import { NO_BYTES, utf8Bytes, utf8Text } from '../../src/lib/bytes.js';
 import { customerAddress } from '../../src/partition/rows/keys.js';
 import { PartitionScope } from '../../src/partition/scope.js';
 import { definitionOf } from '../../src/partition/views/derive-step.js';
 import { saveCheckpoints } from '../../src/partition/write/save-checkpoints.js';
 import type { RingfoldNode } from '../../src/service/node.js';
+import { collect } from '../support/collect.js';
 import { anyCall } from '../support/open-node.js';
 import { patiently } from '../support/patiently.js';
 import { newSchemaName, openPostgresNode, type PostgresNodeOptions } from '../support/postgres-node.js';
 import { hasTestDatabase, sql, type TestDatabase, testDatabase } from '../support/postgres-server.js';
-import { aGet, anAppend, anOrder, appendIdOf, aRemove } from '../support/store-requests.js';
+import { aGet, anAppend, anOrder, appendIdOf, aRemove, aWrite } from '../support/store-requests.js';
 import { waitUntil } from '../support/wait-until.js';
 import { Gates } from './gated-database.js';
 
@@ -204,6 +205,24 @@ describe.skipIf(!hasTestDatabase())('on PostgreSQL', () => {
       anyCall,
     );
     expect(parts).toHaveLength(16);
+  });
+
+  it('an export needs no query for each value, or for each append of a customer who has returned', async () => {
+    const first = await openNode();
+    await append(first, 1);
+    await first.store.remove(aRemove('ada'), anyCall);
+    const numbers = Array.from({ length: 200 }, (_, at) => at + 2);
+    await Promise.all(numbers.map((order) => append(first, order)));
+    const values = numbers.map((value) => ({ name: `v${value}`, value }));
+    await first.store.write(aWrite('bob', values), anyCall);
+    await first.close();
+
+    const { store, gates } = await openNode();
+    const chunks = await collect(store.export({ after: NO_BYTES }, anyCall));
+    const histories = chunks.flatMap(({ customers }) => customers);
+    expect(histories.flatMap(({ removedAppends }) => removedAppends)).toHaveLength(1);
+    expect(histories.flatMap(({ values = [] }) => values)).toHaveLength(200);
+    expect(gates.reads.queryCount).toBeLessThan(100);
   });
 
   describe('an owner whose database has lost commits', () => {

@@ -28,7 +28,7 @@ import {
 import { RowCursor } from '../rows/row-cursor.js';
 import type { RowKind } from '../rows/row-kinds.js';
 import type { RowReader } from '../rows/row-reader.js';
-import { fetchingCustomers, withRows } from '../rows/with-rows.js';
+import { type ExpectRows, expectCustomers, prefetching, withRows } from '../rows/with-rows.js';
 import type { Row } from '../scope.js';
 import { KnownAppends } from '../write/known-appends.js';
 
@@ -45,6 +45,8 @@ const REMOVED_APPEND_BYTES = 50;
 const VALUE_BYTES = 200;
 /** Append ids in one chunk. A customer may have had any number. */
 const REMOVED_APPENDS_MAX = 4096;
+/** Append ids whose commits a remote store fetches together. */
+const CHECKED_APPENDS_MAX = 64;
 
 export interface ExportOptions {
   /** Commits after it are left out; values are as the export finds them. */
@@ -82,9 +84,10 @@ export async function* exportHistories(
     kind: Exclude<keyof ExportCursor, 'partition'>,
     from: Pick<RowReader, 'scan'> = source.rows,
   ) => new RowCursor(from, keys.after(kind, position[kind], rangeOf(kind)));
-  const withCustomers = fetchingCustomers(source.rows);
+  const withCustomers = prefetching(source.rows, (page) => expectCustomers(source.rows, page));
+  const withValues = prefetching(source.rows, (page) => expectValues(source, page));
   const tombstones = open('tombstone');
-  const [values, commits] = [open('value', withCustomers), open('commit', withCustomers)];
+  const [values, commits] = [open('value', withValues), open('commit', withCustomers)];
   const appendIds = hasKnownAppends ? open('appendId') : undefined;
   const known = new KnownAppends(source, { lastIndex, intake }, hash ?? hashAfterSlot(position.appendId));
   const isWanted = (history: CustomerHistory) =>
@@ -168,6 +171,14 @@ function livingValue(
   return { value, version, expiresAtMs, name, customerId };
 }
 
+/** Expects the rows that `livingValue` reads. */
+function expectValues({ rows }: HistorySource, page: readonly Row[]): ExpectRows {
+  return (hold) => {
+    expectCustomers(rows, page)(hold);
+    for (const { key } of page) hold.add(key);
+  };
+}
+
 /** The removals in a tombstone, and the append ids of the removed events, in chunks. */
 export async function* removedHistories(source: HistorySource, row: Row): AsyncGenerator<CustomerHistory> {
   const removals = removalsOf(row);
@@ -216,7 +227,11 @@ export async function* removedAppendsOf(
   lastIndex = Number.POSITIVE_INFINITY,
 ): AsyncGenerator<RemovedAppend[]> {
   const { hash, customerDigest: digest } = parseDigestKey(tombstone.key);
-  const appendIds = new RowCursor(source.rows, source.rows.keys.appendIdsOf(hash, digest));
+  const from =
+    alive === undefined
+      ? source.rows
+      : prefetching(source.rows, (page) => expectCommits(source, alive, page), CHECKED_APPENDS_MAX);
+  const appendIds = new RowCursor(from, source.rows.keys.appendIdsOf(hash, digest));
   let removedAppends: RemovedAppend[] = [];
   for (let row = await appendIds.next(); row !== undefined; row = await appendIds.next()) {
     const { firstRevision, lastRevision, requestDigest, index } = decodeAppendRecord(row.value);
@@ -259,6 +274,20 @@ function isAlive(
     const row = rows.get(rows.keys.commit(address, head.aggregateType, firstRevision));
     return row !== undefined && Buffer.compare(decodeCommit(row).appendId, appendId) === 0;
   });
+}
+
+/** Expects the rows that `isAlive` reads for a page of append ids. */
+function expectCommits(
+  { rows }: HistorySource,
+  { address, streams }: LivingCustomer,
+  page: readonly Row[],
+): ExpectRows {
+  const revisions = page.map(({ value }) => decodeAppendRecord(value).firstRevision);
+  return (hold) => {
+    for (const { aggregateType, firstRevision } of streams)
+      for (const revision of revisions)
+        if (revision >= firstRevision) hold.add(rows.keys.commit(address, aggregateType, revision));
+  };
 }
 
 function isOf({ customerDigest: digest }: CustomerHistory, customerId: string, digestOf: Digest): boolean {

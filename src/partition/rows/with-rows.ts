@@ -1,6 +1,6 @@
 /** Prefetch, then decide: reads stay synchronous on a store whose rows must be fetched first. */
 import { type RemoteRows, type RowHold, RowNotLoaded } from '../../ports/remote-rows.js';
-import type { RowScan, ScanOptions } from '../../ports/storage.js';
+import type { Row, RowScan, ScanOptions } from '../../ports/storage.js';
 import { customerAddress, parseStreamKey } from './keys.js';
 import type { RowReader } from './row-reader.js';
 
@@ -58,15 +58,22 @@ export function expectCustomers(
   };
 }
 
-/** Scans streams or values, and fetches the customers of each page with it. They may be evicted before they are read. */
-export function fetchingCustomers(source: RowReader): Pick<RowReader, 'scan'> {
+/**
+ * Scans, and fetches with each page the rows that it leads to. They may be evicted before they are read.
+ * @param pageRowsMax bounds a query for rows that may be large
+ */
+export function prefetching(
+  source: RowReader,
+  expectFor: (page: readonly Row[]) => ExpectRows,
+  pageRowsMax = Number.POSITIVE_INFINITY,
+): Pick<RowReader, 'scan'> {
   if (source.remote === undefined) return source;
   return {
     scan(range, options?: ScanOptions): RowScan {
       const scan = source.scan(range, options);
       const next = async (rowsMax: number) => {
-        const rows = await scan.next(rowsMax);
-        return await withRows(source, () => rows, expectCustomers(source, rows));
+        const rows = await scan.next(Math.min(rowsMax, pageRowsMax));
+        return await withRows(source, () => rows, expectFor(rows));
       };
       return { next, close: () => scan.close() };
     },
