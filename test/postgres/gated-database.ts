@@ -50,6 +50,8 @@ export class HeldQuery {
 /** Stands in front of a node's connections of one purpose. */
 export class Gate {
   queryCount = 0;
+  /** The size of each answer's binary values. */
+  readonly answerSizes: number[] = [];
   private readonly held: HeldQuery[] = [];
   private pattern: RegExp | undefined;
 
@@ -79,12 +81,19 @@ export class Gate {
     return {
       query: <Row extends SqlRow>(text: string, values?: readonly unknown[]) => {
         this.queryCount++;
-        if (!this.pattern?.test(text)) return queries.query<Row>(text, values);
+        if (!this.pattern?.test(text))
+          return queries.query<Row>(text, values).then((rows) => this.measured(rows));
         const query = new HeldQuery(() => queries.query(text, values));
         this.held.push(query);
         return query.answer as Promise<Row[]>;
       },
     };
+  }
+
+  private measured<Row extends SqlRow>(rows: Row[]): Row[] {
+    const sizes = rows.flat().map((value) => (value instanceof Uint8Array ? value.length : 0));
+    this.answerSizes.push(sizes.reduce((sum, size) => sum + size, 0));
+    return rows;
   }
 }
 

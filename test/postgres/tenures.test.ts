@@ -20,6 +20,7 @@ import { waitUntil } from '../support/wait-until.js';
 import { Gates } from './gated-database.js';
 
 const WITHIN_MS = 60_000;
+const MIB = 1024 * 1024;
 const NO_SERVERS = { client: '127.0.0.1:1', control: '127.0.0.1:1' };
 const TABLES = ['partitions', 'commits', 'customers', 'rows'];
 
@@ -205,6 +206,26 @@ describe.skipIf(!hasTestDatabase())('on PostgreSQL', () => {
       anyCall,
     );
     expect(parts).toHaveLength(16);
+  });
+
+  it('large values are fetched a few at a time, and not far beyond the size of an answer', async () => {
+    const first = await openNode();
+    const names = Array.from({ length: 48 }, (_, at) => `v${at}`);
+    const textOf = (name: string) => name.padEnd(MIB / 2, '.');
+    for (const name of names)
+      await first.store.write(aWrite('bob', [{ name, value: textOf(name) }]), anyCall);
+    await first.close();
+
+    const { store, gates } = await openNode();
+    const { answerSizes } = gates.reads;
+    const getValues = async (names: string[]) =>
+      await store.getValues({ ...aGet('bob'), names, namesOnly: false }, anyCall);
+    await expect(getValues([])).rejects.toMatchObject({ code: 'REQUEST_TOO_LARGE' });
+    expect(answerSizes.reduce((sum, size) => sum + size)).toBeLessThan(10 * MIB);
+
+    const answers = await Promise.all(names.map((name) => getValues([name])));
+    expect(answers.map(({ values }) => JSON.parse(utf8Text(values[0]!.value)))).toEqual(names.map(textOf));
+    expect(Math.max(...answerSizes)).toBeLessThan(10 * MIB);
   });
 
   it('an export needs no query for each value, or for each append of a customer who has returned', async () => {

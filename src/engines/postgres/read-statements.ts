@@ -20,6 +20,8 @@ export interface KeyRead {
   readonly keyText: string;
 }
 
+/** The row that passes this size is the last one of a query's answer. */
+const ANSWER_BYTES_MAX = 8 * 1024 * 1024;
 const GIVEN_PARTITION = 'given.partition';
 
 /** Citus runs these statements only if they name their one partition by a constant. */
@@ -28,12 +30,12 @@ function partitionSql(reads: readonly { partition: number }[]): string {
   return reads.every((read) => read.partition === partition) ? String(partition) : GIVEN_PARTITION;
 }
 
-/** Returns each key's value or undefined, and the fences by partition. */
+/** Returns each key's value, and the fences by partition. A value is undefined without a row, and null if it did not fit. */
 export async function readKeys(
   queries: SqlQueries,
   schema: string,
   reads: readonly KeyRead[],
-): Promise<{ values: (Uint8Array | undefined)[]; fences: Map<number, Fence> }> {
+): Promise<{ values: (Uint8Array | undefined | null)[]; fences: Map<number, Fence> }> {
   const given = new SqlRows({ partition: 'integer', key: 'bytea' });
   for (const { partition, keyText } of reads) {
     given.columns.partition.addNumber(partition);
@@ -45,7 +47,10 @@ export async function readKeys(
   const fenced = partition === GIVEN_PARTITION ? 'any ($1::integer[])' : partition;
   const parameters: unknown[] = [];
   const rows = await queries.query<[number, Uint8Array | null, number | null, number]>(
-    `select n, value, null::bigint, null::bigint from (
+    `select n,
+       case when sum(length(value)) over (rows unbounded preceding) - length(value) < ${ANSWER_BYTES_MAX} then value end,
+       null::bigint, null::bigint
+     from (
        select n, case get_byte(key, 0)
          when ${ROW_KINDS.commit} then ${valueIn('commits')}
          when ${ROW_KINDS.customer} then ${valueIn('customers')}
@@ -55,10 +60,10 @@ export async function readKeys(
      select partition, null, mark, batch from ${schema}.partitions where partition = ${fenced}`,
     parameters,
   );
-  const values = new Array<Uint8Array | undefined>(reads.length).fill(undefined);
+  const values = new Array<Uint8Array | undefined | null>(reads.length).fill(undefined);
   const fences = new Map<number, Fence>();
   for (const [number, value, mark, batchCount] of rows) {
-    if (mark === null) values[number - 1] = value!;
+    if (mark === null) values[number - 1] = value;
     else fences.set(number, { mark, batchCount });
   }
   return { values, fences };
@@ -112,6 +117,7 @@ export async function readRanges(
   }
   const order = `order by key${reads[0]!.isReverse ? ' desc' : ''}`;
   const partition = partitionSql(reads);
+  const pageBytesMax = Math.min(PAGE_BYTES_MAX, Math.ceil(ANSWER_BYTES_MAX / reads.length));
   const values: unknown[] = [];
   // A page comes as one value, because the driver spends more on a row than on its bytes.
   const answers = await queries.query<[number, number, number, Uint8Array | null]>(
@@ -120,13 +126,13 @@ export async function readRanges(
        from (
          select key, value, sum(length(value)) over (${order} rows unbounded preceding) as size_bytes
          from (${candidatesSql(schema, partition, reads[0]!)} ${order} limit given.rows_max) candidates) page
-       where size_bytes - length(value) < ${PAGE_BYTES_MAX})
+       where size_bytes - length(value) < ${pageBytesMax})
      from ${given.toSql(values)} join ${schema}.partitions fence on fence.partition = ${partition}`,
     values,
   );
   const pages = new Array<Page>(reads.length).fill({ rows: [], isLast: true, fence: undefined });
   for (const [n, mark, batchCount, packed] of answers)
-    pages[n - 1] = pageOf(reads[n - 1]!, packed, { mark, batchCount });
+    pages[n - 1] = pageOf(reads[n - 1]!, packed, pageBytesMax, { mark, batchCount });
   return pages;
 }
 
@@ -145,7 +151,12 @@ function candidatesSql(
   return `${select} and ${inRange} and log_index + 0 > given.after_index`;
 }
 
-function pageOf({ slot, rowsMax }: RangeRead, packed: Uint8Array | null, fence: Fence): Page {
+function pageOf(
+  { slot, rowsMax }: RangeRead,
+  packed: Uint8Array | null,
+  sizeBytesMax: number,
+  fence: Fence,
+): Page {
   const rows: Row[] = [];
   const bytes = packed as Buffer | null;
   let sizeBytes = 0;
@@ -156,7 +167,7 @@ function pageOf({ slot, rowsMax }: RangeRead, packed: Uint8Array | null, fence: 
     rows.push({ key, value: bytes.subarray(keyEnd + 4, at) });
     sizeBytes += at - keyEnd - 4;
   }
-  return { rows, isLast: rows.length < rowsMax && sizeBytes < PAGE_BYTES_MAX, fence };
+  return { rows, isLast: rows.length < rowsMax && sizeBytes < sizeBytesMax, fence };
 }
 
 export async function readFences(

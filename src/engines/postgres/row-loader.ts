@@ -57,18 +57,22 @@ export class RowLoader {
     return this.isDistributed ? tenure.number : 0;
   }
 
-  private async loadKeys(requests: readonly KeyRequest[]): Promise<void> {
+  private async loadKeys(requests: readonly KeyRequest[]): Promise<KeyRequest[]> {
     const sentAt = batchCountsOf(requests);
     const reads = requests.map(({ tenure, keyText }) => ({ partition: tenure.number, keyText }));
     const { values, fences } = await readKeys(this.queries, this.schema, reads);
     await Promise.all([...sentAt].map(([tenure, count]) => tenure.verify(fences.get(tenure.number), count)));
+    const left: KeyRequest[] = [];
     for (const [at, request] of requests.entries()) {
-      if (request.tenure.stopped === undefined) request.onLoaded(values[at]);
-      else request.onFailed(request.tenure.readError);
+      const value = values[at];
+      if (request.tenure.stopped !== undefined) request.onFailed(request.tenure.readError);
+      else if (value === null) left.push(request);
+      else request.onLoaded(value);
     }
+    return left;
   }
 
-  private async loadRanges(requests: readonly RangeRequest[]): Promise<void> {
+  private async loadRanges(requests: readonly RangeRequest[]): Promise<RangeRequest[]> {
     const sentAt = batchCountsOf(requests);
     const reads = requests.map(({ read }) => read);
     const pages = await readRanges(this.queries, this.schema, reads);
@@ -77,6 +81,7 @@ export class RowLoader {
       if (request.tenure.stopped === undefined) request.resolve(pages[at]!);
       else request.onFailed(request.tenure.readError);
     }
+    return [];
   }
 }
 
@@ -90,13 +95,14 @@ function batchCountsOf(requests: readonly { tenure: Tenure }[]): Map<Tenure, num
 class Gatherer<Request extends { onFailed(error: RingfoldError): void }> {
   private readonly clock: Clock;
   private readonly countMax: number;
-  private readonly send: (requests: readonly Request[]) => Promise<void>;
+  /** Returns the requests that need another query. */
+  private readonly send: (requests: readonly Request[]) => Promise<Request[]>;
   /** By group, the longest waiting first. Only requests of one group can share a query. */
   private readonly waiting = new Map<number | string, Request[]>();
   private underWayCount = 0;
   private isScheduled = false;
 
-  constructor(clock: Clock, countMax: number, send: (requests: readonly Request[]) => Promise<void>) {
+  constructor(clock: Clock, countMax: number, send: (requests: readonly Request[]) => Promise<Request[]>) {
     this.clock = clock;
     this.countMax = countMax;
     this.send = send;
@@ -119,13 +125,13 @@ class Gatherer<Request extends { onFailed(error: RingfoldError): void }> {
     this.isScheduled = false;
     const [first] = this.waiting;
     if (first === undefined) return;
-    const [group, requests] = first;
+    let [group, requests] = first;
     this.waiting.delete(group);
     if (requests.length > this.countMax) this.waiting.set(group, requests.splice(this.countMax));
     this.underWayCount++;
     this.schedule();
     try {
-      await this.send(requests);
+      while (requests.length > 0) requests = await this.send(requests);
     } catch (thrown) {
       // The waiting requests would each wait for the same failure, and pile up meanwhile.
       const failed = [requests, ...this.waiting.values()].flat();

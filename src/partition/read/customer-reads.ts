@@ -21,7 +21,7 @@ import { customerAddress } from '../rows/keys.js';
 import { withRows } from '../rows/with-rows.js';
 import { PartitionScope } from '../scope.js';
 import { movedOn } from '../split/moved-on.js';
-import { askedHeads, readValues } from '../values/values.js';
+import { expectValues, readValues } from '../values/values.js';
 import { explainValue } from './explain-value.js';
 import type { Found, Lookups } from './lookup.js';
 import { newestShape } from './newest-shape.js';
@@ -213,9 +213,8 @@ export class CustomerReads {
       return values && { values, sessionToken: this.positions.sessionToken() };
     };
     return withRows(copy, read, (hold) => {
-      if (!copy.customers.expect(address, hold) || request.namesOnly) return;
-      for (const { name } of askedHeads(copy.customer(address), request.names))
-        hold.add(copy.keys.value(address, name));
+      if (copy.customers.expect(address, hold) && !request.namesOnly)
+        expectValues(copy, address, request.names, hold);
     });
   }
 

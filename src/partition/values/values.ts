@@ -4,8 +4,12 @@ import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
 import type { CustomerRecord, StoredValue, ValueHead } from '../../core/stream/records.js';
 import { NO_BYTES } from '../../lib/bytes.js';
+import type { RowHold } from '../../ports/remote-rows.js';
 import type { CustomerAddress } from '../rows/keys.js';
 import type { RowReader } from '../rows/row-reader.js';
+
+/** Values that one read fetches at a time from a remote store. Their sizes are unknown until then. */
+const FETCHED_VALUES_MAX = 16;
 
 /** Whether the customer stays within the limit on values, or at least has no more than before. */
 export function hasValueRoom(customer: CustomerRecord | undefined, changes: readonly ValueChange[]): boolean {
@@ -52,8 +56,25 @@ export function readValues(
   return values.sort((a, b) => (a.name < b.name ? -1 : 1));
 }
 
+/** Expects the rows that `readValues` reads. Of many values, it stops soon after those that fill an answer. */
+export function expectValues(
+  source: RowReader,
+  address: CustomerAddress,
+  names: readonly string[],
+  hold: RowHold,
+): void {
+  const heads = askedHeads(source.customer(address), names);
+  let [missingCount, sizeBytes] = [0, 0];
+  for (const { name } of heads) {
+    const key = source.keys.value(address, name);
+    if (!hold.add(key)) missingCount++;
+    else if (heads.length > FETCHED_VALUES_MAX) sizeBytes += source.get(key)?.length ?? 0;
+    if (missingCount === FETCHED_VALUES_MAX || sizeBytes > LIMITS.valuesAnswerBytesMax) return;
+  }
+}
+
 /** @param names empty for all */
-export function askedHeads(record: CustomerRecord | undefined, names: readonly string[]): ValueHead[] {
+function askedHeads(record: CustomerRecord | undefined, names: readonly string[]): ValueHead[] {
   return (record?.values ?? []).filter(({ name }) => names.length === 0 || names.includes(name));
 }
 
