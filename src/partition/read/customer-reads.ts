@@ -228,9 +228,11 @@ export class CustomerReads {
     await barrier;
     for (;;) {
       copy.checkServing();
+      // The batch may be published during the await, and no later one may follow.
+      const nextIndex = copy.log.appliedIndex + 1;
       const result = await this.valuesNow(request, hash, room);
       if (result !== undefined) return result;
-      await copy.log.whenApplied(copy.log.appliedIndex + 1);
+      await copy.log.whenApplied(nextIndex);
     }
   }
 }
