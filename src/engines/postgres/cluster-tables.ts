@@ -172,8 +172,8 @@ export class ClusterTables {
   }
 
   /**
-   * Frees partitions that the node has stopped serving. Returns them, without those that a write has locked. It goes by
-   * their marks, because the statement may arrive after the node has given up on it and has taken them again.
+   * Frees partitions that the node has stopped serving, and returns them. It skips locked rows. It compares marks,
+   * because the statement may arrive after the node has taken the partitions again.
    */
   async release(partitions: readonly PartitionRow[]): Promise<number[]> {
     const { schema } = this;

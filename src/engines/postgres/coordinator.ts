@@ -41,7 +41,7 @@ const LAST_WRITE_MS_MAX = 200;
 
 /**
  * Polls the database: renews this node's lease, ends the leases of silent nodes, and releases and takes partitions until
- * the node has those that the ring gives it. One poll runs at a time.
+ * the node has its share of the ring. One poll runs at a time.
  */
 export class Coordinator {
   /** Why the last poll has failed. */

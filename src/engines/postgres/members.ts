@@ -90,7 +90,7 @@ export class Members extends PeerCalls implements Peers {
     return () => this.listeners.delete(listener);
   }
 
-  /** Asks the other nodes to read the database now. Those that do not get the call read it soon anyway. */
+  /** Asks the other nodes to read the database now. A node that misses the call polls soon anyway. */
   async nudge(): Promise<void> {
     const options = { principal: '', deadlineMs: this.clock.monotonicMs() + NUDGE_MS_MAX };
     await Promise.allSettled(

@@ -31,7 +31,7 @@ export interface PostgresAdminOptions {
 /** A partition has one copy, on its owner. */
 const REPLICA_ID = 1;
 
-/** The operator's calls. Those that move or divide data have no meaning here, and say what to do instead. */
+/** The operator's calls. Moves and splits are refused, with advice on what to do instead. */
 export class PostgresAdmin implements EngineAdmin {
   readonly movesInProgress = 0;
   private readonly options: PostgresAdminOptions;

@@ -15,7 +15,7 @@ export interface PostgresOwnershipOptions {
   failure(): RingfoldError | undefined;
 }
 
-/** Who owns which partition, as the table `partitions` said when this node last read it. */
+/** The owner of each partition, from this node's last read of the table `partitions`. */
 export class PostgresOwnership implements Ownership {
   readonly map: PartitionMap;
   rows: ReadonlyMap<number, PartitionRow> = new Map();

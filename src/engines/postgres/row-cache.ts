@@ -16,7 +16,7 @@ const ENTRY_OVERHEAD_BYTES = 120;
 const UNREAD_KINDS: ReadonlySet<number> = new Set([ROW_KINDS.appendId, ROW_KINDS.customer]);
 
 /**
- * The rows that can be read synchronously: those that somebody holds, and the most recently used others up to a size.
+ * Keeps held rows, and recently used rows up to a size, so that they can be read synchronously.
  * Each has the value that its partition's published batches have given it. A key names its tenure by the slot, so what
  * an earlier tenure has left is never read.
  */
