@@ -1,3 +1,4 @@
+import type { Submitter } from '../api/call.js';
 import { CALLS, type CallName, type Calls } from '../api/calls.js';
 import type { Empty } from '../codec/wire/admin-requests.js';
 import type { AccessAdmin } from '../core/access/access-admin.js';
@@ -5,6 +6,7 @@ import type { BackupRestores } from '../core/backup-restore.js';
 import type { ClusterAdmin } from '../core/cluster-admin.js';
 import type { EventConsumers } from '../core/consumers.js';
 import type { CustomerQueries } from '../core/customer-queries.js';
+import { checkOrdinary, checkOrdinaryWrite } from '../core/reserved.js';
 import type { Handlers } from './dispatch.js';
 import type { NodeCustomerStore } from './node-customer-store.js';
 
@@ -22,15 +24,7 @@ export interface Services {
 }
 
 /** A call of the table that has no handler here does not compile. */
-export function handlersOf({
-  store,
-  streams,
-  queries,
-  consumers,
-  restores,
-  admin,
-  accounts,
-}: Services): Handlers {
+export function handlersOf({ store, streams, queries, consumers, restores, admin, accounts }: Services) {
   return {
     ...methodsOf(store),
     ...streams,
@@ -44,6 +38,32 @@ export function handlersOf({
     listAccounts: (_, context) => accounts.listAccounts(context),
     changeAccess: (change, context) => accounts.changeAccess(change, context),
     ...adminHandlers(admin),
+  } satisfies Handlers;
+}
+
+/** The handlers for callers. Forwarded calls have passed them on the node that admitted the caller. */
+export function withoutReservedWrites(handlers: ReturnType<typeof handlersOf>): Handlers {
+  return {
+    ...handlers,
+    append: checked(handlers.append, ({ customerId, aggregateType }) =>
+      checkOrdinary(customerId, aggregateType),
+    ),
+    write: checked(handlers.write, checkOrdinaryWrite),
+    remove: checked(handlers.remove, ({ customerId, aggregateType }) =>
+      checkOrdinary(customerId, aggregateType),
+    ),
+  };
+}
+
+function checked<Request, Response>(
+  { submit }: Submitter<Request, Response>,
+  check: (request: Request) => void,
+): Submitter<Request, Response> {
+  return {
+    submit: (request, context, reply) => {
+      check(request);
+      submit(request, context, reply);
+    },
   };
 }
 

@@ -7,6 +7,7 @@ import { FEATURE_LEVEL } from '../core/feature-levels.js';
 import type { Model } from '../core/model/model.js';
 import { summaryOf } from '../core/model/model-summary.js';
 import type { PartitionMap } from '../core/partition-map.js';
+import { withReservedAggregates } from '../features/reserved-aggregates.js';
 import { Semaphore } from '../lib/semaphore.js';
 import { ErasureRounds } from '../partition/erasure/erasure-job.js';
 import { type JobObserver, JobRunner } from '../partition/jobs.js';
@@ -30,7 +31,7 @@ import { LocalMoments } from './backup/local-moments.js';
 import { NodeBackups } from './backup/node-backups.js';
 import { Consumers } from './consumers/consumers.js';
 import { Dispatcher, type Handlers, type Steps } from './dispatch.js';
-import { handlersOf } from './handlers.js';
+import { handlersOf, withoutReservedWrites } from './handlers.js';
 import { NodeAdmin } from './node-admin.js';
 import { NodeCustomerStore } from './node-customer-store.js';
 import { ClashCount } from './queries/clash-count.js';
@@ -86,6 +87,8 @@ export class RingfoldNode {
   readonly local: LocalPartitions;
   /** Every call of the table, routed to its owner, without checks of rights. */
   readonly store: Calls;
+  /** As `store`, for features: these calls may also change reserved aggregates and hidden customers. */
+  readonly ownCalls: Calls;
   /** Queries across all customers. */
   readonly queries: CustomerQueries;
   readonly consumers: Consumers;
@@ -114,7 +117,7 @@ export class RingfoldNode {
     parts: NodeParts,
     settings: NodeSettings,
   ): Promise<RingfoldNode> {
-    const node = new RingfoldNode(engine, parts, settings);
+    const node = new RingfoldNode(engine, { ...parts, model: withReservedAggregates(parts.model) }, settings);
     await engine.open(node.local);
     return node;
   }
@@ -211,7 +214,7 @@ export class RingfoldNode {
 
     // ---- dispatch
 
-    this.handlers = handlersOf({
+    const ownHandlers = handlersOf({
       store: this.localStore,
       streams: {
         subscribe: routedSubscribe(peers, {
@@ -230,12 +233,18 @@ export class RingfoldNode {
       admin: this.admin,
       accounts: this.accounts,
     });
-    const unrouted = new Dispatcher(this.handlers, {
+    this.handlers = withoutReservedWrites(ownHandlers);
+    const unrouted = new Dispatcher(ownHandlers, {
       access: undefined,
       meters: undefined,
       router: undefined,
     });
     serveForwardedCalls(peers, unrouted.calls, clock);
+    this.ownCalls = new Dispatcher(ownHandlers, {
+      access: undefined,
+      meters: undefined,
+      router: this.router,
+    }).calls;
     this.store = this.dispatcher({ access: undefined, meters: undefined }).calls;
 
     this.tickers = [

@@ -22,8 +22,9 @@ export const LAYER_RULES: Readonly<Record<string, LayerRule>> = {
   codec: { layers: ['core', 'lib'], packages: ['protobufjs'], builtins: true },
   partition: { layers: ['core', 'ports', 'codec', 'lib'], packages: ['lru-cache'], builtins: true },
   api: { layers: ['codec', 'core', 'lib'], packages: [], builtins: false },
+  features: { layers: ['api', 'ports', 'core', 'lib'], packages: ['zod', 'lru-cache'], builtins: true },
   service: {
-    layers: ['partition', 'api', 'ports', 'codec', 'core', 'lib'],
+    layers: ['features', 'partition', 'api', 'ports', 'codec', 'core', 'lib'],
     packages: [],
     builtins: true,
   },
@@ -34,7 +35,7 @@ export const LAYER_RULES: Readonly<Record<string, LayerRule>> = {
   },
   adapters: { layers: ['ports', 'codec', 'core', 'lib'], packages: 'any and native', builtins: true },
   server: {
-    layers: ['service', 'api', 'codec', 'core', 'lib', 'ports'],
+    layers: ['service', 'features', 'api', 'codec', 'core', 'lib', 'ports'],
     packages: [
       '@grpc/grpc-js',
       '@grpc/proto-loader',
@@ -103,6 +104,7 @@ const FORBIDDEN_NAMES: Readonly<Record<string, { names: readonly string[]; rule:
   },
   partition: { names: TIME_AND_CHANCE, rule: 'partition takes time and chance from its ports' },
   service: { names: TIME_AND_CHANCE, rule: 'service takes time and chance from its ports' },
+  features: { names: TIME_AND_CHANCE, rule: 'a feature takes time and chance from its ports' },
   engines: { names: TIME_AND_CHANCE, rule: 'an engine takes time and chance from its ports' },
 };
 

@@ -49,6 +49,13 @@ export function defineBuiltIn<const Type extends string, State, Schemas extends 
   return define({ ...definition, stateVersion }, undefined);
 }
 
+/** Like `defineBuiltIn`, for Ringfold's own streams. The aggregate's type is `$` and the definition's type. */
+export function defineReserved<State, Schemas extends Record<string, unknown>>(
+  definition: AggregateDefinition<string, State, Schemas>,
+): DefinedAggregate<string, State, AppendableEvent<Schemas>, ReadableEvent<Schemas>> {
+  return { ...defineBuiltIn(definition), type: `$${definition.type}` };
+}
+
 function define<const Type extends string, State, Schemas extends Record<string, unknown>>(
   definition: AggregateDefinition<Type, State, Schemas>,
   guard: KnownEvents['guard'],

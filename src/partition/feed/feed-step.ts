@@ -4,6 +4,7 @@ import type {
   SubscribedEvent,
   SubscribedRemoval,
 } from '../../core/customer-store.js';
+import { isReserved } from '../../core/reserved.js';
 import type { Cursor } from '../../core/stream/cursor.js';
 import { assert } from '../../lib/assert.js';
 import { messageSizeBytes } from '../read/message-size.js';
@@ -21,6 +22,11 @@ export interface FeedFilter {
   inBulk?: boolean;
   /** A scan hands over the commits that it skips before a wanted one, for a reader that folds states. */
   withSkipped?: boolean;
+}
+
+/** Reserved aggregates pass only if the filter names them. */
+export function hasAggregate({ aggregateTypes }: FeedFilter, aggregateType: string): boolean {
+  return aggregateTypes.size === 0 ? !isReserved(aggregateType) : aggregateTypes.has(aggregateType);
 }
 
 /** The commit of an event in a step. */
@@ -76,11 +82,8 @@ export class FeedStep {
 
   /** Whether the filter lets such events pass. */
   wants(aggregateType: string, eventType: string): boolean {
-    const { aggregateTypes, eventTypes } = this.filter;
-    return (
-      (aggregateTypes.size === 0 || aggregateTypes.has(aggregateType)) &&
-      (eventTypes.size === 0 || eventTypes.has(eventType))
-    );
+    const { eventTypes } = this.filter;
+    return hasAggregate(this.filter, aggregateType) && (eventTypes.size === 0 || eventTypes.has(eventType));
   }
 
   /** Adds one event of a commit, if the filter wants it. `cursor` is what it leads to. */
@@ -97,8 +100,7 @@ export class FeedStep {
   /** As `add`. */
   addRemoval(removal: StreamRemoval, cursor: Cursor): void {
     assert(this.added.length === 0, 'removals come before the events of a step');
-    const { aggregateTypes } = this.filter;
-    if (aggregateTypes.size > 0 && !aggregateTypes.has(removal.aggregateType)) return;
+    if (!hasAggregate(this.filter, removal.aggregateType)) return;
     const encoded = this.source.encodeCursor(cursor);
     this.addedRemovals.push({ removal, partition: this.source.partition, cursor: encoded });
     this.sizeBytes += REMOVAL_BYTES + removal.customerId.length + encoded.length;

@@ -10,7 +10,7 @@ import { lastRowKey } from '../read/stream-reader.js';
 import { type CustomerAddress, customerAddress, parseStreamKey, type StreamKeyParts } from '../rows/keys.js';
 import { expectCustomers, withRows } from '../rows/with-rows.js';
 import type { ByteRange, PartitionScope, Row } from '../scope.js';
-import { type FeedFilter, FeedStep, type FeedStepSource } from './feed-step.js';
+import { type FeedFilter, FeedStep, type FeedStepSource, hasAggregate } from './feed-step.js';
 import { isRemoval, type TailCommit, type TailRemoval } from './packed-entries.js';
 import { PassedBeforeRestore } from './passed-events.js';
 import {
@@ -440,8 +440,7 @@ export class Feed {
   }
 
   private hasAggregate(aggregateType: string): boolean {
-    const { aggregateTypes } = this.filter;
-    return aggregateTypes.size === 0 || aggregateTypes.has(aggregateType);
+    return hasAggregate(this.filter, aggregateType);
   }
 
   /** Rows below this revision are removed or truncated. They stay on disk for a while, but are never sent. */

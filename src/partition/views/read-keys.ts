@@ -1,4 +1,5 @@
 import { decodePosting, decodeTotal } from '../../codec/derived-rows.js';
+import { decodeCustomerRecord } from '../../codec/rows.js';
 import { customerHash } from '../../core/hash.js';
 import {
   comparePlaces,
@@ -10,6 +11,7 @@ import {
   rowSizeBytes,
 } from '../../core/key-pages.js';
 import { decodeKey } from '../../core/model/ordered-key.js';
+import { HIDDEN_ID_PREFIX, isReserved } from '../../core/reserved.js';
 import type { CheckpointRecord } from '../../core/stream/checkpoints.js';
 import { asBuffer, NO_BYTES } from '../../lib/bytes.js';
 import {
@@ -197,15 +199,29 @@ export async function listCustomers(
 ): Promise<KeyPage> {
   const { keys } = scope;
   const all = keys.all('customer');
-  const start =
-    after === undefined ? all.start : Buffer.concat([keys.customer(addressOf(after.who)), ONE_MORE]);
-  const found = await scope.page({ start, end: all.end }, { limit: limit + 1 });
+  const found: Row[] = [];
+  for (let last = after && keys.customer(addressOf(after.who)); found.length <= limit; ) {
+    const start = last === undefined ? all.start : Buffer.concat([last, ONE_MORE]);
+    const page = await scope.page({ start, end: all.end }, { limit: limit + 1 });
+    found.push(...page.filter(isListed));
+    if (page.length <= limit) break;
+    last = asBuffer(page.at(-1)!.key);
+  }
   const rows = found.slice(0, limit).map(({ key }) => ({
     key: NO_BYTES,
     who: customerPart(parseCustomerKey(key)?.customerId ?? ''),
     value: NO_BYTES,
   }));
   return { rows, hasMore: found.length > limit };
+}
+
+function isListed({ key, value }: Row): boolean {
+  // Nearly all rows lack the first character of a reserved aggregate, and need not be decoded.
+  if (asBuffer(key).includes('$') && parseCustomerKey(key)?.customerId.startsWith(HIDDEN_ID_PREFIX))
+    return false;
+  if (!asBuffer(value).includes('$')) return true;
+  const { streams, values } = decodeCustomerRecord(value);
+  return values.length > 0 || streams.some(({ aggregateType }) => !isReserved(aggregateType));
 }
 
 function addressOf(who: Uint8Array): CustomerAddress {

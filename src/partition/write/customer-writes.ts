@@ -11,6 +11,7 @@ import type {
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { Model } from '../../core/model/model.js';
+import { checkOrdinaryWrite } from '../../core/reserved.js';
 import { expectationFailure, IMPOSSIBLE_REVISION } from '../../core/stream/expected-revision.js';
 import type { AppendEntry, RemoveEntry } from '../../core/stream/log-entry.js';
 import { type CustomerRecord, headOf } from '../../core/stream/records.js';
@@ -102,6 +103,7 @@ export class CustomerWrites {
    * @throws STAGE_FAILED, and as `prepareWrite`
    */
   deferred(request: WriteRequest): WriteRequest {
+    checkOrdinaryWrite(request);
     const { model, featureLevel } = this.environment;
     const options = this.prepareOptions({ principal: '' });
     if (!meetsStages(model, request)) {

@@ -1,0 +1,163 @@
+/** Identifiers, links and persons in domain types. docs/reference/people.md has the rules. */
+import type { CallContext, ExplainRequest, Explanation, ReadBatch, ReadRequest } from './customer-store.js';
+
+/** `email`, `phone`, `anonymous`, or a kind of the user's own. */
+export interface Identifier {
+  readonly kind: string;
+  readonly value: string;
+}
+
+export interface IdentifyRequest {
+  /** The caller's own id. Undefined: the identifiers name the customer. */
+  readonly customerId?: string | undefined;
+  /** Each kind at most once. */
+  readonly identifiers: readonly Identifier[];
+  /** `customerId` is not an account: it was made from an email address or a phone number. */
+  readonly isGuest?: boolean;
+  /** When the caller's data occurred. Undefined: now. Data without a date has `UNDATED_AT_MS`. */
+  readonly occurredAtMs?: number | undefined;
+  /** The data is neither an order nor a registration from a trusted source, so a removed person stays removed. */
+  readonly isPassive?: boolean;
+}
+
+export interface IdentifyResult {
+  /** With `suppressed`, the data belongs to a removed person. Nothing was stored, and the caller must drop the data. */
+  readonly status: 'found' | 'created' | 'suppressed';
+  /** The customer to store the data under. Empty if suppressed. */
+  readonly customerId: string;
+  /** The customers that this call has linked to it. */
+  readonly linked: readonly string[];
+  readonly refusals: readonly Refusal[];
+  /** The person was removed at this time. Older and undated data must stay out. 0: never removed. */
+  readonly removedAtMs: number;
+}
+
+export const REFUSAL_REASONS = [
+  'junk',
+  'blocked',
+  'shared-device',
+  'shared-identifier',
+  'unlinked',
+  'too-many-customers',
+  'too-many-devices',
+  'too-many-identifiers',
+] as const;
+
+export type RefusalReason = (typeof REFUSAL_REASONS)[number];
+
+/** An identifier that a guard did not let claim or link anything. */
+export interface Refusal extends Identifier {
+  readonly reason: RefusalReason;
+}
+
+/** A refusal that still stands, or an entry of the block list. */
+export interface ListedRefusal extends Refusal {
+  /** The customer that gave the identifier. Empty for an entry of the block list. */
+  readonly customerId: string;
+  /** The customer that the identifier belongs to. Empty if there is none. */
+  readonly holderId: string;
+  readonly atMs: number;
+}
+
+export interface LinkRequest {
+  readonly customerId: string;
+  readonly otherId: string;
+  /** Why the two are one person, or are not. It may be empty. */
+  readonly evidence: string;
+}
+
+export interface LinkResult {
+  /** False if the two were already linked, or already not linked. */
+  readonly isChanged: boolean;
+  /** The id of `customerId`'s person after the call. */
+  readonly personId: string;
+  /** After `link`: ids of the orders that both sides have. */
+  readonly sharedOrders: readonly string[];
+  /** After `unlink`: other links that still join the two, as a chain of customer ids. Empty if they are apart. */
+  readonly remainingPath: readonly string[];
+}
+
+export interface PersonRequest {
+  /** A customer id, or an identifier. */
+  readonly who: string | Identifier;
+  readonly aggregateType: string;
+}
+
+export interface Person {
+  /** The id of its oldest known customer. Empty if there is no such person. */
+  readonly personId: string;
+  /** Known customers first, each group by age. */
+  readonly customers: readonly PersonCustomer[];
+  readonly links: readonly Link[];
+  /** Guards that concurrent calls have passed, as sentences. */
+  readonly conflicts: readonly string[];
+  /** JSON in UTF-8. Empty if no customer has events, or the aggregate is not merged. */
+  readonly state: Uint8Array;
+  readonly stateVersion: number;
+}
+
+/** An account is named by a caller's id, a guest by other identifiers, and an anonymous customer by a device. */
+export type CustomerKind = 'account' | 'guest' | 'anonymous';
+
+export interface PersonCustomer {
+  readonly customerId: string;
+  readonly kind: CustomerKind;
+  /** Values are in their normal form, and empty for a caller who may not see them. */
+  readonly identifiers: readonly Identifier[];
+  /** The customer's own state, for an aggregate that is not merged. Otherwise empty. */
+  readonly state: Uint8Array;
+}
+
+export interface Link {
+  readonly customerId: string;
+  readonly otherId: string;
+  /** The account that made it. Empty if access control was off. */
+  readonly actor: string;
+  readonly atMs: number;
+  /** The kind of identifier by which `identify` made it. Empty for a link by `link`. */
+  readonly by: string;
+  /** The text that was given to `link`. Empty for a caller who may not see it. */
+  readonly evidence: string;
+}
+
+export interface IdentifierChange {
+  readonly action: 'release' | 'block' | 'unblock';
+  readonly identifier: Identifier;
+}
+
+export interface IdentifierChangeResult {
+  /** The customer that has lost the identifier. Empty if there was none. */
+  readonly releasedFrom: string;
+}
+
+export interface RemovePersonRequest {
+  readonly customerId: string;
+  /** All customers of the person, as the caller has seen them. */
+  readonly expectedCustomerIds: readonly string[];
+  /** The number of their identifiers, as the caller has seen it. */
+  readonly expectedIdentifiers: number;
+}
+
+export interface RemovePersonResult {
+  readonly customerIds: readonly string[];
+  /** The hidden customers that held the identifiers. A receipt must cover them too. */
+  readonly claimIds: readonly string[];
+  readonly removedStreams: number;
+  readonly removedValues: number;
+}
+
+/** All methods fail with RingfoldError. None checks rights, and each can be repeated. */
+export interface People {
+  /** @throws INVALID_ARGUMENT if nothing usable names a customer; `details.reason` then has the refusal's reason */
+  identify(request: IdentifyRequest, context: CallContext): Promise<IdentifyResult>;
+  link(request: LinkRequest, context: CallContext): Promise<LinkResult>;
+  unlink(request: LinkRequest, context: CallContext): Promise<LinkResult>;
+  person(request: PersonRequest, context: CallContext): Promise<Person>;
+  /** The events of all linked customers, in order of occurrence. The request names no revisions. */
+  readPerson(request: ReadRequest, context: CallContext): AsyncIterable<ReadBatch>;
+  explainPerson(request: ExplainRequest, context: CallContext): Promise<Explanation>;
+  changeIdentifier(change: IdentifierChange, context: CallContext): Promise<IdentifierChangeResult>;
+  listRefusals(request: object, context: CallContext): AsyncIterable<readonly ListedRefusal[]>;
+  /** @throws REVISION_CONFLICT if the person is not as expected, or is in conflict */
+  removePerson(request: RemovePersonRequest, context: CallContext): Promise<RemovePersonResult>;
+}

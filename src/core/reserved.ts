@@ -1,0 +1,30 @@
+import type { WriteRequest } from './customer-store.js';
+import { RingfoldError } from './errors.js';
+
+/** Ringfold's own aggregates begin with `$`. Lists and feeds omit them unless asked, and only Ringfold appends to them. */
+export function isReserved(aggregateType: string): boolean {
+  return aggregateType.charCodeAt(0) === 0x24;
+}
+
+/** Begins the ids of hidden customers, in which Ringfold keeps data of its own. */
+export const HIDDEN_ID_PREFIX = '$ringfold/';
+
+/**
+ * Checks the target of a caller's write. Values of the wrong type pass, and later checks name them.
+ * @throws INVALID_ARGUMENT
+ */
+export function checkOrdinary(customerId: string, aggregateType?: string): void {
+  if (typeof aggregateType === 'string' && isReserved(aggregateType)) {
+    const message = `the aggregate '${aggregateType}' begins with $, so only Ringfold can change it`;
+    throw new RingfoldError('INVALID_ARGUMENT', message, { details: { aggregate: aggregateType } });
+  }
+  if (typeof customerId === 'string' && customerId.startsWith(HIDDEN_ID_PREFIX)) {
+    const message = `customer ids that begin with ${HIDDEN_ID_PREFIX} are reserved for Ringfold: choose another id`;
+    throw new RingfoldError('INVALID_ARGUMENT', message);
+  }
+}
+
+export function checkOrdinaryWrite({ customerId, streams }: WriteRequest): void {
+  checkOrdinary(customerId);
+  for (const { aggregateType } of streams) checkOrdinary(customerId, aggregateType);
+}

@@ -1,0 +1,10 @@
+import type { Aggregate } from '../core/model/aggregate.js';
+import type { Model } from '../core/model/model.js';
+
+const RESERVED: readonly Aggregate[] = [];
+
+/** Returns a model that can also look up the reserved aggregates. It does not list them. */
+export function withReservedAggregates(model: Model): Model {
+  const byType = new Map([...model.aggregates, ...RESERVED].map((aggregate) => [aggregate.type, aggregate]));
+  return { ...model, aggregate: (type) => byType.get(type) ?? model.aggregate(type) };
+}
