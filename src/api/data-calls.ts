@@ -6,6 +6,7 @@ import {
   listConsumersCodec,
   takeEventsCodec,
 } from '../codec/wire/consume.js';
+import { awaitErasureCodec } from '../codec/wire/erasure.js';
 import { explainCodec } from '../codec/wire/explain.js';
 import { findCodec, readProjectionCodec } from '../codec/wire/find.js';
 import { getCodec } from '../codec/wire/get.js';
@@ -102,6 +103,13 @@ export const DATA_CALLS = table(CUSTOMER_STORE_SERVICE_NAME, {
     right: (caller, { aggregateType }) => caller.need('remove', aggregateType ?? ALL),
     metric: { name: 'removes' },
     exchangeField: 5,
+  }),
+
+  awaitErasure: call({
+    kind: 'long_poll',
+    codec: awaitErasureCodec,
+    route: 'any_node',
+    right: (caller) => caller.needAny('remove'),
   }),
 
   read: call({

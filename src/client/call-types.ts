@@ -302,6 +302,36 @@ export interface RemoveResult {
   sessionToken: string;
 }
 
+export interface AwaitErasureOptions extends Pick<CallOptions, 'signal'> {
+  /** After this time the receipt comes although it is not complete. Default: two minutes. */
+  waitMs?: number | undefined;
+}
+
+/** Where removed data is gone, and where it may remain. */
+export interface ErasureReceipt {
+  /** Every node has confirmed that its files are clear. */
+  complete: boolean;
+  clusterId: string;
+  /** When the nodes were last asked. */
+  checkedAt: Date;
+  /** On PostgreSQL, only the owners of the customers. */
+  nodes: {
+    nodeId: string;
+    address: string;
+    cleared: boolean;
+    /** Its replicas of the customers' partitions that are clear. */
+    copies: number;
+    /** Why it is not cleared. */
+    reason?: string;
+  }[];
+  /** No node has confirmed a replica of these partitions. */
+  unconfirmedPartitions: number[];
+  /** The PostgreSQL database whose rows are deleted. Absent on the embedded engine. */
+  database?: string;
+  /** The places that Ringfold cannot reach, as phrases for people. */
+  notCovered: string[];
+}
+
 export interface UpdateOptions extends CallOptions {
   /** Default `customer`. */
   aggregate?: string | undefined;

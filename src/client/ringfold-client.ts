@@ -9,6 +9,7 @@ import { aggregateClient, aggregateOf } from './aggregate-client.js';
 import type { AggregateClient } from './aggregate-types.js';
 import { appendMany } from './calls/append-many.js';
 import { appendRequest } from './calls/append-request.js';
+import { awaitErasure } from './calls/await-erasure.js';
 import { askClusterId, askFeatureLevel } from './calls/cluster-facts.js';
 import { QueryClient } from './calls/customer-queries.js';
 import { CustomerValues } from './calls/customer-values.js';
@@ -48,10 +49,12 @@ import type {
   AppendOptions,
   AppendOutcome,
   AppendResult,
+  AwaitErasureOptions,
   CallOptions,
   Client,
   CustomerHistory,
   Decide,
+  ErasureReceipt,
   EventReading,
   ExplainOptions,
   Explanation,
@@ -296,6 +299,10 @@ export class RingfoldClient implements Client {
     });
     await withRetries(nodes, bounds, () => nodes.checkConnection(customerId, bounds));
     return callRemoval(nodes, bounds, attempt);
+  }
+
+  awaitErasure(customerIds: readonly string[], options: AwaitErasureOptions = {}): Promise<ErasureReceipt> {
+    return awaitErasure(this.nodes, this.deadlineMs, customerIds, options);
   }
 
   async clusterId(options: CallOptions = {}): Promise<string> {

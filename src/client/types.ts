@@ -12,8 +12,10 @@ import type {
   AppendOptions,
   AppendOutcome,
   AppendResult,
+  AwaitErasureOptions,
   CallOptions,
   Decide,
+  ErasureReceipt,
   EventReading,
   ExplainOptions,
   Explanation,
@@ -158,6 +160,11 @@ export interface Client extends CustomerQueries {
    * the outcome is unknown, check with `get` before you repeat it.
    */
   remove(customerId: string, options?: RemoveOptions): Promise<RemoveResult>;
+  /**
+   * Waits until everything that was removed of these customers before the call has left the files of every node. Check
+   * `complete`: after `waitMs` it resolves anyway, and names the nodes that have not confirmed.
+   */
+  awaitErasure(customerIds: readonly string[], options?: AwaitErasureOptions): Promise<ErasureReceipt>;
   /** Undefined without a near cache. */
   readonly nearCacheStatistics?: NearCacheStatistics;
   /** Closes the client. Calls in flight fail with CLOSED. Idempotent. */

@@ -61,6 +61,8 @@ export const LIMITS = {
   explainedBytesMax: 12 * 1024 * 1024,
   /** @limit read Folds that `why` or `explain` runs. `REQUEST_TOO_LARGE`. Ask about a smaller part of the state. */
   explanationFoldsMax: 10_000_000,
+  /** @limit write Customers in one `awaitErasure`. `REQUEST_TOO_LARGE`. Ask for several receipts. */
+  erasedCustomersMax: 100_000,
   /** @limit cluster Partitions. No further partition is split. */
   partitionCountMax: 4096,
   /**

@@ -152,6 +152,8 @@ export interface EngineAdmin extends Pick<ClusterAdmin, 'transferLeader' | 'upgr
   /** The copies of partitions on this node. */
   localCopies(): ReplicaStatus[];
   readonly movesInProgress: number;
+  /** This node's files may have rows outside its open copies: of a replica that is arriving, has left, or cannot be opened. */
+  readonly hasUnservedRows: boolean;
   /** Absent for an engine that keeps the data itself. */
   readonly database?: DatabaseStatus;
 }

@@ -8,6 +8,7 @@ import type { EventConsumers } from '../core/consumers.js';
 import type { CustomerQueries } from '../core/customer-queries.js';
 import { checkOrdinary, checkOrdinaryWrite } from '../core/reserved.js';
 import type { Handlers } from './dispatch.js';
+import type { ErasureReports } from './erasure/erasure-reports.js';
 import type { NodeCustomerStore } from './node-customer-store.js';
 
 /** The parts of a node that answer calls. None of them checks rights. */
@@ -19,12 +20,22 @@ export interface Services {
   readonly queries: CustomerQueries;
   readonly consumers: EventConsumers;
   readonly restores: BackupRestores;
+  readonly erasure: Pick<ErasureReports, 'awaitErasure'>;
   readonly admin: ClusterAdmin;
   readonly accounts: AccessAdmin;
 }
 
 /** A call of the table that has no handler here does not compile. */
-export function handlersOf({ store, streams, queries, consumers, restores, admin, accounts }: Services) {
+export function handlersOf({
+  store,
+  streams,
+  queries,
+  consumers,
+  restores,
+  erasure,
+  admin,
+  accounts,
+}: Services) {
   return {
     ...methodsOf(store),
     ...streams,
@@ -35,6 +46,7 @@ export function handlersOf({ store, streams, queries, consumers, restores, admin
     listConsumers: (request, context) => consumers.listConsumers(request, context),
     changeConsumer: (request, context) => consumers.changeConsumer(request, context),
     restoreBackup: (step, context) => restores.restoreBackup(step, context),
+    awaitErasure: (request, context) => erasure.awaitErasure(request, context),
     listAccounts: (_, context) => accounts.listAccounts(context),
     changeAccess: (change, context) => accounts.changeAccess(change, context),
     ...adminHandlers(admin),

@@ -31,6 +31,7 @@ import { LocalMoments } from './backup/local-moments.js';
 import { NodeBackups } from './backup/node-backups.js';
 import { Consumers } from './consumers/consumers.js';
 import { Dispatcher, type Handlers, type Steps } from './dispatch.js';
+import { ErasureReports } from './erasure/erasure-reports.js';
 import { handlersOf, withoutReservedWrites } from './handlers.js';
 import { NodeAdmin } from './node-admin.js';
 import { NodeCustomerStore } from './node-customer-store.js';
@@ -230,6 +231,7 @@ export class RingfoldNode {
       queries: this.queries,
       consumers: this.consumers,
       restores: this.restores,
+      erasure: new ErasureReports({ engine, partitions: local, clock, stopping }),
       admin: this.admin,
       accounts: this.accounts,
     });

@@ -86,3 +86,24 @@ async function haveAllThreadsStopped(pid: number): Promise<boolean> {
   const statuses = await Promise.all((await readdir(threads)).map(statusOf));
   return statuses.every((status) => /^State:\s+T/m.test(status));
 }
+
+/**
+ * Looks once, and returns where the nodes have the text: in the bytes of a file, or in a row, whose table may be
+ * compressed.
+ */
+export async function placesWithText(nodes: readonly LocalNode[], text: string): Promise<string[]> {
+  const places: string[] = [];
+  for (const node of nodes) {
+    const search = async () => {
+      for (const entry of await readdir(node.directory, { recursive: true, withFileTypes: true })) {
+        const path = join(entry.parentPath, entry.name);
+        if (entry.isFile() && (await readFile(path)).includes(text)) places.push(path);
+      }
+    };
+    await whileStopped(node.process.pid, search);
+    const { rows } = await imageOf(node);
+    if (rows.some(([key, value]) => key.includes(text) || Buffer.from(value).includes(text)))
+      places.push(`a row in ${node.directory}`);
+  }
+  return places;
+}

@@ -7,12 +7,14 @@ import { counted, printable } from '../../lib/printable.js';
 import { parseRevision } from '../../tools/input/arguments.js';
 import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
 import type { Session } from '../../tools/terminal/session.js';
+import { awaitReceipt, receiptText } from '../output/receipt.js';
 import type { ProgramParts } from '../program-parts.js';
 import { setAction } from '../session.js';
 
 interface RemoveCommandOptions {
   aggregate?: string;
   expected?: bigint;
+  receipt?: boolean;
   yes?: boolean;
 }
 
@@ -23,6 +25,7 @@ export function addRemoveCommand(program: Command, parts: ProgramParts): void {
     .argument('<customerId>', "the customer's id")
     .option('--aggregate <type>', 'remove only the stream of this aggregate')
     .option('--expected <revision>', 'remove only if this is the last revision of the stream', parseRevision)
+    .option('--receipt', 'wait until every replica has cleared its files, and print a receipt')
     .option('-y, --yes', 'do not ask for confirmation (required without a terminal)')
     .addHelpText('after', EXAMPLES);
   setAction<RemoveCommandOptions, [string]>(command, parts, remove);
@@ -32,10 +35,13 @@ const EXAMPLES = `
 Examples:
   $ ringfold remove alice
   $ ringfold remove alice --aggregate cart --expected 12 --yes
+  $ ringfold remove alice --receipt --yes
 
 You cannot undo this. Later events of the same customer get higher revisions.
 For what a removal does not reach, see docs/guides/privacy-requests.md.
-Exit code 3: there was nothing to remove.`;
+Exit code 3: there was nothing to remove.
+Exit code 5: with --receipt, a node has not confirmed within two minutes, or
+within --deadline.`;
 
 async function remove(
   session: Session,
@@ -50,14 +56,19 @@ async function remove(
     );
   }
   if (!options.yes) await confirm(session, customerId, aggregate);
-  const result = await session.withClient((client) => {
-    return client.remove(customerId, { ...session.callOptions, aggregate, expectedRevision: expected });
-  });
-  await session.out.line(
-    session.settings.json
-      ? JSON.stringify({ customerId, ...(aggregate && { aggregate }), ...result })
-      : resultText(customerId, result),
-  );
+  const { receipt, ...result } = await session.withClient(async (client) => ({
+    ...(await client.remove(customerId, { ...session.callOptions, aggregate, expectedRevision: expected })),
+    receipt: options.receipt
+      ? await awaitReceipt(session, client, [customerId], 'the removal is done')
+      : undefined,
+  }));
+  const text = resultText(customerId, result);
+  if (session.settings.json)
+    await session.out.line(
+      JSON.stringify({ customerId, ...(aggregate && { aggregate }), ...result, receipt }),
+    );
+  else await session.out.line(receipt === undefined ? text : receiptText(session, [text], receipt));
+  if (receipt?.complete === false) return EXIT.unavailable;
   return result.removedStreams + result.removedValues > 0 ? EXIT.ok : EXIT.notFound;
 }
 

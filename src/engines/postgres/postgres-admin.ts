@@ -34,6 +34,7 @@ const REPLICA_ID = 1;
 /** The operator's calls. Moves and splits are refused, with advice on what to do instead. */
 export class PostgresAdmin implements EngineAdmin {
   readonly movesInProgress = 0;
+  readonly hasUnservedRows = false;
   private readonly options: PostgresAdminOptions;
   private health: DatabaseHealth = { warnings: [], sizeBytes: 0 };
 

@@ -149,7 +149,7 @@ export class RaftEngine implements Engine<LocalPartitions> {
     this.reconciler = reconciler;
     this.watch = new ClusterWatch({ ...common, groups, ownership, proposals, replaceAfterMs });
     this.admin = new RaftAdmin({
-      ...{ nodeId, clock, commands, catalog, ownership, groups, placement, reconciler },
+      ...{ nodeId, clock, commands, catalog, ownership, groups, placement, reconciler, slots },
       ...{ gossip: membership, transport: peers, stopping: this.stopping.signal },
     });
 

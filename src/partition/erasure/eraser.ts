@@ -60,6 +60,13 @@ export class Eraser {
     return this.deleted !== undefined;
   }
 
+  /** Whether this copy has still to clear something of a customer with one of these hashes. */
+  async isPendingFor(scope: PartitionScope, hashes: ReadonlySet<number>): Promise<boolean> {
+    for await (const rows of scope.pages(scope.keys.all('erasure'), ERASURES_PER_RUN))
+      if (rows.some(({ key }) => hashes.has(hashOf(key)))) return true;
+    return false;
+  }
+
   /** Clears up to `ERASURES_PER_RUN` streams, as far as it can now. Returns how many are done. */
   async clear(scope: PartitionScope): Promise<number> {
     if (this.deleted === undefined) {
@@ -137,6 +144,8 @@ export class Eraser {
     const kinds = new Set(
       erasures.flatMap<RowKind>((erasure) => (isOfValues(erasure) ? VALUE_KINDS : STREAM_KINDS)),
     );
+    // The customer may have had values that were deleted before the removal, and are still in files.
+    if (scope.get(scope.keys.endedValues()) !== undefined) for (const kind of VALUE_KINDS) kinds.add(kind);
     // A removal also deletes the customer's rows in views, which are in the order of other keys.
     const viewKinds =
       scope.get(scope.keys.checkpoints()) === undefined ? [] : kindsWhere('removal', 'keeper');

@@ -1,4 +1,5 @@
 import { Semaphore } from '../../lib/semaphore.js';
+import { WakeUp } from '../../lib/wake-up.js';
 import type { Clock } from '../../ports/clock.js';
 import type { Logger } from '../../ports/logger.js';
 import type { Job } from '../jobs.js';
@@ -11,6 +12,7 @@ import { Leftovers } from './leftovers.js';
 /** Work that waits for scans to end is tried again after this time. */
 export const SCANS_INTERVAL_MS = 1000;
 const RETRY_MS_MAX = 5000;
+const TIMER_SLACK_MS = 50;
 
 /** When the partitions of a node erase: in common rounds and one at a time, so that the disk is mostly left alone. */
 export class ErasureRounds extends Semaphore {
@@ -45,6 +47,7 @@ export class ErasureJob implements Job {
   private readonly checkpoints: CheckpointRows;
   private readonly rounds: ErasureRounds;
   private readonly logger: Logger;
+  private readonly wakeUp = new WakeUp();
   private roundAtMs: number;
   /** Whether the last attempt has left work that must not wait for the next round. */
   private isHurried: boolean | undefined;
@@ -64,15 +67,21 @@ export class ErasureJob implements Job {
     return this.leftovers.isUrgent || this.eraser.isWaitingForScans;
   }
 
+  /** Somebody waits for the erasure, so the next round begins now. */
+  hurry(): void {
+    this.wakeUp.ring();
+  }
+
   async run(scope: PartitionScope): Promise<void> {
     const { clock } = scope;
     this.isHurried ??= this.isUnfinished;
     for (;;) {
       const untilRoundMs = Math.max(0, this.roundAtMs - clock.monotonicMs());
       const delayMs = this.isHurried ? Math.min(SCANS_INTERVAL_MS, untilRoundMs) : untilRoundMs;
-      await scope.sleep(delayMs);
+      await scope.sleep(delayMs, this.wakeUp);
       // A timer may fire a little early.
-      const beganAtMs = Math.max(clock.monotonicMs(), delayMs === untilRoundMs ? this.roundAtMs : 0);
+      const isRegular = delayMs === untilRoundMs && this.roundAtMs - clock.monotonicMs() < TIMER_SLACK_MS;
+      const beganAtMs = Math.max(clock.monotonicMs(), isRegular ? this.roundAtMs : 0);
       await this.rounds.run(async () => {
         while ((await this.round(scope)) >= ERASURES_PER_RUN);
       });

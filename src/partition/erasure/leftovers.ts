@@ -16,6 +16,11 @@ export class Leftovers {
     return this.pending !== undefined;
   }
 
+  /** Whether anything is left to clear, urgent or not. */
+  get isPending(): boolean {
+    return this.isUrgent || this.hasForgotten;
+  }
+
   /** Records that the rows or the log may have something of a customer who has left. */
   expect(): void {
     this.pending = {};

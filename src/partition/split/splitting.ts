@@ -47,6 +47,7 @@ export class Splitting {
   private readonly interests: Interests;
   /** The index of the entry that gave the partition its range. */
   private splitIndex = 0;
+  private isOpeningChild = false;
   private resolveOpened: () => void = () => undefined;
 
   constructor(parent: PartitionCopy, engine: PartitionSplits, interests: Interests) {
@@ -71,6 +72,11 @@ export class Splitting {
     const known = new SplitCopy(decodeSplitCopy(copy), true, parent);
     if (keys.has(known.atHash)) this.copy = known;
     else this.unused = known;
+  }
+
+  /** Whether there are rows that no erasure reaches yet: in a copy that was made in vain, or in a child that is not open. */
+  get hasStrayRows(): boolean {
+    return this.unused !== undefined || this.isOpeningChild;
   }
 
   /** From now on the copy gets the rows of all entries that are applied. */
@@ -137,6 +143,7 @@ export class Splitting {
     else this.unused = copy;
     this.splitIndex = index;
     batch.put(keys.rangeRow(), encodeRange({ start, end: atHash, index, splitOff }));
+    this.isOpeningChild = true;
     this.opened = new Promise((resolve) => {
       this.resolveOpened = resolve;
     });
@@ -152,6 +159,7 @@ export class Splitting {
     // Work that began after the split was applied has seen the tail and the routes from before it.
     parent.endScopes(movedOn());
     this.endForeignInterests();
+    this.isOpeningChild = false;
     this.resolveOpened();
   }
 

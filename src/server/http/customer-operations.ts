@@ -9,6 +9,7 @@ import type { HttpEnvironment } from './environment.js';
 import { eventJson, StoredJson } from './json-text.js';
 import { type Operation, operation } from './operation.js';
 import { HttpRefusal } from './problem.js';
+import { RECEIPT, receiptOf } from './receipt.js';
 import { invalid } from './request-input.js';
 import { CUSTOMER, FRESHNESS, freshnessOf, PAGE, STREAM, timeMsOf } from './request-parts.js';
 import * as schemas from './schemas.js';
@@ -196,17 +197,24 @@ function removeCustomer({ calls }: HttpEnvironment): Operation {
     path: '/v1/customers/{id}',
     summary: 'Remove a customer for good',
     rights: "`--remove '*'`, or `--remove` for the one aggregate",
-    parameters: { ...CUSTOMER, aggregate: schemas.aggregate.optional().describe('Remove only this stream.') },
+    parameters: {
+      ...CUSTOMER,
+      aggregate: schemas.aggregate.optional().describe('Remove only this stream.'),
+      ...RECEIPT,
+    },
     headers: { 'If-Match': 'With `aggregate`: remove the stream only if it is at this revision.' },
     answer: schemas.Removed,
-    async run({ id, aggregate }, call) {
+    async run({ id, aggregate, receipt }, call) {
       if (call.header('idempotency-key') !== undefined)
         throw invalid('a removal takes no Idempotency-Key: a repeat also removes what was appended since');
       const expected = expectationOf(call);
       const expectedRevision = expected.kind === 'exact' ? expected.revision : undefined;
       if (expected.kind !== 'any' && (aggregate === undefined || expectedRevision === undefined))
         throw invalid('a conditional removal needs the parameter aggregate, and its revision in If-Match');
-      return await calls.remove({ customerId: id, aggregateType: aggregate, expectedRevision }, call.context);
+      const request = { customerId: id, aggregateType: aggregate, expectedRevision };
+      const removed = await calls.remove(request, call.context);
+      if (!receipt) return removed;
+      return { ...removed, receipt: await receiptOf(calls, [id], 'the removal is done', call.context) };
     },
   });
 }

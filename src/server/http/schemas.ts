@@ -115,9 +115,30 @@ export const Explanation = named(
   }),
 );
 
+export const Receipt = named(
+  'Receipt',
+  z.object({
+    complete: z.boolean().describe('Every node has confirmed that its files are clear.'),
+    clusterId: z.string(),
+    checkedAt: time,
+    nodes: listOf(
+      z.object({
+        nodeId: z.string(),
+        address: z.string(),
+        cleared: z.boolean(),
+        copies: count.describe('Its replicas that are clear.'),
+        reason: z.string().optional().describe('Why it is not cleared.'),
+      }),
+    ),
+    unconfirmedPartitions: listOf(count).describe('No node has confirmed a replica of these.'),
+    database: z.string().optional().describe('The PostgreSQL database, if that is the engine.'),
+    notCovered: names.describe('The places that Ringfold cannot reach.'),
+  }),
+);
+
 export const Removed = named(
   'Removed',
-  z.object({ removedStreams: count, removedValues: count, sessionToken }),
+  z.object({ removedStreams: count, removedValues: count, sessionToken, receipt: Receipt.optional() }),
 );
 
 export const ValueList = named(

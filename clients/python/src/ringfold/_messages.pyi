@@ -285,6 +285,27 @@ class RemoveResponse(_Message):
     removed_values: int
     def __init__(self, *, removed_streams: int | None = ..., session_token: str | None = ..., removed_values: int | None = ...) -> None: ...
 
+class AwaitErasureRequest(_Message):
+    customer_hashes: Sequence[int]
+    wait_ms: int
+    def __init__(self, *, customer_hashes: Sequence[int] | None = ..., wait_ms: int | None = ...) -> None: ...
+
+class AwaitErasureResponse(_Message):
+    class Node(_Message):
+        node_id: str
+        address: str
+        copies: int
+        obstacle: str
+        def __init__(self, *, node_id: str | None = ..., address: str | None = ..., copies: int | None = ..., obstacle: str | None = ...) -> None: ...
+    is_complete: bool
+    cluster_id: str
+    checked_at_ms: int
+    nodes: Sequence[AwaitErasureResponse.Node]
+    unconfirmed_partitions: Sequence[int]
+    former_node_ids: Sequence[str]
+    database: str
+    def __init__(self, *, is_complete: bool | None = ..., cluster_id: str | None = ..., checked_at_ms: int | None = ..., nodes: Sequence[AwaitErasureResponse.Node] | None = ..., unconfirmed_partitions: Sequence[int] | None = ..., former_node_ids: Sequence[str] | None = ..., database: str | None = ...) -> None: ...
+
 class ExplainRequest(_Message):
     customer_id: str
     aggregate_type: str

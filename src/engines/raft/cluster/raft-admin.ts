@@ -21,6 +21,7 @@ import { CLUSTER_GROUP, groupOf, partitionOf } from '../groups.js';
 import type { GroupRuntime } from '../replica/group-runtime.js';
 import { PartitionMachine } from '../replica/partition-machine.js';
 import type { Replica } from '../replica/replica.js';
+import type { SlotRegistry } from '../replica/slot-registry.js';
 import type { PartitionCommands } from './partition-commands.js';
 import type { PlacementInForce } from './placement-in-force.js';
 import type { RaftCatalog } from './raft-catalog.js';
@@ -38,6 +39,7 @@ export interface RaftAdminOptions {
   placement: PlacementInForce;
   reconciler: Reconciler;
   commands: PartitionCommands;
+  slots: Pick<SlotRegistry, 'hasDiscarded'>;
   stopping: AbortSignal;
 }
 
@@ -58,6 +60,14 @@ export class RaftAdmin implements EngineAdmin {
 
   get movesInProgress(): number {
     return this.options.reconciler.movesInProgress;
+  }
+
+  get hasUnservedRows(): boolean {
+    const { slots, groups } = this.options;
+    const isStopped = ({ group, log }: Replica) => group !== CLUSTER_GROUP && log === undefined;
+    return (
+      slots.hasDiscarded || groups.replicas.areSomeToBeOpened || [...groups.replicas.all()].some(isStopped)
+    );
   }
 
   localCopies(): ReplicaStatus[] {

@@ -40,6 +40,11 @@ export class SlotRegistry {
     this.emptied.clear();
   }
 
+  /** Whether a slot is being filled, or waits to be cleared. */
+  get hasDiscarded(): boolean {
+    return this.discarded.size > 0;
+  }
+
   /** Returns the later slots that are not marked for clearing. Each is in use, or was cleared earlier. */
   allocatedAfter(slot: number): number[] {
     const later = Array.from({ length: Math.max(0, this.nextSlot - slot - 1) }, (_, at) => slot + 1 + at);

@@ -1,0 +1,65 @@
+import { CUSTOMER_STORE_SERVICE } from '../../api/customer-store-service.js';
+import { checkErasedCount } from '../../codec/wire/erasure.js';
+import { receiptFrom } from '../../core/erasure.js';
+import { customerHash } from '../../core/hash.js';
+import { checkCustomerId } from '../../core/names.js';
+import {
+  checkArray,
+  checkedArguments,
+  checkOptionNames,
+  checkText,
+  invalid,
+  shown,
+} from '../check-arguments.js';
+import { callBounds } from '../transport/call-bounds.js';
+import type { ClusterConnections } from '../transport/cluster-connections.js';
+import { callAt } from '../transport/owner-calls.js';
+import { withRetries } from '../transport/retry.js';
+import type { AwaitErasureOptions, ErasureReceipt } from '../types.js';
+
+/** Twice the default of `--erase-within-ms`. */
+const WAIT_MS_DEFAULT = 120_000;
+/** A long wait is made of short calls, so that it outlasts proxies and the node that was asked. */
+const CALL_WAIT_MS_MAX = 10_000;
+/** A node takes up to this long to ask the others once. */
+const ROUND_MS = 5000;
+
+/** Implements `Client.awaitErasure`. */
+export async function awaitErasure(
+  nodes: ClusterConnections,
+  deadlineMs: number,
+  customerIds: readonly string[],
+  options: AwaitErasureOptions,
+): Promise<ErasureReceipt> {
+  const customerHashes = checkedArguments(() => {
+    checkOptionNames(options, ['signal', 'waitMs']);
+    checkWait(options.waitMs ?? WAIT_MS_DEFAULT);
+    checkArray(customerIds, 'customerIds');
+    checkErasedCount(customerIds.length);
+    return customerIds.map(hashOf);
+  });
+  const method = CUSTOMER_STORE_SERVICE.awaitErasure;
+  const { signal } = options;
+  const endsAtMs = performance.now() + (options.waitMs ?? WAIT_MS_DEFAULT);
+  for (;;) {
+    const waitMs = Math.ceil(Math.max(0, Math.min(CALL_WAIT_MS_MAX, endsAtMs - performance.now())));
+    const request = method.requestSerialize({ customerHashes, waitMs });
+    const bounds = checkedArguments(() => callBounds({ signal }, deadlineMs + waitMs + ROUND_MS));
+    const report = await withRetries(nodes, bounds, () =>
+      callAt(nodes, nodes.any(), method, request, bounds),
+    );
+    if (!report.isComplete && performance.now() < endsAtMs) continue;
+    return receiptFrom(report, (atMs) => new Date(atMs));
+  }
+}
+
+function checkWait(waitMs: number): void {
+  if (!(typeof waitMs === 'number' && waitMs >= 0))
+    throw invalid(`waitMs must be 0 or more, not ${shown(waitMs)}`);
+}
+
+function hashOf(customerId: string): number {
+  checkText(customerId, 'a customer id');
+  checkCustomerId(customerId);
+  return customerHash('', customerId);
+}

@@ -1,0 +1,88 @@
+import type { ErasureAnswer, ErasureQuestion } from '../../codec/wire/erasure.js';
+import type { ErasureMark } from '../../core/erasure.js';
+import { RingfoldError } from '../../core/errors.js';
+import type { KeyRange } from '../../core/key-range.js';
+import type { LocalPartitions } from '../../partition/local-partitions.js';
+import type { Partition } from '../../partition/partition.js';
+import type { PartitionScope } from '../../partition/scope.js';
+import type { Engine } from '../../ports/engine.js';
+
+/** One node's answers to the question whether its files still hold removed data of some customers. */
+export class LocalErasure {
+  private readonly engine: Pick<Engine, 'admin'>;
+  private readonly partitions: LocalPartitions;
+
+  constructor(engine: Pick<Engine, 'admin'>, partitions: LocalPartitions) {
+    this.engine = engine;
+    this.partitions = partitions;
+  }
+
+  /** Returns how far the customers' partitions are committed. It leaves out those that this node does not lead. */
+  async marks({ customerHashes }: ErasureQuestion): Promise<ErasureAnswer> {
+    const owned = this.partitions.owned().filter(({ range }) => hasAny(range, customerHashes));
+    const marks = await Promise.allSettled(
+      owned.map(async (partition) => {
+        const scope = partition.scope();
+        return { ...scope.range, index: await scope.readIndex() };
+      }),
+    );
+    return { copies: marks.flatMap((mark) => (mark.status === 'fulfilled' ? mark.value : [])), obstacle: '' };
+  }
+
+  /** Checks this node's copies, and hurries the erasure of those that are not clear. */
+  async check({ customerHashes, marks }: ErasureQuestion): Promise<ErasureAnswer> {
+    const { map } = this.partitions;
+    if (map.isEmpty) return { copies: [], obstacle: 'it is still joining the cluster' };
+    const hashes = new Set(customerHashes);
+    const copies: ErasureMark[] = [];
+    const obstacles: string[] = [];
+    // Any partition that shares an ancestor with the customer's may have had the customer before a split.
+    const families = new Set(customerHashes.map((hash) => map.foundedNumberOf(hash)));
+    const related = () =>
+      this.partitions.all().filter(({ range }) => families.has(map.foundedNumberOf(range.start)));
+    const checked = new Map<Partition, PartitionScope>();
+    for (const partition of related()) {
+      const scope = partition.scope();
+      checked.set(partition, scope);
+      if (!hasAny(scope.range, customerHashes)) continue;
+      const obstacle = await obstacleIn(partition, scope, hashes, marks);
+      if (obstacle === undefined) copies.push({ ...scope.range, index: scope.appliedIndex });
+      else obstacles.push(`partition ${partition.number} ${obstacle}`);
+    }
+    // Nothing waits from here on, so no rows can move between the copies that were checked and others.
+    for (const partition of related()) {
+      const { number, erasure, splitting } = partition;
+      if (checked.get(partition)?.signal.aborted !== false)
+        obstacles.push(`partition ${number} was being replaced, or is damaged`);
+      else if (erasure.leftovers.isPending || splitting.hasStrayRows) {
+        erasure.hurry();
+        obstacles.push(`partition ${number} is clearing what a split has left`);
+      }
+    }
+    if (this.engine.admin.hasUnservedRows) obstacles.push('it is copying replicas, or clearing old ones');
+    return { copies, obstacle: obstacles[0] ?? '' };
+  }
+}
+
+async function obstacleIn(
+  { erasure }: Partition,
+  scope: PartitionScope,
+  hashes: ReadonlySet<number>,
+  marks: readonly ErasureMark[],
+): Promise<string | undefined> {
+  const own = [...hashes].filter((hash) => scope.keys.has(hash));
+  try {
+    scope.check();
+    if (marks.some((mark) => mark.index > scope.appliedIndex && hasAny(mark, own)))
+      return 'has not caught up with its leader';
+    if (!(await erasure.eraser.isPendingFor(scope, hashes))) return undefined;
+    erasure.hurry();
+    return 'is still clearing its files';
+  } catch (thrown) {
+    return `cannot be checked: ${RingfoldError.from(thrown).message}`;
+  }
+}
+
+export function hasAny({ start, end }: KeyRange, hashes: readonly number[]): boolean {
+  return hashes.some((hash) => hash >= start && hash < end);
+}
