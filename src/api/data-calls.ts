@@ -24,6 +24,7 @@ import { LIMITS } from '../core/limits.js';
 import { call, type LoggedRead, type OwnerRoute, table } from './call.js';
 import { filterDeliveries, filterOutcomes, filterViews, needToTake } from './consumer-rights.js';
 import { hideFoldFailures, maskBatches, maskExplanation, maskState, maskSteps } from './masks.js';
+import { PEOPLE_CALLS } from './people-calls.js';
 
 export const CUSTOMER_STORE_SERVICE_NAME = 'ringfold.v1.CustomerStore';
 
@@ -237,6 +238,8 @@ export const DATA_CALLS = table(CUSTOMER_STORE_SERVICE_NAME, {
       if (!caller.rights.operate) caller.need('consumers', consumer);
     },
   }),
+
+  ...PEOPLE_CALLS,
 
   watchRoutes: call({ kind: 'stream', codec: watchRoutesCodec, route: 'any_node', right: 'any_caller' }),
 });

@@ -12,8 +12,10 @@ import type {
   SubscriptionStep,
 } from '../core/customer-store.js';
 import { RingfoldError } from '../core/errors.js';
+import type { Aggregate } from '../core/model/aggregate.js';
 import { hidesAll, type MaskPath, masked, pathsWithin } from '../core/model/mask.js';
 import type { Model } from '../core/model/model.js';
+import type { Person, PersonRequest } from '../core/people.js';
 import { NO_BYTES, utf8Bytes, utf8Text } from '../lib/bytes.js';
 import type { Filter } from './call.js';
 
@@ -22,15 +24,29 @@ const NO_DATA = utf8Bytes('{}');
 export const maskState: Filter<GetRequest, GetResult | Promise<GetResult>> =
   (get, { model }) =>
   async (request, context) => {
-    const { type, masks, stateVersion } = model.aggregate(request.aggregateType);
+    const aggregate = model.aggregate(request.aggregateType);
     const result = await withoutFoldDetails(() => get(request, context));
     if (result.status !== 'found') return result;
-    if (result.stateVersion !== stateVersion) {
-      const message = `another node has another stateVersion of '${type}', so this one cannot mask its state`;
-      throw new RingfoldError('MODEL_OUTDATED', message);
-    }
-    return { ...result, state: maskedJson(result.state, masks?.state ?? [], NO_DATA) };
+    return { ...result, state: maskedState(aggregate, result.state, result.stateVersion) };
   };
+
+export const maskPerson: Filter<PersonRequest, Person | Promise<Person>> =
+  (getPerson, { model }) =>
+  async (request, context) => {
+    const aggregate = model.aggregate(request.aggregateType);
+    const person = await withoutFoldDetails(() => getPerson(request, context));
+    const mask = (state: Uint8Array) =>
+      state.length === 0 ? state : maskedState(aggregate, state, person.stateVersion);
+    const customers = person.customers.map((customer) => ({ ...customer, state: mask(customer.state) }));
+    return { ...person, state: mask(person.state), customers };
+  };
+
+function maskedState(aggregate: Aggregate, state: Uint8Array, stateVersion: number): Uint8Array {
+  if (stateVersion === aggregate.stateVersion)
+    return maskedJson(state, aggregate.masks?.state ?? [], NO_DATA);
+  const message = `another node has another stateVersion of '${aggregate.type}', so this one cannot mask its state`;
+  throw new RingfoldError('MODEL_OUTDATED', message);
+}
 
 export const maskBatches: Filter<ReadRequest, AsyncIterable<ReadBatch>> =
   (read, { model }) =>

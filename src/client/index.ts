@@ -19,6 +19,7 @@ export { connect, connectAdmin } from './connect.js';
 export type * from './consume-types.js';
 export { customerDigest } from './customer-digest.js';
 export { newAppendId } from './new-append-id.js';
+export type * from './people-types.js';
 export type * from './query-types.js';
 export type * from './types.js';
 export type * from './value-types.js';

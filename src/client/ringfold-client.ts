@@ -18,6 +18,7 @@ import { getMany } from './calls/get-many.js';
 import { readHistories, restoreHistories } from './calls/histories.js';
 import { KeyedLock } from './calls/keyed-lock.js';
 import { getRequest, readRequest } from './calls/lookup-request.js';
+import { PeopleClient } from './calls/people.js';
 import { CALL_OPTIONS, checkRequest, prepareCall } from './calls/prepared-call.js';
 import { StreamReading } from './calls/read-events.js';
 import { callRemoval, removeRequest } from './calls/removal.js';
@@ -29,6 +30,18 @@ import { checkArray, checkedArguments, checkOptionNames, invalid, shown } from '
 import { ConsumerControl } from './consume/consumer-control.js';
 import { EventConsumer } from './consume/event-consumer.js';
 import type { ConsumeOptions, Consumer, EventHandler } from './consume-types.js';
+import type {
+  Identified,
+  IdentifierControl,
+  Identifiers,
+  IdentifyOptions,
+  Linked,
+  LinkOptions,
+  Person,
+  PersonOptions,
+  Persons,
+  Unlinked,
+} from './people-types.js';
 import type {
   FoundState,
   KeyRange,
@@ -102,6 +115,9 @@ export class RingfoldClient implements Client {
   protected readonly deadlineMs: number;
   readonly values: CustomerValues;
   readonly consumers: ConsumerControl;
+  readonly persons: Persons;
+  readonly identifiers: IdentifierControl;
+  private readonly people: PeopleClient;
   private readonly queries: QueryClient;
   private readonly locks: KeyedLock;
 
@@ -111,6 +127,9 @@ export class RingfoldClient implements Client {
     this.values = new CustomerValues(nodes, deadlineMs);
     this.queries = new QueryClient(nodes, deadlineMs, (ids, options) => this.getMany(ids, options));
     this.consumers = new ConsumerControl(nodes, deadlineMs);
+    this.people = new PeopleClient(nodes, deadlineMs, (customerId) => this.forget(customerId));
+    this.persons = this.people;
+    this.identifiers = this.people;
     this.locks = new KeyedLock(nodes);
   }
 
@@ -224,6 +243,25 @@ export class RingfoldClient implements Client {
     return this.queries.find(undefined, {}, options) as Pages<FoundState<never>>;
   }
 
+  identify(ids: Identifiers, options?: IdentifyOptions): Promise<Identified> {
+    return this.people.identify(ids, options);
+  }
+
+  link(customerId: string, otherId: string, options?: LinkOptions): Promise<Linked> {
+    return this.people.link(customerId, otherId, options);
+  }
+
+  unlink(customerId: string, otherId: string, options?: LinkOptions): Promise<Unlinked> {
+    return this.people.unlink(customerId, otherId, options);
+  }
+
+  person<State = unknown>(
+    who: string | Identifiers,
+    options?: PersonOptions,
+  ): Promise<Person<State> | undefined> {
+    return this.people.person(who, options);
+  }
+
   session(): Session {
     return new ClientSession(this, this.nodes, this.deadlineMs);
   }
@@ -320,6 +358,9 @@ export class RingfoldClient implements Client {
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
   }
+
+  /** Drops what a client with a cache has kept of a customer. */
+  protected forget(_customerId: string): void {}
 
   /** Checks the call as a whole. Invalid items fail individually later. */
   private boundsOf(options: CallOptions, known: readonly string[], checkItems?: () => void): CallBounds {

@@ -38,6 +38,7 @@ import type {
   UpdateOptions,
 } from './call-types.js';
 import type { ConsumeOptions, Consumer, Consumers, EventHandler } from './consume-types.js';
+import type { PeopleCalls } from './people-types.js';
 import type { CustomerQueries, NamedProjection, ProjectionClient } from './query-types.js';
 import type { CustomerChanges, Values, WriteOptions, WriteResult } from './value-types.js';
 
@@ -63,7 +64,7 @@ export interface Session extends Pick<Client, 'append' | 'update'> {
 type IsUnion<Whole, Part = Whole> = Part extends Whole ? ([Whole] extends [Part] ? false : true) : never;
 
 /** A connection to Ringfold. Methods fail only with RingfoldError. */
-export interface Client extends CustomerQueries {
+export interface Client extends CustomerQueries, PeopleCalls {
   append(
     customerId: string,
     events: NewEvent | readonly NewEvent[],

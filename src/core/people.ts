@@ -18,6 +18,8 @@ export interface IdentifyRequest {
   readonly occurredAtMs?: number | undefined;
   /** The data is neither an order nor a registration from a trusted source, so a removed person stays removed. */
   readonly isPassive?: boolean;
+  /** Stores and links nothing. If the customer would be created with an id of Ringfold's, the result has no id. */
+  readonly isDryRun?: boolean;
 }
 
 export interface IdentifyResult {
@@ -30,6 +32,8 @@ export interface IdentifyResult {
   readonly refusals: readonly Refusal[];
   /** The person was removed at this time. Older and undated data must stay out. 0: never removed. */
   readonly removedAtMs: number;
+  /** False after a dry run on a cluster that has never had an identifier, nor removed a person. */
+  readonly hasIdentities: boolean;
 }
 
 export const REFUSAL_REASONS = [

@@ -1,7 +1,8 @@
 import type { Aggregate } from '../core/model/aggregate.js';
 import type { Model } from '../core/model/model.js';
+import { claim, digestKeys, identity, rule } from './identity/aggregates.js';
 
-const RESERVED: readonly Aggregate[] = [];
+const RESERVED: readonly Aggregate[] = [identity, claim, rule, digestKeys];
 
 /** Returns a model that can also look up the reserved aggregates. It does not list them. */
 export function withReservedAggregates(model: Model): Model {

@@ -7,6 +7,8 @@ import type { ClusterAdmin } from '../core/cluster-admin.js';
 import type { EventConsumers } from '../core/consumers.js';
 import type { CustomerQueries } from '../core/customer-queries.js';
 import { checkOrdinary, checkOrdinaryWrite } from '../core/reserved.js';
+import { forgettingRemoval } from '../features/identity/forgetting-removal.js';
+import type { NodePeople } from '../features/identity/node-people.js';
 import type { Handlers } from './dispatch.js';
 import type { ErasureReports } from './erasure/erasure-reports.js';
 import type { NodeCustomerStore } from './node-customer-store.js';
@@ -19,6 +21,7 @@ export interface Services {
   readonly streams: Pick<Calls, 'subscribe' | 'export' | 'watchRoutes'>;
   readonly queries: CustomerQueries;
   readonly consumers: EventConsumers;
+  readonly people: NodePeople;
   readonly restores: BackupRestores;
   readonly erasure: Pick<ErasureReports, 'awaitErasure'>;
   readonly admin: ClusterAdmin;
@@ -31,6 +34,7 @@ export function handlersOf({
   streams,
   queries,
   consumers,
+  people,
   restores,
   erasure,
   admin,
@@ -45,6 +49,16 @@ export function handlersOf({
     finishEvents: (request, context) => consumers.finishEvents(request, context),
     listConsumers: (request, context) => consumers.listConsumers(request, context),
     changeConsumer: (request, context) => consumers.changeConsumer(request, context),
+    remove: forgettingRemoval(store, people),
+    identify: (request, context) => people.identify(request, context),
+    link: (request, context) => people.link(request, context),
+    unlink: (request, context) => people.unlink(request, context),
+    getPerson: (request, context) => people.person(request, context),
+    readPerson: (request, context) => people.readPerson(request, context),
+    explainPerson: (request, context) => people.explainPerson(request, context),
+    changeIdentifier: (change, context) => people.changeIdentifier(change, context),
+    listRefusals: (request, context) => people.listRefusals(request, context),
+    removePerson: (request, context) => people.removePerson(request, context),
     restoreBackup: (step, context) => restores.restoreBackup(step, context),
     awaitErasure: (request, context) => erasure.awaitErasure(request, context),
     listAccounts: (_, context) => accounts.listAccounts(context),

@@ -7,6 +7,8 @@ import { FEATURE_LEVEL } from '../core/feature-levels.js';
 import type { Model } from '../core/model/model.js';
 import { summaryOf } from '../core/model/model-summary.js';
 import type { PartitionMap } from '../core/partition-map.js';
+import { NodePeople } from '../features/identity/node-people.js';
+import type { FeatureCalls } from '../features/own-streams.js';
 import { withReservedAggregates } from '../features/reserved-aggregates.js';
 import { Semaphore } from '../lib/semaphore.js';
 import { ErasureRounds } from '../partition/erasure/erasure-job.js';
@@ -93,6 +95,7 @@ export class RingfoldNode {
   /** Queries across all customers. */
   readonly queries: CustomerQueries;
   readonly consumers: Consumers;
+  readonly people: NodePeople;
   readonly restores: NodeRestores;
   readonly admin: NodeAdmin;
   readonly accounts: AccessAdmin;
@@ -198,6 +201,19 @@ export class RingfoldNode {
       clock,
     });
 
+    // ---- features
+
+    // The dispatcher needs the features' handlers, so it does not exist yet.
+    const calls: FeatureCalls = {
+      get: (request, context) => this.ownCalls.get(request, context),
+      append: (request, context) => this.ownCalls.append(request, context),
+      remove: (request, context) => this.ownCalls.remove(request, context),
+      read: (request, context) => this.ownCalls.read(request, context),
+      explain: (request, context) => this.ownCalls.explain(request, context),
+      subscribe: (request, context) => this.ownCalls.subscribe(request, context),
+    };
+    this.people = new NodePeople({ calls, model: parts.model, clock, random }, catalog);
+
     // ---- the operator's calls
 
     const routing = new RestoreRouting({ directory: local, peers, routes, ownerWatch });
@@ -230,6 +246,7 @@ export class RingfoldNode {
       },
       queries: this.queries,
       consumers: this.consumers,
+      people: this.people,
       restores: this.restores,
       erasure: new ErasureReports({ engine, partitions: local, clock, stopping }),
       admin: this.admin,

@@ -36,6 +36,7 @@ describe('every call of the table', () => {
     },
     ...{ index: 'email', projection: 'count', restoreId: 'r', deliveries: [] },
     consumer: { name: 'mail', aggregateTypes: [] },
+    ...{ who: 'ana', identifier: { kind: 'email' } },
   };
   const projections = [{ name: 'count', aggregateType: 'customer' }];
   const REACHED = new Error('the handler ran');

@@ -117,6 +117,10 @@ export class NearCachedClient extends RingfoldClient {
     }
   }
 
+  protected override forget(customerId: string): void {
+    this.cache.forget(customerId);
+  }
+
   private async getNextTurn<State>(customerId: string, options?: GetOptions): Promise<Lookup<State>> {
     if (this.waiting.length === 0) setImmediate(() => this.beginTurn());
     await new Promise<void>((resolve) => this.waiting.push(resolve));

@@ -59,7 +59,7 @@ export interface StreamCache {
 }
 
 /** Calls that any node can answer, and that are safe to repeat. */
-const LOOKUPS: ReadonlySet<ExchangeKind> = new Set(['get', 'watch', 'find', 'readProjection']);
+const LOOKUPS: ReadonlySet<ExchangeKind> = new Set(['get', 'watch', 'find', 'readProjection', 'getPerson']);
 
 type CallReply = Reply<ExchangeResults[ExchangeKind]>;
 

@@ -9,6 +9,8 @@ export interface Aggregate {
   readonly snapshotEvery: number;
   /** Undefined if masked accounts see everything. */
   readonly masks?: Masks | undefined;
+  /** A person has one state over the streams of all its customers. That always holds for `customer` and `activity`. */
+  readonly merge?: boolean | undefined;
   /** Undefined if all events are kept. */
   readonly retain?: Retain | undefined;
   /**

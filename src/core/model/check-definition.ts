@@ -32,6 +32,7 @@ export interface CheckedDefinition {
   readonly type: string;
   readonly stateVersion: number;
   readonly snapshotEvery: number;
+  readonly merge: boolean;
   readonly retain: Retain | undefined;
   readonly upgradeState: ((state: unknown, fromVersion: number) => unknown) | undefined;
   readonly initial: unknown;
@@ -50,7 +51,12 @@ export function checkDefinition(definition: unknown): CheckedDefinition {
   const where = `aggregate '${type}'`;
   onlyFields(where, fields, [
     ...['type', 'stateVersion', 'initial', 'events', 'snapshotEvery', 'retain', 'upgradeState', 'mask'],
+    'merge',
   ]);
+  if (fields.merge !== undefined && fields.merge !== true)
+    throw invalidModel(where, `merge must be true or absent, but is ${show(fields.merge)}`);
+  if (fields.merge && fields.retain !== undefined)
+    throw invalidModel(where, 'merge needs all events, and retain drops old ones: leave one of them out');
   return {
     type,
     stateVersion: integer(where, 'stateVersion', fields.stateVersion, VERSION_MAX),
@@ -60,6 +66,7 @@ export function checkDefinition(definition: unknown): CheckedDefinition {
       fields.snapshotEvery ?? SNAPSHOT_EVERY_DEFAULT,
       SNAPSHOT_EVERY_MAX,
     ),
+    merge: fields.merge === true,
     retain: fields.retain === undefined ? undefined : retention(where, fields.retain),
     upgradeState: stateUpgrade(where, fields.upgradeState),
     initial: frozenJson(where, 'initial', fields.initial),

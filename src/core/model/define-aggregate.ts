@@ -68,6 +68,7 @@ function define<const Type extends string, State, Schemas extends Record<string,
     stateVersion,
     snapshotEvery,
     masks: checkedDefinition.masks,
+    ...(checkedDefinition.merge && { merge: true }),
     ...(retain && { retain }),
     ...(upgradeState && {
       upgradeState: (state: unknown, fromVersion: number) =>

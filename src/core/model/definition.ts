@@ -25,6 +25,11 @@ export interface AggregateDefinition<Type extends string, State, Schemas extends
    */
   mask?: readonly string[];
   /**
+   * Gives a person one state, folded over the events of all its linked customers in order of occurrence. Without it,
+   * `person` returns a state for each customer. `customer` and `activity` are merged anyway. Not with `retain`.
+   */
+  merge?: true;
+  /**
    * For streams that grow without end. Keeps the state and the latest events: the last `maxCount`, or the events of the
    * last `maxAgeMs`. Older events are deleted from disk some time later.
    */

@@ -12,11 +12,13 @@ import { RingfoldError } from '../../core/errors.js';
 import { LIMITS } from '../../core/limits.js';
 import type { Aggregate, FoldedEvent } from '../../core/model/aggregate.js';
 import { eventsBehind } from '../../core/model/events-behind.js';
-import { PartialFold, type Steps } from '../../core/model/partial-fold.js';
+import { foldedEvent } from '../../core/model/folded-event.js';
+import { PartialFold } from '../../core/model/partial-fold.js';
 import { NO_BYTES, utf8Bytes, utf8Text } from '../../lib/bytes.js';
 import { deepFreeze } from '../../lib/deep-freeze.js';
 import { Semaphore } from '../../lib/semaphore.js';
 import type { Clock } from '../../ports/clock.js';
+import { TimeSlice } from '../../ports/time-slice.js';
 import { messageSizeBytes } from './message-size.js';
 
 /** What a value is explained from. */
@@ -25,8 +27,6 @@ export interface ExplainedStore {
   read(request: ReadRequest, hash: number): AsyncIterable<ReadBatch>;
 }
 
-/** The longest time for which an explanation blocks lookups and appends. */
-const TURN_MS = 1;
 /**
  * Each call holds a whole history in memory.
  * @limit read `why` or `explain` calls in progress, per node. Further calls wait.
@@ -56,7 +56,7 @@ export async function explainValue(
       folded,
       request.path,
     );
-    const { value, places } = await inTimeSlices(eventsBehind(fold), slices);
+    const { value, places } = await slices.run(eventsBehind(fold));
     const behind = places.map((place) => newestShape(events[place]!, aggregate));
     checkSize(behind);
     return {
@@ -136,54 +136,6 @@ async function history(
     }
   }
   return { events, folded };
-}
-
-function foldedEvent(event: RecordedEvent): FoldedEvent {
-  const { type, version, metadata, customerId, revision, occurredAtMs, isTimeGiven, recordedAtMs } = event;
-  return {
-    ...{ type, version, customerId, revision, occurredAtMs, isTimeGiven, recordedAtMs },
-    // The data is folded many times, so a fold that changed it would change the history.
-    data: deepFreeze(JSON.parse(utf8Text(event.data))),
-    metadata: metadata.length === 0 ? NO_METADATA : deepFreeze(JSON.parse(utf8Text(metadata))),
-  };
-}
-
-const NO_METADATA = Object.freeze({});
-
-async function inTimeSlices<Result>(steps: Steps<Result>, slices: TimeSlice): Promise<Result> {
-  for (;;) {
-    const step = steps.next();
-    if (step.done) return step.value;
-    if (slices.isOver) await slices.next();
-  }
-}
-
-/** Spreads long work over turns of the event loop. */
-class TimeSlice {
-  private readonly clock: Clock;
-  private readonly context: CallContext;
-  private endsAtMs: number;
-
-  constructor(clock: Clock, context: CallContext) {
-    this.clock = clock;
-    this.context = context;
-    this.endsAtMs = clock.monotonicMs() + TURN_MS;
-  }
-
-  get isOver(): boolean {
-    return this.clock.monotonicMs() >= this.endsAtMs;
-  }
-
-  /** @throws CANCELLED, DEADLINE_EXCEEDED when nobody waits for the work any more */
-  async next(): Promise<void> {
-    const { clock, context } = this;
-    if (context.isCancelled ?? context.signal?.aborted)
-      throw new RingfoldError('CANCELLED', 'the caller has gone');
-    if (clock.monotonicMs() >= context.deadlineMs)
-      throw new RingfoldError('DEADLINE_EXCEEDED', 'the deadline passed before the events were found');
-    await new Promise<void>((resolve) => clock.defer(resolve));
-    this.endsAtMs = clock.monotonicMs() + TURN_MS;
-  }
 }
 
 function newestShape(event: RecordedEvent, aggregate: Aggregate): RecordedEvent {

@@ -56,9 +56,11 @@ class ExchangeCall(_Message):
     get_values: GetValuesRequest
     find: FindRequest
     read_projection: ReadProjectionRequest
+    identify: IdentifyRequest
+    get_person: GetPersonRequest
     pass_on: bool
     watch: int
-    def __init__(self, *, id: int | None = ..., deadline_ms: int | None = ..., get: GetRequest | None = ..., append: AppendRequest | None = ..., remove: RemoveRequest | None = ..., confirm: ConfirmRequest | None = ..., write: WriteRequest | None = ..., get_values: GetValuesRequest | None = ..., find: FindRequest | None = ..., read_projection: ReadProjectionRequest | None = ..., pass_on: bool | None = ..., watch: int | None = ...) -> None: ...
+    def __init__(self, *, id: int | None = ..., deadline_ms: int | None = ..., get: GetRequest | None = ..., append: AppendRequest | None = ..., remove: RemoveRequest | None = ..., confirm: ConfirmRequest | None = ..., write: WriteRequest | None = ..., get_values: GetValuesRequest | None = ..., find: FindRequest | None = ..., read_projection: ReadProjectionRequest | None = ..., identify: IdentifyRequest | None = ..., get_person: GetPersonRequest | None = ..., pass_on: bool | None = ..., watch: int | None = ...) -> None: ...
 
 class ConfirmRequest(_Message):
     epochs: Sequence[int]
@@ -90,8 +92,10 @@ class ExchangeAnswer(_Message):
     get_values: GetValuesResponse
     find: FindResponse
     read_projection: ReadProjectionResponse
+    identify: IdentifyResponse
+    get_person: GetPersonResponse
     epoch: int
-    def __init__(self, *, id: int | None = ..., get: GetResponse | None = ..., append: AppendResponse | None = ..., remove: RemoveResponse | None = ..., error: ErrorDetail | None = ..., confirm: ConfirmResponse | None = ..., ended: WatchesEnded | None = ..., write: WriteResponse | None = ..., get_values: GetValuesResponse | None = ..., find: FindResponse | None = ..., read_projection: ReadProjectionResponse | None = ..., epoch: int | None = ...) -> None: ...
+    def __init__(self, *, id: int | None = ..., get: GetResponse | None = ..., append: AppendResponse | None = ..., remove: RemoveResponse | None = ..., error: ErrorDetail | None = ..., confirm: ConfirmResponse | None = ..., ended: WatchesEnded | None = ..., write: WriteResponse | None = ..., get_values: GetValuesResponse | None = ..., find: FindResponse | None = ..., read_projection: ReadProjectionResponse | None = ..., identify: IdentifyResponse | None = ..., get_person: GetPersonResponse | None = ..., epoch: int | None = ...) -> None: ...
 
 class ProposedEvent(_Message):
     type: str
@@ -645,3 +649,120 @@ class ErrorDetail(_Message):
     retry_after_ms: int
     details: Mapping[str, str]
     def __init__(self, *, code: str | None = ..., message: str | None = ..., retryable: bool | None = ..., retry_after_ms: int | None = ..., details: Mapping[str, str] | None = ...) -> None: ...
+
+class Identifier(_Message):
+    kind: str
+    value: str
+    def __init__(self, *, kind: str | None = ..., value: str | None = ...) -> None: ...
+
+class IdentifyRequest(_Message):
+    customer_id: str
+    identifiers: Sequence[Identifier]
+    is_guest: bool
+    occurred_at_ms: int
+    is_passive: bool
+    is_dry_run: bool
+    def __init__(self, *, customer_id: str | None = ..., identifiers: Sequence[Identifier] | None = ..., is_guest: bool | None = ..., occurred_at_ms: int | None = ..., is_passive: bool | None = ..., is_dry_run: bool | None = ...) -> None: ...
+
+class IdentifyResponse(_Message):
+    STATUS_UNSPECIFIED: int
+    STATUS_FOUND: int
+    STATUS_CREATED: int
+    STATUS_SUPPRESSED: int
+    status: int
+    customer_id: str
+    linked: Sequence[str]
+    refusals: Sequence[Refusal]
+    removed_at_ms: int
+    has_identities: bool
+    def __init__(self, *, status: int | None = ..., customer_id: str | None = ..., linked: Sequence[str] | None = ..., refusals: Sequence[Refusal] | None = ..., removed_at_ms: int | None = ..., has_identities: bool | None = ...) -> None: ...
+
+class Refusal(_Message):
+    kind: str
+    value: str
+    reason: str
+    customer_id: str
+    holder_id: str
+    at_ms: int
+    def __init__(self, *, kind: str | None = ..., value: str | None = ..., reason: str | None = ..., customer_id: str | None = ..., holder_id: str | None = ..., at_ms: int | None = ...) -> None: ...
+
+class LinkRequest(_Message):
+    customer_id: str
+    other_id: str
+    evidence: str
+    def __init__(self, *, customer_id: str | None = ..., other_id: str | None = ..., evidence: str | None = ...) -> None: ...
+
+class LinkResponse(_Message):
+    is_changed: bool
+    person_id: str
+    shared_orders: Sequence[str]
+    remaining_path: Sequence[str]
+    def __init__(self, *, is_changed: bool | None = ..., person_id: str | None = ..., shared_orders: Sequence[str] | None = ..., remaining_path: Sequence[str] | None = ...) -> None: ...
+
+class GetPersonRequest(_Message):
+    customer_id: str
+    identifier: Identifier
+    aggregate_type: str
+    def __init__(self, *, customer_id: str | None = ..., identifier: Identifier | None = ..., aggregate_type: str | None = ...) -> None: ...
+
+class GetPersonResponse(_Message):
+    person_id: str
+    customers: Sequence[PersonCustomer]
+    links: Sequence[PersonLink]
+    conflicts: Sequence[str]
+    state: bytes
+    state_version: int
+    def __init__(self, *, person_id: str | None = ..., customers: Sequence[PersonCustomer] | None = ..., links: Sequence[PersonLink] | None = ..., conflicts: Sequence[str] | None = ..., state: bytes | None = ..., state_version: int | None = ...) -> None: ...
+
+class PersonCustomer(_Message):
+    KIND_UNSPECIFIED: int
+    KIND_ACCOUNT: int
+    KIND_GUEST: int
+    KIND_ANONYMOUS: int
+    customer_id: str
+    kind: int
+    identifiers: Sequence[Identifier]
+    state: bytes
+    def __init__(self, *, customer_id: str | None = ..., kind: int | None = ..., identifiers: Sequence[Identifier] | None = ..., state: bytes | None = ...) -> None: ...
+
+class PersonLink(_Message):
+    customer_id: str
+    other_id: str
+    actor: str
+    at_ms: int
+    by: str
+    evidence: str
+    def __init__(self, *, customer_id: str | None = ..., other_id: str | None = ..., actor: str | None = ..., at_ms: int | None = ..., by: str | None = ..., evidence: str | None = ...) -> None: ...
+
+class ChangeIdentifierRequest(_Message):
+    ACTION_UNSPECIFIED: int
+    ACTION_RELEASE: int
+    ACTION_BLOCK: int
+    ACTION_UNBLOCK: int
+    action: int
+    identifier: Identifier
+    def __init__(self, *, action: int | None = ..., identifier: Identifier | None = ...) -> None: ...
+
+class ChangeIdentifierResponse(_Message):
+    released_from: str
+    def __init__(self, *, released_from: str | None = ...) -> None: ...
+
+class ListRefusalsRequest(_Message):
+    def __init__(self) -> None: ...
+
+class ListRefusalsResponse(_Message):
+    refusals: Sequence[Refusal]
+    def __init__(self, *, refusals: Sequence[Refusal] | None = ...) -> None: ...
+
+class RemovePersonRequest(_Message):
+    customer_id: str
+    expected_customer_ids: Sequence[str]
+    expected_identifiers: int
+    def __init__(self, *, customer_id: str | None = ..., expected_customer_ids: Sequence[str] | None = ..., expected_identifiers: int | None = ...) -> None: ...
+
+class RemovePersonResponse(_Message):
+    customer_ids: Sequence[str]
+    claim_ids: Sequence[str]
+    removed_streams: int
+    removed_values: int
+    def __init__(self, *, customer_ids: Sequence[str] | None = ..., claim_ids: Sequence[str] | None = ..., removed_streams: int | None = ..., removed_values: int | None = ...) -> None: ...

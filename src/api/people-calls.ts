@@ -1,0 +1,134 @@
+/** The rows of the table for identifiers, links and persons. */
+import { explainCodec } from '../codec/wire/explain.js';
+import {
+  changeIdentifierCodec,
+  getPersonCodec,
+  identifyCodec,
+  linkCodec,
+  listRefusalsCodec,
+  removePersonCodec,
+} from '../codec/wire/people.js';
+import { readCodec } from '../codec/wire/read.js';
+import { ALL } from '../core/access/account.js';
+import { type Caller, CUSTOMER } from '../core/access/caller.js';
+import type { LinkRequest, LinkResult, Person, PersonRequest } from '../core/people.js';
+import { call, type Filter } from './call.js';
+import { maskBatches, maskExplanation, maskPerson } from './masks.js';
+
+/** Roughly the size of one customer or link in an answer. */
+const PART_BYTES = 200;
+
+const needToAppend = (caller: Caller) => caller.need('append', CUSTOMER);
+
+/** A search by an identifier tells whether somebody has it, as a search in an index does. */
+function needToSearch(caller: Caller, kind: string): void {
+  if (!caller.seesAllOf(CUSTOMER)) caller.need('indexes', kind);
+}
+
+/** Identifiers and evidence are personal data of the aggregate `customer`. The read log gets every customer that was read. */
+const filterPerson: Filter<PersonRequest, Person | Promise<Person>> =
+  (getPerson, access) => async (request, context) => {
+    const person = await getPerson(request, context);
+    const customerIds = person.customers.map(({ customerId }) => customerId);
+    access.logRead(context.principal, ['person', { customerIds, aggregate: request.aggregateType }]);
+    if (access.callerOf(context.principal)?.seesAllOf(CUSTOMER) !== false) return person;
+    return {
+      ...person,
+      customers: person.customers.map((customer) => ({
+        ...customer,
+        identifiers: customer.identifiers.map(({ kind }) => ({ kind, value: '' })),
+      })),
+      links: person.links.map((link) => ({ ...link, evidence: '' })),
+    };
+  };
+
+/** The ids of orders come from events, which the caller may lack the right to read. */
+const filterLink: Filter<LinkRequest, Promise<LinkResult>> = (link, access) => async (request, context) => {
+  const result = await link(request, context);
+  return access.callerOf(context.principal)?.seesAllOf(CUSTOMER) === false
+    ? { ...result, sharedOrders: [] }
+    : result;
+};
+
+export const PEOPLE_CALLS = {
+  identify: call({
+    kind: 'command',
+    codec: identifyCodec,
+    route: 'any_node',
+    right(caller, { isDryRun, identifiers }) {
+      needToAppend(caller);
+      if (isDryRun && caller.rights.masked) for (const { kind } of identifiers) needToSearch(caller, kind);
+    },
+    exchangeField: 13,
+  }),
+
+  link: call({
+    kind: 'command',
+    codec: linkCodec,
+    route: 'any_node',
+    right: needToAppend,
+    filter: filterLink,
+  }),
+
+  unlink: call({ kind: 'command', codec: linkCodec, route: 'any_node', right: needToAppend }),
+
+  getPerson: call({
+    kind: 'lookup',
+    codec: getPersonCodec,
+    route: 'any_node',
+    right(caller, { who, aggregateType }) {
+      caller.need('read', aggregateType);
+      if (typeof who !== 'string') needToSearch(caller, who.kind);
+    },
+    filter: filterPerson,
+    mask: maskPerson,
+    exchangeField: 14,
+    answerBytes: ({ state, customers }) =>
+      customers.reduce((sum, customer) => sum + customer.state.length + 2 * PART_BYTES, state.length),
+  }),
+
+  readPerson: call({
+    kind: 'scan',
+    codec: readCodec,
+    route: 'any_node',
+    right: (caller, { aggregateType }) => caller.need('read', aggregateType),
+    logAs: ({ customerId, aggregateType: aggregate }) => ['readPerson', { customerId, aggregate }],
+    mask: maskBatches,
+  }),
+
+  explainPerson: call({
+    kind: 'report',
+    codec: explainCodec,
+    route: 'any_node',
+    right: (caller, { aggregateType }) => caller.need('read', aggregateType),
+    logAs: ({ customerId, aggregateType: aggregate }) => ['explainPerson', { customerId, aggregate }],
+    mask: maskExplanation,
+  }),
+
+  changeIdentifier: call({
+    kind: 'command',
+    codec: changeIdentifierCodec,
+    route: 'any_node',
+    right(caller, { identifier }) {
+      needToAppend(caller);
+      needToSearch(caller, identifier.kind);
+    },
+  }),
+
+  listRefusals: call({
+    kind: 'subscription',
+    codec: listRefusalsCodec,
+    route: 'any_node',
+    right(caller) {
+      if (!caller.seesAllOf(CUSTOMER)) throw caller.lacks(`--read ${CUSTOMER} --unmasked`);
+    },
+    logAs: () => ['listRefusals', {}],
+  }),
+
+  removePerson: call({
+    kind: 'command',
+    codec: removePersonCodec,
+    route: 'any_node',
+    right: (caller) => caller.need('remove', ALL),
+  }),
+};

@@ -1,0 +1,310 @@
+import { CUSTOMER_STORE_SERVICE } from '../../api/customer-store-service.js';
+import type { Method } from '../../codec/method.js';
+import { RingfoldError } from '../../core/errors.js';
+import { checkCustomerId } from '../../core/names.js';
+import type * as domain from '../../core/people.js';
+import {
+  checkArray,
+  checkedArguments,
+  checkOptionNames,
+  checkText,
+  invalid,
+  shown,
+  timeMs,
+} from '../check-arguments.js';
+import type {
+  Identified,
+  IdentifierControl,
+  Identifiers,
+  IdentifyOptions,
+  Linked,
+  LinkOptions,
+  ListedRefusal,
+  Person,
+  PersonOptions,
+  PersonReadOptions,
+  Persons,
+  Unlinked,
+} from '../people-types.js';
+import { type CallBounds, callBounds } from '../transport/call-bounds.js';
+import type { ClusterConnections } from '../transport/cluster-connections.js';
+import { callAt, callOwner } from '../transport/owner-calls.js';
+import type { ResponseStream } from '../transport/response-stream.js';
+import { withRetries } from '../transport/retry.js';
+import { StreamBreaks } from '../transport/stream-breaks.js';
+import { unlessSilent } from '../transport/unless-silent.js';
+import type { CallOptions, RecordedEvent } from '../types.js';
+import { aggregateType } from './append-request.js';
+import { explainRequest } from './explain.js';
+import { parsedJson } from './json-bytes.js';
+import { readRequest } from './lookup-request.js';
+import { CALL_OPTIONS, checkRequest } from './prepared-call.js';
+import { callRemoval } from './removal.js';
+import { recordedEvent } from './results.js';
+
+const CALLS = CUSTOMER_STORE_SERVICE;
+const IDENTIFY_OPTIONS = [...CALL_OPTIONS, 'guest', 'occurredAt', 'passive', 'dryRun'];
+const LINK_OPTIONS = [...CALL_OPTIONS, 'evidence'];
+const PERSON_OPTIONS = [...CALL_OPTIONS, 'aggregate'];
+const READ_OPTIONS = [...PERSON_OPTIONS, 'direction', 'limit', 'asStored'];
+
+/**
+ * Implements `PeopleCalls`. Any node answers these calls. Each goes to the owner of the customer that it names, which
+ * needs no other node for a person with one customer.
+ */
+export class PeopleClient implements Persons, IdentifierControl {
+  private readonly nodes: ClusterConnections;
+  private readonly deadlineMs: number;
+  private readonly onRemoval: (customerId: string) => void;
+
+  /** @param onRemoval is called for each customer that a removal may have removed */
+  constructor(nodes: ClusterConnections, deadlineMs: number, onRemoval: (customerId: string) => void) {
+    this.nodes = nodes;
+    this.deadlineMs = deadlineMs;
+    this.onRemoval = onRemoval;
+  }
+
+  async identify(ids: Identifiers, options: IdentifyOptions = {}): Promise<Identified> {
+    let routingKey = '';
+    const checked = checkRequest(options, IDENTIFY_OPTIONS, this.deadlineMs, () => {
+      const given = identifiersOf(ids);
+      const customerId = given.find(({ kind }) => kind === 'customerId')?.value;
+      routingKey = customerId ?? given[0]?.value ?? '';
+      const { guest: isGuest, passive: isPassive, dryRun: isDryRun, occurredAt } = options;
+      return CALLS.identify.requestSerialize({
+        ...{ customerId, isGuest, isPassive, isDryRun },
+        identifiers: given.filter(({ kind }) => kind !== 'customerId'),
+        occurredAtMs: occurredAt === undefined ? undefined : timeMs(occurredAt, 'occurredAt'),
+      });
+    });
+    return await callOwner(this.nodes, routingKey, 'identify', checked, ({ removedAtMs, ...result }) => ({
+      ...result,
+      ...(removedAtMs > 0 && { removedAt: new Date(removedAtMs) }),
+    }));
+  }
+
+  async link(customerId: string, otherId: string, options: LinkOptions = {}): Promise<Linked> {
+    const { isChanged, personId, sharedOrders } = await this.ask(
+      CALLS.link,
+      customerId,
+      options,
+      LINK_OPTIONS,
+      () => linkRequest(customerId, otherId, options),
+    );
+    return { changed: isChanged, personId, sharedOrders };
+  }
+
+  async unlink(customerId: string, otherId: string, options: LinkOptions = {}): Promise<Unlinked> {
+    const { isChanged, remainingPath } = await this.ask(CALLS.unlink, customerId, options, LINK_OPTIONS, () =>
+      linkRequest(customerId, otherId, options),
+    );
+    return { changed: isChanged, remainingPath };
+  }
+
+  async person<State>(
+    given: string | Identifiers,
+    options: PersonOptions = {},
+  ): Promise<Person<State> | undefined> {
+    const who = checkedArguments(() => whoOf(given));
+    const checked = checkRequest(options, PERSON_OPTIONS, this.deadlineMs, () =>
+      CALLS.getPerson.requestSerialize({ who, aggregateType: aggregateType(options.aggregate) }),
+    );
+    return await callOwner(
+      this.nodes,
+      typeof who === 'string' ? who : who.value,
+      'getPerson',
+      checked,
+      publicPerson<State>,
+    );
+  }
+
+  async *read(customerId: string, options: PersonReadOptions = {}): AsyncIterable<RecordedEvent> {
+    const batches = this.stream(CALLS.readPerson, options, READ_OPTIONS, () =>
+      readRequest(customerId, options),
+    );
+    for await (const { events } of batches) yield* events.map(recordedEvent);
+  }
+
+  async explain<Value>(
+    customerId: string,
+    path: string | readonly (string | number)[],
+    options: PersonOptions = {},
+  ) {
+    const { value, events } = await this.ask(CALLS.explainPerson, customerId, options, PERSON_OPTIONS, () =>
+      explainRequest(customerId, path, options),
+    );
+    return {
+      value: value.length === 0 ? undefined : (parsedJson(value, 'a value') as Value),
+      events: events.map(recordedEvent),
+    };
+  }
+
+  async remove(
+    person: Pick<Person, 'id' | 'customers'>,
+    options: CallOptions = {},
+  ): Promise<domain.RemovePersonResult> {
+    const { nodes } = this;
+    const { request, bounds } = checkRequest(options, CALL_OPTIONS, this.deadlineMs, () => {
+      checkArray(person?.customers, "the person's customers");
+      return CALLS.removePerson.requestSerialize({
+        customerId: checkedId(person.id),
+        expectedCustomerIds: person.customers.map(({ customerId }) => customerId),
+        expectedIdentifiers: person.customers.reduce((sum, { identifiers }) => sum + identifiers.length, 0),
+      });
+    });
+    await withRetries(nodes, bounds, () => nodes.checkConnection(person.id, bounds));
+    try {
+      return await callRemoval(nodes, bounds, () =>
+        callAt(nodes, nodes.routeTo(person.id).connection, CALLS.removePerson, request, bounds),
+      );
+    } finally {
+      for (const { customerId } of person.customers) this.onRemoval(customerId);
+    }
+  }
+
+  release(identifier: Identifiers, options?: CallOptions): Promise<string | undefined> {
+    return this.change('release', identifier, options);
+  }
+
+  block(identifier: Identifiers, options?: CallOptions): Promise<string | undefined> {
+    return this.change('block', identifier, options);
+  }
+
+  async unblock(identifier: Identifiers, options?: CallOptions): Promise<void> {
+    await this.change('unblock', identifier, options);
+  }
+
+  async *review(options: CallOptions = {}): AsyncIterable<ListedRefusal> {
+    for await (const refusals of this.stream(CALLS.listRefusals, options, CALL_OPTIONS, () => ({})))
+      for (const { customerId, holderId, atMs, ...refusal } of refusals)
+        yield {
+          ...refusal,
+          ...(customerId && { customerId }),
+          ...(holderId && { holderId }),
+          at: new Date(atMs),
+        };
+  }
+
+  private async change(
+    action: domain.IdentifierChange['action'],
+    identifier: Identifiers,
+    options: CallOptions = {},
+  ) {
+    const request = () => ({ action, identifier: oneIdentifier(identifier) });
+    return (
+      (await this.ask(CALLS.changeIdentifier, '', options, CALL_OPTIONS, request)).releasedFrom || undefined
+    );
+  }
+
+  private async ask<Request, Response>(
+    method: Method<Request, Request, Response>,
+    routingKey: string,
+    options: CallOptions,
+    known: readonly string[],
+    requestOf: () => Request,
+  ): Promise<Response> {
+    const { nodes } = this;
+    const { request, bounds } = checkRequest(options, known, this.deadlineMs, () =>
+      method.requestSerialize(requestOf()),
+    );
+    return await withRetries(nodes, bounds, () =>
+      callAt(nodes, nodes.routeTo(routingKey).connection, method, request, bounds),
+    );
+  }
+
+  /** These streams have no position to resume from, so they are repeated only before their first answer. */
+  private async *stream<Request, Response>(
+    method: Method<Request, Request, Response>,
+    options: CallOptions,
+    known: readonly string[],
+    requestOf: () => Request,
+  ): AsyncIterable<Response> {
+    const { nodes, deadlineMs } = this;
+    const [request, bounds] = checkedArguments((): [Buffer, CallBounds] => {
+      checkOptionNames(options, known);
+      return [method.requestSerialize(requestOf()), callBounds(options, Number.POSITIVE_INFINITY)];
+    });
+    const breaks = new StreamBreaks(nodes, bounds);
+    for (let hasBegun = false; ; ) {
+      const connection = nodes.any();
+      try {
+        const responses: ResponseStream<Response> = connection.serverStream(method, request, bounds);
+        for await (const response of unlessSilent(responses, connection.address, () => deadlineMs)) {
+          hasBegun = true;
+          yield response;
+        }
+        return;
+      } catch (thrown) {
+        const error = RingfoldError.from(thrown);
+        nodes.recordFailure(connection, error);
+        if (hasBegun) throw error;
+        await breaks.wait(error, deadlineMs);
+      }
+    }
+  }
+}
+
+function checkedId(customerId: string): string {
+  checkText(customerId, 'the customer id');
+  checkCustomerId(customerId);
+  return customerId;
+}
+
+function linkRequest(
+  customerId: string,
+  otherId: string,
+  { evidence = '' }: LinkOptions,
+): domain.LinkRequest {
+  checkText(evidence, 'evidence');
+  return { customerId: checkedId(customerId), otherId: checkedId(otherId), evidence };
+}
+
+function identifiersOf(ids: Identifiers): domain.Identifier[] {
+  if (typeof ids !== 'object' || ids === null || Array.isArray(ids))
+    throw invalid(`expected identifiers like { email: 'ana@example.com' }, not ${shown(ids)}`);
+  return Object.entries(ids).flatMap(([kind, value]) => {
+    if (value === undefined || value === null || value === '') return [];
+    checkText(value, kind);
+    if (kind === 'customerId') checkCustomerId(value);
+    return { kind, value };
+  });
+}
+
+function oneIdentifier(ids: Identifiers): domain.Identifier {
+  const identifiers = identifiersOf(ids);
+  if (identifiers.length === 1) return identifiers[0]!;
+  throw invalid(`expected one identifier like { email: 'ana@example.com' }, but got ${identifiers.length}`);
+}
+
+function whoOf(who: string | Identifiers): domain.PersonRequest['who'] {
+  if (typeof who === 'string') return checkedId(who);
+  const identifier = oneIdentifier(who);
+  return identifier.kind === 'customerId' ? identifier.value : identifier;
+}
+
+function publicPerson<State>({
+  personId,
+  state,
+  customers,
+  links,
+  conflicts,
+}: domain.Person): Person<State> | undefined {
+  if (personId === '') return undefined;
+  return {
+    id: personId,
+    state: state.length === 0 ? undefined : (parsedJson(state, 'a state') as State),
+    customers: customers.map(({ customerId, kind, identifiers, state: own }) =>
+      own.length === 0
+        ? { customerId, kind, identifiers }
+        : { customerId, kind, identifiers, state: parsedJson(own, 'a state') as State },
+    ),
+    links: links.map(({ customerId, otherId, atMs, actor, by, evidence }) => ({
+      customerIds: [customerId, otherId],
+      linkedAt: new Date(atMs),
+      ...(actor && { actor }),
+      ...(by && { by }),
+      ...(evidence && { evidence }),
+    })),
+    conflicts,
+  };
+}

@@ -1,0 +1,169 @@
+/** Identifiers, links and persons in the client. docs/guides/people.md introduces them. */
+import type { CustomerKind, Refusal, RefusalReason, RemovePersonResult } from '../core/people.js';
+import type { CallOptions, Explanation, RecordedEvent } from './call-types.js';
+
+export type { CustomerKind, Refusal, RefusalReason, RemovePersonResult };
+
+/** Identifiers by their kind. Absent, null and empty ones are ignored. */
+export interface Identifiers {
+  email?: string | null | undefined;
+  phone?: string | null | undefined;
+  /** The id of a device or browser. */
+  anonymous?: string | null | undefined;
+  /** A kind of your own, in lower case, names an account in another system: `{ shopify: '7001' }`. */
+  [kind: string]: string | null | undefined;
+}
+
+export interface IdentifyOptions extends CallOptions {
+  /** `customerId` is no account, because it was made from an email address or a phone number. */
+  guest?: boolean;
+  /** When the data that you are about to store occurred. Default: now. */
+  occurredAt?: Date | string;
+  /** The data is neither an order nor a registration, so it does not let a removed person begin anew. */
+  passive?: boolean;
+  /** Stores and links nothing. A customer that would get an id from Ringfold has an empty one. */
+  dryRun?: boolean;
+}
+
+export interface Identified {
+  /** With `suppressed`, the data belongs to a removed person: do not store it. */
+  status: 'found' | 'created' | 'suppressed';
+  /** The customer to store the data under. Empty if suppressed. */
+  customerId: string;
+  /** The customers that this call has linked to it. */
+  linked: readonly string[];
+  /** The identifiers that a guard has refused. */
+  refusals: readonly Refusal[];
+  /** The person was removed at this time. Do not store older or undated data. */
+  removedAt?: Date;
+  /** False after a dry run on a cluster that has never had an identifier, nor removed a person. */
+  hasIdentities: boolean;
+}
+
+export interface LinkOptions extends CallOptions {
+  /** Your reason, such as the number of a support ticket. It is stored with the link. */
+  evidence?: string;
+}
+
+export interface Linked {
+  /** False if the link was already there. A retry by the client may also report that. */
+  changed: boolean;
+  personId: string;
+  /** The orders that both sides have. The person's state counts them once. */
+  sharedOrders: readonly string[];
+}
+
+export interface Unlinked {
+  /** False if there was no such link. A retry by the client may also report that. */
+  changed: boolean;
+  /** A chain of other links that still joins the two, as customer ids. Empty if they are two persons now. */
+  remainingPath: readonly string[];
+}
+
+export interface PersonOptions extends CallOptions {
+  /** Default: `customer`. */
+  aggregate?: string;
+}
+
+export interface Person<State = unknown> {
+  /** The id of its oldest known customer. It changes when an older one is linked. */
+  id: string;
+  /** The fold over the events of all its customers. Undefined if there are none, or the aggregate is not merged. */
+  state: State | undefined;
+  /** Known customers first, each group by age. */
+  customers: PersonCustomer<State>[];
+  links: PersonLink[];
+  /** Guards that concurrent links have passed. Normally empty. */
+  conflicts: readonly string[];
+}
+
+export interface PersonCustomer<State = unknown> {
+  customerId: string;
+  kind: CustomerKind;
+  /** Values are in their normal form, and empty for an account that may not see them. */
+  identifiers: readonly { kind: string; value: string }[];
+  /** The customer's own state, if the aggregate is not merged. */
+  state?: State;
+}
+
+export interface PersonLink {
+  customerIds: [string, string];
+  linkedAt: Date;
+  /** The account that made it. Absent if access control was off. */
+  actor?: string;
+  /** The kind of identifier by which `identify` made it. Absent for a link by `link`. */
+  by?: string;
+  evidence?: string;
+}
+
+export interface PersonReadOptions extends PersonOptions {
+  direction?: 'forwards' | 'backwards';
+  limit?: number;
+  /** Events as they were appended, instead of in their newest shape. */
+  asStored?: boolean;
+}
+
+export interface ListedRefusal extends Refusal {
+  /** The customer that gave the identifier. Absent for an entry of the block list. */
+  customerId?: string;
+  /** The customer that has the identifier, or that the device is linked to. */
+  holderId?: string;
+  at: Date;
+}
+
+export interface PeopleCalls {
+  /**
+   * Finds or creates the customer that these ids name, and links what they prove to be one person:
+   * `identify({ customerId: 'u-17', email, anonymous })`. It is safe to repeat.
+   * @throws INVALID_ARGUMENT if every id is junk or blocked
+   */
+  identify(
+    ids: Identifiers & { customerId?: string | null | undefined },
+    options?: IdentifyOptions,
+  ): Promise<Identified>;
+  /**
+   * States that two customers are one person. No event moves.
+   * @throws INVALID_ARGUMENT for an unknown customer, CUSTOMER_REMOVED, REQUEST_TOO_LARGE past a limit
+   */
+  link(customerId: string, otherId: string, options?: LinkOptions): Promise<Linked>;
+  /** Takes a link back. `identify` does not make it again. */
+  unlink(customerId: string, otherId: string, options?: LinkOptions): Promise<Unlinked>;
+  /** Looks a person up by any of its customer ids, or by one identifier: `person({ email })`. Undefined: nobody. */
+  person<State = unknown>(
+    who: string | Identifiers,
+    options?: PersonOptions,
+  ): Promise<Person<State> | undefined>;
+  /** A person's events and explanations, and its removal. */
+  readonly persons: Persons;
+  /** Releasing and blocking identifiers, and what the guards have refused. */
+  readonly identifiers: IdentifierControl;
+}
+
+export interface Persons {
+  /** The events of all linked customers in order of occurrence, copies included. */
+  read(customerId: string, options?: PersonReadOptions): AsyncIterable<RecordedEvent>;
+  /** As `Client.explain`, for the person's state. */
+  explain<Value = unknown>(
+    customerId: string,
+    path: string | readonly (string | number)[],
+    options?: PersonOptions,
+  ): Promise<Omit<Explanation<Value>, 'revision'>>;
+  /**
+   * Removes all customers and identifiers of a person permanently, and keeps its older data out from now on. After a
+   * failure, look the person up by its `id` and remove what is left.
+   * @param person as `person` has returned it
+   * @throws REVISION_CONFLICT if the person has changed since, or is in conflict
+   */
+  remove(person: Pick<Person, 'id' | 'customers'>, options?: CallOptions): Promise<RemovePersonResult>;
+}
+
+/** Each method takes one identifier, such as `{ email }`. */
+export interface IdentifierControl {
+  /** Frees an identifier, and returns the customer that had it. Links stay. */
+  release(identifier: Identifiers, options?: CallOptions): Promise<string | undefined>;
+  /** As `release`, and `identify` ignores the identifier from now on. `{ customer: id }` blocks a customer id. */
+  block(identifier: Identifiers, options?: CallOptions): Promise<string | undefined>;
+  unblock(identifier: Identifiers, options?: CallOptions): Promise<void>;
+  /** The refusals that still stand, and the block list. It scans the whole cluster. */
+  review(options?: CallOptions): AsyncIterable<ListedRefusal>;
+}

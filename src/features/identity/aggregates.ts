@@ -1,0 +1,165 @@
+/** The reserved streams that hold identifiers and links. docs/internals/decisions/0043-links-have-two-halves.md explains them. */
+import { z } from 'zod';
+import { defineReserved } from '../../core/model/define-aggregate.js';
+import { type CustomerKind, type Identifier, REFUSAL_REASONS, type Refusal } from '../../core/people.js';
+import { IDENTITY_LIMITS } from './limits.js';
+
+const identifier = { kind: z.string(), value: z.string() };
+const beginning = z.strictObject({
+  kind: z.enum(['account', 'guest', 'anonymous']),
+  sinceMs: z.number(),
+  removedAtMs: z.number(),
+  isIdentified: z.boolean(),
+});
+const linkHalf = z.strictObject({
+  customerId: z.string(),
+  isAnonymous: z.boolean(),
+  atMs: z.number(),
+  actor: z.string(),
+  by: z.string(),
+  evidence: z.string(),
+});
+
+export type Beginning = z.output<typeof beginning>;
+/** One customer's side of a link. The link exists only while the other customer has its half too. */
+export type LinkHalf = z.output<typeof linkHalf>;
+
+export interface IdentityState {
+  readonly kind: CustomerKind;
+  /** When the customer was first seen. The oldest known customer gives a person its id. */
+  readonly sinceMs: number;
+  /** The customer began anew after a removal at this time. 0: it did not. */
+  readonly removedAtMs: number;
+  /** `identify` has named the customer, so it exists even without events. */
+  readonly isIdentified: boolean;
+  readonly identifiers: readonly (Identifier & { readonly claimId: string })[];
+  readonly links: readonly LinkHalf[];
+  /** Customers that were unlinked from this one. `identify` does not join them again. */
+  readonly apart: readonly string[];
+  readonly refusals: readonly Refusal[];
+}
+
+const NO_IDENTITY: IdentityState = {
+  ...{ kind: 'account', sinceMs: 0, removedAtMs: 0, isIdentified: false },
+  ...{ identifiers: [], links: [], apart: [], refusals: [] },
+};
+
+/** In a customer: its identifiers, and its halves of links. */
+export const identity = defineReserved({
+  type: 'identity',
+  stateVersion: 1,
+  initial: NO_IDENTITY,
+  events: {
+    began: {
+      schema: beginning,
+      fold: (state, { data }) => ({
+        ...state,
+        ...(state.sinceMs === 0 && { kind: data.kind, sinceMs: data.sinceMs }),
+        removedAtMs: Math.max(state.removedAtMs, data.removedAtMs),
+        isIdentified: state.isIdentified || data.isIdentified,
+      }),
+    },
+    'identifier-added': {
+      schema: z.strictObject({ ...identifier, claimId: z.string() }),
+      fold: (state, { data }) => ({
+        ...state,
+        identifiers: [
+          ...state.identifiers.filter((one) => one.kind !== data.kind || one.value !== data.value),
+          data,
+        ],
+      }),
+    },
+    'identifier-released': {
+      schema: z.strictObject({ claimId: z.string() }),
+      fold: (state, { data }) => ({
+        ...state,
+        identifiers: state.identifiers.filter(({ claimId }) => claimId !== data.claimId),
+      }),
+    },
+    linked: {
+      schema: linkHalf,
+      fold: (state, { data }) => ({
+        ...state,
+        links: [...without(state.links, data.customerId), data],
+        apart: data.by === '' ? state.apart.filter((id) => id !== data.customerId) : state.apart,
+      }),
+    },
+    unlinked: {
+      schema: z.strictObject({ customerId: z.string(), evidence: z.string() }),
+      fold: (state, { data: { customerId } }) => ({
+        ...state,
+        links: without(state.links, customerId),
+        apart: [...state.apart.filter((id) => id !== customerId), customerId].slice(
+          -IDENTITY_LIMITS.keptApartMax,
+        ),
+      }),
+    },
+    /** The link was never completed, lost a race, or led to a removed customer. */
+    'link-dropped': {
+      schema: z.strictObject({ customerId: z.string() }),
+      fold: (state, { data }) => ({ ...state, links: without(state.links, data.customerId) }),
+    },
+    refused: {
+      schema: z.strictObject({ ...identifier, reason: z.enum(REFUSAL_REASONS) }),
+      fold: (state, { data }) => ({ ...state, refusals: [...state.refusals, data] }),
+    },
+  },
+});
+
+function without(links: readonly LinkHalf[], customerId: string): LinkHalf[] {
+  return links.filter((link) => link.customerId !== customerId);
+}
+
+const claimed = z.strictObject({
+  customerId: z.string(),
+  /** The append id under which the customer's stream gets the identifier. */
+  claimId: z.string(),
+  /** Present if the claim creates the customer. */
+  beginning: beginning.optional(),
+});
+
+export type Claim = z.output<typeof claimed>;
+
+/** In an identifier's hidden customer: whom it belongs to. The stream has one event, and a release removes it. */
+export const claim = defineReserved({
+  type: 'claim',
+  stateVersion: 1,
+  initial: { customerId: '', claimId: '' } as Claim,
+  events: { claimed: { schema: claimed, fold: (_, { data }) => data } },
+});
+
+export interface Rule {
+  /** When its person was removed. 0: never. */
+  readonly removedAtMs: number;
+  readonly isBlocked: boolean;
+}
+
+export const NO_RULE: Rule = { removedAtMs: 0, isBlocked: false };
+
+/** In an identifier's hidden customer: what may not be done with it. It outlives the claim. */
+export const rule = defineReserved({
+  type: 'rule',
+  stateVersion: 1,
+  initial: NO_RULE,
+  events: {
+    suppressed: {
+      schema: z.strictObject({ atMs: z.number() }),
+      fold: (state, { data }) => ({ ...state, removedAtMs: Math.max(state.removedAtMs, data.atMs) }),
+    },
+    blocked: { schema: z.strictObject(identifier), fold: (state) => ({ ...state, isBlocked: true }) },
+    unblocked: { schema: z.strictObject({}), fold: (state) => ({ ...state, isBlocked: false }) },
+  },
+});
+
+/** The keys of the digests that name hidden customers. An import of another cluster's export adds that cluster's key. */
+export const digestKeys = defineReserved({
+  type: 'digest-keys',
+  stateVersion: 1,
+  initial: { keys: [] as readonly string[] },
+  events: {
+    'key-added': {
+      schema: z.strictObject({ key: z.string() }),
+      fold: ({ keys }, { data }) => ({ keys: [...new Set([...keys, data.key])] }),
+    },
+  },
+});

@@ -1,0 +1,175 @@
+import type { CallContext } from '../../core/customer-store.js';
+import type { Identifier } from '../../core/people.js';
+import { uuidBytes, uuidText } from '../../lib/uuid.js';
+import type { Random } from '../../ports/random.js';
+import {
+  ANY,
+  type OwnStreams,
+  type Revised,
+  STREAM_EXISTS,
+  unchanged,
+  untilDecided,
+} from '../own-streams.js';
+import { type Beginning, type Claim, claim, identity, NO_RULE, type Rule, rule } from './aggregates.js';
+import type { HiddenIds } from './hidden-ids.js';
+import type { Member, Members } from './members.js';
+
+/** The customer to give a free identifier to. With `beginning`, the claim creates it. */
+export type Claimant = { customerId: string; beginning?: Beginning };
+
+interface StoredClaim extends Revised<Claim> {
+  readonly hiddenId: string;
+}
+
+/**
+ * Decides whom an identifier belongs to. It belongs to a customer while its claim names the customer and the customer's
+ * stream has that claim. So removing a customer frees its identifiers at once. Identifiers are in their normal form, and
+ * the keys of `HiddenIds` are loaded.
+ */
+export class Claims {
+  private readonly streams: OwnStreams;
+  private readonly hiddenIds: HiddenIds;
+  private readonly members: Members;
+  private readonly random: Random;
+
+  constructor(streams: OwnStreams, hiddenIds: HiddenIds, members: Members, random: Random) {
+    this.streams = streams;
+    this.hiddenIds = hiddenIds;
+    this.members = members;
+    this.random = random;
+  }
+
+  /** Only reads, so an unfinished claim does not count. */
+  async holder(identifier: Identifier, context: CallContext): Promise<Member | undefined> {
+    const stored = await this.first(identifier, context);
+    return stored && (await this.holderOf(stored.state, context));
+  }
+
+  /** Returns the identifier's holder, which is the claimant if the identifier was free. */
+  take(identifier: Identifier, claimant: Claimant, context: CallContext): Promise<Member> {
+    return untilDecided('the identifier', async () => {
+      const stored =
+        (await this.first(identifier, context)) ?? (await this.stake(identifier, claimant, context));
+      if (stored === undefined) return undefined;
+      const holder =
+        (await this.holderOf(stored.state, context)) ??
+        (await this.complete(identifier, stored.state, context));
+      if (holder === undefined) await this.streams.remove(stored.hiddenId, claim, stored.revision, context);
+      return holder;
+    });
+  }
+
+  /** Claims what the customer's stream has and no claim backs, as after an import of this customer alone. */
+  async restore(member: Member, context: CallContext): Promise<void> {
+    for (const { claimId, ...identifier } of member.identifiers) {
+      const holder = await this.take(identifier, { customerId: member.customerId }, context);
+      if (holder.customerId !== member.customerId) await this.releaseAt(member.customerId, claimId, context);
+    }
+  }
+
+  /** Frees an identifier. Returns the customer that had it. */
+  async release(identifier: Identifier, context: CallContext): Promise<string | undefined> {
+    let holderId: string | undefined;
+    for (const stored of await this.all(identifier, context)) {
+      // An unfinished claim is finished first, or its caller could still add the identifier after the release.
+      const holder =
+        (await this.holderOf(stored.state, context)) ??
+        (await this.complete(identifier, stored.state, context));
+      if (holder !== undefined) await this.releaseAt(holder.customerId, stored.state.claimId, context);
+      await this.streams.remove(stored.hiddenId, claim, stored.revision, context);
+      holderId ??= holder?.customerId;
+    }
+    return holderId;
+  }
+
+  /** Removes the claims of a customer that is being removed, because they name it. Returns their hidden customers. */
+  async erase({ customerId, identifiers }: Pick<Member, 'customerId' | 'identifiers'>, context: CallContext) {
+    const erased = await Promise.all(
+      identifiers.map(async (identifier) => {
+        for (const { hiddenId, state, revision } of await this.all(identifier, context))
+          if (state.customerId === customerId && state.claimId === identifier.claimId)
+            await this.streams.remove(hiddenId, claim, revision, context);
+        return this.hiddenIds.of(identifier);
+      }),
+    );
+    return erased.flat();
+  }
+
+  async ruleOf(identifier: Identifier, context: CallContext): Promise<Rule> {
+    let { removedAtMs, isBlocked } = NO_RULE;
+    for (const hiddenId of this.hiddenIds.of(identifier)) {
+      const { state } = (await this.streams.get(hiddenId, rule, context)) ?? { state: NO_RULE };
+      removedAtMs = Math.max(removedAtMs, state.removedAtMs);
+      isBlocked ||= state.isBlocked;
+    }
+    return { removedAtMs, isBlocked };
+  }
+
+  async suppress(identifier: Identifier, atMs: number, context: CallContext): Promise<void> {
+    const events = [{ type: 'suppressed', data: { atMs } }] as const;
+    await this.streams.append(this.hiddenIds.of(identifier)[0]!, rule, { events, expected: ANY }, context);
+  }
+
+  async setBlocked(identifier: Identifier, isBlocked: boolean, context: CallContext): Promise<void> {
+    const hiddenIds = this.hiddenIds.of(identifier);
+    const event = isBlocked
+      ? ({ type: 'blocked', data: identifier } as const)
+      : ({ type: 'unblocked', data: {} } as const);
+    for (const hiddenId of isBlocked ? hiddenIds.slice(0, 1) : hiddenIds) {
+      const { state } = (await this.streams.get(hiddenId, rule, context)) ?? { state: NO_RULE };
+      if (state.isBlocked !== isBlocked)
+        await this.streams.append(hiddenId, rule, { events: [event], expected: ANY }, context);
+    }
+  }
+
+  private async first(identifier: Identifier, context: CallContext): Promise<StoredClaim | undefined> {
+    return (await this.all(identifier, context))[0];
+  }
+
+  private async all(identifier: Identifier, context: CallContext): Promise<StoredClaim[]> {
+    const claims: StoredClaim[] = [];
+    for (const hiddenId of this.hiddenIds.of(identifier)) {
+      const found = await this.streams.get(hiddenId, claim, context);
+      if (found !== undefined) claims.push({ hiddenId, state: found.state, revision: found.revision });
+    }
+    return claims;
+  }
+
+  private async holderOf({ customerId, claimId }: Claim, context: CallContext): Promise<Member | undefined> {
+    const member = await this.members.read(customerId, context);
+    return member.identifiers.some((identifier) => identifier.claimId === claimId) ? member : undefined;
+  }
+
+  /** Undefined if another caller was first. */
+  private async stake(identifier: Identifier, claimant: Claimant, context: CallContext) {
+    const hiddenId = this.hiddenIds.of(identifier)[0]!;
+    const state: Claim = { ...claimant, claimId: uuidText(this.random.uuid()) };
+    const change = { events: [{ type: 'claimed', data: state }], expected: unchanged(undefined) } as const;
+    const revision = await this.streams.append(hiddenId, claim, change, context);
+    return revision === undefined ? undefined : { hiddenId, state, revision };
+  }
+
+  /**
+   * Adds the identifier to the claim's customer. Any caller may do that, because the claim's id is the append id. For
+   * the same reason it does nothing after a release or a removal, and the result is then undefined.
+   */
+  private async complete({ kind, value }: Identifier, staked: Claim, context: CallContext) {
+    const { customerId, claimId, beginning } = staked;
+    const added = { type: 'identifier-added', data: { kind, value, claimId } } as const;
+    const change = beginning
+      ? { events: [{ type: 'began', data: inStoredOrder(beginning) } as const, added], expected: ANY }
+      : { events: [added], expected: STREAM_EXISTS };
+    await this.streams.append(customerId, identity, { ...change, appendId: uuidBytes(claimId)! }, context);
+    return await this.holderOf(staked, context);
+  }
+
+  private async releaseAt(customerId: string, claimId: string, context: CallContext): Promise<void> {
+    const events = [{ type: 'identifier-released', data: { claimId } }] as const;
+    await this.streams.append(customerId, identity, { events, expected: STREAM_EXISTS }, context);
+  }
+}
+
+/** A repeated append must have the same bytes, whoever sends it. */
+function inStoredOrder({ kind, sinceMs, removedAtMs, isIdentified }: Beginning): Beginning {
+  return { kind, sinceMs, removedAtMs, isIdentified };
+}

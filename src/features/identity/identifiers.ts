@@ -1,0 +1,80 @@
+/** The kinds of identifiers, their normal forms, and the values that identify nobody. */
+import { RingfoldError } from '../../core/errors.js';
+import { normalEmail, normalPhone, trimmed } from '../../core/model/normal-forms.js';
+import type { Identifier } from '../../core/people.js';
+import { shorten } from '../../lib/shorten.js';
+import { IDENTITY_LIMITS } from './limits.js';
+
+export const ANONYMOUS = 'anonymous';
+/** Customer ids have no claims, but they can be blocked and suppressed under this kind. */
+export const CUSTOMER_ID = 'customer';
+
+/** Lower case only, so that `userId` or `customerID` is refused instead of becoming a kind. */
+const KIND = /^[a-z][a-z0-9_-]{0,31}$/;
+
+/** What programs send when they have no id. */
+const JUNK = new Set([
+  ...[
+    '',
+    '0',
+    '-1',
+    'null',
+    'nil',
+    'none',
+    'undefined',
+    'nan',
+    'n/a',
+    'na',
+    'true',
+    'false',
+    '[object object]',
+  ],
+  ...['anonymous', 'guest', 'unknown', 'not_authenticated', '00000000-0000-0000-0000-000000000000'],
+  ...['id', 'userid', 'user_id', 'anonymousid', 'anonymous_id', 'customerid', 'customer_id', 'email'],
+]);
+/** What clerks type when a form demands an address. */
+const JUNK_EMAIL = /^(?:no-?reply|no-?e?mail|none|null|undefined|unknown)@|^test@test\./;
+const EMAIL = /^[^\s@]+@[^\s@]+$/;
+const PHONE = /^\+?(\d)(?!\1+$)\d{4,}$/;
+
+/** @throws INVALID_ARGUMENT for a malformed kind */
+export function normalized({ kind, value }: Identifier): Identifier {
+  if (!KIND.test(kind)) {
+    const message =
+      `${JSON.stringify(shorten(kind, 40))} is no kind of identifier: use email, phone, anonymous, or up to 32 of ` +
+      "a-z 0-9 _ - for a kind of your own. A customer's id is given as customerId";
+    throw new RingfoldError('INVALID_ARGUMENT', message);
+  }
+  // One character past the limit keeps an overlong value junk, and bounds what is stored for review.
+  const text = value.slice(0, IDENTITY_LIMITS.identifierLengthMax + 1).toWellFormed();
+  if (kind === CUSTOMER_ID || text.length > IDENTITY_LIMITS.identifierLengthMax) return { kind, value: text };
+  if (kind === 'email') return { kind, value: normalEmail(text) };
+  if (kind === 'phone') return { kind, value: normalPhone(text) || trimmed(text) };
+  return { kind, value: trimmed(text).normalize('NFC') };
+}
+
+/** @param identifier in its normal form */
+export function isJunk({ kind, value }: Identifier): boolean {
+  if (value.length > IDENTITY_LIMITS.identifierLengthMax) return true;
+  if (kind === 'email') return !EMAIL.test(value) || JUNK_EMAIL.test(value);
+  if (kind === 'phone') return !PHONE.test(value);
+  return JUNK.has(value.toLowerCase().replace(/^["'\s]+|["'\s]+$/g, ''));
+}
+
+/** A kind of the user's own names an account in another system. People share addresses, numbers and devices. */
+export function isAccountKind(kind: string): boolean {
+  return strengthOf(kind) === 0;
+}
+
+/** Sorts the identifier that proves most to the front. */
+export function byStrength(one: Identifier, other: Identifier): number {
+  return strengthOf(one.kind) - strengthOf(other.kind) || (one.kind < other.kind ? -1 : 1);
+}
+
+function strengthOf(kind: string): number {
+  return ['email', 'phone', ANONYMOUS].indexOf(kind) + 1;
+}
+
+export function isSameIdentifier(one: Identifier, other: Identifier): boolean {
+  return one.kind === other.kind && one.value === other.value;
+}

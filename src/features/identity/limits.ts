@@ -1,0 +1,27 @@
+export const IDENTITY_LIMITS = {
+  /** @limit people Known customers in a person. The link is refused, and `identify` lists that for review. */
+  knownCustomersMax: 100,
+  /** @limit people Anonymous customers in a person. The link is refused, and `identify` lists that for review. */
+  anonymousCustomersMax: 1000,
+  /**
+   * Concurrent links can pass the two limits above, but hardly this one.
+   * @limit people Customers that a call follows links to. `REQUEST_TOO_LARGE`. Unlink some.
+   */
+  walkedCustomersMax: 4000,
+  /** @limit people Identifiers of a customer. Further ones are refused, and listed for review. */
+  identifiersMax: 100,
+  /** @limit people Identifiers in one call of `identify`. `INVALID_ARGUMENT`. */
+  identifiersPerCallMax: 16,
+  /** @limit people Length of an identifier. It is refused as junk. */
+  identifierLengthMax: 320,
+  /** @limit people Length of the evidence for a link. `INVALID_ARGUMENT`. */
+  evidenceLengthMax: 500,
+  /** @limit people Refusals listed for one customer. Further ones are only returned to the caller. */
+  refusalsMax: 100,
+  /** @limit people Unlinked customers that a customer is kept apart from. `identify` may link the oldest one again. */
+  keptApartMax: 2000,
+  /** @limit people Events of one aggregate in a person with several customers. `REQUEST_TOO_LARGE`. Read each customer. */
+  mergedEventsMax: 200_000,
+  /** @limit people Size of those events. `REQUEST_TOO_LARGE`. Read each customer. */
+  mergedBytesMax: 48 * 1024 * 1024,
+} as const;

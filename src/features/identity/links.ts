@@ -1,0 +1,207 @@
+import { isActor } from '../../core/access/actor.js';
+import type { CallContext, ExpectedRevision } from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
+import type { EventOf } from '../../core/model/definition.js';
+import type { RefusalReason } from '../../core/people.js';
+import { type Clock, sleep } from '../../ports/clock.js';
+import type { Random } from '../../ports/random.js';
+import { type OwnStreams, STREAM_EXISTS, unchanged, untilDecided } from '../own-streams.js';
+import { identity, type LinkHalf } from './aggregates.js';
+import { areLinked, halfOf, type Member, type Members } from './members.js';
+import { areKeptApart, haveRivalAccounts, isKnown, passedLimit } from './person-graph.js';
+
+const BACKOFF_MS_MAX = 128;
+
+export type JoinOutcome = 'linked' | 'unchanged' | RefusalReason;
+
+/** Why a link is made: by a kind of identifier, or with an empty `by` on a caller's word. */
+type Grounds = Pick<LinkHalf, 'by' | 'evidence'>;
+
+/**
+ * Makes and cuts links. A link exists while both customers have its half, so its second write makes it, either
+ * customer's removal ends it, and a crash leaves at most a half that nobody follows.
+ */
+export class Links {
+  private readonly streams: OwnStreams;
+  private readonly members: Members;
+  private readonly clock: Clock;
+  private readonly random: Random;
+  /** By customer: the end of its last join on this node. Joins of one customer would only make each other start over. */
+  private readonly queues = new Map<string, Promise<unknown>>();
+
+  constructor(streams: OwnStreams, members: Members, clock: Clock, random: Random) {
+    this.streams = streams;
+    this.members = members;
+    this.clock = clock;
+    this.random = random;
+  }
+
+  /**
+   * Links two customers that have identities, unless a guard refuses. The second one decides, so an anonymous customer
+   * must be the second.
+   * @throws CUSTOMER_REMOVED
+   */
+  async join(
+    firstId: string,
+    secondId: string,
+    grounds: Grounds,
+    context: CallContext,
+  ): Promise<JoinOutcome> {
+    const run = () => this.joinNow(firstId, secondId, grounds, context);
+    const joined = (this.queues.get(firstId) ?? Promise.resolve()).then(run, run);
+    this.queues.set(firstId, joined);
+    try {
+      return await joined;
+    } finally {
+      if (this.queues.get(firstId) === joined) this.queues.delete(firstId);
+    }
+  }
+
+  /** Returns whether they were linked. `identify` does not join them again. */
+  async cut(one: Member, other: Member, evidence: string, context: CallContext): Promise<boolean> {
+    for (const [member, { customerId }] of [
+      [one, other],
+      [other, one],
+    ] as const)
+      if (halfOf(member, customerId) !== undefined)
+        await this.append(
+          member,
+          { type: 'unlinked', data: { customerId, evidence } },
+          STREAM_EXISTS,
+          context,
+        );
+    return areLinked(one, other);
+  }
+
+  /** Drops the halves that lead to a removed customer, so that they no longer count against a limit. */
+  async dropHalves(
+    { customerId, links }: Pick<Member, 'customerId' | 'links'>,
+    context: CallContext,
+  ): Promise<void> {
+    const drop = async ({ customerId: otherId, atMs }: LinkHalf) => {
+      const other = await this.members.read(otherId, context);
+      // A later half belongs to a new link.
+      if (halfOf(other, customerId)?.atMs === atMs)
+        await this.drop(other, customerId, unchanged(other), context);
+    };
+    await Promise.all(links.map(drop));
+  }
+
+  private joinNow(
+    firstId: string,
+    secondId: string,
+    grounds: Grounds,
+    context: CallContext,
+  ): Promise<JoinOutcome> {
+    let offeredAt: number | undefined;
+    return untilDecided('these customers', async () => {
+      const [first, second] = await Promise.all([
+        this.existing(firstId, context),
+        this.existing(secondId, context),
+      ]);
+      if (areLinked(first, second)) return 'unchanged';
+      const sides = await Promise.all([
+        this.members.walkKnown(first, context),
+        this.members.walkKnown(second, context),
+      ]);
+      const verdict = verdictOf(withoutHalf(sides[0], secondId), sides[1], grounds);
+      if (verdict !== undefined) {
+        if (offeredAt !== undefined)
+          await this.drop(first, secondId, unchanged({ revision: offeredAt }), context);
+        return verdict;
+      }
+      const record = {
+        ...grounds,
+        atMs: this.clock.nowMs(),
+        actor: isActor(context.principal) ? context.principal : '',
+      };
+      offeredAt = await this.addHalf(first, second, record, context);
+      if (offeredAt === undefined || (await this.addHalf(second, first, record, context)) === undefined)
+        return undefined;
+      return (await this.stands(first, second, grounds.by === '' ? undefined : sides.flat(), context))
+        ? 'linked'
+        : undefined;
+    });
+  }
+
+  /**
+   * Checks a new link. If a concurrent link has brought a rival account in, this one is taken back.
+   * @param judged the customers that the guards have seen; undefined for a link that needs no guard
+   */
+  private async stands(
+    first: Member,
+    second: Member,
+    judged: readonly Member[] | undefined,
+    context: CallContext,
+  ) {
+    const now = await this.members.read(first.customerId, context);
+    if (halfOf(now, second.customerId) === undefined) return false;
+    if (judged === undefined || !isKnown(second)) return true;
+    const seen = new Set(judged.map(({ customerId }) => customerId));
+    const newcomers = (await this.members.walkKnown(now, context)).filter(
+      ({ customerId }) => !seen.has(customerId),
+    );
+    if (!haveRivalAccounts(newcomers, judged)) return true;
+    await this.drop(second, first.customerId, STREAM_EXISTS, context);
+    await this.drop(first, second.customerId, STREAM_EXISTS, context);
+    // The rival may have given way too. Without a random pause, both would meet again.
+    await sleep(this.clock, this.random.uuid()[0]! % BACKOFF_MS_MAX);
+    return false;
+  }
+
+  private async existing(customerId: string, context: CallContext): Promise<Member> {
+    const member = await this.members.read(customerId, context);
+    if (member.revision === undefined) throw wasRemoved(customerId);
+    return member;
+  }
+
+  private addHalf(
+    member: Member,
+    other: Member,
+    record: Omit<LinkHalf, 'customerId' | 'isAnonymous'>,
+    context: CallContext,
+  ) {
+    const data = { customerId: other.customerId, isAnonymous: !isKnown(other), ...record };
+    return this.append(member, { type: 'linked', data }, unchanged(member), context);
+  }
+
+  private drop(member: Member, customerId: string, expected: ExpectedRevision, context: CallContext) {
+    return this.append(member, { type: 'link-dropped', data: { customerId } }, expected, context);
+  }
+
+  private append(
+    { customerId }: Member,
+    event: EventOf<typeof identity>,
+    expected: ExpectedRevision,
+    context: CallContext,
+  ) {
+    return this.streams.append(customerId, identity, { events: [event], expected }, context);
+  }
+}
+
+export function wasRemoved(customerId: string): RingfoldError {
+  return new RingfoldError(
+    'CUSTOMER_REMOVED',
+    `customer ${JSON.stringify(customerId)} was removed, so it cannot be linked`,
+  );
+}
+
+/** The half of an earlier attempt must not count against a limit. */
+function withoutHalf([first, ...others]: readonly Member[], otherId: string): Member[] {
+  return [{ ...first!, links: first!.links.filter(({ customerId }) => customerId !== otherId) }, ...others];
+}
+
+/** Undefined if the link may be made. Each side begins with the customer to link. */
+function verdictOf(
+  one: readonly Member[],
+  other: readonly Member[],
+  { by }: Grounds,
+): JoinOutcome | undefined {
+  const isDevice = !isKnown(other[0]!);
+  const isOnePerson = other.some(({ customerId }) => customerId === one[0]!.customerId);
+  if (isOnePerson) return by === '' && !isDevice ? undefined : 'unchanged';
+  if (isDevice && other.length > 1) return 'shared-device';
+  if (by !== '' && areKeptApart(one, other)) return 'unlinked';
+  if (by !== '' && haveRivalAccounts(one, other)) return 'shared-identifier';
+  return passedLimit(one, other);
+}

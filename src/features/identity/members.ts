@@ -1,0 +1,147 @@
+import type { CallContext } from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
+import type { Model } from '../../core/model/model.js';
+import type { CustomerKind } from '../../core/people.js';
+import { UNDATED_AT_MS } from '../../lib/undated.js';
+import type { Clock } from '../../ports/clock.js';
+import { ANY, type OwnStreams } from '../own-streams.js';
+import { type Beginning, type IdentityState, identity, type LinkHalf } from './aggregates.js';
+import { IDENTITY_LIMITS } from './limits.js';
+
+/** A customer with its `$identity` state. */
+export interface Member extends IdentityState {
+  readonly customerId: string;
+  /** Undefined if the customer has no such stream. */
+  readonly revision: number | undefined;
+}
+
+/** Reads customers' identities, and follows their links. */
+export class Members {
+  private readonly streams: OwnStreams;
+  private readonly model: Model;
+  private readonly clock: Clock;
+
+  constructor(streams: OwnStreams, model: Model, clock: Clock) {
+    this.streams = streams;
+    this.model = model;
+    this.clock = clock;
+  }
+
+  async read(customerId: string, context: CallContext): Promise<Member> {
+    const found = await this.streams.get(customerId, identity, context);
+    const { kind, sinceMs, removedAtMs, isIdentified, identifiers, links, apart, refusals } =
+      found?.state ?? identity.initial;
+    return {
+      customerId,
+      revision: found?.revision,
+      kind: found === undefined ? presumedKind(customerId) : kind,
+      sinceMs,
+      removedAtMs,
+      isIdentified,
+      identifiers,
+      links,
+      apart,
+      refusals,
+    };
+  }
+
+  /** Returns the person of `start`, nearest customers first. */
+  walk(start: Member, context: CallContext): Promise<Member[]> {
+    return this.follow(start, () => true, context);
+  }
+
+  /** As `walk`, without the anonymous customers that `start` is not. They lead to nobody else. */
+  walkKnown(start: Member, context: CallContext): Promise<Member[]> {
+    return this.follow(start, ({ isAnonymous }) => !isAnonymous, context);
+  }
+
+  /** Whether the customer has events or was identified. */
+  async presence(member: Member, context: CallContext): Promise<'found' | 'removed' | 'not_found'> {
+    if (member.isIdentified) return 'found';
+    const lookups = await Promise.all(
+      [...this.model.aggregates, identity].map(async ({ type }) => {
+        const status = await this.statusOf(member.customerId, type, context);
+        return type === identity.type && status === 'found' ? 'not_found' : status;
+      }),
+    );
+    return lookups.includes('found') ? 'found' : lookups.includes('removed') ? 'removed' : 'not_found';
+  }
+
+  /** Starts the customer's identity, or adds to how it began. Returns the customer as it is afterwards. */
+  async begin(member: Member, beginning: Omit<Beginning, 'sinceMs'>, context: CallContext): Promise<Member> {
+    const { customerId } = member;
+    const sinceMs = member.sinceMs || (await this.firstSeenMs(customerId, context));
+    const events = [{ type: 'began', data: { ...beginning, sinceMs } }] as const;
+    await this.streams.append(customerId, identity, { events, expected: ANY }, context);
+    return await this.read(customerId, context);
+  }
+
+  private async follow(
+    start: Member,
+    isWanted: (half: LinkHalf) => boolean,
+    context: CallContext,
+  ): Promise<Member[]> {
+    const members = new Map([[start.customerId, start]]);
+    for (let level = [start]; level.length > 0; ) {
+      const halves = level.flatMap(({ links }) => links.filter(isWanted));
+      const ids = new Set(halves.map(({ customerId }) => customerId).filter((id) => !members.has(id)));
+      if (members.size + ids.size > IDENTITY_LIMITS.walkedCustomersMax) throw tooLarge(start);
+      const candidates = await Promise.all([...ids].map((id) => this.read(id, context)));
+      level = candidates.filter((candidate) =>
+        candidate.links.some(({ customerId }) => areLinked(candidate, members.get(customerId))),
+      );
+      for (const member of level) members.set(member.customerId, member);
+    }
+    return [...members.values()];
+  }
+
+  /** A customer whose fold fails still exists, and must stay removable. */
+  private async statusOf(customerId: string, aggregateType: string, context: CallContext): Promise<string> {
+    try {
+      return (await this.streams.lookUp(customerId, aggregateType, context)).status;
+    } catch (thrown) {
+      if (['FOLD_FAILED', 'MODEL_OUTDATED'].includes(RingfoldError.from(thrown).code)) return 'found';
+      throw thrown;
+    }
+  }
+
+  private async firstSeenMs(customerId: string, context: CallContext): Promise<number> {
+    const first = { customerId, aggregateType: 'customer', direction: 'forwards', limit: 1 } as const;
+    const nowMs = this.clock.nowMs();
+    const batches = this.streams.calls.read(
+      { ...first, consistency: 'linearizable', sessionToken: '' },
+      context,
+    );
+    for await (const { events } of batches)
+      for (const { occurredAtMs, recordedAtMs } of events)
+        return Math.max(
+          1,
+          occurredAtMs > UNDATED_AT_MS ? Math.min(occurredAtMs, recordedAtMs) : recordedAtMs,
+        );
+    return Math.max(1, nowMs);
+  }
+}
+
+/** Imports without `--identify` name guests by their email addresses. */
+function presumedKind(customerId: string): CustomerKind {
+  return customerId.includes('@') ? 'guest' : 'account';
+}
+
+function tooLarge({ customerId }: Member): RingfoldError {
+  const message =
+    `customer ${JSON.stringify(customerId)} is linked to more than ${IDENTITY_LIMITS.walkedCustomersMax} customers: ` +
+    'unlink some of them';
+  return new RingfoldError('REQUEST_TOO_LARGE', message);
+}
+
+export function halfOf({ links }: Member, otherId: string): LinkHalf | undefined {
+  return links.find(({ customerId }) => customerId === otherId);
+}
+
+export function areLinked(one: Member, other: Member | undefined): boolean {
+  return (
+    other !== undefined &&
+    halfOf(one, other.customerId) !== undefined &&
+    halfOf(other, one.customerId) !== undefined
+  );
+}

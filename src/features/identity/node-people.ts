@@ -1,0 +1,291 @@
+import type {
+  CallContext,
+  ExplainRequest,
+  Explanation,
+  ReadBatch,
+  ReadRequest,
+} from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
+import { FEATURE_LEVELS } from '../../core/feature-levels.js';
+import { checkCustomerId } from '../../core/names.js';
+import type {
+  IdentifierChange,
+  IdentifierChangeResult,
+  IdentifyRequest,
+  IdentifyResult,
+  LinkRequest,
+  LinkResult,
+  ListedRefusal,
+  People,
+  Person,
+  PersonRequest,
+  RemovePersonRequest,
+  RemovePersonResult,
+} from '../../core/people.js';
+import { checkOrdinary } from '../../core/reserved.js';
+import { NO_BYTES } from '../../lib/bytes.js';
+import type { Catalog } from '../../ports/engine.js';
+import { InnerContext } from '../own-streams.js';
+import { type IdentityState, identity } from './aggregates.js';
+import { CUSTOMER_ID, normalized } from './identifiers.js';
+import { Identification } from './identify.js';
+import { IDENTITY_LIMITS } from './limits.js';
+import { type JoinOutcome, wasRemoved } from './links.js';
+import type { Member } from './members.js';
+import { type IdentityEnvironment, type IdentityParts, identityParts } from './parts.js';
+import { conflictsOf, inOrder, isKnown, linksOf, pathBetween } from './person-graph.js';
+import { PersonHistories } from './person-histories.js';
+import { removePerson } from './remove-person.js';
+import { listRefusals } from './review.js';
+
+/** About the size of a message. */
+const BATCH_BYTES_MAX = 256 * 1024;
+const EVENT_BYTES = 400;
+
+/** The calls about people. Any node can answer them, because they only use other calls. */
+export class NodePeople implements People {
+  private readonly parts: IdentityParts;
+  private readonly catalog: Pick<Catalog, 'featureLevel' | 'requireLevel'>;
+  private readonly histories: PersonHistories;
+
+  constructor(environment: IdentityEnvironment, catalog: NodePeople['catalog']) {
+    this.parts = identityParts(environment);
+    this.catalog = catalog;
+    this.histories = new PersonHistories(this.parts);
+  }
+
+  async identify(request: IdentifyRequest, caller: CallContext): Promise<IdentifyResult> {
+    return await new Identification(this.parts, request, await this.writing(caller)).run();
+  }
+
+  async link(request: LinkRequest, caller: CallContext): Promise<LinkResult> {
+    const { members, links } = this.parts;
+    const context = await this.writing(caller);
+    const pair = await this.pairOf(request, context);
+    if (!pair.some(isKnown))
+      throw invalid('both customers are anonymous: link each of them to a known customer');
+    for (const member of pair) await this.checkPresent(member, context);
+    const [one, other] = [await this.adopt(pair[0], context), await this.adopt(pair[1], context)];
+    const [ofOne, ofOther] = await Promise.all([
+      members.walkKnown(one, context),
+      members.walkKnown(other, context),
+    ]);
+    const isNew = !ofOne.some(({ customerId }) => ofOther.some((member) => member.customerId === customerId));
+    // Read first, so that a person with too many events is refused before it is made.
+    const sharedOrders = isNew ? await this.histories.sharedOrders(ofOne, ofOther, context) : [];
+    // The lesser id decides, so that link(a, b) and link(b, a) meet in the same stream first.
+    const isOneSecond = !isKnown(one) || (isKnown(other) && one.customerId < other.customerId);
+    const [first, second] = isOneSecond ? [other, one] : [one, other];
+    const outcome = await links.join(
+      first.customerId,
+      second.customerId,
+      { by: '', evidence: request.evidence },
+      context,
+    );
+    if (outcome !== 'linked' && outcome !== 'unchanged') throw refusedLink(outcome, second);
+    const { personId } = await this.around(request, context);
+    return { isChanged: outcome === 'linked', personId, sharedOrders, remainingPath: [] };
+  }
+
+  async unlink(request: LinkRequest, caller: CallContext): Promise<LinkResult> {
+    const context = await this.writing(caller);
+    const pair = await this.pairOf(request, context);
+    const isChanged = await this.parts.links.cut(...pair, request.evidence, context);
+    // A misspelt id must not look like two customers that are apart.
+    if (!isChanged)
+      for (const member of pair)
+        if ((await this.parts.members.presence(member, context)) === 'not_found') throw nobody(member);
+    return { isChanged, sharedOrders: [], ...(await this.around(request, context)) };
+  }
+
+  async person({ who, aggregateType }: PersonRequest, caller: CallContext): Promise<Person> {
+    const context = new InnerContext(caller);
+    const aggregate = this.parts.model.aggregate(aggregateType);
+    const start = await this.find(who, context);
+    if (start === undefined) return NOBODY;
+    const members =
+      start.links.length === 0 ? [start] : inOrder(await this.parts.members.walk(start, context));
+    const { state, stateVersion, ownStates } = await this.histories.state(members, aggregate, context);
+    const isEmpty = members.length === 1 && state.length === 0;
+    if (isEmpty && (await this.parts.members.presence(start, context)) !== 'found') return NOBODY;
+    const customers = members.map(({ customerId, kind, identifiers }) => ({
+      customerId,
+      kind,
+      identifiers: identifiers.map(({ kind, value }) => ({ kind, value })),
+      state: ownStates?.get(customerId) ?? NO_BYTES,
+    }));
+    caller.room?.claim(customers.reduce((sum, customer) => sum + customer.state.length, state.length));
+    const links = members.length === 1 ? [] : linksOf(members);
+    const conflicts = members.length === 1 ? [] : conflictsOf(members, links);
+    return { personId: members[0]!.customerId, customers, links, conflicts, state, stateVersion };
+  }
+
+  async *readPerson(request: ReadRequest, caller: CallContext): AsyncIterable<ReadBatch> {
+    const { customerId, aggregateType, asStored, direction, limit } = request;
+    if (request.fromRevision !== undefined || request.toRevision !== undefined) throw noRevisions();
+    const context = new InnerContext(caller);
+    const all = await this.histories.events(
+      await this.membersOf(customerId, context),
+      { aggregateType, asStored },
+      context,
+    );
+    const events = (direction === 'forwards' ? all : all.toReversed()).slice(0, limit);
+    for (let [start, end] = [0, 0]; start < events.length; start = end) {
+      for (let sizeBytes = 0; end < events.length && sizeBytes < BATCH_BYTES_MAX; end++)
+        sizeBytes += events[end]!.data.length + events[end]!.metadata.length + EVENT_BYTES;
+      yield { events: events.slice(start, end), lastRevision: undefined };
+    }
+  }
+
+  async explainPerson(request: ExplainRequest, caller: CallContext): Promise<Explanation> {
+    if (request.atRevision !== undefined) throw noRevisions();
+    const context = new InnerContext(caller);
+    return await this.histories.explain(await this.membersOf(request.customerId, context), request, context);
+  }
+
+  async changeIdentifier(
+    { action, identifier: given }: IdentifierChange,
+    caller: CallContext,
+  ): Promise<IdentifierChangeResult> {
+    const { hiddenIds, claims } = this.parts;
+    const identifier = normalized(given);
+    if (identifier.value === '') throw invalid(`the ${identifier.kind} identifier is empty`);
+    const context = await this.writing(caller);
+    await hiddenIds.loadOrCreate(context);
+    if (action !== 'release') await claims.setBlocked(identifier, action === 'block', context);
+    return {
+      releasedFrom: (action === 'unblock' ? undefined : await claims.release(identifier, context)) ?? '',
+    };
+  }
+
+  listRefusals(_: object, caller: CallContext): AsyncIterable<readonly ListedRefusal[]> {
+    return this.hasLevel ? listRefusals(this.parts, new InnerContext(caller)) : nothing();
+  }
+
+  async removePerson(request: RemovePersonRequest, caller: CallContext): Promise<RemovePersonResult> {
+    checkOrdinary(request.customerId);
+    return await removePerson(this.parts, request, await this.writing(caller));
+  }
+
+  /** Clears what still names a customer after its removal. Its identifiers and links have ended with the removal itself. */
+  async forget(customerId: string, state: IdentityState, caller: CallContext): Promise<void> {
+    const { hiddenIds, claims, links } = this.parts;
+    const context = new InnerContext(caller);
+    await hiddenIds.load(context);
+    await Promise.all([
+      claims.erase({ customerId, ...state }, context),
+      links.dropHalves({ customerId, ...state }, context),
+    ]);
+  }
+
+  /** Older nodes do not know the reserved aggregates, and nothing is stored in them before the upgrade. */
+  get hasLevel(): boolean {
+    return this.catalog.featureLevel >= FEATURE_LEVELS.reservedAggregates;
+  }
+
+  private async writing(caller: CallContext): Promise<CallContext> {
+    if (!this.hasLevel)
+      await this.catalog.requireLevel(FEATURE_LEVELS.reservedAggregates, 'keep identifiers and links');
+    return new InnerContext(caller);
+  }
+
+  private async find(who: PersonRequest['who'], context: CallContext): Promise<Member | undefined> {
+    const { members, hiddenIds, claims } = this.parts;
+    if (!this.hasLevel) await this.writing(context);
+    if (typeof who === 'string') return await members.read(who, context);
+    const identifier = normalized(who);
+    if (identifier.kind === CUSTOMER_ID)
+      throw invalid("a customer's id is given by itself, not as an identifier");
+    return (await hiddenIds.load(context)) ? await claims.holder(identifier, context) : undefined;
+  }
+
+  private async membersOf(customerId: string, context: CallContext): Promise<Member[]> {
+    return inOrder(await this.parts.members.walk((await this.find(customerId, context))!, context));
+  }
+
+  private pairOf(
+    { customerId, otherId, evidence }: LinkRequest,
+    context: CallContext,
+  ): Promise<[Member, Member]> {
+    for (const id of [customerId, otherId]) {
+      checkCustomerId(id);
+      checkOrdinary(id);
+    }
+    if (customerId === otherId)
+      throw invalid(`customer ${JSON.stringify(customerId)} is named twice: name two customers`);
+    if (evidence.length > IDENTITY_LIMITS.evidenceLengthMax)
+      throw invalid(
+        `the evidence has ${evidence.length} characters, at most ${IDENTITY_LIMITS.evidenceLengthMax} are allowed`,
+      );
+    const { members } = this.parts;
+    return Promise.all([members.read(customerId, context), members.read(otherId, context)]);
+  }
+
+  private async checkPresent(member: Member, context: CallContext): Promise<void> {
+    const presence = await this.parts.members.presence(member, context);
+    if (presence !== 'found') throw presence === 'removed' ? wasRemoved(member.customerId) : nobody(member);
+  }
+
+  /**
+   * Gives a customer an identity, whose revision then protects a link against a removal. A removal that came just before
+   * must not be undone by the new stream, so the customer is checked again.
+   */
+  private async adopt(member: Member, context: CallContext): Promise<Member> {
+    if (member.revision !== undefined) return member;
+    const { members, streams } = this.parts;
+    const adopted = await members.begin(
+      member,
+      { kind: member.kind, removedAtMs: 0, isIdentified: false },
+      context,
+    );
+    if ((await members.presence(adopted, context)) === 'found') return adopted;
+    if (adopted.revision !== undefined)
+      await streams.remove(member.customerId, identity, adopted.revision, context);
+    throw wasRemoved(member.customerId);
+  }
+
+  private async around({ customerId, otherId }: LinkRequest, context: CallContext) {
+    const members = await this.membersOf(customerId, context);
+    return {
+      personId: members[0]!.customerId,
+      remainingPath: pathBetween(linksOf(members), customerId, otherId),
+    };
+  }
+}
+
+const NOBODY: Person = {
+  personId: '',
+  customers: [],
+  links: [],
+  conflicts: [],
+  state: NO_BYTES,
+  stateVersion: 0,
+};
+
+async function* nothing(): AsyncIterable<never> {}
+
+function refusedLink(reason: JoinOutcome, { customerId }: Member): RingfoldError {
+  const { knownCustomersMax, anonymousCustomersMax } = IDENTITY_LIMITS;
+  if (reason === 'shared-device') {
+    const message = `the anonymous customer ${JSON.stringify(customerId)} is linked to another person, and can have one link only: unlink it first`;
+    return new RingfoldError('INVALID_ARGUMENT', message, { details: { reason } });
+  }
+  const limit =
+    reason === 'too-many-devices' ? `${anonymousCustomersMax} anonymous` : `${knownCustomersMax} known`;
+  const message = `a person has at most ${limit} customers, and this link would make more: unlink some first`;
+  return new RingfoldError('REQUEST_TOO_LARGE', message, { details: { reason } });
+}
+
+function nobody({ customerId }: Member): RingfoldError {
+  return invalid(`there is no customer ${JSON.stringify(customerId)}: check the id`);
+}
+
+function noRevisions(): RingfoldError {
+  return invalid(
+    'a person has no revisions, because each of its customers counts its own: leave the revision out',
+  );
+}
+
+function invalid(message: string): RingfoldError {
+  return new RingfoldError('INVALID_ARGUMENT', message);
+}

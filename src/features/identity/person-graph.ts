@@ -1,0 +1,111 @@
+/** What follows from a person's customers and their links. */
+import type { Link, RefusalReason } from '../../core/people.js';
+import { CUSTOMER_ID, isAccountKind } from './identifiers.js';
+import { IDENTITY_LIMITS } from './limits.js';
+import { halfOf, type Member } from './members.js';
+
+export function isKnown({ kind }: Member): boolean {
+  return kind !== 'anonymous';
+}
+
+/** Known customers first, each group by age. The first gives the person its id. */
+export function inOrder(members: readonly Member[]): Member[] {
+  return members.toSorted(
+    (one, other) =>
+      Number(isKnown(other)) - Number(isKnown(one)) ||
+      one.sinceMs - other.sinceMs ||
+      (one.customerId < other.customerId ? -1 : 1),
+  );
+}
+
+/** Each link once, as the earlier of its two customers has it. */
+export function linksOf(members: readonly Member[]): Link[] {
+  const later = new Map(members.map((member) => [member.customerId, member]));
+  return members.flatMap(({ customerId, links }) => {
+    later.delete(customerId);
+    return links.flatMap(({ customerId: otherId, actor, atMs, by, evidence }) => {
+      const other = later.get(otherId);
+      return other && halfOf(other, customerId) ? { customerId, otherId, actor, atMs, by, evidence } : [];
+    });
+  });
+}
+
+/** The shortest chain of links from one customer to another, both included. Empty if there is none. */
+export function pathBetween(links: readonly Link[], fromId: string, toId: string): string[] {
+  const paths = new Map([[fromId, [fromId]]]);
+  for (const [id, path] of paths) {
+    if (id === toId) return path;
+    for (const { customerId, otherId } of links) {
+      const next = customerId === id ? otherId : otherId === id ? customerId : id;
+      if (!paths.has(next)) paths.set(next, [...path, next]);
+    }
+  }
+  return [];
+}
+
+/** @param known the known customers of a person, whose halves name its anonymous ones */
+function anonymousCount(known: readonly Member[]): number {
+  return known.reduce((sum, { links }) => sum + links.filter(({ isAnonymous }) => isAnonymous).length, 0);
+}
+
+/** The limit that joining two persons would pass. Each is given as `Members.walkKnown` returns it. */
+export function passedLimit(one: readonly Member[], other: readonly Member[]): RefusalReason | undefined {
+  const all = [...one, ...other];
+  const known = all.filter(isKnown);
+  if (other.some(isKnown) && known.length > IDENTITY_LIMITS.knownCustomersMax) return 'too-many-customers';
+  const anonymous = anonymousCount(known) + all.length - known.length;
+  return anonymous > IDENTITY_LIMITS.anonymousCustomersMax ? 'too-many-devices' : undefined;
+}
+
+/** Whether both have an account in the same system, which then knows them as two people. */
+export function haveRivalAccounts(one: readonly Member[], other: readonly Member[]): boolean {
+  const kinds = new Set(one.flatMap(accountKindsOf));
+  return other.flatMap(accountKindsOf).some((kind) => kinds.has(kind));
+}
+
+function accountKindsOf({ kind, identifiers }: Member): string[] {
+  const kinds = identifiers.map((identifier) => identifier.kind).filter(isAccountKind);
+  return kind === 'account' ? [CUSTOMER_ID, ...kinds] : kinds;
+}
+
+/** Whether somebody has unlinked a customer of one person from a customer of the other. */
+export function areKeptApart(one: readonly Member[], other: readonly Member[]): boolean {
+  const isApart = (from: readonly Member[], to: readonly Member[]) =>
+    from.some(({ apart }) => apart.length > 0 && to.some(({ customerId }) => apart.includes(customerId)));
+  return isApart(one, other) || isApart(other, one);
+}
+
+/** The guards that concurrent links have passed. */
+export function conflictsOf(members: readonly Member[], links: readonly Link[]): string[] {
+  const { knownCustomersMax, anonymousCustomersMax } = IDENTITY_LIMITS;
+  const known = members.filter(isKnown);
+  const conflicts: string[] = [];
+  if (known.length > knownCustomersMax)
+    conflicts.push(`it has ${known.length} known customers, more than ${knownCustomersMax}: unlink some`);
+  if (members.length - known.length > anonymousCustomersMax)
+    conflicts.push(`it has more than ${anonymousCustomersMax} anonymous customers: unlink some`);
+  const accounts = known.filter(({ kind }) => kind === 'account');
+  if (accounts.length < 2) return conflicts;
+  const byIdentifiers = groupsOf(links.filter(({ by }) => by !== ''));
+  const byHand = groupsOf(links.filter(({ by }) => by === ''));
+  const firstOfGroup = new Map<string, string>();
+  for (const { customerId } of accounts) {
+    const first = firstOfGroup.get(byIdentifiers(customerId));
+    if (first === undefined) firstOfGroup.set(byIdentifiers(customerId), customerId);
+    else if (byHand(first) !== byHand(customerId))
+      conflicts.push(
+        `only shared identifiers join the accounts ${JSON.stringify(first)} and ${JSON.stringify(customerId)}: ` +
+          'link them if they are one person, or unlink the customers between them',
+      );
+  }
+  return conflicts;
+}
+
+/** Returns a function that gives all customers that the links connect the same name. */
+function groupsOf(links: readonly Link[]): (customerId: string) => string {
+  const parents = new Map<string, string>();
+  const rootOf = (id: string): string => (parents.has(id) ? rootOf(parents.get(id)!) : id);
+  for (const { customerId, otherId } of links)
+    if (rootOf(customerId) !== rootOf(otherId)) parents.set(rootOf(otherId), rootOf(customerId));
+  return rootOf;
+}

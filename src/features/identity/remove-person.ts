@@ -1,0 +1,119 @@
+import type { CallContext } from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
+import type { Identifier, RemovePersonRequest, RemovePersonResult } from '../../core/people.js';
+import { utf8Text } from '../../lib/bytes.js';
+import { Semaphore } from '../../lib/semaphore.js';
+import { CUSTOMER_ID, isJunk, normalized } from './identifiers.js';
+import type { Member } from './members.js';
+import type { IdentityParts } from './parts.js';
+import { conflictsOf, isKnown, linksOf } from './person-graph.js';
+
+const STEPS_AT_ONCE_MAX = 64;
+const PROFILE_EVENTS = ['registered', 'email-changed', 'phone-changed'];
+
+/**
+ * Suppresses a person's ids and identifiers, then removes its customers. The named customer goes last, and each other
+ * one before the customer that leads to it, so that a repeat finds whatever a failure has left.
+ */
+export async function removePerson(
+  parts: IdentityParts,
+  request: RemovePersonRequest,
+  context: CallContext,
+): Promise<RemovePersonResult> {
+  const { claims, streams, hiddenIds, clock } = parts;
+  await hiddenIds.loadOrCreate(context);
+  const steps = new Semaphore(STEPS_AT_ONCE_MAX);
+  const forEach = <Item, Result>(items: readonly Item[], step: (item: Item) => Promise<Result>) =>
+    Promise.all(items.map((item) => steps.run(() => step(item))));
+
+  const listed = await expectedMembers(parts, request, context);
+  const names = await forEach(listed, (member) => namesOf(parts, member, listed, context));
+  const atMs = clock.nowMs();
+  await forEach(names.flat(), (identifier) => claims.suppress(identifier, atMs, context));
+  // From here on tracking adds nothing to the person, but it may have until a moment ago.
+  const [named, ...others] = await expectedMembers(parts, request, context);
+
+  const result = {
+    customerIds: [] as string[],
+    claimIds: [] as string[],
+    removedStreams: 0,
+    removedValues: 0,
+  };
+  const remove = async (member: Member) => {
+    const { customerId } = member;
+    result.claimIds.push(...(await claims.erase(member, context)));
+    const { removedStreams, removedValues } = await streams.calls.remove({ customerId }, context);
+    result.customerIds.unshift(customerId);
+    result.removedStreams += removedStreams;
+    result.removedValues += removedValues;
+  };
+  await forEach(
+    others.filter((member) => !isKnown(member)),
+    remove,
+  );
+  for (const member of [...others.filter(isKnown).reverse(), named!]) await remove(member);
+  return result;
+}
+
+/** @throws REVISION_CONFLICT */
+async function expectedMembers(
+  { members }: IdentityParts,
+  request: RemovePersonRequest,
+  context: CallContext,
+) {
+  const all = await members.walk(await members.read(request.customerId, context), context);
+  const person = `the person of customer ${JSON.stringify(request.customerId)}`;
+  const [conflict] = conflictsOf(all, linksOf(all));
+  if (conflict !== undefined)
+    throw new RingfoldError('REVISION_CONFLICT', `${person} was not removed, because ${conflict}`);
+  const expected = new Set(request.expectedCustomerIds);
+  const identifiers = all.reduce((sum, member) => sum + member.identifiers.length, 0);
+  const isExpected = all.length === expected.size && all.every(({ customerId }) => expected.has(customerId));
+  if (isExpected && identifiers === request.expectedIdentifiers) return all;
+  const message = `${person} has changed since it was listed: check its customers and identifiers, and remove it again`;
+  throw new RingfoldError('REVISION_CONFLICT', message);
+}
+
+/** Everything by which a file or a tracked message could name the customer, unless it belongs to somebody else. */
+async function namesOf(
+  parts: IdentityParts,
+  member: Member,
+  person: readonly Member[],
+  context: CallContext,
+) {
+  const { customerId, identifiers } = member;
+  const names: Identifier[] = [{ kind: CUSTOMER_ID, value: customerId }, ...identifiers];
+  if (!isKnown(member)) return names;
+  for (const identifier of await profileIdentifiers(parts, customerId, context)) {
+    const holder = await parts.claims.holder(identifier, context);
+    if (holder === undefined || person.some((one) => one.customerId === holder.customerId))
+      names.push(identifier);
+  }
+  return names;
+}
+
+/** A customer that was never identified has its addresses and numbers only in its events, or as its id. */
+async function profileIdentifiers({ streams }: IdentityParts, customerId: string, context: CallContext) {
+  const found = new Map<string, Identifier>();
+  const add = (kind: string, value: unknown) => {
+    const identifier = typeof value === 'string' ? normalized({ kind, value }) : undefined;
+    if (identifier !== undefined && !isJunk(identifier)) found.set(`${kind} ${identifier.value}`, identifier);
+  };
+  add(customerId.startsWith('+') ? 'phone' : 'email', customerId);
+  const all = {
+    customerId,
+    aggregateType: 'customer',
+    direction: 'forwards',
+    limit: Number.POSITIVE_INFINITY,
+  } as const;
+  for await (const { events } of streams.calls.read(
+    { ...all, consistency: 'linearizable', sessionToken: '' },
+    context,
+  ))
+    for (const { data } of events.filter(({ type }) => PROFILE_EVENTS.includes(type))) {
+      const { email, phone } = Object(JSON.parse(utf8Text(data)));
+      add('email', email);
+      add('phone', phone);
+    }
+  return [...found.values()];
+}

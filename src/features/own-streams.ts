@@ -1,0 +1,139 @@
+import type { Calls } from '../api/calls.js';
+import type { CallContext, ExpectedRevision, GetResult } from '../core/customer-store.js';
+import { RingfoldError } from '../core/errors.js';
+import type { Aggregate } from '../core/model/aggregate.js';
+import type { EventOf, StateOf } from '../core/model/definition.js';
+import { NO_BYTES, utf8Bytes, utf8Text } from '../lib/bytes.js';
+import type { Random } from '../ports/random.js';
+
+/** The calls that features are written against. They are routed to the owner, and check no rights. */
+export type FeatureCalls = Pick<Calls, 'get' | 'append' | 'remove' | 'read' | 'explain' | 'subscribe'>;
+
+/** A state, and the revision that a change of it must expect. */
+export interface Revised<State> {
+  readonly state: State;
+  readonly revision: number;
+}
+
+/** Typed reads and conditional writes of reserved streams. */
+export class OwnStreams {
+  readonly calls: FeatureCalls;
+  private readonly random: Random;
+  /** A node answers with the same bytes until a state changes, so its own states are parsed once. */
+  private readonly parsed = new WeakMap<Uint8Array, unknown>();
+
+  constructor(calls: FeatureCalls, random: Random) {
+    this.calls = calls;
+    this.random = random;
+  }
+
+  /** Undefined if the stream has no events. The state is shared: never change it. */
+  async get<Defined extends Aggregate>(
+    customerId: string,
+    { type }: Defined,
+    context: CallContext,
+  ): Promise<Revised<StateOf<Defined>> | undefined> {
+    const found = await this.lookUp(customerId, type, context);
+    if (found.status !== 'found') return undefined;
+    let state = this.parsed.get(found.state);
+    if (state === undefined) {
+      state = JSON.parse(utf8Text(found.state));
+      this.parsed.set(found.state, state);
+    }
+    return { state: state as StateOf<Defined>, revision: found.revision };
+  }
+
+  lookUp(customerId: string, aggregateType: string, context: CallContext): GetResult | Promise<GetResult> {
+    return this.calls.get(
+      { customerId, aggregateType, consistency: 'linearizable', sessionToken: '' },
+      context,
+    );
+  }
+
+  /** Returns the stream's new revision, or undefined if the stream is not as expected. */
+  async append<Defined extends Aggregate>(
+    customerId: string,
+    { type: aggregateType }: Defined,
+    change: { events: readonly EventOf<Defined>[]; expected: ExpectedRevision; appendId?: Uint8Array },
+    context: CallContext,
+  ): Promise<number | undefined> {
+    const { expected, appendId = this.random.uuid() } = change;
+    const events = (change.events as readonly { type: string; data: unknown }[]).map(({ type, data }) => ({
+      type,
+      data: utf8Bytes(JSON.stringify(data)),
+      metadata: NO_BYTES,
+    }));
+    try {
+      const request = { customerId, aggregateType, expected, events, appendId };
+      return (await this.calls.append(request, context)).lastRevision;
+    } catch (thrown) {
+      return unlessConflict(thrown);
+    }
+  }
+
+  /** Removes a stream, unless it has changed since that revision. */
+  async remove(
+    customerId: string,
+    { type: aggregateType }: Aggregate,
+    expectedRevision: number,
+    context: CallContext,
+  ): Promise<void> {
+    try {
+      await this.calls.remove({ customerId, aggregateType, expectedRevision }, context);
+    } catch (thrown) {
+      unlessConflict(thrown);
+    }
+  }
+}
+
+function unlessConflict(thrown: unknown): undefined {
+  if (RingfoldError.from(thrown).code !== 'REVISION_CONFLICT') throw thrown;
+}
+
+export const ANY: ExpectedRevision = { kind: 'any' };
+export const STREAM_EXISTS: ExpectedRevision = { kind: 'stream_exists' };
+
+/** Expects the stream as it was read. */
+export function unchanged(read: { revision: number | undefined } | undefined): ExpectedRevision {
+  return read?.revision === undefined ? { kind: 'no_stream' } : { kind: 'exact', revision: read.revision };
+}
+
+/** A decision starts over when another call has changed its streams, up to this many attempts. */
+const ATTEMPTS_MAX = 32;
+
+/** Repeats `attempt` until it returns a result. @throws UNAVAILABLE */
+export async function untilDecided<Result>(
+  what: string,
+  attempt: () => Promise<Result | undefined>,
+): Promise<Result> {
+  for (let count = 0; count < ATTEMPTS_MAX; count++) {
+    const result = await attempt();
+    if (result !== undefined) return result;
+  }
+  throw new RingfoldError('UNAVAILABLE', `other calls keep changing ${what}; try again`);
+}
+
+/**
+ * The context for the calls that a feature makes on a caller's behalf. They must be forwarded even if the caller routes
+ * its own calls, and their answers do not count against its memory.
+ */
+export class InnerContext implements CallContext {
+  readonly principal: string;
+  readonly deadlineMs: number;
+  private readonly outer: CallContext;
+
+  constructor(outer: CallContext) {
+    this.principal = outer.principal;
+    this.deadlineMs = outer.deadlineMs;
+    this.outer = outer;
+  }
+
+  /** A getter, because the outer context creates its signal only when it is asked. */
+  get signal(): AbortSignal | undefined {
+    return this.outer.signal;
+  }
+
+  get isCancelled(): boolean | undefined {
+    return this.outer.isCancelled;
+  }
+}

@@ -1,0 +1,292 @@
+import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { IDENTITY_LIMITS } from '../../src/features/identity/limits.js';
+import { UNDATED_AT_MS } from '../../src/lib/undated.js';
+import type { RingfoldNode } from '../../src/service/node.js';
+import { anyCall } from '../support/open-node.js';
+import { onDay, orderOnDay, peopleOf, type Who } from '../support/people.js';
+import { anAppend, anEvent, aRemove, aSubscription, aWrite } from '../support/store-requests.js';
+import { openNode } from './engine.js';
+
+let node: RingfoldNode;
+beforeEach(async () => {
+  node = await openNode();
+});
+afterEach(() => node.close());
+
+const { identify, link, unlink, person, append, change, review, removePerson } = peopleOf(() => node.store);
+const email = 'ana@example.com';
+
+describe('identify', () => {
+  it('creates a customer with an opaque id, and finds it by any spelling', async () => {
+    const { status, customerId } = await identify({ email, phone: '+49 30 555 0142' });
+    expect([status, customerId]).toEqual(['created', expect.stringMatching(/^cus_[0-9a-f]{32}$/)]);
+    expect(await identify({ email: ' ANA@example.com' })).toMatchObject({ status: 'found', customerId });
+    expect((await person({ phone: '0049 (0)30 555-0142' })).customers).toMatchObject([
+      { customerId, kind: 'guest', identifiers: [{ value: email }, { value: '+49305550142' }] },
+    ]);
+  });
+
+  it('joins a visitor, a guest and an account', async () => {
+    const visitor = await identify({ anonymous: 'device' });
+    const guest = await identify({ email });
+    const { customerId, linked } = await identify({ customerId: 'u1', email, anonymous: 'device' });
+    expect([customerId, linked]).toEqual(['u1', [guest.customerId, visitor.customerId]]);
+    const { ids, links } = await person({ anonymous: 'device' });
+    expect(ids).toEqual([visitor.customerId, guest.customerId, 'u1']);
+    expect(links.map(({ by, actor }) => `${by} ${actor}`).sort()).toEqual(['anonymous test', 'email test']);
+  });
+
+  it("takes a visitor's customer id for its device", async () => {
+    const visitor = await identify({ anonymous: 'device' });
+    const { customerId, linked } = await identify({ customerId: visitor.customerId, email });
+    expect(linked).toEqual([visitor.customerId]);
+    expect((await person({ email })).personId).toBe(customerId);
+  });
+
+  it('gives an identifier to one of the callers that claim it at once', async () => {
+    const results = await Promise.all(Array.from({ length: 20 }, () => identify({ email })));
+    expect(new Set(results.map(({ customerId }) => customerId)).size).toBe(1);
+    expect(results.filter(({ status }) => status === 'created')).toHaveLength(1);
+  });
+
+  it('stores nothing in a dry run', async () => {
+    const dry = { isDryRun: true };
+    expect(await identify({ email }, dry)).toMatchObject({
+      status: 'created',
+      customerId: '',
+      hasIdentities: false,
+    });
+    await identify({ customerId: 'u1' });
+    expect(await identify({ customerId: 'u1', email }, dry)).toMatchObject({
+      status: 'found',
+      hasIdentities: true,
+    });
+    expect((await person({ email })).personId).toBe('');
+  });
+
+  it.each([
+    {},
+    { userId: 'u1' },
+    { customer: 'u1' },
+    { customerId: 'null' },
+    { customerId: '$ringfold/digest-keys' },
+  ])('refuses %j', async (ids) => {
+    await expect(identify(ids as Record<string, string>)).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' });
+  });
+});
+
+describe('the guards', () => {
+  it('ignore junk, and list it once', async () => {
+    for (const customerId of ['u1', 'u1', 'u2'])
+      await identify({ customerId, anonymous: 'Undefined', phone: '0000000' });
+    expect((await person('u1')).ids).toEqual(['u1']);
+    expect((await review()).filter(({ customerId }) => customerId === 'u1')).toMatchObject([
+      { kind: 'phone', reason: 'junk' },
+      { kind: 'anonymous', value: 'Undefined', reason: 'junk' },
+    ]);
+  });
+
+  it('fall back to the device for a junk customer id', async () => {
+    const { customerId } = await identify({ anonymous: 'device' });
+    expect(await identify({ customerId: 'undefined', anonymous: 'device' })).toMatchObject({
+      customerId,
+      refusals: [{ kind: 'customer', reason: 'junk' }],
+    });
+  });
+
+  it('keep two people on one device apart, also when they log in at once', async () => {
+    const results = await Promise.all(
+      ['u1', 'u2', 'u3'].map((customerId) => identify({ customerId, anonymous: 'tablet' })),
+    );
+    const [first, ...others] = results.sort((one, other) => other.linked.length - one.linked.length);
+    expect(others.map(({ refusals }) => refusals[0]?.reason)).toEqual(['shared-device', 'shared-device']);
+    expect((await person({ anonymous: 'tablet' })).ids).toEqual([first!.linked[0], first!.customerId]);
+    expect((await review()).map(({ holderId }) => holderId)).toEqual([first!.customerId, first!.customerId]);
+  });
+
+  it("keep two accounts with a family's address apart, until somebody links them", async () => {
+    await identify({ customerId: 'u1', email });
+    const refusal = { kind: 'email', value: email, reason: 'shared-identifier' };
+    expect(await identify({ customerId: 'u2', email })).toMatchObject({ linked: [], refusals: [refusal] });
+    expect(await review()).toEqual([{ ...refusal, customerId: 'u2', holderId: 'u1' }]);
+    await link('u1', 'u2');
+    expect(await review()).toEqual([]);
+  });
+
+  it('keep accounts apart that reach one guest at once, by different identifiers', async () => {
+    const phone = '+49305550142';
+    await link((await identify({ email })).customerId, (await identify({ phone })).customerId);
+    await Promise.all([identify({ customerId: 'u1', email }), identify({ customerId: 'u2', phone })]);
+    const { ids, conflicts } = await person({ email });
+    expect([ids.filter((id) => id.startsWith('u')).length, conflicts]).toEqual([1, []]);
+  });
+
+  it('keep two accounts of another system apart, but not accounts of two systems', async () => {
+    const { customerId } = await identify({ shop: '1', email });
+    expect((await identify({ shop: '2', email })).linked).toEqual([]);
+    expect((await identify({ crm: '2', email })).linked).toEqual([customerId]);
+  });
+
+  it('let an account join a guest whose id is its address', async () => {
+    await identify({ customerId: email, email }, { isGuest: true });
+    expect((await identify({ customerId: 'u1', email })).linked).toEqual([email]);
+  });
+
+  it('do not link again what was unlinked', async () => {
+    const guest = (await identify({ email })).customerId;
+    await identify({ customerId: 'u1', email });
+    await unlink('u1', guest);
+    expect(await identify({ customerId: 'u1', email })).toMatchObject({
+      linked: [],
+      refusals: [{ reason: 'unlinked' }],
+    });
+    expect((await link('u1', guest)).isChanged).toBe(true);
+  });
+
+  it('free and ignore a blocked identifier', async () => {
+    await identify({ customerId: 'u1', email });
+    expect(await change('block', { email })).toEqual({ releasedFrom: 'u1' });
+    expect((await identify({ customerId: 'u2', email })).refusals).toMatchObject([{ reason: 'blocked' }]);
+    expect((await review()).map(({ customerId }) => customerId).sort()).toEqual(['', 'u2']);
+    await change('unblock', { email });
+    await identify({ customerId: 'u2', email });
+    expect([(await person({ email })).ids, await review()]).toEqual([['u2'], []]);
+  });
+
+  it("bound a person's known customers", async () => {
+    const ids = Array.from({ length: IDENTITY_LIMITS.knownCustomersMax + 1 }, (_, at) => `u${at}`);
+    await Promise.all(ids.map((customerId) => identify({ customerId })));
+    for (const id of ids.slice(1, -1)) await link('u0', id);
+    await expect(link('u1', ids.at(-1)!)).rejects.toMatchObject({
+      details: { reason: 'too-many-customers' },
+    });
+    expect((await identify({ customerId: 'u1', anonymous: 'device' })).linked).toHaveLength(1);
+  });
+
+  it("bound a customer's identifiers", async () => {
+    for (let at = 0; at < IDENTITY_LIMITS.identifiersMax; at++)
+      await identify({ customerId: 'u1', email: `${at}${email}` });
+    expect((await identify({ customerId: 'u1', email })).refusals).toMatchObject([
+      { reason: 'too-many-identifiers' },
+    ]);
+  });
+});
+
+describe('a plain removal', () => {
+  it('frees identifiers and links, and suppresses nothing', async () => {
+    await append('u1', orderOnDay(1, 'A', 100));
+    const [device] = (await identify({ customerId: 'u1', email, anonymous: 'device' })).linked;
+    expect((await node.store.remove(aRemove('u1'), anyCall)).removedStreams).toBe(1);
+    expect([(await person('u1')).ids, (await person(device!)).ids]).toEqual([[], [device]]);
+    const old = { occurredAtMs: UNDATED_AT_MS };
+    expect(await identify({ customerId: 'u2', email, anonymous: 'device' }, old)).toMatchObject({
+      linked: [device],
+      refusals: [],
+    });
+    expect((await person({ email })).personId).toBe('u2');
+  });
+});
+
+describe('the removal of a person', () => {
+  const later = () => ({ occurredAtMs: Date.now() + 60_000 });
+  const statusOf = async (...call: Parameters<typeof identify>) => (await identify(...call)).status;
+  beforeEach(async () => {
+    await append('u1', onDay(1, 'registered', { email: 'earlier@example.com' }));
+    await append((await identify({ email })).customerId, orderOnDay(2, 'A', 100));
+    await identify({ customerId: 'u1', email, anonymous: 'device' });
+  });
+
+  it('removes all its customers and identifiers', async () => {
+    const { ids } = await person('u1');
+    const { customerIds, claimIds } = await removePerson('u1');
+    expect([customerIds.toSorted(), claimIds.length]).toEqual([ids, 2]);
+    for (const who of [...ids, { email }, { anonymous: 'device' }] as Who[])
+      expect((await person(who)).ids).toEqual([]);
+  });
+
+  it('stops if the person has changed', async () => {
+    const request = {
+      customerId: 'u1',
+      expectedCustomerIds: (await person('u1')).ids,
+      expectedIdentifiers: 2,
+    };
+    await identify({ customerId: 'u1', phone: '+49305550142' });
+    await expect(node.store.removePerson(request, anyCall)).rejects.toMatchObject({
+      code: 'REVISION_CONFLICT',
+    });
+    expect(await statusOf({ customerId: 'u1' }, { isPassive: true })).toBe('found');
+  });
+
+  it('keeps older and undated data out under every id, also after the person has returned', async () => {
+    await removePerson('u1');
+    const all: Record<string, string>[] = [
+      { customerId: 'u1' },
+      { email },
+      { email: 'earlier@example.com' },
+      { anonymous: 'device' },
+      { shop: '7', email },
+    ];
+    const old = () => Promise.all(all.map((ids) => statusOf(ids, { occurredAtMs: UNDATED_AT_MS })));
+    expect(await old()).toEqual(all.map(() => 'suppressed'));
+    await identify({ customerId: 'u1', email, anonymous: 'device' }, later());
+    expect(await old()).toEqual(all.map(() => 'suppressed'));
+  });
+
+  it('lets only an order or a registration begin anew', async () => {
+    await removePerson('u1');
+    const visit = () => statusOf({ customerId: 'u1', anonymous: 'device' }, { ...later(), isPassive: true });
+    expect(await visit()).toBe('suppressed');
+    expect(await identify({ customerId: 'u1' }, later())).toMatchObject({
+      status: 'created',
+      removedAtMs: expect.any(Number),
+    });
+    expect(await visit()).toBe('found');
+    expect(await person('u1')).toMatchObject({ state: undefined, customers: [{}, { kind: 'anonymous' }] });
+  });
+
+  it('does not touch a relative with the same address', async () => {
+    await identify({ customerId: 'u2', email });
+    await removePerson('u1');
+    expect(await statusOf({ customerId: 'u2', email }, { occurredAtMs: 5000, isPassive: true })).toBe(
+      'found',
+    );
+    expect((await person({ email })).ids).toEqual([]);
+  });
+});
+
+describe('reserved streams', () => {
+  beforeEach(async () => {
+    await identify({ customerId: 'u1', email, anonymous: 'device' });
+    await append('u1', orderOnDay(1, 'A', 100));
+  });
+
+  it('are in no list and no feed', async () => {
+    const request = { index: undefined, keys: {}, limit: 1, pageToken: '', isDescending: false };
+    const listed: string[] = [];
+    do {
+      const page = await node.store.find(request, anyCall);
+      listed.push(...page.customers.map(({ customerId }) => customerId));
+      request.pageToken = page.nextPageToken;
+    } while (request.pageToken !== '');
+    expect(listed).toEqual(['u1']);
+    const fed: string[] = [];
+    for await (const { events, caughtUp } of node.store.subscribe(aSubscription(), anyCall)) {
+      fed.push(...events.map(({ event }) => event.type));
+      if (caughtUp) break;
+    }
+    expect(fed).toEqual(['order-placed']);
+  });
+
+  it('refuse the writes of callers', async () => {
+    const forged = anAppend('u1', [anEvent('link-dropped', { customerId: 'u2' })], {
+      aggregateType: '$identity',
+    });
+    for (const write of [
+      () => node.store.append(forged, anyCall),
+      () => node.store.write(aWrite('u1', [], { streams: [forged] }), anyCall),
+      () => node.store.remove(aRemove('u1', { aggregateType: '$identity' }), anyCall),
+      () => node.store.remove(aRemove('$ringfold/digest-keys'), anyCall),
+    ])
+      await expect((async () => write())()).rejects.toMatchObject({ code: 'INVALID_ARGUMENT' });
+  });
+});
