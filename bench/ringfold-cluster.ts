@@ -33,6 +33,7 @@ export interface ClusterNode {
   readonly gossipAddress: string;
   readonly metricsAddress: string;
   readonly httpUrl: string;
+  readonly trackingUrl?: string;
 }
 
 /** Ringfold as its users have it: `ringfold start`, a process a node. */

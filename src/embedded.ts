@@ -38,6 +38,7 @@ import { advertisableHost, formatHostPort, isLoopback, parseHostPort, portAfter 
 import type { Logger } from './ports/logger.js';
 import { NODE_METRIC_DEFINITIONS } from './ports/node-metrics.js';
 import { type GrpcServer, startControlServer, startGrpcServer } from './server/grpc/grpc-server.js';
+import type { HttpServer } from './server/http/http-server.js';
 import { refuseTaken } from './server/listen.js';
 import { MemoryBudget } from './server/memory-budget.js';
 import { type MetricsServer, startMetricsServer } from './server/metrics-server.js';
@@ -69,6 +70,8 @@ export interface RunningNode extends AsyncDisposable {
   readonly httpUrl?: string;
   /** The same for operators. */
   readonly controlHttpUrl?: string;
+  /** The URL of the tracking API. Undefined: that port is not served. */
+  readonly trackingUrl?: string;
   /** Where other nodes connect. */
   readonly peerAddress: string;
   /** The UDP address that other nodes name in `join`. Empty on PostgreSQL. */
@@ -210,6 +213,7 @@ async function serve(options: ServeOptions, backend: Backend): Promise<RunningNo
     metricsAddress: running.metrics.address,
     httpUrl: running.http.data?.url,
     controlHttpUrl: running.http.control?.url,
+    trackingUrl: running.tracking?.url,
     ...opened.addresses(),
     nodeId: node.nodeId,
     get clusterId() {
@@ -241,6 +245,7 @@ interface Servers {
   metrics: MetricsServer;
   /** Empty until the node has started. */
   http: HttpPorts;
+  tracking: HttpServer | undefined;
   services: Omit<HttpServices, 'model' | 'ports'>;
 }
 
@@ -275,6 +280,13 @@ async function startServers(
     started.push(data);
     const control = await startControlServer({ ...common, ...operators, listen: addresses.control });
     started.push(control);
+    let tracking: HttpServer | undefined;
+    if (config.trackingListen !== '' && config.trackingListen !== 'off') {
+      const { startTrackingServer } = await import('./server/tracking/tracking-server.js');
+      const parts = { store: trusted.calls, people: node.people, keys: node.writeKeys, digest: sha256Digest };
+      tracking = await startTrackingServer({ ...common, ...parts, metrics, listen: config.trackingListen });
+      started.push(tracking);
+    }
     const pages = await startMetricsServer({
       listen: addresses.metrics,
       metrics,
@@ -283,7 +295,7 @@ async function startServers(
       logger,
     });
     const services = { ...common, calls: dispatcher.calls, engine, metrics, admission: control.admission };
-    return { store: trusted.calls, data, control, metrics: pages, http: {}, services };
+    return { store: trusted.calls, data, control, metrics: pages, http: {}, tracking, services };
   } catch (error) {
     await Promise.all(started.map((server) => server.close(0)));
     await node.close();
@@ -332,9 +344,11 @@ function publicPortsOf(config: Config, { tls }: Security): NodeParts['publicPort
 
 /** Closes the ports first, so that accepted calls finish before the store closes. */
 async function shutDown(node: RingfoldNode, servers: Servers, backend: Backend): Promise<void> {
-  const { data, control, metrics, http } = servers;
+  const { data, control, metrics, http, tracking } = servers;
   try {
-    await Promise.all([data, control, http.data, http.control].map((server) => server?.close(STOP_GRACE_MS)));
+    await Promise.all(
+      [data, control, http.data, http.control, tracking].map((server) => server?.close(STOP_GRACE_MS)),
+    );
     await metrics.close();
   } finally {
     await node.close().finally(() => backend.release?.());

@@ -33,8 +33,10 @@ export interface HttpPorts {
 }
 
 /** The addresses without which the node must not start. */
-export function requiredHttpAddresses({ httpListen, controlHttpListen }: Config): string[] {
-  return [httpListen, controlHttpListen].filter((address) => address !== '' && address !== 'off');
+export function requiredHttpAddresses({ httpListen, controlHttpListen, trackingListen }: Config): string[] {
+  return [httpListen, controlHttpListen, trackingListen].filter(
+    (address) => address !== '' && address !== 'off',
+  );
 }
 
 /** The ports of the members on a node's host. Nodes of the first release needed only five, and may lie that close. */

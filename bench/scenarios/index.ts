@@ -24,6 +24,7 @@ import { startupScenario } from './startup.js';
 import { subscriptionScenario } from './subscription.js';
 import { summaryScenario } from './summary.js';
 import { threeNodesScenario } from './three-nodes.js';
+import { trackingScenario } from './tracking.js';
 import { updatesScenario } from './updates.js';
 import { valuesScenario } from './values.js';
 
@@ -41,6 +42,7 @@ export const SCENARIOS: readonly Scenario[] = [
   largerThanCacheScenario,
   manyWritersScenario,
   httpScenario,
+  trackingScenario,
   findScenario,
   indexBuildScenario,
   bulkScenario,

@@ -16,6 +16,12 @@ import {
 import { describeNodeCodec } from '../codec/wire/node-view.js';
 import { recordBackupCodec } from '../codec/wire/recorded-backup.js';
 import { snapshotCodec } from '../codec/wire/snapshot.js';
+import {
+  createWriteKeyCodec,
+  listRejectedMessagesCodec,
+  listWriteKeysCodec,
+  revokeWriteKeyCodec,
+} from '../codec/wire/write-keys.js';
 import type { Caller } from '../core/access/caller.js';
 import { call, type LoggedRead, table } from './call.js';
 
@@ -50,6 +56,15 @@ export const CONTROL_CALLS = table(CLUSTER_ADMIN_SERVICE_NAME, {
   recordBackup: call({ kind: 'command', codec: recordBackupCodec, ...FOR_OPERATORS }),
   listAccounts: call({ kind: 'command', codec: listAccountsCodec, ...FOR_OPERATORS }),
   changeAccess: call({ kind: 'command', codec: changeAccessCodec, ...FOR_OPERATORS }),
+  createWriteKey: call({ kind: 'command', codec: createWriteKeyCodec, ...FOR_OPERATORS }),
+  listWriteKeys: call({ kind: 'command', codec: listWriteKeysCodec, ...FOR_OPERATORS }),
+  revokeWriteKey: call({ kind: 'command', codec: revokeWriteKeyCodec, ...FOR_OPERATORS }),
+  listRejectedMessages: call({
+    kind: 'command',
+    codec: listRejectedMessagesCodec,
+    ...FOR_OPERATORS,
+    logAs: ({ name }) => ['rejected', { writeKey: name }],
+  }),
 });
 
 function partitionRead({ partition }: { partition: number }): LoggedRead {

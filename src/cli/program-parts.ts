@@ -53,6 +53,8 @@ export interface RunningNode {
   readonly httpUrl?: string;
   /** The same for operators. */
   readonly controlHttpUrl?: string;
+  /** The URL of the tracking API, if it is served. */
+  readonly trackingUrl?: string;
   readonly nodeId: string;
   /** Empty while the node is still joining a cluster. */
   readonly clusterId: string;

@@ -28,6 +28,7 @@ import { addTransferLeaderCommand } from './commands/transfer-leader.js';
 import { addUpgradeCommand } from './commands/upgrade.js';
 import { addValuesCommand } from './commands/values.js';
 import { addWhyCommand } from './commands/why.js';
+import { addWriteKeyCommand } from './commands/write-key.js';
 import type { ProgramParts } from './program-parts.js';
 import { addGlobalOptions } from './settings.js';
 
@@ -38,6 +39,7 @@ const CLIENT_OPTIONS = ['--address', '--deadline', ...TLS_FLAGS];
 const CONTROL_COMMANDS = [
   'status',
   'access',
+  'write-key',
   'drain',
   'undrain',
   'transfer-leader',
@@ -92,6 +94,7 @@ export function createProgram(parts: ProgramParts): Command {
   addRehearseCommand(program, parts);
   addStatusCommand(program, parts);
   addAccessCommand(program, parts);
+  addWriteKeyCommand(program, parts);
   addDrainCommands(program, parts);
   addTransferLeaderCommand(program, parts);
   addPartitionsCommand(program, parts);

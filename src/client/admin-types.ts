@@ -24,6 +24,7 @@ import type {
 } from '../core/cluster-admin.js';
 import type { AccessControl } from './access-types.js';
 import type { CallOptions } from './types.js';
+import type { WriteKeyControl } from './write-key-types.js';
 
 export interface DescribeNodeOptions extends CallOptions {
   nodeId?: string;
@@ -78,6 +79,7 @@ export interface BackupCalls {
  */
 export interface AdminClient {
   readonly access: AccessControl;
+  readonly writeKeys: WriteKeyControl;
   readonly backups: BackupCalls;
   /** Lists the current and former members of the cluster. */
   listMembers(options?: CallOptions): Promise<MemberList>;

@@ -187,7 +187,7 @@ export interface RecordedEvent<Data = unknown> {
   isTimeGiven: boolean;
   recordedAt: Date;
   appendId: string;
-  /** The account that appended it, or `consumer:NAME`. Absent if access control was off. */
+  /** The account that appended it, `consumer:NAME` or `write-key:NAME`. Absent if access control was off. */
   actor?: string;
   /** True if an import appended it; otherwise absent. */
   imported?: boolean;

@@ -23,3 +23,4 @@ export type * from './people-types.js';
 export type * from './query-types.js';
 export type * from './types.js';
 export type * from './value-types.js';
+export type * from './write-key-types.js';

@@ -64,6 +64,10 @@ export const OPTIONS = {
     'the --control-listen host with the --listen port + 6',
     'Address of the HTTP API and the console for operators, or off.',
   ),
+  trackingListen: addressOrOff(
+    'off',
+    "Address of the tracking API, which takes events from Segment's libraries.",
+  ),
   httpHost: hostNameList(
     'Host names that HTTP clients use for this node. Needed only if both access control and TLS are off.',
   ),

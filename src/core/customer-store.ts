@@ -37,7 +37,7 @@ export interface RecordedEvent extends StoredEvent {
   appendId: Uint8Array;
   /** In exports, on the first event of a truncated stream: the state that the dropped events led to. */
   stateBefore?: StateBefore;
-  /** The account that appended it, or `consumer:NAME`. Absent: access control was off. */
+  /** The account that appended it, `consumer:NAME` or `write-key:NAME`. Absent: access control was off. */
   actor?: string;
   /** An import appended it. */
   isImported?: boolean;

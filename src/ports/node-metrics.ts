@@ -50,6 +50,16 @@ export const NODE_METRICS = {
     WRITE_SECONDS,
   ),
   appendedEvents: counter('ringfold_appended_events_total', 'Events appended.'),
+  trackingRequests: counter('ringfold_tracking_requests_total', 'Requests to the tracking port, by status.', {
+    status: 'HTTP status',
+  }),
+  trackedMessages: counter(
+    'ringfold_tracked_messages_total',
+    'Messages in answered tracking requests, by result.',
+    {
+      result: '`stored`, `repeated`, `suppressed` (removed person), or the reason for a rejection',
+    },
+  ),
   stageEvents: counter('ringfold_stage_events_total', 'Events that reached a stage of `intake`, by result.', {
     stage: 'name in the model',
     result: '`passed`, `filtered`, `STAGE_FAILED` or `STAGE_UNAVAILABLE`',

@@ -7,6 +7,7 @@ import type { ClusterAdmin } from '../core/cluster-admin.js';
 import type { EventConsumers } from '../core/consumers.js';
 import type { CustomerQueries } from '../core/customer-queries.js';
 import { checkOrdinary, checkOrdinaryWrite } from '../core/reserved.js';
+import type { WriteKeyAdmin } from '../core/write-keys.js';
 import { forgettingRemoval } from '../features/identity/forgetting-removal.js';
 import type { NodePeople } from '../features/identity/node-people.js';
 import type { Handlers } from './dispatch.js';
@@ -26,6 +27,7 @@ export interface Services {
   readonly erasure: Pick<ErasureReports, 'awaitErasure'>;
   readonly admin: ClusterAdmin;
   readonly accounts: AccessAdmin;
+  readonly writeKeys: WriteKeyAdmin;
 }
 
 /** A call of the table that has no handler here does not compile. */
@@ -39,6 +41,7 @@ export function handlersOf({
   erasure,
   admin,
   accounts,
+  writeKeys,
 }: Services) {
   return {
     ...methodsOf(store),
@@ -63,6 +66,10 @@ export function handlersOf({
     awaitErasure: (request, context) => erasure.awaitErasure(request, context),
     listAccounts: (_, context) => accounts.listAccounts(context),
     changeAccess: (change, context) => accounts.changeAccess(change, context),
+    createWriteKey: (request, context) => writeKeys.createWriteKey(request, context),
+    listWriteKeys: (request, context) => writeKeys.listWriteKeys(request, context),
+    revokeWriteKey: (request, context) => writeKeys.revokeWriteKey(request, context),
+    listRejectedMessages: (request, context) => writeKeys.listRejectedMessages(request, context),
     ...adminHandlers(admin),
   } satisfies Handlers;
 }

@@ -10,6 +10,7 @@ import type { PartitionMap } from '../core/partition-map.js';
 import { NodePeople } from '../features/identity/node-people.js';
 import type { FeatureCalls } from '../features/own-streams.js';
 import { withReservedAggregates } from '../features/reserved-aggregates.js';
+import { WriteKeys } from '../features/tracking/write-keys.js';
 import { Semaphore } from '../lib/semaphore.js';
 import { ErasureRounds } from '../partition/erasure/erasure-job.js';
 import { type JobObserver, JobRunner } from '../partition/jobs.js';
@@ -99,6 +100,7 @@ export class RingfoldNode {
   readonly restores: NodeRestores;
   readonly admin: NodeAdmin;
   readonly accounts: AccessAdmin;
+  readonly writeKeys: WriteKeys;
   /** The services above check no rights. A dispatcher with access control does, and it asks this gate. */
   readonly gate: AccountGate;
   readonly watches: NodeStateWatches;
@@ -218,6 +220,7 @@ export class RingfoldNode {
 
     const routing = new RestoreRouting({ directory: local, peers, routes, ownerWatch });
     this.restores = new NodeRestores({ ...parts, engine, routing, partitions: local, gate: this.gate });
+    this.writeKeys = new WriteKeys({ store: () => this.ownCalls, catalog, clock, digest });
     const moments = new LocalMoments({ engine, partitions: local, clock, stopping });
     this.admin = new NodeAdmin({
       ...{ engine, model, clock, stopping },
@@ -251,6 +254,7 @@ export class RingfoldNode {
       erasure: new ErasureReports({ engine, partitions: local, clock, stopping }),
       admin: this.admin,
       accounts: this.accounts,
+      writeKeys: this.writeKeys,
     });
     this.handlers = withoutReservedWrites(ownHandlers);
     const unrouted = new Dispatcher(ownHandlers, {

@@ -257,7 +257,7 @@ describe('few calls', () => {
 });
 
 /** These calls need a real node. Returns their names. */
-async function callBackups(): Promise<string[]> {
+async function callRealNode(): Promise<string[]> {
   await using node = await startRealNode({ partitions: 2 });
   const service = await discoverService(node.controlAddress, 'ringfold.v1.ClusterAdmin');
   const ids = { cluster_id: node.clusterId, node_id: node.nodeId };
@@ -268,8 +268,16 @@ async function callBackups(): Promise<string[]> {
     { chunk: {} },
   ]);
   await service.unary('EndBackup', { moment_id, node_ids: [node.nodeId] });
+  const name = 'shop';
+  await service.unary('CreateWriteKey', { name, key: `rf_server_${'A'.repeat(43)}` });
+  expect((await service.unary('ListWriteKeys', {})).keys).toMatchObject([{ name }]);
+  await service.unary('ListRejectedMessages', { name });
+  expect(await service.unary('RevokeWriteKey', { name })).toMatchObject({ is_changed: true });
   service.close();
-  return ['beginBackup', 'keepBackup', 'readBackup', 'endBackup'];
+  return [
+    ...['beginBackup', 'keepBackup', 'readBackup', 'endBackup'],
+    ...['createWriteKey', 'listWriteKeys', 'listRejectedMessages', 'revokeWriteKey'],
+  ];
 }
 
 describe('a client that knows nothing but reflection', () => {
@@ -299,12 +307,12 @@ describe('a client that knows nothing but reflection', () => {
       'no handler for changeAccess',
     );
     await service.unary('RecordBackup', { cluster_id: 'any', backup: {} });
-    const ofBackups = await callBackups();
+    const ofRealNode = await callRealNode();
     const called = new Set([
       ...admin.calls.map(({ method }) => method),
       'listAccounts',
       'changeAccess',
-      ...ofBackups,
+      ...ofRealNode,
     ]);
     expect(called.size).toBe(service.methods.length - 1);
     service.close();

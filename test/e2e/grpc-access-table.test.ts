@@ -159,6 +159,14 @@ const CONTROL: Record<keyof typeof CONTROL_CALLS, Row<AdminClient>> = {
   ],
   listAccounts: [['ops'], (admin) => admin.access.list()],
   changeAccess: [['ops'], (admin) => admin.access.grant('new', {})],
+  createWriteKey: [['ops'], (admin) => admin.writeKeys.create('no name'), 'POST /v1/cluster/write-keys'],
+  listWriteKeys: [['ops'], (admin) => admin.writeKeys.list(), 'GET /v1/cluster/write-keys'],
+  revokeWriteKey: [['ops'], (admin) => admin.writeKeys.revoke('x'), 'DELETE /v1/cluster/write-keys/{name}'],
+  listRejectedMessages: [
+    ['ops'],
+    (admin) => admin.writeKeys.rejected('x'),
+    'GET /v1/cluster/write-keys/{name}/rejected',
+  ],
 };
 
 const PARAMETERS: Record<string, string> = { id: 'ana', name: 'mail', partition: '9', nodeId: 'x' };

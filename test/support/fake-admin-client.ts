@@ -35,6 +35,10 @@ export class FakeAdminClient implements AdminClient {
     throw new Error('accounts are tested with real nodes');
   }
 
+  get writeKeys(): never {
+    throw new Error('write keys are tested with real nodes');
+  }
+
   get backups(): never {
     throw new Error('backups of rows are tested with real nodes');
   }

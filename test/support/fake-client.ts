@@ -74,6 +74,9 @@ export class FakeClient extends ClientWithoutCalls {
     return { list: async () => [] } as never;
   }
 
+  /** Nobody is linked. */
+  override async person(): Promise<undefined> {}
+
   /** As with a model that has no indexes. */
   override find(): never {
     throw new RingfoldError('INVALID_ARGUMENT', 'the model has no such index');

@@ -25,6 +25,7 @@ describe('without a word of the user', () => {
       metricsListen: '',
       httpListen: '',
       controlHttpListen: '',
+      trackingListen: '',
       httpHost: [],
       httpCorsOrigin: [],
       advertise: '',

@@ -3,6 +3,7 @@ import { PrometheusMetrics } from '../../src/adapters/prometheus-metrics.js';
 import type { ReplicaStatus } from '../../src/core/cluster-admin.js';
 import { commitMeter } from '../../src/engines/engine-metrics.js';
 import { type RaftNumbers, reportRaft } from '../../src/engines/raft/report-raft.js';
+import { TrackingMeters } from '../../src/features/tracking/tracking-meters.js';
 import { FoldCache, type SlotFoldCache } from '../../src/partition/read/fold-cache.js';
 import type { GossipHealth, GossipMember } from '../../src/ports/membership.js';
 import { NODE_METRIC_DEFINITIONS } from '../../src/ports/node-metrics.js';
@@ -97,6 +98,7 @@ describe('the table of metrics', () => {
     const metrics = open();
     new CallMeters(metrics, new ManualClock());
     commitMeter(metrics);
+    new TrackingMeters(metrics);
     const shown = parseExposition(await scraped({}, metrics));
     expect([...shown.keys()]).toEqual(NODE_METRIC_DEFINITIONS.map(({ name }) => name));
     for (const { name, kind, help } of NODE_METRIC_DEFINITIONS) {

@@ -21,7 +21,7 @@ export function nodeJson(node: RunningNode): string {
   const { nodeId, clusterId, dataDirectory, partitionCount, quarantined } = node;
   return JSON.stringify({
     ...{ address, controlAddress, peerAddress, gossipAddress, metricsAddress },
-    ...{ httpUrl: node.httpUrl, controlHttpUrl: node.controlHttpUrl },
+    ...{ httpUrl: node.httpUrl, controlHttpUrl: node.controlHttpUrl, trackingUrl: node.trackingUrl },
     ...{ nodeId, clusterId: clusterId || null, dataDirectory: dataDirectory ?? null },
     // A node that is still joining does not know the cluster's count.
     partitionCount: clusterId === '' ? null : partitionCount,
@@ -53,6 +53,7 @@ function facts({ colours }: Session, node: RunningNode, join: readonly string[])
     ['operators', cyan(node.controlAddress)],
     ...(node.httpUrl === undefined ? [] : [['HTTP API', cyan(node.httpUrl)]]),
     ...(consoleUrl === undefined ? [] : [['console', cyan(consoleUrl)]]),
+    ...(node.trackingUrl === undefined ? [] : [['tracking', cyan(node.trackingUrl)]]),
     ['monitoring', cyan(`http://${node.metricsAddress}/metrics`)],
     ...(node.database === undefined
       ? [

@@ -35,6 +35,7 @@ import { type WatchMethod, watch } from '../transport/watch.js';
 import type { CallOptions } from '../types.js';
 import { accessControl } from './access-control.js';
 import { changeAccess } from './change-access.js';
+import { writeKeyControl } from './write-key-control.js';
 
 const NOTHING = {};
 const DESCRIBE_OPTIONS: readonly string[] = [...CALL_OPTIONS, 'nodeId'];
@@ -50,6 +51,7 @@ export class GrpcAdminClient implements AdminClient {
     list: (options) => this.call(CONTROL_CALLS.listAccounts, options, () => NOTHING),
     change: (...call) => this.changeAccounts(...call),
   });
+  readonly writeKeys = writeKeyControl((...call) => this.call(...call));
   readonly backups: BackupCalls = {
     begin: async (request, options = {}) => this.call(CONTROL_CALLS.beginBackup, options, () => request),
     // Retries only when the node is busy. After any other failure, the part is lost.

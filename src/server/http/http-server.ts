@@ -18,14 +18,20 @@ import { meterRequest } from './request-memory.js';
 const ARRIVAL_CHECKS = 6;
 const LOADING_PAUSE_MS = 10;
 
-export interface HttpServerOptions extends Omit<HttpEnvironment, 'openCalls' | 'limits'> {
+export type HttpServerOptions = PortOptions & Omit<HttpEnvironment, 'openCalls' | 'limits'>;
+
+export interface PortOptions extends Pick<HttpEnvironment, 'logger' | 'clock' | 'tls'> {
   /** `host:port`; port 0 lets the system choose. */
   listen: string;
   /** Default: `HTTP_LIMITS`. */
   limits?: Partial<HttpLimits>;
   /** Shared by all ports of a node. Default: one for this port alone. */
   budget?: MemoryBudget;
+  /** Added to a refusal that comes before the routes, such as one for lack of memory. */
+  refusalHeaders?: Readonly<Record<string, string>>;
 }
+
+type PortEnvironment = Pick<HttpEnvironment, 'logger' | 'tls' | 'limits' | 'openCalls'>;
 
 export interface HttpServer {
   /** Such as `http://127.0.0.1:7405`, with the real port. */
@@ -42,11 +48,25 @@ export interface HttpServer {
  * @throws ADDRESS_IN_USE, INVALID_CONFIGURATION
  */
 export async function startHttpServer(options: HttpServerOptions): Promise<HttpServer> {
+  const hosts = [addressToBind(options.listen).host, ...options.hosts].map((host) => host.toLowerCase());
+  return await serveHttp(options, ({ limits, openCalls }) =>
+    loadApp({ ...options, hosts, limits, openCalls }),
+  );
+}
+
+/**
+ * Opens a port that enforces `HTTP_LIMITS` and the memory budget.
+ * @param loadRoutes is called for the first request
+ * @throws ADDRESS_IN_USE, INVALID_CONFIGURATION
+ */
+export async function serveHttp(
+  options: PortOptions,
+  loadRoutes: (environment: PortEnvironment) => Promise<RequestListener>,
+): Promise<HttpServer> {
   const { logger, clock, tls, budget = new MemoryBudget(clock, logger) } = options;
   const wanted = addressToBind(options.listen);
-  const hosts = [wanted.host, ...options.hosts].map((host) => host.toLowerCase());
   const limits = { ...HTTP_LIMITS, ...options.limits };
-  const environment = { ...options, hosts, limits, openCalls: new OpenCalls() };
+  const environment = { logger, tls, limits, openCalls: new OpenCalls() };
   const server = createProtocolServer(environment);
   const answers = new OpenAnswers();
   let app: Promise<RequestListener> | undefined;
@@ -55,7 +75,7 @@ export async function startHttpServer(options: HttpServerOptions): Promise<HttpS
     if (answers.add(response) > limits.pipelinedRequestsMax) return void request.socket.destroy();
     try {
       meterRequest(request, response, port);
-      app ??= loadApp(environment);
+      app ??= loadRoutes(environment);
       const route = await app;
       // A pipelined request waits until the answers before it have left, so a connection holds one answer at a time.
       if (response.socket === null) await once(response, 'socket');
@@ -65,6 +85,7 @@ export async function startHttpServer(options: HttpServerOptions): Promise<HttpS
       const problem = problemOf(thrown, logger);
       if (!response.headersSent)
         response.writeHead(problem.status, {
+          ...options.refusalHeaders,
           'content-type': PROBLEM_TYPE,
           connection: 'close',
           ...(problem.retryable && { 'retry-after': '1' }),
@@ -111,7 +132,7 @@ async function loadApp(environment: HttpEnvironment): Promise<RequestListener> {
   return await createApp(environment);
 }
 
-function createProtocolServer({ tls, limits }: HttpEnvironment): Server {
+function createProtocolServer({ tls, limits }: PortEnvironment): Server {
   const options = {
     maxHeaderSize: limits.headerBytesMax,
     headersTimeout: limits.arrivalMsMax,
@@ -167,7 +188,7 @@ class OpenAnswers {
 }
 
 /** Returns a complete HTTP response for input that Node.js could not parse. */
-function refusalOf({ code = '' }: NodeJS.ErrnoException, { limits, logger }: HttpEnvironment): string {
+function refusalOf({ code = '' }: NodeJS.ErrnoException, { limits, logger }: PortEnvironment): string {
   const reasons: Record<string, [number, string]> = {
     ERR_HTTP_REQUEST_TIMEOUT: [408, `the request did not arrive within ${limits.arrivalMsMax} ms`],
     HPE_HEADER_OVERFLOW: [431, `the URL and the headers have at most ${limits.headerBytesMax} bytes`],

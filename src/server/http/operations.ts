@@ -7,6 +7,7 @@ import { nodeOperations } from './node-operations.js';
 import type { Operation } from './operation.js';
 import { queryOperations } from './query-operations.js';
 import { valueOperations } from './value-operations.js';
+import { writeKeyOperations } from './write-key-operations.js';
 
 /** The operations of one HTTP port, by their OpenAPI tag. */
 export function operationsOf(environment: HttpEnvironment): Record<string, Operation[]> {
@@ -18,6 +19,9 @@ export function operationsOf(environment: HttpEnvironment): Record<string, Opera
     feed: [feedOperation(environment)],
     consumers: consumerOperations(environment),
     node: nodeOperations(environment),
-    cluster: control === undefined ? [] : clusterOperations(environment, control),
+    cluster:
+      control === undefined
+        ? []
+        : [...clusterOperations(environment, control), ...writeKeyOperations(environment.calls)],
   };
 }

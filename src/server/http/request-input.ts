@@ -123,11 +123,20 @@ export async function readBody(request: IncomingMessage, memory: CallMemory): Pr
   const { 'content-type': type = '', 'content-encoding': encoding = 'identity' } = request.headers;
   // A form on a foreign page cannot send this type.
   if (!/^application\/json\s*(;|$)/i.test(type) || encoding !== 'identity') throw notJson();
+  return await receiveBody(request, memory, LIMITS.requestBytesMax);
+}
+
+/** As `readBody`, for a body of any type. */
+export async function receiveBody(
+  request: IncomingMessage,
+  memory: CallMemory,
+  bytesMax: number,
+): Promise<Buffer> {
   // One growing buffer: in a list, chunks of one byte would take far more memory than they count for.
   let body = Buffer.alloc(0);
   const grow = (neededBytes: number) => {
-    if (neededBytes > LIMITS.requestBytesMax) throw tooLarge();
-    const capacityBytes = Math.min(Math.max(neededBytes, 2 * body.length), LIMITS.requestBytesMax);
+    if (neededBytes > bytesMax) throw tooLarge(bytesMax);
+    const capacityBytes = Math.min(Math.max(neededBytes, 2 * body.length), bytesMax);
     if (!memory.connection.hasRoom(capacityBytes)) throw NO_ROOM;
     memory.addPending(capacityBytes - body.length);
     body = Buffer.concat([body], capacityBytes);
@@ -165,8 +174,7 @@ export function parsedSizeBytes(body: Buffer): number {
   return 2 * body.length + CONTAINER_BYTES * containers;
 }
 
-function tooLarge(): RingfoldError {
-  const { requestBytesMax } = LIMITS;
+function tooLarge(requestBytesMax: number): RingfoldError {
   return new RingfoldError('REQUEST_TOO_LARGE', `a body has at most ${requestBytesMax} bytes; split it`, {
     details: { requestBytesMax },
   });

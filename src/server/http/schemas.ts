@@ -4,7 +4,7 @@ import { LIMITS } from '../../core/limits.js';
 
 export const COMPONENTS = z.registry<{ id: string }>();
 
-function named<Schema extends z.ZodType>(id: string, schema: Schema): Schema {
+export function named<Schema extends z.ZodType>(id: string, schema: Schema): Schema {
   COMPONENTS.add(schema, { id });
   return schema;
 }

@@ -40,6 +40,7 @@ export class ImportAudience {
       read: store.read.bind(store),
       find: store.find.bind(store),
       subscribe: store.subscribe.bind(store),
+      person: store.person.bind(store),
       appendMany: async (items, options) => {
         await announce(eventsOf(items));
         return await store.appendMany(

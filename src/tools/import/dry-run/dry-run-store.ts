@@ -53,6 +53,7 @@ export class DryRunStore implements ImportStore {
   /** Whether a stream appeared again after its planned events were dropped from memory. */
   hasForgotten = false;
   readonly find: ImportStore['find'];
+  readonly person: ImportStore['person'];
   readonly subscribe: ImportStore['subscribe'];
   readonly #node: ImportStore;
   readonly #stored: StoredStreams;
@@ -62,6 +63,7 @@ export class DryRunStore implements ImportStore {
   constructor(node: ImportStore, callOptions: CallOptions) {
     this.#node = node;
     this.find = node.find.bind(node);
+    this.person = node.person.bind(node);
     this.subscribe = node.subscribe.bind(node);
     this.#stored = new StoredStreams(node, callOptions);
   }

@@ -16,6 +16,7 @@ const EMPTY_STORE: ImportStore = {
   find: () => Object.assign(nothing(), { toArray: async () => [], nextPageToken: undefined }),
   subscribe: () => Object.assign(nothing(), { checkpoint: '', close: () => {} }),
   restore: async () => [],
+  person: async () => undefined,
 };
 
 /** How long a dry run waits for a node, unless `--deadline` is given. */

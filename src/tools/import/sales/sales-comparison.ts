@@ -16,6 +16,7 @@ import { RemovedOrders } from './removed-orders.js';
 import { ChangingOrders, type SalesContext } from './sales-context.js';
 import { GUESTS_AS_CUSTOMER, NOT_COMPARED, PAID_BY_OTHER_ID } from './sales-remarks.js';
 import { isKnownSource, sourceOf, WOOCOMMERCE } from './sources.js';
+import { TrackedSales } from './tracked-sales.js';
 
 const GUESTS = { customerId: '0', aggregate: 'customer' };
 
@@ -24,6 +25,7 @@ export class SalesComparison implements Comparison {
   readonly #context: SalesContext;
   readonly #owners: OrderOwners;
   readonly #removed: RemovedOrders;
+  readonly #tracked: TrackedSales;
   #mayRead = true;
   #hasCheckedGuests = false;
 
@@ -35,6 +37,7 @@ export class SalesComparison implements Comparison {
   ) {
     this.#owners = new OrderOwners(store, callOptions, remarks);
     this.#removed = new RemovedOrders(store, callOptions, onRemoved);
+    this.#tracked = new TrackedSales(store, callOptions, remarks);
     const probe = new ModelProbe(store, callOptions);
     this.#context = {
       onChange,
@@ -50,7 +53,8 @@ export class SalesComparison implements Comparison {
     batch: readonly NumberedAppend[],
     streams: StoredStreams,
   ): Promise<Map<NumberedAppend, Decision>> {
-    const sales = batch.filter(isSale);
+    const tracked = await this.#tracked.compare(batch, streams);
+    const sales = batch.filter((append) => isSale(append) && !tracked.decisions.has(append));
     const unstorable = await unstorableItems(sales, this.#context.probe);
     for (const [order, remark] of unstorable) this.#context.remarks.add(remark, order);
     const storable = sales.map((sale) => (unstorable.has(sale) ? itemsLeftOut(sale) : sale));
@@ -69,14 +73,18 @@ export class SalesComparison implements Comparison {
     for (const [sale, stream] of await streams.read(moves.map(({ moved }) => moved)))
       stored.set(sale, stream);
     const withdrawn = new Set(strays.map(({ append }) => append));
-    for (const own of groupBy([...stored.keys()], ({ customerId }) => customerId).values())
-      await this.#decideForCustomer(own, stored.get(own[0]!)!.events, withdrawn, decisions);
+    for (const own of groupBy([...stored.keys()], ({ customerId }) => customerId).values()) {
+      const events = stored.get(own[0]!)!.events.concat(tracked.linkedEvents.get(own[0]!.customerId) ?? []);
+      await this.#decideForCustomer(own, events, withdrawn, decisions);
+    }
     for (const { append, moved, line } of moves) {
       this.#context.remarks.add(PAID_BY_OTHER_ID, moved, moved.events);
       const move = combined(decisions.get(append)!, decisions.get(moved)!);
       decisions.set(line, line === append ? move : combined(move, decisions.get(line)!));
     }
-    return new Map(sales.map((sale, at) => [sale, decisions.get(storable[at]!) ?? [storable[at]!]]));
+    for (const [at, sale] of sales.entries())
+      tracked.decisions.set(sale, decisions.get(storable[at]!) ?? [storable[at]!]);
+    return tracked.decisions;
   }
 
   async #decideForCustomer(

@@ -135,3 +135,15 @@ export const NOT_COMPARED: Remark = {
 function paymentsOrRefunds(count: number): string {
   return `${counted(count, 'payment')} or ${count === 1 ? 'refund' : 'refunds'}`;
 }
+
+export const TRACKED_BEFORE: Remark = {
+  code: 'tracked-before',
+  text: (count) => `Tracking had already stored ${counted(count, 'order')} of the file. Each counts once.`,
+};
+
+export const TRACKED_TOTAL_STAYS: Remark = {
+  code: 'tracked-total-stays',
+  text: (count) =>
+    `Tracking had already stored ${counted(count, 'order')} of the file, with another total. The tracked total ` +
+    'stays. To change it, append an order-corrected event.',
+};

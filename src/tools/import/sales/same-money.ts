@@ -1,3 +1,4 @@
+import { TRACKING_SOURCE } from '../../../core/write-keys.js';
 import { isSame } from '../known/event-difference.js';
 import type { MoneyReport } from './money-report.js';
 import { isKnownSource, isShop, STRIPE } from './sources.js';
@@ -13,12 +14,14 @@ const METHOD_WITHOUT_STRIPE =
 export function mayOverlap(one: MoneyReport, other: MoneyReport): boolean {
   if (one.type !== other.type || one.source === other.source) return false;
   if (isShop(one.source) && isShop(other.source)) return false;
-  return isKnownSource(one.source) || isKnownSource(other.source);
+  return isKnownSource(one.source) || isKnownSource(other.source) || hasTracked(one, other);
 }
 
 /** The reports share a payment reference or an order number. */
 export function isProvenSame(one: MoneyReport, other: MoneyReport): boolean {
   if (shares(one.references, other.references)) return true;
+  // Tracking reports each refund of an order, and a file their sum.
+  if (hasTracked(one, other)) return shares(one.orderNumbers, other.orderNumbers);
   // Two order ids may come from two shops, which number their orders alike.
   if (one.orderId !== undefined && other.orderId !== undefined)
     return one.orderId === other.orderId && isSimilar(one, other);
@@ -59,6 +62,10 @@ function contradict(
 ): boolean {
   const formsOf = (ids: ReadonlySet<string>) => new Set([...ids].flatMap((id) => formOf(id) ?? []));
   return !shares(one, other) && shares(formsOf(one), formsOf(other));
+}
+
+function hasTracked(one: MoneyReport, other: MoneyReport): boolean {
+  return one.source === TRACKING_SOURCE || other.source === TRACKING_SOURCE;
 }
 
 function bypassesStripe({ source, method = '' }: MoneyReport, other: MoneyReport): boolean {

@@ -1,0 +1,121 @@
+import { type Command, InvalidArgumentError } from 'commander';
+import type { WriteKey, WriteKeyControl } from '../../client/write-key-types.js';
+import { RingfoldError } from '../../core/errors.js';
+import { printable } from '../../lib/printable.js';
+import { EXIT } from '../../tools/terminal/exit-codes.js';
+import type { Session } from '../../tools/terminal/session.js';
+import { addControlOption, type ControlOptions, withAdmin } from '../control-session.js';
+import { renderTable } from '../output/table.js';
+import type { ProgramParts } from '../program-parts.js';
+import { setAction } from '../session.js';
+
+interface KeyOptions extends ControlOptions {
+  browser?: boolean;
+  rate?: number;
+}
+
+type Work = (session: Session, keys: WriteKeyControl, options: KeyOptions, name: string) => Promise<void>;
+
+const EXAMPLES = {
+  create: `
+  $ ringfold write-key create shop
+  $ ringfold write-key create website --browser`,
+  list: `
+  $ ringfold write-key list`,
+  revoke: `
+  $ ringfold write-key revoke shop`,
+  rejected: `
+  $ ringfold write-key rejected shop
+
+Each node keeps its own rejections, in memory. --control chooses the node.`,
+};
+
+/** Adds `write-key` and its subcommands. */
+export function addWriteKeyCommand(program: Command, parts: ProgramParts): void {
+  const group = program
+    .command('write-key')
+    .description('Manage the keys of the tracking port.')
+    .addHelpText('after', `\nExamples:${EXAMPLES.create}\n\nSee docs/guides/track-events.md.`);
+  const add = (name: keyof typeof EXAMPLES, description: string, work: Work) => {
+    const command = addControlOption(group.command(name).description(description));
+    command.addHelpText('after', `\nExamples:${EXAMPLES[name]}`);
+    setAction<KeyOptions, [string]>(command, parts, async (session, options, keyName) => {
+      await withAdmin(session, parts, options, (admin) => work(session, admin.writeKeys, options, keyName));
+      return EXIT.ok;
+    });
+    return name === 'list' ? command : command.argument('<name>', 'name of the key');
+  };
+  add('create', 'Create a write key and print it.', create)
+    .option('--browser', 'a public key, which can only add activity')
+    .option(
+      '--rate <count>',
+      'messages per second and node (default: 50000, or 1000 with --browser)',
+      parseRate,
+    );
+  add('list', 'List the write keys.', list);
+  add('revoke', 'Revoke a write key.', revoke);
+  add('rejected', "Show a key's latest rejected messages, newest first.", rejected);
+}
+
+function parseRate(text: string): number {
+  if (/^[1-9]\d{0,9}$/.test(text)) return Number(text);
+  throw new InvalidArgumentError('It must be a whole number of at least 1.');
+}
+
+/** Only the key goes to stdout, for `KEY=$(…)`. */
+const create: Work = async ({ settings, out, notes, callOptions }, keys, { browser, rate }, name) => {
+  const created = await keys.create(name, { ...callOptions, isBrowser: browser, rate });
+  if (settings.json) return await out.line(keyJson(created));
+  await out.line(created.key);
+  await notes.prose(
+    created.isBrowser
+      ? 'This key is public. It can only add activity.'
+      : 'Keep the key safe, and out of web pages. It cannot be shown again.',
+  );
+};
+
+const list: Work = async (session, keys) => {
+  const all = await keys.list(session.callOptions);
+  if (session.settings.json) {
+    for (const key of all) await session.out.line(keyJson(key));
+  } else if (all.length === 0) {
+    await session.notes.prose('There are no write keys. To create one: `ringfold write-key create shop`');
+  } else {
+    const columns = ['name', 'for', 'messages/s', 'created'].map((head) => ({ head }));
+    const rows = all.map(({ name, isBrowser, rate, createdAtMs }) => [
+      printable(name),
+      isBrowser ? 'browser' : 'server',
+      String(rate),
+      new Date(createdAtMs).toISOString(),
+    ]);
+    await session.out.line(renderTable(columns, rows, session));
+    if (all.some(({ isBrowser }) => isBrowser))
+      await session.notes.prose('--json also shows the keys for browsers.');
+  }
+};
+
+const revoke: Work = async ({ notes, callOptions }, keys, _, name) => {
+  // The result of `revoke` is also false for a retry whose first attempt has succeeded.
+  if (!(await keys.list(callOptions)).some((key) => key.name === name))
+    throw new RingfoldError(
+      'INVALID_ARGUMENT',
+      `there is no write key '${name}'; \`ringfold write-key list\` shows them`,
+    );
+  await keys.revoke(name, callOptions);
+  await notes.prose(`The write key '${name}' is revoked. All nodes refuse it within a second.`);
+};
+
+const rejected: Work = async ({ settings, out, notes, callOptions }, keys, _, name) => {
+  const messages = await keys.rejected(name, callOptions);
+  for (const { atMs, reason, detail, excerpt } of messages) {
+    const at = new Date(atMs).toISOString();
+    if (settings.json) await out.line(JSON.stringify({ at, reason, detail, excerpt }));
+    else await out.line(`${at} ${printable(reason)}: ${printable(detail)}\n  ${printable(excerpt)}`);
+  }
+  if (messages.length === 0 && !settings.json)
+    await notes.prose(`This node has rejected no message of '${name}' in the last hour.`);
+};
+
+function keyJson({ name, isBrowser, key, rate, createdAtMs }: WriteKey): string {
+  return JSON.stringify({ name, isBrowser, key: key || null, rate, createdAt: new Date(createdAtMs) });
+}

@@ -1,0 +1,44 @@
+import { CONTROL_CALLS } from '../../api/control-calls.js';
+import type { Method } from '../../codec/method.js';
+import { newWriteKey } from '../../lib/write-key-text.js';
+import { CALL_OPTIONS } from '../calls/prepared-call.js';
+import { checkOneOf, checkText, invalid, shown } from '../check-arguments.js';
+import type { CallOptions } from '../types.js';
+import type { WriteKeyControl } from '../write-key-types.js';
+
+const CREATE_OPTIONS = [...CALL_OPTIONS, 'isBrowser', 'rate'];
+const UINT32_MAX = 2 ** 32 - 1;
+
+/** Checks the options, builds the request once, and sends it with retries. */
+type Call = <Request, Response>(
+  method: Method<Request, unknown, Response>,
+  options: CallOptions,
+  request: () => Request,
+  known?: readonly string[],
+) => Promise<Response>;
+
+export function writeKeyControl(call: Call): WriteKeyControl {
+  const named = (name: string) => () => {
+    checkText(name, 'name');
+    return { name };
+  };
+  return {
+    async create(name, options = {}) {
+      let key = '';
+      const request = () => {
+        const { isBrowser = false, rate } = options;
+        checkText(name, 'name');
+        checkOneOf(isBrowser, [true, false], 'isBrowser');
+        if (rate !== undefined && !(Number.isInteger(rate) && rate >= 1))
+          throw invalid(`rate must be a whole number of at least 1, not ${shown(rate)}`);
+        key = newWriteKey(isBrowser);
+        return { name, isBrowser, key, rate: Math.min(rate ?? 0, UINT32_MAX) };
+      };
+      return { ...(await call(CONTROL_CALLS.createWriteKey, options, request, CREATE_OPTIONS)), key };
+    },
+    list: async (options = {}) => call(CONTROL_CALLS.listWriteKeys, options, () => ({})),
+    revoke: async (name, options = {}) =>
+      (await call(CONTROL_CALLS.revokeWriteKey, options, named(name))).isChanged,
+    rejected: async (name, options = {}) => call(CONTROL_CALLS.listRejectedMessages, options, named(name)),
+  };
+}

@@ -1,0 +1,23 @@
+import type { RejectedMessage, WriteKey } from '../core/write-keys.js';
+import type { CallOptions } from './types.js';
+
+export type { RejectedMessage, RejectionReason, WriteKey } from '../core/write-keys.js';
+
+export interface CreateWriteKeyOptions extends CallOptions {
+  /** Creates a public key for web pages and apps, which can only add activity. Default: false. */
+  isBrowser?: boolean | undefined;
+  /** Messages per second that each node accepts. Default: 1,000 for a browser, and 50,000 for a server. */
+  rate?: number | undefined;
+}
+
+/** The keys of the tracking port (docs/reference/tracking.md). With access control, every method needs `operate`. */
+export interface WriteKeyControl {
+  /** The result's `key` is for the library. A server's key cannot be shown again. */
+  create(name: string, options?: CreateWriteKeyOptions): Promise<WriteKey>;
+  /** Returns the keys, sorted by name. */
+  list(options?: CallOptions): Promise<readonly WriteKey[]>;
+  /** All nodes refuse the key within a second. Returns false if there was no such key. */
+  revoke(name: string, options?: CallOptions): Promise<boolean>;
+  /** Returns the key's latest messages that the connected node has rejected, newest first. */
+  rejected(name: string, options?: CallOptions): Promise<readonly RejectedMessage[]>;
+}

@@ -1,0 +1,64 @@
+/** The keys of the tracking port, in domain types. docs/reference/tracking.md has the rules. */
+import type { CallContext } from './customer-store.js';
+import { HIDDEN_ID_PREFIX } from './reserved.js';
+
+/** The stream that holds all write keys of a cluster. It exists from the first key on. */
+export const WRITE_KEYS_STREAM = {
+  customerId: `${HIDDEN_ID_PREFIX}write-keys`,
+  aggregateType: '$write-keys',
+};
+
+/** The `source` in the metadata of tracked events. */
+export const TRACKING_SOURCE = 'tracking';
+
+export interface WriteKey {
+  readonly name: string;
+  /** The key is public, so it can only add activity. */
+  readonly isBrowser: boolean;
+  /** The text of a browser's key. Empty for a server's key, because only its digest is stored. */
+  readonly key: string;
+  /** Messages per second that each node accepts. */
+  readonly rate: number;
+  readonly createdAtMs: number;
+}
+
+export interface NewWriteKey {
+  readonly name: string;
+  readonly isBrowser: boolean;
+  /** The caller makes it with `newWriteKey`, so that a retry creates the same key. */
+  readonly key: string;
+  /** 0 means the default. */
+  readonly rate: number;
+}
+
+export const REJECTION_REASONS = [
+  'invalid-message',
+  'too-large',
+  'bad-time',
+  'no-identity',
+  'unknown-order',
+  'refused-by-model',
+  'link-refused',
+] as const;
+
+export type RejectionReason = (typeof REJECTION_REASONS)[number];
+
+/** A tracked message that was not stored. */
+export interface RejectedMessage {
+  readonly atMs: number;
+  readonly reason: RejectionReason;
+  /** What was wrong, as a sentence. */
+  readonly detail: string;
+  /** The beginning of the message's JSON. */
+  readonly excerpt: string;
+}
+
+/** All methods fail with RingfoldError. None checks rights, and each can be repeated. */
+export interface WriteKeyAdmin {
+  createWriteKey(request: NewWriteKey, context: CallContext): Promise<WriteKey>;
+  /** Sorted by name. */
+  listWriteKeys(request: object, context: CallContext): Promise<readonly WriteKey[]>;
+  revokeWriteKey(request: { name: string }, context: CallContext): Promise<{ isChanged: boolean }>;
+  /** The key's latest rejections on this node, newest first. */
+  listRejectedMessages(request: { name: string }, context: CallContext): Promise<readonly RejectedMessage[]>;
+}

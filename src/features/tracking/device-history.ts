@@ -1,0 +1,34 @@
+import type { CallContext } from '../../core/customer-store.js';
+import { ACTIVITY } from '../../core/model/check-event.js';
+import { hexText } from '../../lib/bytes.js';
+import { TRACKING_LIMITS } from './limits.js';
+import type { WriterParts } from './message-writer.js';
+import { LINEARIZABLE } from './streams.js';
+
+/** The corrected times of two attempts differ by their time in transit. */
+const TRANSIT_MS_MAX = 60_000;
+
+/**
+ * Returns the append ids of a device's latest anonymous messages, in hexadecimal. The browser's library adds the `userId`
+ * to a message that it sends again after a login, so the retry names another customer than the first attempt.
+ *
+ * @param sinceMs the time of the oldest message in question
+ */
+export async function anonymousAppendIds(
+  { people, store }: WriterParts,
+  anonymousId: string,
+  sinceMs: number,
+  context: CallContext,
+): Promise<ReadonlySet<string>> {
+  const ids = new Set<string>();
+  const identifiers = [{ kind: 'anonymous', value: anonymousId }];
+  const { customerId } = await people.identify({ identifiers, isPassive: true, isDryRun: true }, context);
+  if (customerId === '') return ids;
+  const stream = { customerId, aggregateType: ACTIVITY, ...LINEARIZABLE };
+  const last = await store.get(stream, context);
+  if (last.status !== 'found' || last.recordedAtMs < sinceMs - TRANSIT_MS_MAX) return ids;
+  const request = { ...stream, direction: 'backwards', limit: TRACKING_LIMITS.deviceEventsMax } as const;
+  for await (const { events } of store.read(request, context))
+    for (const { appendId } of events) ids.add(hexText(appendId));
+  return ids;
+}

@@ -1,0 +1,39 @@
+export const TRACKING_LIMITS = {
+  /** @limit tracking Size of a message, as JSON. The message is rejected as `too-large`. */
+  messageBytesMax: 32 * 1024,
+  /** @limit tracking Size of a request's body, before and after decompression. Status 413. */
+  bodyBytesMax: 500 * 1024,
+  /** @limit tracking Messages in a batch. Status 413. */
+  batchMessagesMax: 2500,
+  /** @limit tracking Messages per second and node for a browser key, unless it was created with `--rate`. Status 429. */
+  browserRateDefault: 1000,
+  /** @limit tracking Messages per second and node for a server key, unless it was created with `--rate`. Status 429. */
+  serverRateDefault: 50_000,
+  /** @limit tracking Highest `--rate` of a write key. `INVALID_ARGUMENT`. */
+  rateMax: 10_000_000,
+  /**
+   * Libraries give up after ten seconds.
+   * @limit tracking Time to store the messages of a request. Status 503, and the library sends them again.
+   */
+  storingMsMax: 8000,
+  /** @limit tracking Time by which a message may lie in the future. The message is rejected as `bad-time`. */
+  aheadMsMax: 24 * 60 * 60_000,
+  /** @limit tracking A customer's latest events, in which tracking looks for an order. An older order is not recognised. */
+  orderHistoryEventsMax: 5000,
+  /** @limit tracking Time for which a node remembers the customer of a `userId` and `anonymousId`. It asks again. */
+  senderMsMax: 60_000,
+  /** @limit tracking Memory for those customers. The least recently used are forgotten. */
+  sendersBytesMax: 32 * 1024 * 1024,
+  /** @limit tracking A device's latest anonymous events, among which a retry after a login is recognised. The retry is stored again. */
+  deviceEventsMax: 100,
+  /** @limit tracking Write keys. `INVALID_ARGUMENT`. Revoke one first. */
+  keysMax: 100,
+  /** @limit tracking Time for which a node still accepts a revoked write key. Status 401. */
+  keyAgeMsMax: 1000,
+  /** @limit tracking Rejected messages that a node keeps for each key. The oldest is dropped. */
+  rejectedMessagesMax: 50,
+  /** @limit tracking Time for which a node shows a rejected message. The message is dropped. */
+  rejectedMsMax: 60 * 60_000,
+  /** @limit tracking Characters that a node keeps of a rejected message. The rest is dropped. */
+  excerptLengthMax: 2000,
+} as const;

@@ -1,0 +1,33 @@
+import type { CallContext, CustomerStore, ExpectedRevision } from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
+import { utf8Text } from '../../lib/bytes.js';
+import { untilDecided } from '../own-streams.js';
+
+export const LINEARIZABLE = { consistency: 'linearizable', sessionToken: '' } as const;
+
+export interface CurrentState<State> {
+  /** Undefined if the stream has no events. */
+  readonly state: State | undefined;
+  /** Makes an append fail if the stream has changed since. */
+  readonly expected: ExpectedRevision;
+}
+
+export async function currentState<State>(
+  store: Pick<CustomerStore, 'get'>,
+  stream: { customerId: string; aggregateType: string },
+  context: CallContext,
+): Promise<CurrentState<State>> {
+  const found = await store.get({ ...stream, ...LINEARIZABLE }, context);
+  if (found.status !== 'found') return { state: undefined, expected: { kind: 'no_stream' } };
+  return { state: JSON.parse(utf8Text(found.state)), expected: { kind: 'exact', revision: found.revision } };
+}
+
+/** Repeats a read and its conditional append while other writers are faster. @throws UNAVAILABLE in the end */
+export function untilUnchanged<Result>(attempt: () => Promise<Result>): Promise<Result> {
+  return untilDecided('the stream', () =>
+    attempt().catch((thrown) => {
+      if (RingfoldError.from(thrown).code !== 'REVISION_CONFLICT') throw thrown;
+      return undefined;
+    }),
+  );
+}

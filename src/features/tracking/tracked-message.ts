@@ -1,0 +1,57 @@
+import type { Identifier } from '../../core/people.js';
+import type { Message } from './message.js';
+import { type OrderMessage, readOrder } from './order-message.js';
+import { readTraits, type Traits } from './traits.js';
+
+/** A message, and what its key allows it to mean. */
+export interface TrackedMessage {
+  readonly message: Message;
+  readonly identifiers: readonly Identifier[];
+  /** It cannot bring a removed person back. */
+  readonly isPassive: boolean;
+  /** Compared with the time of a removal. */
+  readonly earliestAtMs: number;
+  readonly traits?: Traits;
+  readonly order?: OrderMessage;
+  /** A customer id or an anonymous id, which belongs to the same person. */
+  readonly previousId?: string;
+}
+
+/** Anybody can read a browser's key, so its messages are only activity, and name only a device. */
+export function fromBrowser(message: Message): TrackedMessage {
+  const identifiers = deviceOf(message.previousId ?? message.anonymousId);
+  return { message, identifiers, isPassive: true, earliestAtMs: message.occurredAtMs };
+}
+
+/** @throws Rejection */
+export function fromServer(message: Message): TrackedMessage {
+  const { type, name, data, previousId } = message;
+  const identifiers = deviceOf(message.anonymousId);
+  // A request that is sent again unchanged looks like one from a slow clock, and its corrected time is too late.
+  const earliestAtMs = Math.min(message.occurredAtMs, message.statedAtMs);
+  if (type === 'identify') {
+    const traits = readTraits(data);
+    const { email, phone } = traits.profile;
+    if (email !== undefined) identifiers.push({ kind: 'email', value: email });
+    if (phone !== undefined) identifiers.push({ kind: 'phone', value: phone });
+    return { message, identifiers, isPassive: false, earliestAtMs, traits };
+  }
+  const order = type === 'track' ? readOrder(name, data) : undefined;
+  return { message, identifiers, isPassive: order?.action !== 'completed', earliestAtMs, order, previousId };
+}
+
+/** Whether the message only adds an event to `activity`. */
+export function isActivity({ traits, order, previousId }: TrackedMessage): boolean {
+  return traits === undefined && order === undefined && previousId === undefined;
+}
+
+/** Returns a text that is equal for messages with the same ids and identifiers. */
+export function senderOf({ message: { userId = '' }, identifiers }: TrackedMessage): string {
+  let name = `${userId.length} ${userId}`;
+  for (const { kind, value } of identifiers) name += `${kind} ${value.length} ${value}`;
+  return name;
+}
+
+function deviceOf(anonymousId: string | undefined): Identifier[] {
+  return anonymousId === undefined ? [] : [{ kind: 'anonymous', value: anonymousId }];
+}

@@ -1,0 +1,114 @@
+import { RingfoldError } from '../../core/errors.js';
+import { utf8SizeBytes } from '../../lib/bytes.js';
+import { type Clock, within } from '../../ports/clock.js';
+import type { Metrics } from '../../ports/metrics.js';
+import { KeyRates } from './key-rates.js';
+import { TRACKING_LIMITS } from './limits.js';
+import { type Envelope, type Fields, isFields, type MessageType } from './message.js';
+import { type GroupParts, MessageGroup, type Outcome } from './message-group.js';
+import { skewOf } from './message-time.js';
+import type { WriterParts } from './message-writer.js';
+import { RecentSenders } from './recent-senders.js';
+import { Rejection } from './rejections.js';
+import { TrackingMeters } from './tracking-meters.js';
+import type { WriteKeys } from './write-keys.js';
+import type { StoredKey } from './write-keys-aggregate.js';
+
+/** Messages of a request that are stored at a time, so that other callers still fit into a partition's mailbox. */
+const MESSAGES_AT_ONCE_MAX = 200;
+
+export interface TrackerParts extends WriterParts {
+  readonly keys: WriteKeys;
+  readonly clock: Clock;
+  readonly metrics: Metrics;
+}
+
+/** Turns the requests of Segment's HTTP API into identifiers, links and events. */
+export class Tracker {
+  readonly meters: TrackingMeters;
+  readonly #parts: TrackerParts & GroupParts;
+  readonly #rates: KeyRates;
+
+  constructor(parts: TrackerParts) {
+    this.#parts = { ...parts, senders: new RecentSenders() };
+    this.#rates = new KeyRates(parts.clock);
+    this.meters = new TrackingMeters(parts.metrics);
+  }
+
+  /** Refuses a key that is over its rate, before its body is read. @throws RESOURCE_EXHAUSTED */
+  checkRate(key: StoredKey): void {
+    this.#rates.take(key, 0);
+  }
+
+  /**
+   * Resolves when every message is durable, dropped or rejected. After a failure, the request can be sent again.
+   *
+   * @param type undefined for a batch
+   * @returns the rejections, by the index of their message
+   * @throws INVALID_ARGUMENT and REQUEST_TOO_LARGE for a bad batch, RESOURCE_EXHAUSTED, and the store's failures
+   */
+  async track(key: StoredKey, type: MessageType | undefined, body: Fields): Promise<Map<number, Rejection>> {
+    const { clock, keys } = this.#parts;
+    const messages = type === undefined ? messagesOf(body) : [body];
+    this.#rates.take(key, Math.max(1, messages.length));
+    const receivedAtMs = clock.nowMs();
+    const skewMs = body.sentAt == null ? undefined : skewOf(body.sentAt, receivedAtMs);
+    const context = type === undefined ? sharedContextOf(body, messages.length) : undefined;
+    const storing = this.#storeAll(key, messages, { type, context, receivedAtMs, skewMs });
+    // The store checks a deadline only between its steps, and a step can wait for an election.
+    const outcomes = await within(clock, TRACKING_LIMITS.storingMsMax, storing);
+    if (outcomes === undefined) throw tooSlow();
+    const rejections = new Map<number, Rejection>();
+    for (const [index, outcome] of outcomes.entries()) {
+      this.meters.countMessage(outcome);
+      if (outcome instanceof Rejection) rejections.set(index, outcome);
+    }
+    for (const [index, rejection] of [...rejections].slice(-TRACKING_LIMITS.rejectedMessagesMax))
+      keys.rejected.add(key.digest, rejection, messages[index]);
+    return rejections;
+  }
+
+  async #storeAll(key: StoredKey, messages: readonly unknown[], envelope: Envelope): Promise<Outcome[]> {
+    const deadlineMs = this.#parts.clock.monotonicMs() + TRACKING_LIMITS.storingMsMax;
+    const context = { principal: `write-key:${key.name}`, deadlineMs };
+    const outcomes: Outcome[] = [];
+    for (let from = 0; from < messages.length; from += MESSAGES_AT_ONCE_MAX) {
+      if (this.#parts.clock.monotonicMs() >= deadlineMs) throw tooSlow();
+      const some = new MessageGroup(this.#parts, key.isBrowser, envelope, context);
+      outcomes.push(...(await some.store(messages.slice(from, from + MESSAGES_AT_ONCE_MAX))));
+    }
+    return outcomes;
+  }
+}
+
+function tooSlow(): RingfoldError {
+  return new RingfoldError('DEADLINE_EXCEEDED', 'the messages were not stored in time');
+}
+
+function messagesOf({ batch }: Fields): readonly unknown[] {
+  const { batchMessagesMax } = TRACKING_LIMITS;
+  if (!Array.isArray(batch))
+    throw new RingfoldError('INVALID_ARGUMENT', 'the body needs "batch", a list of messages');
+  if (batch.length <= batchMessagesMax) return batch;
+  const message = `a batch has at most ${batchMessagesMax} messages, this one has ${batch.length}; split it`;
+  throw new RingfoldError('REQUEST_TOO_LARGE', message);
+}
+
+/** Each message stores a copy of the batch's context, so a small request could otherwise write very much. */
+function sharedContextOf({ context }: Fields, messageCount: number): Fields | undefined {
+  if (!isFields(context)) return undefined;
+  const { messageBytesMax, bodyBytesMax } = TRACKING_LIMITS;
+  const bytesMax = Math.min(messageBytesMax, Math.floor(bodyBytesMax / messageCount));
+  if (sizeBytesOf(context) <= bytesMax) return context;
+  const message = `the context of a batch of ${messageCount} messages has at most ${bytesMax} bytes; split the batch`;
+  throw new RingfoldError('REQUEST_TOO_LARGE', message);
+}
+
+function sizeBytesOf(fields: Fields): number {
+  try {
+    return utf8SizeBytes(JSON.stringify(fields));
+  } catch {
+    // It is nested too deeply.
+    return Number.POSITIVE_INFINITY;
+  }
+}

@@ -1,0 +1,179 @@
+import type { CallContext, CustomerStore, ExpectedRevision } from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
+import { FEATURE_LEVELS } from '../../core/feature-levels.js';
+import {
+  type NewWriteKey,
+  type RejectedMessage,
+  WRITE_KEYS_STREAM,
+  type WriteKey,
+  type WriteKeyAdmin,
+} from '../../core/write-keys.js';
+import { hexText, NO_BYTES, utf8Bytes } from '../../lib/bytes.js';
+import { shorten } from '../../lib/shorten.js';
+import { isWriteKey, writeKeyPrefix } from '../../lib/write-key-text.js';
+import { type Clock, within } from '../../ports/clock.js';
+import type { Digest } from '../../ports/digest.js';
+import { TRACKING_LIMITS } from './limits.js';
+import { RejectedMessages } from './rejections.js';
+import { currentState, untilUnchanged } from './streams.js';
+import type { StoredKey, WriteKeysState } from './write-keys-aggregate.js';
+
+const NAME = /^[a-z0-9][\w.-]{0,63}$/i;
+const READ_MS_MAX = 2000;
+
+export interface WriteKeysOptions {
+  /** Calls that may change reserved aggregates. */
+  readonly store: () => Pick<CustomerStore, 'get' | 'append'>;
+  readonly catalog: { readonly featureLevel: number };
+  readonly clock: Clock;
+  readonly digest: Digest;
+}
+
+/** The write keys of the cluster, and this node's copy of them. */
+export class WriteKeys implements WriteKeyAdmin {
+  readonly rejected: RejectedMessages;
+  readonly #options: WriteKeysOptions;
+  #byDigest = new Map<string, StoredKey>();
+  /** When the read of `#byDigest` began. */
+  #readAtMs = Number.NEGATIVE_INFINITY;
+  #lastRead: Promise<unknown> = Promise.resolve();
+  #nextRead: Promise<void> | undefined;
+
+  constructor(options: WriteKeysOptions) {
+    this.#options = options;
+    this.rejected = new RejectedMessages(options.clock);
+  }
+
+  /** Returns undefined for a key that is wrong or revoked. @throws if the keys cannot be read */
+  async find(text: string): Promise<StoredKey | undefined> {
+    if (!isWriteKey(text, true) && !isWriteKey(text, false)) return undefined;
+    const digest = this.#digestOf(text);
+    const isFresh = this.#options.clock.monotonicMs() - this.#readAtMs < TRACKING_LIMITS.keyAgeMsMax;
+    // An unknown key may have just been created through another node.
+    if (!isFresh || !this.#byDigest.has(digest)) await this.#refresh();
+    return this.#byDigest.get(digest);
+  }
+
+  async createWriteKey(request: NewWriteKey, context: CallContext): Promise<WriteKey> {
+    this.#checkNew(request);
+    const { name, isBrowser, key } = request;
+    const { browserRateDefault, serverRateDefault, keysMax } = TRACKING_LIMITS;
+    const rate = request.rate || (isBrowser ? browserRateDefault : serverRateDefault);
+    const digest = this.#digestOf(key);
+    return await untilUnchanged(async () => {
+      const { keys, expected } = await this.#read(context);
+      const other = keys.find((one) => one.name === name || one.digest === digest);
+      if (other?.name === name && other.digest === digest) return shown(other);
+      if (other !== undefined)
+        throw invalid(`the write key '${other.name}' exists; choose another name, or revoke it`);
+      if (keys.length >= keysMax)
+        throw invalid(`a cluster has at most ${keysMax} write keys; revoke one first`);
+      const created = { name, isBrowser, key: isBrowser ? key : '', rate };
+      const createdAtMs = await this.#append('created', { ...created, digest }, expected, context);
+      return { ...created, createdAtMs };
+    });
+  }
+
+  async listWriteKeys(_: object, context: CallContext): Promise<readonly WriteKey[]> {
+    const { keys } = await this.#read(context);
+    return keys.map(shown).sort((a, b) => (a.name < b.name ? -1 : 1));
+  }
+
+  revokeWriteKey({ name }: { name: string }, context: CallContext): Promise<{ isChanged: boolean }> {
+    return untilUnchanged(async () => {
+      const { keys, expected } = await this.#read(context);
+      if (!keys.some((key) => key.name === name)) return { isChanged: false };
+      await this.#append('revoked', { name }, expected, context);
+      this.#readAtMs = Number.NEGATIVE_INFINITY;
+      return { isChanged: true };
+    });
+  }
+
+  async listRejectedMessages({ name }: { name: string }): Promise<readonly RejectedMessage[]> {
+    await this.#refresh();
+    const key = [...this.#byDigest.values()].find((one) => one.name === name);
+    if (key === undefined) throw invalid(`there is no write key '${shorten(name, 64)}'`);
+    return this.rejected.of(key.digest);
+  }
+
+  /** Waits for a read that begins after this call. Callers share reads, so a flood of wrong keys causes one at a time. */
+  #refresh(): Promise<void> {
+    if (this.#nextRead !== undefined) return this.#nextRead;
+    const { clock } = this.#options;
+    const next = this.#lastRead.then(async () => {
+      this.#nextRead = undefined;
+      const atMs = clock.monotonicMs();
+      const read = await within(
+        clock,
+        READ_MS_MAX,
+        this.#read({ principal: '', deadlineMs: atMs + READ_MS_MAX }),
+      );
+      if (read === undefined)
+        throw new RingfoldError('UNAVAILABLE', 'the write keys cannot be read now; try again');
+      this.#byDigest = new Map(read.keys.map((key) => [key.digest, key]));
+      this.#readAtMs = atMs;
+      this.rejected.prune(this.#byDigest);
+    });
+    this.#nextRead = next;
+    this.#lastRead = next.catch(() => undefined);
+    return next;
+  }
+
+  async #read(context: CallContext): Promise<WriteKeysState & { expected: ExpectedRevision }> {
+    // The stream's owner may run older software, which does not know the aggregate. A joining node knows no level yet.
+    const { catalog, store } = this.#options;
+    try {
+      const { state, expected } = await currentState<WriteKeysState>(store(), WRITE_KEYS_STREAM, context);
+      return { keys: state?.keys ?? [], expected };
+    } catch (thrown) {
+      const isOlder = catalog.featureLevel < FEATURE_LEVELS.reservedAggregates;
+      if (!isOlder || RingfoldError.from(thrown).code !== 'UNKNOWN_AGGREGATE') throw thrown;
+      return { keys: [], expected: { kind: 'no_stream' } };
+    }
+  }
+
+  /** Returns the time of the event. */
+  async #append(
+    type: string,
+    data: object,
+    expected: ExpectedRevision,
+    context: CallContext,
+  ): Promise<number> {
+    const occurredAtMs = this.#options.clock.nowMs();
+    const events = [{ type, data: utf8Bytes(JSON.stringify(data)), metadata: NO_BYTES, occurredAtMs }];
+    await this.#options
+      .store()
+      .append({ ...WRITE_KEYS_STREAM, appendId: NO_BYTES, expected, events }, context);
+    return occurredAtMs;
+  }
+
+  #checkNew({ name, isBrowser, key, rate }: NewWriteKey): void {
+    if (!NAME.test(name))
+      throw invalid(
+        "a write key's name has 1 to 64 letters, digits, dots, dashes and underscores, and begins with a letter or digit",
+      );
+    if (!isWriteKey(key, isBrowser))
+      throw invalid(`the key must be ${writeKeyPrefix(isBrowser)} and 32 random bytes in base64url`);
+    if (!Number.isInteger(rate) || rate < 0 || rate > TRACKING_LIMITS.rateMax)
+      throw invalid(
+        `the rate must be a whole number of messages per second, up to ${TRACKING_LIMITS.rateMax}`,
+      );
+    if (this.#options.catalog.featureLevel < FEATURE_LEVELS.reservedAggregates)
+      throw invalid(
+        'this cluster cannot keep write keys yet: run `ringfold upgrade` once all its nodes have the new software',
+      );
+  }
+
+  /** A key is fully random, so it needs neither a salt nor a slow hash. */
+  #digestOf(key: string): string {
+    return hexText(this.#options.digest(utf8Bytes(key)));
+  }
+}
+
+function shown({ digest: _, ...key }: StoredKey): WriteKey {
+  return key;
+}
+
+function invalid(message: string): RingfoldError {
+  return new RingfoldError('INVALID_ARGUMENT', message);
+}

@@ -1,0 +1,56 @@
+import { type AdminClient, connectAdmin, type RecordedEvent } from '../../src/client/index.js';
+import type { RunningNode, StartNodeOptions } from '../../src/embedded.js';
+import { collect } from './collect.js';
+import { startRealNode } from './real-node.js';
+import { ImportedShop } from './shop-exports.js';
+
+/** A node with a tracking port, a server's key and a browser's key. */
+export class TrackedShop extends ImportedShop {
+  readonly admin: AdminClient;
+  readonly url: string;
+  serverKey = '';
+  browserKey = '';
+
+  static async start(options: StartNodeOptions = {}): Promise<TrackedShop> {
+    const shop = new TrackedShop(
+      await startRealNode({ partitions: 2, trackingListen: '127.0.0.1:0', ...options }),
+    );
+    shop.serverKey = (await shop.admin.writeKeys.create('shop')).key;
+    shop.browserKey = (await shop.admin.writeKeys.create('site', { isBrowser: true })).key;
+    return shop;
+  }
+
+  private constructor(node: RunningNode) {
+    super(node);
+    this.admin = connectAdmin(node.controlAddress);
+    this.url = node.trackingUrl!;
+  }
+
+  /** @param body is sent as JSON, unless it is text or bytes */
+  post(route: string, body: unknown, key = this.serverKey, headers: Record<string, string> = {}) {
+    return postTracked(`${this.url}/v1/${route}`, body, key, headers);
+  }
+
+  activity(customerId: string): Promise<RecordedEvent[]> {
+    return collect(this.client.read(customerId, { aggregate: 'activity' }));
+  }
+
+  override async close(): Promise<void> {
+    await this.admin.close();
+    await super.close();
+  }
+}
+
+export async function postTracked(
+  url: string,
+  body: unknown,
+  key: string,
+  headers: Record<string, string> = {},
+) {
+  const response = await fetch(url, {
+    method: 'POST',
+    headers: { ...(key !== '' && { authorization: `Basic ${btoa(`${key}:`)}` }), ...headers },
+    body: typeof body === 'string' || body instanceof Uint8Array ? body : JSON.stringify(body),
+  });
+  return { status: response.status, headers: response.headers, body: Object(await response.json()) };
+}
