@@ -1,10 +1,11 @@
-import type { Command } from 'commander';
+import { type Command, Option } from 'commander';
 import type { RecordedEvent } from '../../client/types.js';
 import { printable } from '../../lib/printable.js';
 import { parseCount, parseRevision } from '../../tools/input/arguments.js';
 import { eventJson } from '../../tools/terminal/event-json.js';
 import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
 import type { Session } from '../../tools/terminal/session.js';
+import { findPerson } from '../find-person.js';
 import { EventTable } from '../output/event-table.js';
 import type { ProgramParts } from '../program-parts.js';
 import { setAction } from '../session.js';
@@ -14,6 +15,7 @@ interface EventsCommandOptions {
   backwards?: boolean;
   from?: bigint;
   limit?: number;
+  person?: boolean;
 }
 
 export function addEventsCommand(program: Command, parts: ProgramParts): void {
@@ -25,6 +27,7 @@ export function addEventsCommand(program: Command, parts: ProgramParts): void {
     .option('--backwards', 'newest events first')
     .option('--from <revision>', 'first revision', parseRevision)
     .option('--limit <count>', 'maximum number of events', parseCount)
+    .addOption(new Option('--person', 'the events of all linked customers, by time').conflicts('from'))
     .addHelpText('after', EXAMPLES);
   setAction<EventsCommandOptions, [string]>(command, parts, listEvents);
 }
@@ -43,13 +46,19 @@ async function listEvents(
   options: EventsCommandOptions,
   customerId: string,
 ): Promise<ExitCode | undefined> {
-  const { aggregate, backwards, from, limit } = options;
+  const { aggregate, backwards, from, limit, person = false } = options;
   const direction = backwards ? 'backwards' : 'forwards';
-  const print = eventPrinter(session);
+  const print = eventPrinter(session, person);
   let count = 0;
   await session.withClient(async (client) => {
-    const readOptions = { ...session.callOptions, aggregate, direction, fromRevision: from, limit } as const;
-    for await (const event of client.read(customerId, readOptions)) {
+    const readOptions = { ...session.callOptions, aggregate, direction, limit } as const;
+    const personId = person ? (await findPerson(session, client, customerId, aggregate))?.id : undefined;
+    if (person && personId === undefined) return;
+    const events =
+      personId !== undefined
+        ? client.persons.read(personId, readOptions)
+        : client.read(customerId, { ...readOptions, fromRevision: from });
+    for await (const event of events) {
       await print.event(event);
       count++;
     }
@@ -69,10 +78,10 @@ interface EventPrinter {
   end(): Promise<void>;
 }
 
-function eventPrinter(session: Session): EventPrinter {
+function eventPrinter(session: Session, namesCustomers: boolean): EventPrinter {
   if (session.settings.json) {
     return { event: (event) => session.out.line(JSON.stringify(eventJson(event))), end: async () => {} };
   }
-  const table = new EventTable(session.out, session.colours, session.columnsMax);
+  const table = new EventTable(session.out, session.colours, session.columnsMax, namesCustomers);
   return { event: (event) => table.add(event), end: () => table.end() };
 }

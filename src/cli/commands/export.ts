@@ -1,5 +1,6 @@
-import type { Command } from 'commander';
-import type { CustomerHistory } from '../../client/types.js';
+import { type Command, Option } from 'commander';
+import type { Client, CustomerHistory } from '../../client/types.js';
+import { RingfoldError } from '../../core/errors.js';
 import { counted, printable } from '../../lib/printable.js';
 import { AtomicFile } from '../../tools/atomic-file.js';
 import { linesOf } from '../../tools/histories/history-lines.js';
@@ -8,12 +9,14 @@ import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
 import { LineWriter } from '../../tools/terminal/line-writer.js';
 import { startProgress } from '../../tools/terminal/progress.js';
 import type { Session } from '../../tools/terminal/session.js';
+import { findPerson } from '../find-person.js';
 import type { ProgramParts } from '../program-parts.js';
 import { setAction } from '../session.js';
 
 interface ExportCommandOptions {
   output?: string;
   customer?: string;
+  person?: string;
   aggregate?: string[];
 }
 
@@ -23,6 +26,9 @@ export function addExportCommand(program: Command, parts: ProgramParts): void {
     .description('Write all stored events as JSON lines.')
     .option('-o, --output <file>', 'write to this file')
     .option('--customer <customerId>', 'only this customer')
+    .addOption(
+      new Option('--person <who>', 'only this customer and all that are linked to it').conflicts('customer'),
+    )
     .option('--aggregate <type>', 'only this aggregate; may be repeated', collect)
     .addHelpText('after', EXAMPLES);
   setAction<ExportCommandOptions>(command, parts, exportEvents);
@@ -33,6 +39,7 @@ Examples:
   $ ringfold export --output backup.jsonl
   $ ringfold export | gzip > backup.jsonl.gz
   $ ringfold export --customer alice     # all events and values of a customer
+  $ ringfold export --person email=alice@example.com
 
 \`ringfold import\` restores such a file exactly, with all revisions, times and
 versions of values.
@@ -74,7 +81,7 @@ async function writeAll(
   let isEmpty = true;
   try {
     await session.withClient(async (client) => {
-      for await (const history of client.histories({ ...session.callOptions, customerId })) {
+      for await (const history of historiesOf(session, client, options)) {
         const wanted = aggregates === undefined ? history : ofAggregates(history, new Set(aggregates));
         for (const line of linesOf(wanted)) {
           await (isShown ? out.line(line) : out.exactLine(line));
@@ -92,6 +99,15 @@ async function writeAll(
   if (isEmpty && (customerId ?? aggregates) !== undefined && !session.settings.json)
     await session.notes.prose(printable(emptyText(options)));
   return { events, values };
+}
+
+async function* historiesOf(session: Session, client: Client, options: ExportCommandOptions) {
+  const { customer, person: who } = options;
+  const person = who === undefined ? undefined : await findPerson(session, client, who);
+  if (who !== undefined && person === undefined)
+    throw new RingfoldError('REVISION_NOT_REACHED', 'nothing was exported');
+  for (const customerId of person?.customers.map((member) => member.customerId) ?? [customer])
+    yield* client.histories({ ...session.callOptions, customerId });
 }
 
 function emptyText({ customer, aggregate }: ExportCommandOptions): string {

@@ -1,12 +1,14 @@
 import { once } from 'node:events';
 import { createInterface } from 'node:readline/promises';
-import type { Command } from 'commander';
-import type { RemoveResult } from '../../client/types.js';
+import { type Command, Option } from 'commander';
+import type { Client, RemoveResult } from '../../client/types.js';
 import { RingfoldError } from '../../core/errors.js';
 import { counted, printable } from '../../lib/printable.js';
 import { parseRevision } from '../../tools/input/arguments.js';
 import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
 import type { Session } from '../../tools/terminal/session.js';
+import { findPerson } from '../find-person.js';
+import { customersTable } from '../output/person-text.js';
 import { awaitReceipt, receiptText } from '../output/receipt.js';
 import type { ProgramParts } from '../program-parts.js';
 import { setAction } from '../session.js';
@@ -14,6 +16,7 @@ import { setAction } from '../session.js';
 interface RemoveCommandOptions {
   aggregate?: string;
   expected?: bigint;
+  person?: boolean;
   receipt?: boolean;
   yes?: boolean;
 }
@@ -21,10 +24,16 @@ interface RemoveCommandOptions {
 export function addRemoveCommand(program: Command, parts: ProgramParts): void {
   const command = program
     .command('remove')
-    .description('Remove a customer, or one stream, for good.')
+    .description('Remove a customer, a person or one stream, for good.')
     .argument('<customerId>', "the customer's id")
     .option('--aggregate <type>', 'remove only the stream of this aggregate')
     .option('--expected <revision>', 'remove only if this is the last revision of the stream', parseRevision)
+    .addOption(
+      new Option('--person', 'remove all linked customers too, and keep their older data out').conflicts([
+        'aggregate',
+        'expected',
+      ]),
+    )
     .option('--receipt', 'wait until every replica has cleared its files, and print a receipt')
     .option('-y, --yes', 'do not ask for confirmation (required without a terminal)')
     .addHelpText('after', EXAMPLES);
@@ -35,7 +44,7 @@ const EXAMPLES = `
 Examples:
   $ ringfold remove alice
   $ ringfold remove alice --aggregate cart --expected 12 --yes
-  $ ringfold remove alice --receipt --yes
+  $ ringfold remove --person email=alice@example.com --receipt
 
 You cannot undo this. Later events of the same customer get higher revisions.
 For what a removal does not reach, see docs/guides/privacy-requests.md.
@@ -43,19 +52,25 @@ Exit code 3: there was nothing to remove.
 Exit code 5: with --receipt, a node has not confirmed within two minutes, or
 within --deadline.`;
 
+/** A person may have a thousand customers. */
+const PERSON_DEADLINE_MS = 60_000;
+
 async function remove(
   session: Session,
   options: RemoveCommandOptions,
   customerId: string,
 ): Promise<ExitCode> {
   const { aggregate, expected } = options;
+  if (options.person)
+    return await session.withClient((client) => removePerson(session, client, options, customerId));
   if (expected !== undefined && aggregate === undefined) {
     throw new RingfoldError(
       'INVALID_ARGUMENT',
       '--expected needs --aggregate: each stream has its own revisions',
     );
   }
-  if (!options.yes) await confirm(session, customerId, aggregate);
+  const what = aggregate === undefined ? 'all events and values' : `the ${aggregate} stream`;
+  if (!options.yes) await confirm(session, `${what} of customer ${printable(customerId)}`);
   const { receipt, ...result } = await session.withClient(async (client) => ({
     ...(await client.remove(customerId, { ...session.callOptions, aggregate, expectedRevision: expected })),
     receipt: options.receipt
@@ -72,7 +87,50 @@ async function remove(
   return result.removedStreams + result.removedValues > 0 ? EXIT.ok : EXIT.notFound;
 }
 
-function resultText(customerId: string, { removedStreams, removedValues }: RemoveResult): string {
+/** The node refuses the removal if the person is no longer as it was listed. */
+async function removePerson(
+  session: Session,
+  client: Client,
+  options: RemoveCommandOptions,
+  who: string,
+): Promise<ExitCode> {
+  const person = await findPerson(session, client, who);
+  if (person === undefined) {
+    if (session.settings.json)
+      await session.out.line(JSON.stringify({ customerIds: [], removedStreams: 0, removedValues: 0 }));
+    return EXIT.notFound;
+  }
+  const customers = counted(person.customers.length, 'customer');
+  // The list names the person, so it stays out of the receipt on stdout.
+  if (!session.settings.json || !options.yes) await session.notes.line(customersTable(session, person));
+  if (!options.yes && person.conflicts.length === 0)
+    await confirm(session, `${customers} with their identifiers`);
+  const { claimIds, ...result } = await client.persons.remove(person, {
+    deadlineMs: PERSON_DEADLINE_MS,
+    ...session.callOptions,
+  });
+  const ids = [...result.customerIds, ...claimIds];
+  const receipt = options.receipt
+    ? await awaitReceipt(session, client, ids, 'the removal is done')
+    : undefined;
+  const identifiers = counted(
+    person.customers.flatMap((customer) => customer.identifiers).length,
+    'identifier',
+  );
+  const lines = [
+    resultText(result.customerIds.join(', '), result),
+    `released ${identifiers}; older data stays out from now on`,
+  ];
+  if (session.settings.json) await session.out.line(JSON.stringify({ ...result, receipt }));
+  else
+    await session.out.line(receipt === undefined ? lines.join('\n') : receiptText(session, lines, receipt));
+  return receipt?.complete === false ? EXIT.unavailable : EXIT.ok;
+}
+
+function resultText(
+  customerId: string,
+  { removedStreams, removedValues }: Omit<RemoveResult, 'sessionToken'>,
+): string {
   const name = printable(customerId);
   const removed = [
     ...(removedStreams > 0 ? [counted(removedStreams, 'stream')] : []),
@@ -83,16 +141,11 @@ function resultText(customerId: string, { removedStreams, removedValues }: Remov
     : `removed ${removed.join(' and ')} of ${name}`;
 }
 
-async function confirm(
-  { terminal, stopped }: Session,
-  customerId: string,
-  aggregate?: string,
-): Promise<void> {
+async function confirm({ terminal, stopped }: Session, what: string): Promise<void> {
   if (!terminal.stdin.isTTY) {
     throw new RingfoldError('INVALID_ARGUMENT', 'there is no terminal to confirm on: add --yes to remove');
   }
-  const what = aggregate === undefined ? 'all events and values' : `the ${aggregate} stream`;
-  const question = `Remove ${what} of customer ${printable(customerId)} for good? [y/N] `;
+  const question = `Remove ${what} for good? [y/N] `;
   const prompt = createInterface({ input: terminal.stdin, output: terminal.stderr });
   // Ctrl-C and Ctrl-D close the prompt and leave the question unanswered.
   const closed = once(prompt, 'close').then(() => '');

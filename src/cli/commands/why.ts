@@ -1,5 +1,5 @@
-import type { Command } from 'commander';
-import type { Explanation, GetOptions } from '../../client/types.js';
+import { type Command, Option } from 'commander';
+import type { Client, Explanation, GetOptions } from '../../client/types.js';
 import { isJsonObject, type ValuePath, valueAt } from '../../core/model/json-value.js';
 import { parsePath, pathText } from '../../core/model/path-text.js';
 import { printable } from '../../lib/printable.js';
@@ -9,6 +9,7 @@ import { parseRevision } from '../../tools/input/arguments.js';
 import { eventJson } from '../../tools/terminal/event-json.js';
 import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
 import type { Session } from '../../tools/terminal/session.js';
+import { findPerson } from '../find-person.js';
 import { EventTable } from '../output/event-table.js';
 import { prettyJson } from '../output/pretty-json.js';
 import type { ProgramParts } from '../program-parts.js';
@@ -17,7 +18,11 @@ import { absence, lookupJson } from './get.js';
 
 interface WhyCommandOptions extends Pick<GetOptions, 'atRevision'> {
   aggregate: string;
+  person?: boolean;
 }
+
+/** A person's state has no revision. */
+type Explained = Omit<Explanation, 'revision'> & { revision?: bigint; state: unknown };
 
 export function addWhyCommand(program: Command, parts: ProgramParts): void {
   const command = program
@@ -27,6 +32,7 @@ export function addWhyCommand(program: Command, parts: ProgramParts): void {
     .argument('[path]', 'the value, like profile.email or items[0].sku (default: the whole state)')
     .option('--aggregate <type>', "the customer's aggregate", 'customer')
     .option('--at-revision <revision>', 'explain the state after this revision', parseRevision)
+    .addOption(new Option('--person', 'explain the state of all linked customers').conflicts('atRevision'))
     .addHelpText('after', EXAMPLES);
   setAction<WhyCommandOptions, [string, string | undefined]>(command, parts, why);
 }
@@ -45,37 +51,64 @@ const DEADLINE_MS = 60_000;
 
 async function why(
   session: Session,
-  { aggregate, atRevision }: WhyCommandOptions,
+  options: WhyCommandOptions,
   customerId: string,
   text = '',
 ): Promise<ExitCode> {
+  const { aggregate } = options;
   const path = parsePath(text);
+  const explain = options.person ? explainPerson : explainCustomer;
+  const explained = await session.withClient((client) => explain(session, client, options, customerId, path));
+  if (explained === undefined) return EXIT.notFound;
+  const isUnknown = explained.value === undefined && explained.events.length === 0;
+  if (session.settings.json) {
+    const nearest = isUnknown ? nearestFields(explained.state, path) : undefined;
+    await session.out.line(
+      JSON.stringify({ ...explanationJson(customerId, aggregate, path, explained), ...nearest }),
+    );
+  } else if (isUnknown) {
+    await session.notes.prose(unknownPath(customerId, explained.state, path));
+  } else {
+    const facts = `${aggregate} · ${options.person ? 'person' : `revision ${explained.revision}`}`;
+    await print(session, facts, customerId, path, explained);
+  }
+  return isUnknown ? EXIT.notFound : EXIT.ok;
+}
+
+/** Says so, and returns undefined, if the customer has no state. */
+async function explainCustomer(
+  session: Session,
+  client: Client,
+  { aggregate, atRevision }: WhyCommandOptions,
+  customerId: string,
+  path: ValuePath,
+): Promise<Explained | undefined> {
   const callOptions = { deadlineMs: DEADLINE_MS, ...session.callOptions, aggregate };
-  return await session.withClient(async (client) => {
-    const lookup = await client.get(customerId, { ...callOptions, atRevision });
-    if (lookup.status !== 'found') {
-      if (session.settings.json)
-        await session.out.line(JSON.stringify(lookupJson(customerId, aggregate, lookup)));
-      else await session.notes.prose(absence(customerId, aggregate, lookup));
-      return EXIT.notFound;
-    }
+  const lookup = await client.get(customerId, { ...callOptions, atRevision });
+  if (lookup.status === 'found') {
     const explanation = await client.explain(customerId, path, {
       ...callOptions,
       atRevision: lookup.revision,
     });
-    const isUnknown = explanation.value === undefined && explanation.events.length === 0;
-    if (session.settings.json) {
-      const nearest = isUnknown ? nearestFields(lookup.state, path) : undefined;
-      await session.out.line(
-        JSON.stringify({ ...explanationJson(customerId, aggregate, path, explanation), ...nearest }),
-      );
-    } else if (isUnknown) {
-      await session.notes.prose(unknownPath(customerId, lookup.state, path));
-    } else {
-      await print(session, `${aggregate} · revision ${explanation.revision}`, customerId, path, explanation);
-    }
-    return isUnknown ? EXIT.notFound : EXIT.ok;
-  });
+    return { ...explanation, state: lookup.state };
+  }
+  if (session.settings.json)
+    await session.out.line(JSON.stringify(lookupJson(customerId, aggregate, lookup)));
+  else await session.notes.prose(absence(customerId, aggregate, lookup));
+  return undefined;
+}
+
+async function explainPerson(
+  session: Session,
+  client: Client,
+  { aggregate }: WhyCommandOptions,
+  who: string,
+  path: ValuePath,
+): Promise<Explained | undefined> {
+  const person = await findPerson(session, client, who, aggregate);
+  if (person === undefined) return undefined;
+  const callOptions = { deadlineMs: DEADLINE_MS, ...session.callOptions, aggregate };
+  return { ...(await client.persons.explain(person.id, path, callOptions)), state: person.state };
 }
 
 async function print(
@@ -83,7 +116,7 @@ async function print(
   facts: string,
   customerId: string,
   path: ValuePath,
-  { value, events }: Explanation,
+  { value, events, revision }: Explained,
 ): Promise<void> {
   const name = printable([customerId, pathText(path)].join(' ').trimEnd());
   await out.line(`${colours.bold(name)}  ${colours.dim(facts)}`);
@@ -93,7 +126,7 @@ async function print(
     await out.line('It has the same value as before the first event that is stored.');
     return;
   }
-  const table = new EventTable(out, colours, columnsMax);
+  const table = new EventTable(out, colours, columnsMax, revision === undefined);
   for (const event of events) await table.add(event);
   await table.end();
 }
@@ -102,9 +135,16 @@ function explanationJson(
   customerId: string,
   aggregate: string,
   path: ValuePath,
-  { value, events, revision }: Explanation,
+  { value, events, revision }: Explained,
 ): object {
-  return { customerId, aggregate, path, revision: Number(revision), value, events: events.map(eventJson) };
+  return {
+    customerId,
+    aggregate,
+    path,
+    revision: revision === undefined ? undefined : Number(revision),
+    value,
+    events: events.map(eventJson),
+  };
 }
 
 const FIELDS_LENGTH_MAX = 300;

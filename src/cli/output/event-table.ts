@@ -7,6 +7,8 @@ import { type Column, renderTable } from './table.js';
 
 /** Rows are laid out in pages, so that a stream of any length is listed in bounded memory. */
 const PAGE_ROWS_MAX = 500;
+const CUSTOMER_HEAD = 'customer';
+const CUSTOMER_COLUMNS_MAX = 16;
 const REVISION_COLUMNS = 8;
 const TIME_COLUMNS = 24;
 const TYPE_COLUMNS_MIN = 12;
@@ -20,10 +22,13 @@ export class EventTable {
   readonly #colours: Colors;
   /** The terminal's width. Undefined: nothing is truncated. */
   readonly #columnsMax: number | undefined;
+  readonly #namesCustomers: boolean;
   #page: RecordedEvent[] = [];
   #layout: readonly Column[] | undefined;
 
-  constructor(out: LineWriter, colours: Colors, columnsMax: number | undefined) {
+  /** @param namesCustomers adds a first column, for the events of a person */
+  constructor(out: LineWriter, colours: Colors, columnsMax: number | undefined, namesCustomers = false) {
+    this.#namesCustomers = namesCustomers;
     this.#out = out;
     this.#colours = colours;
     this.#columnsMax = columnsMax;
@@ -46,6 +51,7 @@ export class EventTable {
 
   #row(event: RecordedEvent): string[] {
     return [
+      ...(this.#namesCustomers ? [printable(event.customerId)] : []),
       String(event.revision),
       this.#colours.dim(
         event.occurredAt.getTime() === UNDATED_AT_MS ? UNDATED_TEXT : event.occurredAt.toISOString(),
@@ -58,9 +64,13 @@ export class EventTable {
   #layoutFor(events: readonly RecordedEvent[]): Column[] {
     const longestType = Math.max(TYPE_COLUMNS_MIN, ...events.map((event) => event.type.length));
     const type = this.#columnsMax === undefined ? longestType : Math.min(longestType, TYPE_COLUMNS_MAX);
-    const taken = REVISION_COLUMNS + TIME_COLUMNS + type + GAPS_COLUMNS;
+    const longestId = Math.max(CUSTOMER_HEAD.length, ...events.map((event) => event.customerId.length));
+    const customer = this.#columnsMax === undefined ? longestId : Math.min(longestId, CUSTOMER_COLUMNS_MAX);
+    const first = this.#namesCustomers ? [{ head: CUSTOMER_HEAD, width: customer }] : [];
+    const taken = first.length * (customer + 2) + REVISION_COLUMNS + TIME_COLUMNS + type + GAPS_COLUMNS;
     const data = this.#columnsMax && Math.max(DATA_COLUMNS_MIN, this.#columnsMax - taken);
     return [
+      ...first,
       { head: 'revision', width: REVISION_COLUMNS, align: 'right' },
       { head: 'occurred at', width: TIME_COLUMNS },
       { head: 'type', width: type },

@@ -3,8 +3,10 @@ import { consumerOperations } from './consumer-operations.js';
 import { customerOperations } from './customer-operations.js';
 import type { HttpEnvironment } from './environment.js';
 import { feedOperation } from './feed.js';
+import { identityOperations } from './identity-operations.js';
 import { nodeOperations } from './node-operations.js';
 import type { Operation } from './operation.js';
+import { personOperations } from './person-operations.js';
 import { queryOperations } from './query-operations.js';
 import { valueOperations } from './value-operations.js';
 import { writeKeyOperations } from './write-key-operations.js';
@@ -14,6 +16,7 @@ export function operationsOf(environment: HttpEnvironment): Record<string, Opera
   const { control } = environment;
   return {
     customers: customerOperations(environment),
+    people: [...personOperations(environment), ...identityOperations(environment)],
     values: valueOperations(environment),
     queries: queryOperations(environment),
     feed: [feedOperation(environment)],

@@ -17,11 +17,11 @@ export const ttlMs = count
   .max(LIMITS.valueTtlMsMax)
   .describe('Delete the value after this many milliseconds.');
 const UINT32_MAX = 2 ** 32 - 1;
-const listOf = <Item extends z.ZodType>(item: Item) => z.array(item).readonly();
-const names = listOf(z.string());
+export const listOf = <Item extends z.ZodType>(item: Item) => z.array(item).readonly();
+export const names = listOf(z.string());
 const metadata = z.unknown().meta({ type: 'object', additionalProperties: true });
 const sessionToken = z.string().describe('A read with this `sessionToken` sees at least this state.');
-const nextPageToken = z
+export const nextPageToken = z
   .string()
   .optional()
   .describe('The `pageToken` of the next page. Absent on the last one.');

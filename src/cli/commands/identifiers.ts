@@ -1,0 +1,107 @@
+import type { Command } from 'commander';
+import { printable } from '../../lib/printable.js';
+import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
+import type { Session } from '../../tools/terminal/session.js';
+import { parseIdentifiers } from '../find-person.js';
+import { identifierText, reasonText } from '../output/person-text.js';
+import { RowList } from '../output/row-list.js';
+import type { ProgramParts } from '../program-parts.js';
+import { setAction } from '../session.js';
+
+export function addIdentifyCommand(program: Command, parts: ProgramParts): void {
+  const command = program
+    .command('identify')
+    .description('Find or create the customer that some ids name, and link them.')
+    .argument('<ids...>', 'customerId=, email=, phone=, anonymous= or a kind of your own')
+    .addHelpText('after', IDENTIFY_EXAMPLES);
+  setAction<object, [string[]]>(command, parts, identify);
+}
+
+const IDENTIFY_EXAMPLES = `
+Examples:
+  $ ringfold identify email=alice@example.com
+  $ ringfold identify customerId=alice email=alice@example.com anonymous=5f1c
+
+It stores identifiers and links, and no profile: append that yourself.`;
+
+async function identify(session: Session, _: object, words: string[]): Promise<ExitCode> {
+  const ids = parseIdentifiers(words);
+  const identified = await session.withClient((client) => client.identify(ids, session.callOptions));
+  const { status, customerId, linked, refusals } = identified;
+  const lines = [
+    `${status} ${customerId}`,
+    ...linked.map((otherId) => `linked ${otherId}`),
+    ...refusals.map((refusal) => `ignored ${identifierText(refusal)}: ${reasonText(refusal)}`),
+  ];
+  await session.out.line(
+    session.settings.json ? JSON.stringify(identified) : lines.map(printable).join('\n'),
+  );
+  return EXIT.ok;
+}
+
+const CHANGES = {
+  release: 'Take an identifier from its customer. Links stay.',
+  block: 'Release an identifier, and ignore it from now on.',
+  unblock: 'Take an identifier off the block list.',
+} as const;
+
+export function addIdentifiersCommand(program: Command, parts: ProgramParts): void {
+  const identifiers = program
+    .command('identifiers')
+    .description('Review refused links; release or block identifiers.')
+    .addHelpText('after', EXAMPLES);
+  const reviewCommand = identifiers
+    .command('review')
+    .description('List what the guards have refused, and the block list.');
+  setAction(reviewCommand, parts, review);
+  for (const action of ['release', 'block', 'unblock'] as const) {
+    const command = identifiers
+      .command(action)
+      .description(CHANGES[action])
+      .argument('<identifier>', 'like email=ana@example.com');
+    setAction<object, [string]>(command, parts, (session, _, word) => change(session, action, word));
+  }
+}
+
+const EXAMPLES = `
+Examples:
+  $ ringfold identifiers review
+  $ ringfold identifiers block email=counter@example.com
+  $ ringfold identifiers block customer=demo-user
+  $ ringfold identifiers release phone=+49305550142
+
+Exit code 3: the identifier to release belongs to nobody.`;
+
+async function review(session: Session): Promise<ExitCode> {
+  const rows = new RowList(session, ['customer', 'identifier', 'held by', 'reason'], false);
+  await session.withClient(async (client) => {
+    for await (const refusal of client.identifiers.review(session.callOptions)) {
+      const { customerId = '', holderId = '' } = refusal;
+      await rows.add({
+        cells: [customerId, identifierText(refusal), holderId, reasonText(refusal)],
+        json: refusal,
+      });
+    }
+  });
+  await rows.end();
+  if (rows.count === 0 && !session.settings.json) await session.notes.prose('There is nothing to review.');
+  return EXIT.ok;
+}
+
+async function change(session: Session, action: keyof typeof CHANGES, word: string): Promise<ExitCode> {
+  const identifier = parseIdentifiers([word]);
+  const releasedFrom = await session.withClient(
+    async (client) => (await client.identifiers[action](identifier, session.callOptions)) ?? undefined,
+  );
+  const isMissing = action === 'release' && releasedFrom === undefined;
+  const done = action === 'release' ? `released ${word}` : `${action}ed ${word}`;
+  const text = isMissing
+    ? `${word} belongs to nobody`
+    : releasedFrom
+      ? `${done}, which ${releasedFrom} had`
+      : done;
+  await session.out.line(
+    session.settings.json ? JSON.stringify({ ...identifier, releasedFrom }) : printable(text),
+  );
+  return isMissing ? EXIT.notFound : EXIT.ok;
+}

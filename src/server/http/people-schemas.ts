@@ -1,0 +1,114 @@
+/** The JSON of identifiers, links and persons. */
+import { z } from 'zod';
+import { REFUSAL_REASONS } from '../../core/people.js';
+import { count, listOf, named, names, nextPageToken, Receipt, RecordedEvent, time } from './schemas.js';
+
+const identifier = { kind: z.string(), value: z.string() };
+const refusal = { ...identifier, reason: z.enum(REFUSAL_REASONS) };
+
+export const Identify = named(
+  'Identify',
+  z.strictObject({
+    customerId: z
+      .string()
+      .min(1)
+      .nullish()
+      .describe('Your own id. Without it, the identifiers name the customer.'),
+    identifiers: z
+      .record(z.string(), z.string().nullable())
+      .default({})
+      .describe('By kind: `email`, `phone`, `anonymous`, or one of your own.'),
+    guest: z.boolean().optional().describe('`customerId` was made from an email address or a phone number.'),
+    occurredAt: time.optional().describe('When the data that you are about to store occurred. Default: now.'),
+    passive: z.boolean().optional().describe('The data is neither an order nor a registration.'),
+  }),
+);
+
+export const Identified = named(
+  'Identified',
+  z.object({
+    status: z
+      .enum(['found', 'created', 'suppressed'])
+      .describe('`suppressed`: the person was removed; store nothing.'),
+    customerId: z.string().optional().describe('The customer to store the data under.'),
+    linked: names,
+    refusals: listOf(z.object(refusal)),
+    removedAt: time.optional().describe('Do not store data from before this time.'),
+  }),
+);
+
+export const Person = named(
+  'Person',
+  z.object({
+    id: z.string().describe('The id of its oldest known customer.'),
+    version: z.string().describe('Names its customers and identifiers, for a removal.'),
+    aggregate: z.string(),
+    state: z.unknown().optional().describe('Absent if there are no events, or the aggregate is not merged.'),
+    customers: listOf(
+      z.object({
+        customerId: z.string(),
+        kind: z.enum(['account', 'guest', 'anonymous']),
+        identifiers: listOf(z.object(identifier)),
+        state: z.unknown().optional().describe('Its own state, if the aggregate is not merged.'),
+      }),
+    ),
+    links: listOf(
+      z.object({
+        customerIds: names,
+        linkedAt: time,
+        actor: z.string().optional(),
+        by: z.string().optional().describe('The kind of identifier that made it.'),
+        evidence: z.string().optional(),
+      }),
+    ),
+    conflicts: names,
+  }),
+);
+
+export const PersonEvents = named('PersonEvents', z.object({ events: listOf(RecordedEvent), nextPageToken }));
+
+export const PersonExplanation = named(
+  'PersonExplanation',
+  z.object({ value: z.unknown().optional(), events: listOf(RecordedEvent) }),
+);
+
+export const Linked = named(
+  'Linked',
+  z.object({
+    changed: z.boolean(),
+    personId: z.string(),
+    sharedOrders: names.describe('The orders that both sides have. They count once.'),
+  }),
+);
+
+export const Unlinked = named(
+  'Unlinked',
+  z.object({
+    changed: z.boolean(),
+    remainingPath: names.describe('A chain of links that still joins the two.'),
+  }),
+);
+
+export const RemovedPerson = named(
+  'RemovedPerson',
+  z.object({ customerIds: names, removedStreams: count, removedValues: count, receipt: Receipt.optional() }),
+);
+
+export const Released = named('Released', z.object({ releasedFrom: z.string().optional() }));
+
+export const Refusals = named(
+  'Refusals',
+  z.object({
+    refusals: listOf(
+      z.object({
+        ...refusal,
+        customerId: z.string().optional().describe('Absent for an entry of the block list.'),
+        holderId: z.string().optional(),
+        at: time,
+      }),
+    ),
+    hasMore: z
+      .boolean()
+      .describe('More than `limit` wait. Settle some, or use `ringfold identifiers review`.'),
+  }),
+);

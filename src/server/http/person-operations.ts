@@ -1,0 +1,179 @@
+import { createHash } from 'node:crypto';
+import { z } from 'zod';
+import type { RecordedEvent } from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
+import { parsePath } from '../../core/model/path-text.js';
+import { checkCustomerId } from '../../core/names.js';
+import type { Person } from '../../core/people.js';
+import { momentText } from '../../lib/moment.js';
+import type { HttpEnvironment } from './environment.js';
+import { eventJson, StoredJson } from './json-text.js';
+import { type Operation, operation } from './operation.js';
+import * as schemas from './people-schemas.js';
+import { HttpRefusal } from './problem.js';
+import { RECEIPT, receiptOf } from './receipt.js';
+import { invalid } from './request-input.js';
+import { CUSTOMER, PAGE, STREAM } from './request-parts.js';
+
+const READ_RIGHTS = '`--read` for the aggregate';
+
+/** The linked customers of a person, together. */
+export function personOperations(environment: HttpEnvironment): Operation[] {
+  return [getPerson, listPersonEvents, explainPersonValue, removePerson].map((make) => make(environment));
+}
+
+function getPerson({ calls }: HttpEnvironment): Operation {
+  return operation({
+    id: 'getPerson',
+    method: 'GET',
+    path: '/v1/persons/{id}',
+    summary: 'Get linked customers, and one state for all of them',
+    rights: READ_RIGHTS,
+    parameters: {
+      ...STREAM,
+      by: z.string().optional().describe('`id` is an identifier of this kind, such as `email`.'),
+    },
+    answer: schemas.Person,
+    async run({ id, aggregate, by }, { context }) {
+      if (by === undefined) checkCustomerId(id);
+      const who = by === undefined ? id : { kind: by, value: id };
+      const person = found(await calls.getPerson({ who, aggregateType: aggregate }, context));
+      return {
+        id: person.personId,
+        version: versionOf(person),
+        aggregate,
+        state: storedJson(person.state),
+        customers: person.customers.map((customer) => ({ ...customer, state: storedJson(customer.state) })),
+        links: person.links.map(({ customerId, otherId, atMs, actor, by, evidence }) => ({
+          customerIds: [customerId, otherId],
+          linkedAt: momentText(atMs),
+          ...{ actor: actor || undefined, by: by || undefined, evidence: evidence || undefined },
+        })),
+        conflicts: person.conflicts,
+      };
+    },
+  });
+}
+
+function listPersonEvents({ calls, limits }: HttpEnvironment): Operation {
+  return operation({
+    id: 'listPersonEvents',
+    method: 'GET',
+    path: '/v1/persons/{id}/events',
+    summary: "List a person's events in order of occurrence",
+    rights: READ_RIGHTS,
+    parameters: {
+      ...STREAM,
+      direction: z.enum(['forwards', 'backwards']).default('forwards').describe('The order of the events.'),
+      ...PAGE,
+    },
+    answer: schemas.PersonEvents,
+    async run({ id, aggregate, direction, limit, pageToken = '' }, { context }) {
+      checkCustomerId(id);
+      const request = {
+        customerId: id,
+        aggregateType: aggregate,
+        direction,
+        limit: Number.POSITIVE_INFINITY,
+      };
+      const events: RecordedEvent[] = [];
+      let [hasBegun, sizeBytes] = [pageToken === '', 0];
+      for await (const batch of calls.readPerson(
+        { ...request, consistency: 'linearizable', sessionToken: '' },
+        context,
+      ))
+        for (const event of batch.events) {
+          // The token names an event, because a count would shift with every append and link.
+          hasBegun ||= tokenOf(event) === pageToken;
+          if (!hasBegun) continue;
+          if (events.length === limit || sizeBytes >= limits.pageBytesMax)
+            return { events: events.map(eventJson), nextPageToken: tokenOf(event) };
+          events.push(event);
+          sizeBytes += event.data.length + event.metadata.length;
+        }
+      if (!hasBegun)
+        throw invalid('the pageToken names no event of this person any more: begin with the first page');
+      return { events: events.map(eventJson) };
+    },
+  });
+}
+
+function tokenOf({ customerId, revision }: RecordedEvent): string {
+  return `${revision}.${Buffer.from(customerId).toString('base64url')}`;
+}
+
+function explainPersonValue({ calls }: HttpEnvironment): Operation {
+  return operation({
+    id: 'explainPersonValue',
+    method: 'GET',
+    path: '/v1/persons/{id}/why',
+    summary: "List the events behind a part of a person's state",
+    rights: READ_RIGHTS,
+    parameters: {
+      ...STREAM,
+      path: z.string().optional().describe('The part to explain. Default: the whole state.'),
+    },
+    answer: schemas.PersonExplanation,
+    async run({ id, aggregate, path = '' }, { context }) {
+      checkCustomerId(id);
+      const request = { customerId: id, aggregateType: aggregate, path: parsePath(path) };
+      const { value, events } = await calls.explainPerson(request, context);
+      return { value: storedJson(value), events: events.map(eventJson) };
+    },
+  });
+}
+
+function removePerson({ calls }: HttpEnvironment): Operation {
+  return operation({
+    id: 'removePerson',
+    method: 'DELETE',
+    path: '/v1/persons/{id}',
+    summary: "Remove a person's customers and identifiers for good",
+    rights: "`--remove '*'` and `--read customer`",
+    parameters: {
+      ...CUSTOMER,
+      version: z.string().describe('The `version` of the person as you have seen it.'),
+      ...RECEIPT,
+    },
+    answer: schemas.RemovedPerson,
+    async run({ id, version, receipt }, { context }) {
+      checkCustomerId(id);
+      const person = found(await calls.getPerson({ who: id, aggregateType: 'customer' }, context));
+      if (versionOf(person) !== version)
+        throw new RingfoldError(
+          'REVISION_CONFLICT',
+          'the person has other customers or identifiers now: get it again',
+        );
+      const { claimIds, ...removed } = await calls.removePerson(
+        { customerId: id, ...expectationOf(person) },
+        context,
+      );
+      if (!receipt) return removed;
+      const ids = [...removed.customerIds, ...claimIds];
+      return { ...removed, receipt: await receiptOf(calls, ids, 'the removal is done', context) };
+    },
+  });
+}
+
+function found(person: Person): Person {
+  if (person.personId === '') throw new HttpRefusal(404, 'there is no such person');
+  return person;
+}
+
+function expectationOf({ customers }: Person) {
+  return {
+    expectedCustomerIds: customers.map(({ customerId }) => customerId),
+    expectedIdentifiers: customers.flatMap(({ identifiers }) => identifiers).length,
+  };
+}
+
+function versionOf(person: Person): string {
+  return createHash('sha256')
+    .update(JSON.stringify(expectationOf(person)))
+    .digest('hex')
+    .slice(0, 16);
+}
+
+function storedJson(bytes: Uint8Array): StoredJson | undefined {
+  return bytes.length === 0 ? undefined : new StoredJson(bytes);
+}
