@@ -143,6 +143,13 @@ describe('the guards', () => {
     expect((await link('u1', guest)).isChanged).toBe(true);
   });
 
+  it('do not bring an unlinked device back through another customer', async () => {
+    const { customerId: guest, linked } = await identify({ email, anonymous: 'device' });
+    await unlink(guest, linked[0]!);
+    await identify({ customerId: 'u1', anonymous: 'device' });
+    expect((await identify({ customerId: 'u1', email })).refusals).toMatchObject([{ reason: 'unlinked' }]);
+  });
+
   it('free and ignore a blocked identifier', async () => {
     await identify({ customerId: 'u1', email });
     expect(await change('block', { email })).toEqual({ releasedFrom: 'u1' });

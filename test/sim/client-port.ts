@@ -1,3 +1,4 @@
+import type { CallName } from '../../src/api/calls.js';
 import { assert } from '../../src/lib/assert.js';
 import { utf8Bytes, utf8Text } from '../../src/lib/bytes.js';
 import type { PeerCallContext } from '../../src/ports/peer-transport.js';
@@ -19,6 +20,7 @@ export type ClientRequest =
   | { valueOf: SimValueRead }
   | { endValue: string; isRemoval: boolean }
   | { ask: SimQuestion }
+  | { call: CallName; bytes: string }
   | { consume: ConsumerMethod; bytes: string };
 
 export type ConsumerMethod = 'takeEvents' | 'finishEvents';
@@ -92,6 +94,10 @@ export class ClientPort implements NetworkEndpoint {
     if ('ask' in request) {
       assert(this.node.ask !== undefined, 'nobody asks where nothing is kept');
       return this.node.ask(request.ask, deadlineMs);
+    }
+    if ('call' in request) {
+      assert(this.node.call !== undefined, 'only whole nodes have the table of calls');
+      return this.node.call(request.call, request.bytes, deadlineMs);
     }
     if ('consume' in request) {
       assert(this.node.consume !== undefined, 'nobody consumes events where nobody can');

@@ -59,6 +59,8 @@ export interface FaultProfile {
   valueClientCount: number;
   /** Clients that query indexes and projections. Without them the nodes have no views. */
   askerCount: number;
+  /** No seed draws them: the world `people` has them. */
+  peopleClientCount?: number;
   /** Processes that run the consumer. */
   consumerCount: number;
   keyCount: number;

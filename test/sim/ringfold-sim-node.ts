@@ -1,7 +1,10 @@
 import { CheckedStorage } from '../../src/adapters/checked-storage.js';
 import { LoggedStorage } from '../../src/adapters/logged-storage.js';
 import { sha256Digest } from '../../src/adapters/sha256-digest.js';
+import type { AnyCall, Handler } from '../../src/api/call.js';
+import { CALLS, type CallName } from '../../src/api/calls.js';
 import { CUSTOMER_STORE_SERVICE } from '../../src/api/customer-store-service.js';
+import { orThrow } from '../../src/codec/method.js';
 import { encodeFounding } from '../../src/codec/rows.js';
 import type { ClusterAdmin } from '../../src/core/cluster-admin.js';
 import type { CallContext, GetRequest, GetResult } from '../../src/core/customer-store.js';
@@ -143,6 +146,13 @@ export class RingfoldSimNode implements SimNode {
     const consumers = this.opened().consumers as Consumers;
     const answer = await consumers.serve(method, Buffer.from(bytes, 'base64'), this.context(deadlineMs));
     return { bytes: Buffer.from(answer).toString('base64') };
+  }
+
+  async call(name: CallName, bytes: string, deadlineMs: number): Promise<{ bytes: string }> {
+    const { requestDeserialize, responseSerialize } = CALLS[name] as AnyCall;
+    const request = orThrow(requestDeserialize(Buffer.from(bytes, 'base64')));
+    const answer = await (this.opened().store[name] as Handler)(request, this.context(deadlineMs));
+    return { bytes: responseSerialize(answer).toString('base64') };
   }
 
   slots(): readonly { group: number; slot: number; range: KeyRange }[] {

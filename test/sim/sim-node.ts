@@ -1,3 +1,4 @@
+import type { CallName } from '../../src/api/calls.js';
 import type { ClusterAdmin } from '../../src/core/cluster-admin.js';
 import type { KeyRange } from '../../src/core/key-range.js';
 import type { HardState, ReplicaId } from '../../src/core/raft/types.js';
@@ -124,6 +125,8 @@ export interface SimNode {
   ask?(question: SimQuestion, deadlineMs: number): Promise<SimAnswer>;
   /** Encoded as between client and node, in base64. @throws RingfoldError: try again */
   consume?(method: string, bytes: string, deadlineMs: number): Promise<{ bytes: string }>;
+  /** Any call of the table that has a single answer, encoded as for `consume`. */
+  call?(name: CallName, bytes: string, deadlineMs: number): Promise<{ bytes: string }>;
   /** Where on its disk the rows of a group's replica are that it serves. */
   slots?(): readonly { readonly group: number; readonly slot: number; readonly range: KeyRange }[];
   /** Where its replicas are. */

@@ -26,6 +26,8 @@ export interface SimulationResult {
   readsAnswered: number;
   /** To subscribers. */
   eventsTold: number;
+  /** The steps of the clients that call about people, and their failed attempts. */
+  people: { steps: number; failures: number };
   simulatedMs: number;
   eventCount: number;
   /** Of everything that happened. The same seed gives the same. */

@@ -27,6 +27,7 @@ import { type FinalStreams, History } from './history.js';
 import { Nemesis } from './nemesis.js';
 import { CALM_NETWORK } from './network-options.js';
 import { Pace } from './pace.js';
+import { SimPeopleClient } from './people-client.js';
 import { SimTime } from './sim-clock.js';
 import { CALM_GOSSIP, SimGossip } from './sim-gossip.js';
 import { SimMachine, type SimWorld } from './sim-machine.js';
@@ -107,6 +108,7 @@ class Simulation {
   private readonly subscribers: readonly SimSubscriber[];
   private readonly valueHistory = new ValueHistory();
   private readonly valueClients: readonly SimValueClient[];
+  private readonly peopleClients: readonly SimPeopleClient[];
   private readonly askers: readonly SimAsker[];
   private readonly consumerHistory: ConsumerHistory;
   private readonly consumers: readonly SimConsumer[];
@@ -159,6 +161,11 @@ class Simulation {
     this.clients = this.makeClients(world.nodeIds);
     this.subscribers = this.makeSubscribers(world.nodeIds);
     this.valueClients = this.makeValueClients(world.nodeIds);
+    this.peopleClients = Array.from(
+      { length: this.profile.peopleClientCount ?? 0 },
+      (_, at) =>
+        new SimPeopleClient(`people${at + 1}`, world.nodeIds, this.network, Prng.seeded(seed, 10, at), this),
+    );
     this.askers = this.makeAskers(world.nodeIds);
     this.consumers = this.makeConsumers(world.nodeIds);
   }
@@ -177,7 +184,7 @@ class Simulation {
     try {
       for (const machine of this.machines) machine.start();
       if (this.options.subject.comesTogether === true && this.profile.beginsWhole) await this.untilWhole();
-      for (const client of this.clients) client.start();
+      for (const client of [...this.clients, ...this.peopleClients]) client.start();
       for (const one of [...this.subscribers, ...this.valueClients, ...this.askers, ...this.consumers])
         one.start();
       this.nemesis.start();
@@ -195,6 +202,8 @@ class Simulation {
 
   result(failure: SimulationFailure | undefined): SimulationResult {
     const { seed, options, profile, history, time, trace } = this;
+    const peopleCount = (name: 'steps' | 'failures') =>
+      this.peopleClients.reduce((sum, { workload }) => sum + workload.counts[name], 0);
     trace.event('simulation', `${time.eventCount} events`);
     return {
       seed,
@@ -209,6 +218,7 @@ class Simulation {
       appendsAcknowledged: history.appends.filter(({ outcome }) => outcome === 'ok').length,
       readsAnswered: history.reads.filter(({ outcome }) => outcome === 'ok').length,
       eventsTold: history.subscribers.reduce((sum, { told }) => sum + told.length, 0),
+      people: { steps: peopleCount('steps'), failures: peopleCount('failures') },
       simulatedMs: time.nowMs,
       eventCount: time.eventCount,
       traceHash: trace.hash,
@@ -378,7 +388,7 @@ class Simulation {
     const isEnough = () => history.operations + history.retained + keys.length >= operationsMin;
     await this.time.run(this.time.nowMs + livenessMs, isEnough);
     if (!isEnough()) throw new Violation('liveness', `${history.operations} operations in all this time`);
-    for (const client of [...this.clients, ...this.valueClients]) client.stop();
+    for (const client of this.writers) client.stop();
   }
 
   private async untilWhole(): Promise<void> {
@@ -392,14 +402,18 @@ class Simulation {
   }
 
   private isWell(): boolean {
-    if ([...this.clients, ...this.valueClients].some((client) => !client.isDone)) return false;
+    if (this.writers.some((client) => !client.isDone)) return false;
     for (const one of [...this.subscribers, ...this.askers, ...this.consumers]) one.finish();
     return this.waiting.length === 0 && unequalGroups(this.machines).length === 0;
   }
 
+  private get writers(): (SimClient | SimValueClient | SimPeopleClient)[] {
+    return [...this.clients, ...this.valueClients, ...this.peopleClients];
+  }
+
   /** Who is not done. */
   private get waiting(): string[] {
-    return [...this.clients, ...this.subscribers, ...this.valueClients, ...this.askers, ...this.consumers]
+    return [...this.writers, ...this.subscribers, ...this.askers, ...this.consumers]
       .filter((one) => !one.isDone)
       .map(({ name }) => name);
   }

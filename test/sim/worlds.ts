@@ -424,3 +424,17 @@ export function upgrades(profile: FaultProfile): FaultProfile {
   const cluster = { nodeCount: 3, founderCount: 3, beginsWhole: true };
   return { ...profile, ...cluster, featureLevel: FEATURE_LEVELS.writeAheadLog - 1, upgradeAfterMs: 200 };
 }
+
+/** Clients identify, link, unlink and remove people. The readers of everything would not know their customers. */
+export function people(profile: FaultProfile): FaultProfile {
+  return {
+    ...profile,
+    peopleClientCount: 4,
+    subscriberCount: 0,
+    askerCount: 0,
+    consumerCount: 0,
+    featureLevel: FEATURE_LEVEL,
+    upgradeAfterMs: 0,
+    tuning: { ...profile.tuning, retainedEvents: 0 },
+  };
+}

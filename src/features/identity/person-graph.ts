@@ -70,8 +70,11 @@ function accountKindsOf({ kind, identifiers }: Member): string[] {
 
 /** Whether somebody has unlinked a customer of one person from a customer of the other. */
 export function areKeptApart(one: readonly Member[], other: readonly Member[]): boolean {
-  const isApart = (from: readonly Member[], to: readonly Member[]) =>
-    from.some(({ apart }) => apart.length > 0 && to.some(({ customerId }) => apart.includes(customerId)));
+  const isApart = (from: readonly Member[], to: readonly Member[]) => {
+    const unlinked = new Set(from.flatMap(({ apart }) => apart));
+    const devices = to.flatMap(({ links }) => links.filter(({ isAnonymous }) => isAnonymous));
+    return [...to, ...devices].some(({ customerId }) => unlinked.has(customerId));
+  };
   return isApart(one, other) || isApart(other, one);
 }
 
