@@ -55,9 +55,10 @@ export const PEOPLE_CALLS = {
     kind: 'command',
     codec: identifyCodec,
     route: 'any_node',
-    right(caller, { isDryRun, identifiers }) {
+    right(caller, { identifiers }) {
       needToAppend(caller);
-      if (isDryRun && caller.rights.masked) for (const { kind } of identifiers) needToSearch(caller, kind);
+      // The answer says who has an identifier, which a mask is meant to hide.
+      if (caller.rights.masked) for (const { kind } of identifiers) needToSearch(caller, kind);
     },
     exchangeField: 13,
   }),

@@ -139,7 +139,7 @@ describe('a masked account', () => {
     expect(JSON.stringify(seen)).not.toMatch(/Ana|@example/);
     for (const refused of [
       () => masked.person({ email }),
-      () => masked.identify({ email }, { dryRun: true }),
+      () => masked.identify({ email }),
       () => masked.identifiers.release({ email }),
       () => collect(masked.identifiers.review()),
       () => masked.persons.explain('ana', 'profile.email'),
