@@ -20,6 +20,7 @@ import { nodeAddScenario } from './node-add.js';
 import { onPostgresScenario, postgresTakeoverScenario } from './on-postgres.js';
 import { oneNodeScenario } from './one-node.js';
 import { openLoopScenario } from './open-loop.js';
+import { personsScenario } from './persons.js';
 import { startupScenario } from './startup.js';
 import { subscriptionScenario } from './subscription.js';
 import { summaryScenario } from './summary.js';
@@ -44,6 +45,7 @@ export const SCENARIOS: readonly Scenario[] = [
   httpScenario,
   trackingScenario,
   findScenario,
+  personsScenario,
   indexBuildScenario,
   bulkScenario,
   updatesScenario,
