@@ -22,6 +22,7 @@ export function addImportCommand(program: Command, parts: ProgramParts): void {
     .option('--sheet <name>', 'sheet of a workbook (default: detected)')
     .option('--mapping <name|file>', 'meaning of the columns of a table (default: detected)')
     .option('--customer-id <column>', 'column with the customer id (default: from the mapping)')
+    .option('--identify', 'find and link persons by their identifiers; new customers get opaque ids')
     .addOption(new Option('--dates <order>', 'how to read dates like 03/04/2025').choices(DATE_ORDERS))
     .addOption(new Option('--decimal <sign>', 'decimal sign, for amounts like 1,049').choices(DECIMAL_SIGNS))
     .option(
@@ -72,6 +73,7 @@ const EXAMPLES = `
 Examples:
   $ ringfold import events.jsonl
   $ ringfold import shopify-orders.csv --dry-run
+  $ ringfold import shopify-customers.csv --identify
   $ ringfold import loans.csv --mapping my-columns.json --on-change correct
   $ ringfold import CDNOW_sample.txt
   $ ringfold generate --customers 100 | ringfold import -

@@ -1,5 +1,6 @@
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
 import { customerHash } from '../../core/hash.js';
+import { isReserved } from '../../core/reserved.js';
 import { AppendLane } from './append-lane.js';
 import type { AppendWriter } from './append-writer.js';
 import type { Fates } from './fate.js';
@@ -57,7 +58,8 @@ export class AppendSender implements ImportTarget {
   #count(fates: Fates): void {
     let fatal: RingfoldError | undefined;
     for (const [append, fate] of fates) {
-      if (fate === 'written' || fate === 'revived') this.#onWritten?.(append);
+      if ((fate === 'written' || fate === 'revived') && !isReserved(append.aggregate))
+        this.#onWritten?.(append);
       if (!(fate instanceof RingfoldError)) this.#tally.add(fate, append);
       else if (isFatal(fate)) fatal ??= fate;
       else this.#fail(append, fate);

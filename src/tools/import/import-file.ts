@@ -23,8 +23,7 @@ import {
 } from './import-summary.js';
 import { ImportTally } from './import-tally.js';
 import { warningsOf } from './import-warnings.js';
-import { EvidenceFinder } from './people/evidence.js';
-import { JoiningTarget } from './people/joining-target.js';
+import { peopleTarget } from './people/people-target.js';
 import { reconciliationJson, reconciliationLines } from './reconciliation/reconciliation.js';
 import { RefusedFile, refusedPathFor } from './refused-file.js';
 import { type ImportParts, runImport } from './run-import.js';
@@ -40,6 +39,7 @@ export interface ImportCommandOptions extends MappingOptions {
   sheet?: string;
   source: string;
   dryRun?: boolean;
+  identify?: boolean;
   refused?: string;
   onChange: OnChange;
   onRemoved?: OnRemoved;
@@ -115,7 +115,8 @@ export async function importFile(
   if (tally.stoppedAt !== undefined) throw stopError(tally.stoppedAt, source.name, tally);
   if (!keepGoing && tally.firstFailure !== undefined)
     throw foreseenStopError(tally.firstFailure, source.name);
-  const isIncomplete = tally.failed > 0 || (tally.removedEvents > 0 && options.onRemoved === undefined);
+  const unexpected = { skip: 0, restore: tally.suppressedEvents, none: tally.removedEvents };
+  const isIncomplete = tally.failed > 0 || unexpected[options.onRemoved ?? 'none'] > 0;
   return isIncomplete ? EXIT.failed : EXIT.ok;
 }
 
@@ -150,22 +151,18 @@ async function targetOf(
   /** Undefined in a dry run that reaches no node. */
   client: Client | undefined,
   session: Session,
-  { onChange, onRemoved, onOverlap }: ImportCommandOptions,
+  options: ImportCommandOptions,
   tally: ImportTally,
   audience: ImportAudience,
   preview: Awaited<ReturnType<typeof openPreview>> | undefined,
 ): Promise<Target> {
+  const { onChange, onRemoved, onOverlap } = options;
   const callOptions = { deadlineMs: BATCH_DEADLINE_MS, ...session.callOptions };
   const store = preview?.dryRun.storeFor(client, callOptions) ?? client!;
   const announced = client ? audience.around(store, client, callOptions) : store;
   const writer = new AppendWriter(announced, callOptions, { onChange, onRemoved, onOverlap }, tally);
   const sender = new AppendSender(writer, tally, (append) => preview?.events.add(append));
-  const target = new JoiningTarget(
-    sender,
-    tally,
-    client ? new EvidenceFinder(client, callOptions, writer.streams) : undefined,
-    onRemoved,
-  );
+  const target = peopleTarget(sender, { client, callOptions, streams: writer.streams, tally }, options);
   return { target, leftOutOrders: new LeftOutOrders(store, callOptions, writer.streams, tally.remarks) };
 }
 

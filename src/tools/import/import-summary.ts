@@ -19,6 +19,7 @@ export function summaryText(tally: ImportTally, unit: string, colours: Colors): 
   const parts = [
     counted(lines, unit),
     colours.green(`${counted(events, 'event')} imported`),
+    tally.identityEvents > 0 && `${counted(tally.identityEvents, 'event')} of identifiers and links`,
     repeatedEvents > 0 && `${counted(repeatedEvents, 'event')} already stored`,
     tally.repeatsInFile > 0 && `${counted(tally.repeatsInFile, 'repeat')} in the file`,
     tally.skippedEvents > 0 && `${counted(tally.skippedEvents, 'event')} skipped`,
@@ -40,6 +41,7 @@ export function summaryJson(fileName: string, tally: ImportTally, warnings: read
     lines,
     events,
     repeatedEvents,
+    ...(tally.identityEvents > 0 && { identityEvents: tally.identityEvents }),
     ...(tally.repeatsInFile > 0 && { repeatsInFile: tally.repeatsInFile }),
     ...(tally.skippedEvents > 0 && { skippedEvents: tally.skippedEvents }),
     ...(filteredEvents > 0 && { filteredEvents }),
@@ -104,6 +106,7 @@ export function previewLines(
     shown.push([type, counted(count, 'event'), ...amounts].join('  '));
   }
   const others: [number, string][] = [
+    [tally.identityEvents, 'of identifiers and links'],
     [tally.repeatedEvents, 'already stored'],
     [tally.skippedEvents, 'to skip'],
     [tally.correctedEvents, 'to correct'],

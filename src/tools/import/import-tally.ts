@@ -1,4 +1,6 @@
 import type { RingfoldError } from '../../core/errors.js';
+import { isReserved } from '../../core/reserved.js';
+import { counted } from '../../lib/printable.js';
 import { shorten } from '../../lib/shorten.js';
 import type { Fate } from './fate.js';
 import type { NumberedAppend, SourceRecord } from './imported-append.js';
@@ -19,6 +21,13 @@ export interface BadLineReport {
 const REPORTS_MAX = 20;
 const CUSTOMERS_LISTED_MAX = 5;
 const TEXT_SHOWN_MAX = 80;
+
+const SUPPRESSED: Remark = {
+  code: 'removed-person',
+  text: (count) =>
+    `${counted(count, 'record')} of removed persons dropped. Their older and undated data stays out, even with ` +
+    '--on-removed restore. A later order or registration begins a new customer.',
+};
 
 /** Customers to report: the first few, and whether there are more. */
 class ListedCustomers {
@@ -61,6 +70,10 @@ export class ImportTally {
   /** Events of customers who were removed after an earlier import. */
   removedEvents = 0;
   readonly removedCustomers = new ListedCustomers();
+  /** The part of `removedEvents` that belongs to removed persons. No option imports them. */
+  suppressedEvents = 0;
+  /** Events of an export that hold identifiers and links, written by this import. No other count has such events. */
+  identityEvents = 0;
   /** Removed customers that this import brought back, because it had new events for them. */
   readonly revivedCustomers = new ListedCustomers();
   failed = 0;
@@ -74,19 +87,23 @@ export class ImportTally {
   mendedEvents = 0;
   /** The first append with converted values. */
   mended: NumberedAppend | undefined;
-  readonly #keepGoing: boolean;
+  readonly keepsGoing: boolean;
   readonly #refused: RefusedFile | undefined;
   readonly #startedAtMs = performance.now();
 
   /** @param refused receives the full text of bad lines */
   constructor(keepGoing: boolean, refused?: RefusedFile) {
-    this.#keepGoing = keepGoing;
+    this.keepsGoing = keepGoing;
     this.#refused = refused;
   }
 
   add(fate: Exclude<Fate, RingfoldError>, append: NumberedAppend): void {
     const { customerId, events, mending, filteredEvents = 0 } = append;
     const count = events.length - filteredEvents;
+    if (isReserved(append.aggregate)) {
+      if (fate === 'written') this.identityEvents += count;
+      return;
+    }
     if (fate !== 'waiting') this.filteredEvents += filteredEvents;
     if (mending !== undefined) {
       this.mended ??= append;
@@ -110,17 +127,27 @@ export class ImportTally {
     this.remarks.add(remark, append, append.events);
   }
 
+  /** Counts the record of a removed person, which is dropped. */
+  suppress(appends: readonly NumberedAppend[]): void {
+    const first = appends[0]!;
+    if (isReserved(first.aggregate)) return;
+    const events = appends.flatMap((append) => append.events);
+    this.removedEvents += events.length;
+    this.suppressedEvents += events.length;
+    this.remarks.add(SUPPRESSED, { lineNumber: first.lineNumber, customerId: '' }, events);
+  }
+
   /** @returns whether the import continues */
   fail(report: BadLineReport): boolean {
     if (this.account.refuse(report.record)) this.failed++;
     const shown = { ...report, text: shorten(report.text, TEXT_SHOWN_MAX) };
     if (report.lineNumber < (this.firstFailure?.lineNumber ?? Number.POSITIVE_INFINITY))
       this.firstFailure = shown;
-    if (this.#keepGoing) {
+    if (this.keepsGoing) {
       if (report.isPartial !== true) this.#refused?.add(report.text, report.record);
       if (this.reports.length < REPORTS_MAX) this.reports.push(shown);
     } else this.stoppedAt = this.firstFailure;
-    return this.#keepGoing;
+    return this.keepsGoing;
   }
 
   get seconds(): number {

@@ -31,7 +31,8 @@ export function warningsOf({
 }: Imported): string[] {
   const { otherSheets, legacyLine, assumedZone } = notes;
   const { backwards, backwardsCount, future, futureCount } = times;
-  const { mended, mendedEvents, removedEvents, removedCustomers, revivedCustomers } = tally;
+  const { mended, mendedEvents, removedCustomers, revivedCustomers } = tally;
+  const removedEvents = tally.removedEvents - tally.suppressedEvents;
   const warnings: (string | false | undefined)[] = [
     ...(account?.impossibilities() ?? []),
     account?.rowsUsed === 0 &&

@@ -8,12 +8,9 @@ import type { Remark } from '../reconciliation/remarks.js';
 import type { ImportTarget } from '../run-import.js';
 import { type EvidenceFinder, NO_EVIDENCE, type PersonRecord } from './evidence.js';
 import { PersonResolver } from './person-resolver.js';
+import { RecordWindows } from './record-windows.js';
 
-/** This many records are resolved together, because one stored order can identify the customer of the others. */
-const WINDOW_RECORDS_MAX = 2000;
-const WINDOW_BYTES_MAX = 8 * 1024 * 1024;
-
-const NOT_CHECKED: Remark = {
+export const NOT_CHECKED: Remark = {
   code: 'people-not-checked',
   text: () =>
     'The import could not check whether its customers are stored under other ids. ' +
@@ -21,13 +18,9 @@ const NOT_CHECKED: Remark = {
 };
 
 /** Gives the records of a table the ids of the customers that they belong to, and passes them on. */
-export class JoiningTarget implements ImportTarget {
-  readonly #target: ImportTarget;
-  readonly #tally: ImportTally;
+export class JoiningTarget extends RecordWindows {
   readonly #finder: EvidenceFinder | undefined;
   readonly #resolver: PersonResolver;
-  #waiting: PersonRecord[] = [];
-  #waitingBytes = 0;
 
   /** @param finder undefined without a node, in which case the file is the only evidence */
   constructor(
@@ -36,64 +29,37 @@ export class JoiningTarget implements ImportTarget {
     finder: EvidenceFinder | undefined,
     onRemoved?: OnRemoved,
   ) {
-    this.#target = target;
-    this.#tally = tally;
+    super(target, tally);
     this.#finder = finder;
     this.#resolver = new PersonResolver(tally.remarks, onRemoved === 'restore');
   }
 
-  add(append: NumberedAppend): Promise<void> | undefined {
-    const { person } = append;
-    if (person === undefined) return this.#target.add(append);
-    if (this.#waiting.at(-1)?.person !== person) {
-      if (this.#waiting.length >= WINDOW_RECORDS_MAX || this.#waitingBytes >= WINDOW_BYTES_MAX)
-        return this.#flush().then(() => this.add(append));
-      this.#waiting.push({ person, appends: [] });
-      this.#waitingBytes += append.text.length;
-    }
-    this.#waiting.at(-1)!.appends.push(append);
-    this.#waitingBytes += append.sizeBytes;
-    return undefined;
+  override add(append: NumberedAppend): Promise<void> | undefined {
+    return append.person === undefined ? this.target.add(append) : super.add(append);
   }
 
-  async settle(): Promise<void> {
-    await this.#target.settle();
-  }
-
-  async end(): Promise<void> {
-    await this.#flush();
-    await this.#target.end();
-  }
-
-  async #flush(): Promise<void> {
-    const records = this.#waiting.filter((record) => !this.#isAfterStop(record));
-    this.#waiting = [];
-    this.#waitingBytes = 0;
-    if (records.length === 0) return;
+  protected async pass(window: readonly NumberedAppend[][]): Promise<void> {
+    const records = window.map((appends) => ({ person: appends[0]!.person!, appends }));
     const evidence = (await this.#finder?.find(records)) ?? records.map(() => NO_EVIDENCE);
-    if (this.#finder?.isIncomplete === true) this.#tally.remarks.add(NOT_CHECKED, records[0]!.appends[0]!);
+    if (this.#finder?.isIncomplete === true) this.tally.remarks.add(NOT_CHECKED, records[0]!.appends[0]!);
     for (const [at, customerId] of this.#resolver.resolve(records, evidence).entries()) {
       const record = records[at]!;
-      if (this.#isAfterStop(record)) return;
+      if (this.isAfterStop(record.appends)) return;
       const { lineNumber, text, record: rows } = record.appends[0]!;
       if (customerId instanceof RingfoldError) {
-        this.#tally.fail({ lineNumber, text, record: rows, error: customerId });
+        this.tally.fail({ lineNumber, text, record: rows, error: customerId });
         continue;
       }
       const isNew = evidence[at]!.own === undefined && this.#finder?.hasPhoneIndex !== false;
       const appends = isNew ? [...phoneOf(record, customerId), ...record.appends] : record.appends;
       for (const append of appends)
-        await this.#target.add(append.customerId === customerId ? append : { ...append, customerId });
+        await this.target.add(append.customerId === customerId ? append : { ...append, customerId });
     }
-  }
-
-  #isAfterStop({ appends }: PersonRecord): boolean {
-    return appends[0]!.lineNumber > (this.#tally.stoppedAt?.lineNumber ?? Number.POSITIVE_INFINITY);
   }
 }
 
 /** Stores the phone number of a new customer without an email address, so that the index finds it in any spelling. */
-function phoneOf({ person, appends: [first] }: PersonRecord, customerId: string): NumberedAppend[] {
+export function phoneOf({ person, appends: [first] }: PersonRecord, customerId: string): NumberedAppend[] {
   const data = { phone: person.writtenPhone };
   if (
     person.email !== '' ||

@@ -9,6 +9,7 @@ import { type Evidence, orderOf, type PersonRecord } from './evidence.js';
 import { customerOfFile, hasName, hasPhone, type KnownCustomer, mayHaveName } from './known-customer.js';
 import type { Person } from './person.js';
 import { phoneEnding } from './phone-numbers.js';
+import { PHONE_ID, standsForAddress } from './record-facts.js';
 
 const REMEMBERED_MAX = 200_000;
 /** These vendors' customer numbers are unique across shops. With other vendors, each shop starts at 1. */
@@ -42,6 +43,9 @@ const SHARED_ID: Remark = {
     'phone number. If they are two persons, name a column that tells them apart with --customer-id.',
 };
 
+/** Reports another customer of the person whom the record is stored for. */
+type Link = (record: PersonRecord, customerId: string) => void;
+
 /** Decides which customer each record belongs to. It joins only what the files prove (docs/reference/import-customers.md). */
 export class PersonResolver {
   readonly #remarks: Remarks;
@@ -55,8 +59,15 @@ export class PersonResolver {
   /** By the ending of the number. */
   readonly #byPhone = recentEntries<KnownCustomer>(REMEMBERED_MAX);
 
-  /** @param restores whether the events of removed customers are imported again */
-  constructor(remarks: Remarks, restores: boolean) {
+  readonly #link: Link | undefined;
+  readonly #rivals = new WeakMap<RingfoldError, readonly string[]>();
+
+  /**
+   * @param restores whether the events of removed customers are imported again
+   * @param link given with `--identify`. Two customers that prove to be one person are then no conflict.
+   */
+  constructor(remarks: Remarks, restores: boolean, link?: Link) {
+    this.#link = link;
     this.#restores = restores;
     this.#remarks = remarks;
   }
@@ -77,6 +88,11 @@ export class PersonResolver {
     });
   }
 
+  /** The customers that a conflict is between, if it ends once they are linked. The record belongs to the first. */
+  rivalsIn(error: RingfoldError): readonly string[] | undefined {
+    return this.#rivals.get(error);
+  }
+
   /** Warns if keeping the record's own id may join two persons or split one. */
   #reportDoubts(record: PersonRecord, { own, byOrder, byPhone, doubles }: Evidence): void {
     if (own === 'removed') return;
@@ -92,7 +108,8 @@ export class PersonResolver {
       ...byOrder.filter((customer) => order !== undefined && hasOrder(customer, order)),
       ...byPhone.filter((customer) => sharesPhone(customer, person) && ownsPhone(customer, person)),
     ];
-    if (others.some((other) => !areMerged(own, other))) this.#remarks.add(STORED_TWICE, first);
+    if (this.#link !== undefined) for (const other of others) this.#link(record, other.customerId);
+    else if (others.some((other) => !areMerged(own, other))) this.#remarks.add(STORED_TWICE, first);
   }
 
   #holderOfOrder(record: PersonRecord, evidence: Evidence): string | RingfoldError | undefined {
@@ -107,9 +124,16 @@ export class PersonResolver {
     if (decided === holder.customerId || (own !== undefined && areMerged(own, holder)))
       return holder.customerId;
     const fact = `order ${fieldOf(order.events[0]!, 'orderId')} is stored for customer ${holder.customerId}, but here it belongs to ${customerId}`;
-    if (own !== undefined || decided !== undefined) return bothExist(fact, decided ?? customerId, holder);
-    const isNewAddress = customerId.includes('@') && holder.customerId.includes('@');
-    if (!mayHaveName(holder, person) || (person.isIdChosen && !isNewAddress)) {
+    const isNewAddress = [customerId, holder.customerId].every((id) =>
+      this.#link === undefined ? id.includes('@') : standsForAddress(id),
+    );
+    const isProven = mayHaveName(holder, person) && (!person.isIdChosen || isNewAddress);
+    if (own !== undefined || decided !== undefined) {
+      if (this.#link === undefined || !isProven) return this.#bothExist(fact, decided ?? customerId, holder);
+      this.#link(record, decided ?? customerId);
+      return holder.customerId;
+    }
+    if (!isProven) {
       return conflict(
         `${fact}, and nothing shows that they are one person. Keep the stored customer in the line and use the same ` +
           '--customer-id for all files of a shop; if the file is from another shop, name that with --source',
@@ -133,13 +157,13 @@ export class PersonResolver {
     const { own, byNumber } = evidence;
     // Weaker evidence would bring removed events back under another id.
     if (own === 'removed' && !this.#restores)
-      return this.#decided.get(customerId) ?? ownerOfEmail(record.person, evidence.byEmail) ?? customerId;
+      return this.#decided.get(customerId) ?? this.#ownerOfEmail(record, evidence.byEmail) ?? customerId;
     if (own !== undefined && own !== 'removed')
       return byNumber === undefined ? customerId : this.#ownOrOther(record, own, byNumber);
     const chosen =
       this.#decided.get(customerId) ??
       this.#ownerOfNumber(record, byNumber) ??
-      ownerOfEmail(record.person, evidence.byEmail) ??
+      this.#ownerOfEmail(record, evidence.byEmail) ??
       this.#ownerOfPhone(record, evidence.byPhone) ??
       customerId;
     if (typeof chosen === 'string') this.#decided.set(customerId, chosen);
@@ -152,8 +176,10 @@ export class PersonResolver {
     if (areMerged(own, other)) return own.mergedInto === other.customerId ? other.customerId : own.customerId;
     const isMove = appends[0]!.row !== undefined && other.events.some(({ type }) => type === 'registered');
     if (isMove && provesNumber(other, person)) {
+      this.#link?.(record, other.customerId);
+      if (this.#link !== undefined) return own.customerId;
       const fact = `customer number ${person.number} is stored for customer ${other.customerId}, but here it belongs to ${own.customerId}`;
-      return bothExist(fact, own.customerId, other);
+      return this.#bothExist(fact, own.customerId, other);
     }
     this.#remarks.add(PERHAPS_ONE, appends[0]!);
     return own.customerId;
@@ -189,6 +215,41 @@ export class PersonResolver {
     return undefined;
   }
 
+  #ownerOfEmail(
+    { person, appends }: PersonRecord,
+    stored: readonly KnownCustomer[],
+  ): string | RingfoldError | undefined {
+    const isAnyId = !person.isIdChosen || (this.#link !== undefined && appends[0]!.customerId.includes('@'));
+    const owners = stored.filter(
+      ({ customerId, mergedInto }) => mergedInto === undefined && (isAnyId || customerId.includes('@')),
+    );
+    if (owners.length <= 1) return owners[0]?.customerId;
+    const remedy =
+      this.#link === undefined
+        ? 'append merged-into to all but one of them'
+        : 'join them with `ringfold link`';
+    const error = conflict(
+      `its email address is that of several customers: ${idsOf(owners)}. If they are one person, ${remedy}; ` +
+        'otherwise name the column with the customer id with --customer-id',
+    );
+    this.#rivals.set(error, owners.map(({ customerId }) => customerId).sort());
+    return error;
+  }
+
+  #bothExist(fact: string, customerId: string, other: KnownCustomer): RingfoldError {
+    const data = JSON.stringify({ customerId: other.customerId });
+    const remedy =
+      this.#link === undefined
+        ? `append merged-into with ${data} to ${customerId}`
+        : 'join them with `ringfold link`';
+    const error = conflict(
+      `${fact}, and both customers exist. If they are one person, ${remedy}; ` +
+        'if the file is from another shop, name that with --source',
+    );
+    this.#rivals.set(error, [other.customerId, customerId]);
+    return error;
+  }
+
   #remember(customerId: string, record: PersonRecord): void {
     const { number, phone } = record.person;
     const order = orderKeyOf(record);
@@ -203,24 +264,6 @@ export class PersonResolver {
   }
 }
 
-/**
- * Matches a phone number that became the customer id of an order without an email address. Customer numbers have only
- * digits.
- */
-const PHONE = /^[+(0][\d ()./-]+$/;
-
-function ownerOfEmail(person: Person, stored: readonly KnownCustomer[]): string | RingfoldError | undefined {
-  const owners = stored.filter(
-    ({ customerId, mergedInto }) =>
-      mergedInto === undefined && (!person.isIdChosen || customerId.includes('@')),
-  );
-  if (owners.length <= 1) return owners[0]?.customerId;
-  return conflict(
-    `its email address is that of several customers: ${idsOf(owners)}. If they are one person, append merged-into to ` +
-      'all but one of them; otherwise name the column with the customer id with --customer-id',
-  );
-}
-
 function provesNumber(customer: KnownCustomer, person: Person): boolean {
   if (VENDORS_WITH_UNIQUE_NUMBERS.includes(person.vendor ?? '') || hasName(customer, person)) return true;
   // One of the two has nothing but the number.
@@ -233,7 +276,7 @@ function sharesPhone(customer: KnownCustomer, person: Person): boolean {
     hasPhone(customer, person) &&
     // The shop itself keeps them apart.
     (person.number === '' || customer.numbers.length === 0) &&
-    (!person.isIdChosen || PHONE.test(customer.customerId))
+    (!person.isIdChosen || PHONE_ID.test(customer.customerId))
   );
 }
 
@@ -274,14 +317,6 @@ function orderKeyOf(record: PersonRecord): string {
 
 function areMerged(one: KnownCustomer, other: KnownCustomer): boolean {
   return one.mergedInto === other.customerId || other.mergedInto === one.customerId;
-}
-
-function bothExist(fact: string, customerId: string, other: KnownCustomer): RingfoldError {
-  const data = JSON.stringify({ customerId: other.customerId });
-  return conflict(
-    `${fact}, and both customers exist. If they are one person, append merged-into with ${data} to ${customerId}; ` +
-      'if the file is from another shop, name that with --source',
-  );
 }
 
 function conflict(message: string): RingfoldError {

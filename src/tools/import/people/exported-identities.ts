@@ -1,0 +1,87 @@
+import { RingfoldError } from '../../../core/errors.js';
+import { counted } from '../../../lib/printable.js';
+import type { ImportTally } from '../import-tally.js';
+import type { NumberedAppend } from '../imported-append.js';
+import type { Remark } from '../reconciliation/remarks.js';
+import type { ImportTarget } from '../run-import.js';
+import { type Identities, isUsable } from './identities.js';
+import { LINKED, refusedIdentifier } from './identity-remarks.js';
+
+/**
+ * @limit import Customers with identifiers in an export, if the cluster has identifiers already or the export is not
+ * complete. The identifiers of further ones are not claimed, and the import says so. Split the file.
+ */
+const CUSTOMERS_MAX = 2_000_000;
+const CUSTOMERS_AT_ONCE_MAX = 1000;
+
+const NOT_CLAIMED: Remark = {
+  code: 'identifiers-not-claimed',
+  text: () =>
+    `Only the identifiers of the first ${counted(CUSTOMERS_MAX, 'customer')} were claimed. Import the rest of the ` +
+    'file by itself.',
+};
+
+/**
+ * Claims the identifiers of the customers in an export, once it is stored. An export of one customer has no claims, and
+ * in another cluster an identifier may belong to somebody already.
+ */
+export class ExportedIdentities implements ImportTarget {
+  readonly #target: ImportTarget;
+  readonly #tally: ImportTally;
+  readonly #identities: Identities;
+  /** By customer: the first line with an identifier. */
+  readonly #lineNumbers = new Map<string, number>();
+  #omitted: NumberedAppend | undefined;
+  #hasClaims = false;
+
+  constructor(target: ImportTarget, tally: ImportTally, identities: Identities) {
+    this.#target = target;
+    this.#tally = tally;
+    this.#identities = identities;
+  }
+
+  add(append: NumberedAppend): Promise<void> | undefined {
+    const { aggregate, customerId, events, lineNumber } = append;
+    if (aggregate === '$digest-keys') this.#hasClaims = true;
+    else if (aggregate === '$identity' && events.some(({ type }) => type === 'identifier-added')) {
+      if (this.#lineNumbers.size >= CUSTOMERS_MAX) this.#omitted ??= append;
+      else if (!this.#lineNumbers.has(customerId)) this.#lineNumbers.set(customerId, lineNumber);
+    }
+    return this.#target.add(append);
+  }
+
+  async settle(): Promise<void> {
+    await this.#target.settle();
+  }
+
+  async end(): Promise<void> {
+    await this.#target.end();
+    if (this.#lineNumbers.size === 0 || this.#identities.isDryRun || this.#tally.stoppedAt !== undefined)
+      return;
+    if (this.#hasClaims && !(await this.#identities.existed())) return;
+    const all = [...this.#lineNumbers];
+    for (let at = 0; at < all.length; at += CUSTOMERS_AT_ONCE_MAX)
+      await Promise.all(all.slice(at, at + CUSTOMERS_AT_ONCE_MAX).map((entry) => this.#claim(...entry)));
+    if (this.#omitted !== undefined) this.#tally.remarks.add(NOT_CLAIMED, this.#omitted);
+  }
+
+  async #claim(customerId: string, lineNumber: number): Promise<void> {
+    const identities = this.#identities;
+    const { remarks } = this.#tally;
+    // The customer's lines were not stored if it has been removed here, and `identify` would create it again.
+    const own = await identities.ask({ customerId });
+    if (!isUsable(own) || own.status !== 'found') return;
+    const before = await identities.identifiersOf(customerId);
+    await identities.reclaim({ customerId });
+    const after = await identities.identifiersOf(customerId);
+    for (const { kind, value } of before) {
+      if (after.some((kept) => kept.kind === kind && kept.value === value)) continue;
+      // Another customer has the identifier. The guards decide whether the two are one person.
+      const answer = await identities.reclaim({ customerId, [kind]: value });
+      if (answer instanceof RingfoldError) throw answer;
+      if (answer.linked.length > 0) remarks.add(LINKED, { lineNumber, customerId });
+      for (const { reason } of answer.refusals)
+        remarks.add(refusedIdentifier(reason), { lineNumber, customerId });
+    }
+  }
+}

@@ -1,0 +1,101 @@
+import type { Identified, Identifiers, PersonCustomer } from '../../../client/people-types.js';
+import type { CallOptions, Client } from '../../../client/types.js';
+import { RingfoldError } from '../../../core/errors.js';
+import { FEATURE_LEVELS } from '../../../core/feature-levels.js';
+import { Semaphore } from '../../../lib/semaphore.js';
+import { recentEntries } from '../recent-entries.js';
+import type { Occurrence } from './record-facts.js';
+
+const CALLS_AT_ONCE_MAX = 256;
+const REMEMBERED_MAX = 200_000;
+/** Any valid id shows whether the cluster has identifiers. */
+const ANY_ID = { customerId: 'import' };
+
+/** An error means that the node cannot use these ids. Ids of other records may be fine. */
+export type Answer = Identified | RingfoldError;
+
+/** An import's calls about people, of which many run at once. In a dry run they store nothing. */
+export class Identities {
+  readonly isDryRun: boolean;
+  readonly #client: Pick<Client, 'identify' | 'person' | 'featureLevel'>;
+  readonly #callOptions: CallOptions;
+  readonly #calls = new Semaphore(CALLS_AT_ONCE_MAX);
+  /** Removed persons who have begun anew in this dry run, which the node cannot know. */
+  readonly #begunAnew = recentEntries<true>(REMEMBERED_MAX);
+  #existed: Promise<boolean> | undefined;
+
+  constructor(client: Client, callOptions: CallOptions, isDryRun: boolean) {
+    this.#client = client;
+    this.#callOptions = callOptions;
+    this.isDryRun = isDryRun;
+  }
+
+  /** Whether the cluster had identifiers or removed persons at the first call. False if the account may not ask. */
+  existed(): Promise<boolean> {
+    this.#existed ??= this.#probe();
+    return this.#existed;
+  }
+
+  /** Stores nothing. The status is `suppressed` if the person was removed and has not begun anew. */
+  ask(ids: Identifiers): Promise<Answer> {
+    return this.#identify(ids, { dryRun: true, passive: true });
+  }
+
+  /** @param name the same for all records of a customer */
+  async identify(ids: Identifiers, guest: boolean, when: Occurrence, name: string): Promise<Answer> {
+    const passive = when.isPassive && !this.#begunAnew.has(name);
+    const options = { guest, passive, occurredAt: new Date(when.atMs), dryRun: this.isDryRun };
+    const answer = await this.#identify(ids, options);
+    if (this.isDryRun && isUsable(answer) && answer.removedAt !== undefined) this.#begunAnew.set(name, true);
+    return answer;
+  }
+
+  /** Claims the identifiers in a customer's own stream again. */
+  reclaim(ids: Identifiers): Promise<Answer> {
+    return this.#identify(ids, {});
+  }
+
+  /** The customers of this customer's person. */
+  async customersOf(customerId: string): Promise<readonly PersonCustomer[]> {
+    const person = await this.#calls.run(() => this.#client.person(customerId, this.#callOptions));
+    return person?.customers ?? [];
+  }
+
+  async identifiersOf(customerId: string): Promise<PersonCustomer['identifiers']> {
+    return (
+      (await this.customersOf(customerId)).find((one) => one.customerId === customerId)?.identifiers ?? []
+    );
+  }
+
+  async #identify(ids: Identifiers, options: Parameters<Client['identify']>[1]): Promise<Answer> {
+    try {
+      return await this.#calls.run(() => this.#client.identify(ids, { ...this.#callOptions, ...options }));
+    } catch (thrown) {
+      const error = RingfoldError.from(thrown);
+      if (error.code === 'INVALID_ARGUMENT' && error.details.neededFeatureLevel === undefined) return error;
+      throw error;
+    }
+  }
+
+  async #probe(): Promise<boolean> {
+    try {
+      if ((await this.#client.featureLevel(this.#callOptions)) < FEATURE_LEVELS.reservedAggregates)
+        return false;
+      const answer = await this.ask(ANY_ID);
+      // Only a block list can refuse that id.
+      return answer instanceof RingfoldError || answer.hasIdentities;
+    } catch (thrown) {
+      if (RingfoldError.from(thrown).code === 'PERMISSION_DENIED') return false;
+      throw thrown;
+    }
+  }
+}
+
+export function isUsable(answer: Answer): answer is Identified {
+  return !(answer instanceof RingfoldError) && answer.status !== 'suppressed';
+}
+
+/** When the person was removed; 0 if never. */
+export function removedAtMs(answer: Answer): number {
+  return answer instanceof RingfoldError ? 0 : (answer.removedAt?.getTime() ?? 0);
+}
