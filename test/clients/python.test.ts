@@ -3,7 +3,7 @@ import { cpSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
-import { customer, defineProjection } from '../../src/client/index.js';
+import { connect, customer, defineProjection } from '../../src/client/index.js';
 import type { StartNodeOptions } from '../../src/embedded.js';
 import { LocalCluster } from '../support/local-cluster.js';
 import { reportNotInstalled } from '../support/not-tested.js';
@@ -101,6 +101,16 @@ describe.skipIf(lacks('grpc', 'google.protobuf', 'pip', 'setuptools', 'wheel'))(
   it('makes every call', async () => {
     const { address, controlAddress } = await node({ aggregates: [tagCount] });
     await passes('calls', { NODE_ADDRESS: address, CONTROL_ADDRESS: controlAddress });
+  });
+
+  it('identifies persons', async () => {
+    const { address } = await node();
+    const client = connect({ address });
+    onTestFinished(() => client.close());
+    const email = 'gone@example.com';
+    await client.identify({ email });
+    await client.persons.remove((await client.person({ email }))!);
+    await passes('people', { NODE_ADDRESS: address, REMOVED_EMAIL: email });
   });
 
   it('works after a fork, or names it', async () => passes('fork', { NODE_ADDRESS: (await node()).address }));

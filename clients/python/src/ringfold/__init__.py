@@ -3,6 +3,7 @@
 from ._client import Client, connect
 from ._errors import ConflictError, RingfoldError
 from ._identifiers import customer_digest
+from ._people import Identified, Identifier, Link, Person, PersonCustomer, Refusal
 from ._target import Tls
 from ._types import (
     Append,
@@ -40,11 +41,17 @@ __all__ = [
     "ExpectedVersion",
     "Explanation",
     "Found",
+    "Identified",
+    "Identifier",
     "Key",
     "KeyRange",
+    "Link",
     "Lookup",
+    "Person",
+    "PersonCustomer",
     "PutValue",
     "RecordedEvent",
+    "Refusal",
     "Removal",
     "RemoveResult",
     "RingfoldError",

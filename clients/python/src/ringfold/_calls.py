@@ -30,7 +30,11 @@ class Calls:
         return self._cluster.target.timeout if timeout is None else checked_timeout(timeout)
 
     async def exchange(
-        self, customer_id: str, call: pb.ExchangeCall, timeout: float | None, is_idempotent: bool = True
+        self,
+        customer_id: str | None,
+        call: pb.ExchangeCall,
+        timeout: float | None,
+        is_idempotent: bool = True,
     ) -> pb.ExchangeAnswer:
         return await self._retry(
             lambda node, seconds: node.exchange.call(call, seconds), customer_id, timeout, is_idempotent

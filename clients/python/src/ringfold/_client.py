@@ -11,12 +11,14 @@ from uuid import UUID
 from weakref import WeakValueDictionary
 
 from . import _messages as pb
+from . import _people as people
 from . import _requests as requests
 from . import _results as results
 from ._calls import Calls, timed_out
 from ._cluster import Cluster, backoff_seconds
 from ._errors import ConflictError, RingfoldError, invalid
 from ._paths import path_steps
+from ._people import Identified, Person
 from ._target import Target, Tls, parse_target
 from ._types import (
     Append,
@@ -141,6 +143,49 @@ class Client:
         )
         answer = await self._calls.exchange(customer_id, pb.ExchangeCall(get=request), timeout)
         return results.lookup(answer.get)
+
+    async def identify(
+        self,
+        customer_id: str | None = None,
+        *,
+        guest: bool = False,
+        occurred_at: datetime | None = None,
+        passive: bool = False,
+        dry_run: bool = False,
+        timeout: float | None = None,
+        **identifiers: str | None,
+    ) -> Identified:
+        """Finds or creates the customer that these ids name, and links what they prove to be one person.
+
+        Args:
+            identifiers: `email`, `phone`, `anonymous`, or a kind of your own, such as `shopify`.
+            guest: `customer_id` is no account, because it was made from an email address or a phone number.
+            occurred_at: When the data that you are about to store occurred. Default: now.
+            passive: The data is neither an order nor a registration, so a removed person stays removed.
+            dry_run: Stores and links nothing.
+        """
+        request = pb.IdentifyRequest(
+            customer_id=customer_id,
+            identifiers=people.identifiers(identifiers),
+            is_guest=guest,
+            occurred_at_ms=requests.milliseconds(occurred_at, "occurred_at"),
+            is_passive=passive,
+            is_dry_run=dry_run,
+        )
+        answer = await self._calls.exchange(customer_id or None, pb.ExchangeCall(identify=request), timeout)
+        return people.identified(answer.identify)
+
+    async def person(
+        self,
+        customer_id: str | None = None,
+        *,
+        aggregate: str = "customer",
+        timeout: float | None = None,
+        **identifier: str | None,
+    ) -> Person | None:
+        """Looks a person up by any of its customer ids, or by one identifier. Returns None for nobody."""
+        call = pb.ExchangeCall(get_person=people.person_request(customer_id, identifier, aggregate))
+        return people.person((await self._calls.exchange(customer_id or None, call, timeout)).get_person)
 
     async def update(
         self,

@@ -19,8 +19,8 @@ def event(message: pb.RecordedEvent) -> RecordedEvent:
         version=message.version,
         data=json.loads(message.data),
         metadata=json.loads(message.metadata) if message.metadata else {},
-        occurred_at=_moment(message.occurred_at_ms),
-        recorded_at=_moment(message.recorded_at_ms),
+        occurred_at=moment(message.occurred_at_ms),
+        recorded_at=moment(message.recorded_at_ms),
         append_id=UUID(bytes=message.append_id),
         actor=message.actor or None,
         imported=message.is_imported,
@@ -56,13 +56,13 @@ def lookup(response: pb.GetResponse) -> Lookup | None:
         state=json.loads(response.state),
         revision=response.revision,
         state_version=response.state_version,
-        recorded_at=_moment(response.recorded_at_ms),
+        recorded_at=moment(response.recorded_at_ms),
         session_token=response.session_token,
     )
 
 
 def value(message: pb.GetValuesResponse.Value) -> Value:
-    expires_at = _moment(message.expires_at_ms) if message.expires_at_ms else None
+    expires_at = moment(message.expires_at_ms) if message.expires_at_ms else None
     try:
         parsed = json.loads(message.value)
     except (ValueError, RecursionError) as error:
@@ -82,7 +82,7 @@ def _removal(message: pb.StreamRemoval) -> Removal:
     return Removal(message.customer_id or None, digest, message.aggregate_type, message.last_revision)
 
 
-def _moment(milliseconds: int) -> datetime:
+def moment(milliseconds: int) -> datetime:
     try:
         return EPOCH + milliseconds * MILLISECOND
     except OverflowError:

@@ -1,0 +1,164 @@
+"""The messages of `identify` and `person`, and their results."""
+
+import json
+from collections.abc import Mapping
+from dataclasses import dataclass
+from datetime import datetime
+from typing import Any, Literal, TypeVar
+
+from . import _messages as pb
+from ._errors import RingfoldError, invalid
+from ._results import moment
+
+_Name = TypeVar("_Name")
+_Status = Literal["found", "created", "suppressed"]
+_Kind = Literal["account", "guest", "anonymous"]
+
+_STATUSES: dict[int, _Status] = {
+    pb.IdentifyResponse.STATUS_FOUND: "found",
+    pb.IdentifyResponse.STATUS_CREATED: "created",
+    pb.IdentifyResponse.STATUS_SUPPRESSED: "suppressed",
+}
+_KINDS: dict[int, _Kind] = {
+    pb.PersonCustomer.KIND_ACCOUNT: "account",
+    pb.PersonCustomer.KIND_GUEST: "guest",
+    pb.PersonCustomer.KIND_ANONYMOUS: "anonymous",
+}
+
+
+@dataclass(frozen=True, slots=True)
+class Identifier:
+    """`value` is in its normal form, and empty for an account that may not see it."""
+
+    kind: str
+    value: str
+
+
+@dataclass(frozen=True, slots=True)
+class Refusal:
+    """An identifier that a guard did not let claim or link anything."""
+
+    kind: str
+    value: str
+    reason: str
+
+
+@dataclass(frozen=True, slots=True)
+class Identified:
+    """Store the data under `customer_id`, unless it is None or the data is older than `removed_at`.
+
+    `customer_id` is None if the person was removed (`suppressed`), or if a dry run would make the id.
+    `linked` has the customers that this call has linked to it.
+    """
+
+    status: _Status
+    customer_id: str | None
+    linked: list[str]
+    refusals: list[Refusal]
+    removed_at: datetime | None
+
+
+@dataclass(frozen=True, slots=True)
+class PersonCustomer:
+    """`state` is the customer's own state if the aggregate is not merged, and otherwise None."""
+
+    customer_id: str
+    kind: _Kind
+    identifiers: list[Identifier]
+    state: Any
+
+
+@dataclass(frozen=True, slots=True)
+class Link:
+    """`by` is the kind of identifier by which `identify` made it, and None for a link made by hand."""
+
+    customer_ids: tuple[str, str]
+    linked_at: datetime
+    actor: str | None
+    by: str | None
+    evidence: str | None
+
+
+@dataclass(frozen=True, slots=True)
+class Person:
+    """Linked customers. `id` is that of the oldest known one.
+
+    `state` is the fold over all their events; None if there are none, or the aggregate is not merged.
+    """
+
+    id: str
+    state: Any
+    customers: list[PersonCustomer]
+    links: list[Link]
+    conflicts: list[str]
+
+
+def identifiers(given: Mapping[str, str | None]) -> list[pb.Identifier]:
+    """Absent values are ignored. A number is refused, because it may have lost its leading zeros."""
+    for kind, value in given.items():
+        if value is not None and not isinstance(value, str):
+            raise invalid(f"the identifier {kind} must be a str or None, not {type(value).__name__}")
+    return [pb.Identifier(kind=kind, value=value) for kind, value in given.items() if value]
+
+
+def person_request(
+    customer_id: str | None, given: Mapping[str, str | None], aggregate: str
+) -> pb.GetPersonRequest:
+    named = identifiers(given)
+    if len(named) + bool(customer_id) != 1:
+        raise invalid("person takes a customer id, or one identifier such as email=")
+    if named:
+        return pb.GetPersonRequest(identifier=named[0], aggregate_type=aggregate)
+    return pb.GetPersonRequest(customer_id=customer_id, aggregate_type=aggregate)
+
+
+def identified(response: pb.IdentifyResponse) -> Identified:
+    return Identified(
+        status=_known(_STATUSES, response.status, "status"),
+        customer_id=response.customer_id or None,
+        linked=list(response.linked),
+        refusals=[Refusal(one.kind, one.value, one.reason) for one in response.refusals],
+        removed_at=moment(response.removed_at_ms) if response.removed_at_ms else None,
+    )
+
+
+def person(response: pb.GetPersonResponse) -> Person | None:
+    if not response.person_id:
+        return None
+    return Person(
+        id=response.person_id,
+        state=_state(response.state),
+        customers=[_customer(customer) for customer in response.customers],
+        links=[_link(link) for link in response.links],
+        conflicts=list(response.conflicts),
+    )
+
+
+def _customer(message: pb.PersonCustomer) -> PersonCustomer:
+    return PersonCustomer(
+        customer_id=message.customer_id,
+        kind=_known(_KINDS, message.kind, "kind of customer"),
+        identifiers=[Identifier(one.kind, one.value) for one in message.identifiers],
+        state=_state(message.state),
+    )
+
+
+def _link(message: pb.PersonLink) -> Link:
+    return Link(
+        customer_ids=(message.customer_id, message.other_id),
+        linked_at=moment(message.at_ms),
+        actor=message.actor or None,
+        by=message.by or None,
+        evidence=message.evidence or None,
+    )
+
+
+def _state(encoded: bytes) -> Any:
+    return json.loads(encoded) if encoded else None
+
+
+def _known(names: Mapping[int, _Name], number: int, what: str) -> _Name:
+    if number not in names:
+        message = f"the node answered with {what} {number}, which this client does not know"
+        raise RingfoldError("INTERNAL", f"{message}; upgrade the client")
+    return names[number]
