@@ -15,6 +15,7 @@ import { EXIT } from '../../tools/terminal/exit-codes.js';
 import type { Session } from '../../tools/terminal/session.js';
 import { addControlOption, type ControlOptions, withAdmin } from '../control-session.js';
 import { renderTable } from '../output/table.js';
+import { visibleIdsWarning } from '../output/visible-ids.js';
 import type { ProgramParts } from '../program-parts.js';
 import { setAction } from '../session.js';
 
@@ -28,7 +29,13 @@ interface AccessOptions extends ControlOptions, Partial<Record<(typeof RIGHT_FLA
   yes?: boolean;
 }
 
-type Work = (session: Session, access: AccessControl, options: AccessOptions, name: string) => Promise<void>;
+type Work = (
+  session: Session,
+  access: AccessControl,
+  options: AccessOptions,
+  name: string,
+  checkIds: () => Promise<string | undefined>,
+) => Promise<void>;
 
 /** Adds `access` and its subcommands. */
 export function addAccessCommand(program: Command, parts: ProgramParts): void {
@@ -40,7 +47,11 @@ export function addAccessCommand(program: Command, parts: ProgramParts): void {
     const command = addControlOption(access.command(name).description(description));
     command.addHelpText('after', `\nExamples:${SUBCOMMAND_EXAMPLES[name]}`);
     setAction<AccessOptions, [string]>(command, parts, async (session, options, accountName) => {
-      await withAdmin(session, parts, options, (admin) => work(session, admin.access, options, accountName));
+      await withAdmin(session, parts, options, (admin) =>
+        work(session, admin.access, options, accountName, () =>
+          visibleIdsWarning(session, admin, parts.connect),
+        ),
+      );
       return EXIT.ok;
     });
     return command;
@@ -148,7 +159,7 @@ const list: Work = async (session, access) => {
   }
 };
 
-const grant: Work = async (session, access, options, name) => {
+const grant: Work = async (session, access, options, name, checkIds) => {
   const { commonName, expires: validMs } = options;
   const before = await access.list(session.callOptions);
   if (validMs !== undefined && before.some((account) => account.name === name))
@@ -162,7 +173,15 @@ const grant: Work = async (session, access, options, name) => {
       'create the first account with a token: a wrong --common-name would lock you out',
     );
   const rights = { ...rightsIn(options), masked: options.unmasked ? false : options.masked };
-  await show(session, await access.grant(name, rights, { ...session.callOptions, commonName, validMs }));
+  const had = before.find((account) => account.name === name)?.rights;
+  const readsMasked = (rights.masked ?? had?.masked) && [...rights.read, ...(had?.read ?? [])].length > 0;
+  // The check comes first, because the first account locks this command out.
+  const warning = readsMasked ? await checkIds() : undefined;
+  await show(
+    session,
+    await access.grant(name, rights, { ...session.callOptions, commonName, validMs }),
+    warning,
+  );
   if (before.length === 0 && !session.settings.json)
     await session.notes.prose('Access control is now on: commands and programs need RINGFOLD_TOKEN.');
 };
@@ -194,9 +213,12 @@ const turnOff: Work = async (session, access, { yes }) => {
 async function show(
   { settings, out, notes }: Session,
   { account, token }: { account: Account; token: string | undefined },
+  warning?: string,
 ): Promise<void> {
-  if (settings.json) return await out.line(JSON.stringify({ ...accountJson(account), token }));
+  if (settings.json)
+    return await out.line(JSON.stringify({ ...accountJson(account), token, warnings: warning && [warning] }));
   await notes.prose(`account '${account.name}': ${rightTexts(account).join('; ')}`);
+  if (warning !== undefined) await notes.prose(warning);
   if (token === undefined) return;
   await out.line(token);
   await notes.prose('Keep the token safe. It cannot be shown again.');
