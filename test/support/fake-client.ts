@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { isDeepStrictEqual } from 'node:util';
 import { recordedEvent } from '../../src/client/calls/results.js';
+import type { Identified } from '../../src/client/people-types.js';
 import type {
   AppendItem,
   AppendOptions,
@@ -170,6 +171,11 @@ export class FakeClient extends ClientWithoutCalls {
 
   override async featureLevel(): Promise<number> {
     return FEATURE_LEVEL;
+  }
+
+  /** It has no identifiers, which an import asks about. */
+  override async identify(): Promise<Identified> {
+    return { status: 'created', customerId: '', linked: [], refusals: [], hasIdentities: false };
   }
 
   override async clusterId(): Promise<string> {

@@ -1,6 +1,7 @@
 import { type Command, Option } from 'commander';
 import type { Client, CustomerHistory } from '../../client/types.js';
 import { RingfoldError } from '../../core/errors.js';
+import { isReserved } from '../../core/reserved.js';
 import { counted, printable } from '../../lib/printable.js';
 import { AtomicFile } from '../../tools/atomic-file.js';
 import { linesOf } from '../../tools/histories/history-lines.js';
@@ -54,13 +55,24 @@ async function exportEvents(session: Session, options: ExportCommandOptions): Pr
   }
   const file = await AtomicFile.create(options.output);
   try {
-    const { events, values } = await writeAll(session, options, new LineWriter(file.stream, session.stopped));
+    const { events, values, identityEvents } = await writeAll(
+      session,
+      options,
+      new LineWriter(file.stream, session.stopped),
+    );
     await file.commit();
     const written = counted(events, 'event') + (values === 0 ? '' : ` and ${counted(values, 'value')}`);
+    const also =
+      identityEvents === 0 ? '' : `, with ${counted(identityEvents, 'event')} of identifiers and links`;
     await session.out.line(
       session.settings.json
-        ? JSON.stringify({ file: options.output, events, values })
-        : `${written} written to ${options.output}`,
+        ? JSON.stringify({
+            file: options.output,
+            events,
+            values,
+            identityEvents: identityEvents || undefined,
+          })
+        : `${written} written to ${options.output}${also}`,
     );
     return EXIT.ok;
   } finally {
@@ -72,12 +84,13 @@ async function writeAll(
   session: Session,
   options: ExportCommandOptions,
   out: LineWriter,
-): Promise<{ events: number; values: number }> {
+): Promise<{ events: number; values: number; identityEvents: number }> {
   const { customer: customerId, aggregate: aggregates } = options;
   const isShown = out === session.out && session.terminal.stdout.isTTY === true;
   const progress = isShown ? undefined : startProgress(session, 'export');
   let events = 0;
   let values = 0;
+  let identityEvents = 0;
   let isEmpty = true;
   try {
     await session.withClient(async (client) => {
@@ -87,7 +100,9 @@ async function writeAll(
           await (isShown ? out.line(line) : out.exactLine(line));
           isEmpty = false;
         }
-        events += wanted.events.length;
+        const reserved = wanted.events.filter(({ aggregateType }) => isReserved(aggregateType)).length;
+        events += wanted.events.length - reserved;
+        identityEvents += reserved;
         values += wanted.values?.length ?? 0;
         progress?.update(events, counted(events, 'event'));
       }
@@ -98,7 +113,7 @@ async function writeAll(
   // A misspelt id or aggregate must not pass for an empty result.
   if (isEmpty && (customerId ?? aggregates) !== undefined && !session.settings.json)
     await session.notes.prose(printable(emptyText(options)));
-  return { events, values };
+  return { events, values, identityEvents };
 }
 
 async function* historiesOf(session: Session, client: Client, options: ExportCommandOptions) {

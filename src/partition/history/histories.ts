@@ -10,6 +10,7 @@ import type {
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { Model } from '../../core/model/model.js';
+import { isReserved } from '../../core/reserved.js';
 import type { Digest } from '../../ports/digest.js';
 import type { PartitionCopy } from '../copy.js';
 import type { Positions } from '../read/positions.js';
@@ -85,6 +86,8 @@ export class Histories {
     if (!copy.keys.has(history.customerHash)) throw movedOn();
     checkFeatureLevel(level, FEATURE_LEVELS.restoredHistories, 'restore histories');
     if (history.values !== undefined) checkFeatureLevel(level, FEATURE_LEVELS.customerValues, 'keep values');
+    if ([...history.events, ...history.removals].some(({ aggregateType }) => isReserved(aggregateType)))
+      checkFeatureLevel(level, FEATURE_LEVELS.reservedAggregates, 'keep identifiers and links');
     checkRestoredEventLevels(history.events, model, level);
     const options = { copy, digest, context, featureLevel: level, stampedAtMs: copy.clock.nowMs() };
     if (history.events.some(({ stateBefore }) => stateBefore !== undefined)) {

@@ -4,6 +4,7 @@ import type { RecordedEvent } from '../../core/customer-store.js';
 import { type ErrorCode, RingfoldError } from '../../core/errors.js';
 import type { Model } from '../../core/model/model.js';
 import { type StateDifference, stateDifferences } from '../../core/model/state-differences.js';
+import { isReserved } from '../../core/reserved.js';
 import { type FailedEvent, StreamRehearsal } from './stream-rehearsal.js';
 
 /** A state that would differ under the new model. */
@@ -73,6 +74,7 @@ export class Rehearsal {
     let last: RehearsedStream | undefined;
     for await (const { events } of client.histories({ signal: callOptions.signal })) {
       for (const event of events) {
+        if (isReserved(event.aggregateType)) continue;
         // Events come stream by stream.
         if (last === undefined || !last.isOf(event)) {
           if (whole.length >= LOOKUPS_AT_ONCE) {

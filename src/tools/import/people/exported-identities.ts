@@ -14,8 +14,14 @@ import { LINKED, refusedIdentifier } from './identity-remarks.js';
 const CUSTOMERS_MAX = 2_000_000;
 const CUSTOMERS_AT_ONCE_MAX = 1000;
 
-const NOT_CLAIMED: Remark = {
+const MAY_NOT_CLAIM: Remark = {
   code: 'identifiers-not-claimed',
+  text: () =>
+    "The file's customers cannot be found by their identifiers yet. Import it again with an account that also has " +
+    '--append customer and --read customer.',
+};
+const NOT_CLAIMED: Remark = {
+  code: 'too-many-identifiers-to-claim',
   text: () =>
     `Only the identifiers of the first ${counted(CUSTOMERS_MAX, 'customer')} were claimed. Import the rest of the ` +
     'file by itself.',
@@ -60,8 +66,13 @@ export class ExportedIdentities implements ImportTarget {
       return;
     if (this.#hasClaims && !(await this.#identities.existed())) return;
     const all = [...this.#lineNumbers];
-    for (let at = 0; at < all.length; at += CUSTOMERS_AT_ONCE_MAX)
-      await Promise.all(all.slice(at, at + CUSTOMERS_AT_ONCE_MAX).map((entry) => this.#claim(...entry)));
+    try {
+      for (let at = 0; at < all.length; at += CUSTOMERS_AT_ONCE_MAX)
+        await Promise.all(all.slice(at, at + CUSTOMERS_AT_ONCE_MAX).map((entry) => this.#claim(...entry)));
+    } catch (thrown) {
+      if (RingfoldError.from(thrown).code !== 'PERMISSION_DENIED') throw thrown;
+      this.#tally.remarks.add(MAY_NOT_CLAIM, { customerId: all[0]![0], lineNumber: all[0]![1] });
+    }
     if (this.#omitted !== undefined) this.#tally.remarks.add(NOT_CLAIMED, this.#omitted);
   }
 

@@ -17,6 +17,8 @@ export type Answer = Identified | RingfoldError;
 /** An import's calls about people, of which many run at once. In a dry run they store nothing. */
 export class Identities {
   readonly isDryRun: boolean;
+  /** The account may not ask whether the cluster has identifiers. */
+  isDenied = false;
   readonly #client: Pick<Client, 'identify' | 'person' | 'featureLevel'>;
   readonly #callOptions: CallOptions;
   readonly #calls = new Semaphore(CALLS_AT_ONCE_MAX);
@@ -85,8 +87,9 @@ export class Identities {
       // Only a block list can refuse that id.
       return answer instanceof RingfoldError || answer.hasIdentities;
     } catch (thrown) {
-      if (RingfoldError.from(thrown).code === 'PERMISSION_DENIED') return false;
-      throw thrown;
+      if (RingfoldError.from(thrown).code !== 'PERMISSION_DENIED') throw thrown;
+      this.isDenied = true;
+      return false;
     }
   }
 }

@@ -9,8 +9,13 @@ import { accountOf } from './person.js';
 import { isGuestId, occurrenceOf, personOf } from './record-facts.js';
 import { RecordWindows } from './record-windows.js';
 
-const IDS_ONLY: Remark = {
+const NOT_CHECKED: Remark = {
   code: 'removed-persons-not-checked',
+  text: () =>
+    'The import could not check for data of removed persons. That needs an account with --append customer.',
+};
+const IDS_ONLY: Remark = {
+  code: 'removed-persons-by-id-only',
   text: () =>
     'The import recognised removed persons only by their customer ids. To recognise their email addresses and ' +
     'phone numbers, use an account that is not masked.',
@@ -34,6 +39,7 @@ export class SuppressingTarget extends RecordWindows {
     if (this.#isNeeded !== undefined) return this.#isNeeded ? super.add(append) : this.target.add(append);
     return this.#identities.existed().then((existed) => {
       this.#isNeeded = existed;
+      if (this.#identities.isDenied) this.tally.remarks.add(NOT_CHECKED, { ...append, customerId: '' });
       return this.add(append);
     });
   }
