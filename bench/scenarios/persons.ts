@@ -52,7 +52,7 @@ function besideGet(nodeCount: number, { scale, note }: Run): Promise<Measurement
       partitions: scale.comparison.partitions,
     });
     try {
-      await using client = connect({ address: cluster.addresses.join(',') });
+      await using client = connect({ addresses: cluster.addresses });
       const measurements: Measurement[] = [];
       for (const size of SIZES) {
         await closedLoop(16, PERSONS[scale.name], (number) => createPerson(client, size, number));
