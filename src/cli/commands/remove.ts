@@ -105,10 +105,9 @@ async function removePerson(
   if (!session.settings.json || !options.yes) await session.notes.line(customersTable(session, person));
   if (!options.yes && person.conflicts.length === 0)
     await confirm(session, `${customers} with their identifiers`);
-  const { claimIds, ...result } = await client.persons.remove(person, {
-    deadlineMs: PERSON_DEADLINE_MS,
-    ...session.callOptions,
-  });
+  const { claimIds, ...result } = await client.persons
+    .remove(person, { deadlineMs: PERSON_DEADLINE_MS, ...session.callOptions })
+    .catch((thrown) => Promise.reject(withNextStep(RingfoldError.from(thrown), person.id)));
   const ids = [...result.customerIds, ...claimIds];
   const receipt = options.receipt
     ? await awaitReceipt(session, client, ids, 'the removal is done')
@@ -125,6 +124,14 @@ async function removePerson(
   else
     await session.out.line(receipt === undefined ? lines.join('\n') : receiptText(session, lines, receipt));
   return receipt?.complete === false ? EXIT.unavailable : EXIT.ok;
+}
+
+/** The id that was typed may be gone after a failure, but the person's own id goes last. */
+function withNextStep(error: RingfoldError, personId: string): RingfoldError {
+  if (!error.retryable) return error;
+  const reason = (error.cause instanceof RingfoldError ? error.cause : error).message;
+  const message = `${reason}; the person may be removed in part: repeat the command with the id ${JSON.stringify(personId)}`;
+  return new RingfoldError(error.code, message, { details: error.details, cause: error });
 }
 
 function resultText(

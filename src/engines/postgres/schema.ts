@@ -130,7 +130,8 @@ select
 from ${schema}.customers customer
 cross join lateral json_each_text(customer.streams) stream
 ${commitsOfStreamSql(schema, isDistributed)}
-cross join lateral generate_series(0, length(commit.layout) - 1, ${EVENT_LAYOUT_BYTES}) start;`,
+cross join lateral generate_series(0, length(commit.layout) - 1, ${EVENT_LAYOUT_BYTES}) start
+where left(stream.key, 1) <> '$';`,
 ];
 
 /** `offset 0` makes the planner look up each stream in the index. Citus can run a plain join only. */
