@@ -12,6 +12,7 @@ import { findCodec, readProjectionCodec } from '../codec/wire/find.js';
 import { getCodec } from '../codec/wire/get.js';
 import { exportCodec, restoreCodec } from '../codec/wire/history.js';
 import { readCodec } from '../codec/wire/read.js';
+import { redactCodec } from '../codec/wire/redact.js';
 import { removeCodec } from '../codec/wire/remove.js';
 import { watchRoutesCodec } from '../codec/wire/routes.js';
 import { subscribeCodec } from '../codec/wire/subscribe.js';
@@ -104,6 +105,19 @@ export const DATA_CALLS = table(CUSTOMER_STORE_SERVICE_NAME, {
     right: (caller, { aggregateType }) => caller.need('remove', aggregateType ?? ALL),
     metric: { name: 'removes' },
     exchangeField: 5,
+  }),
+
+  redact: call({
+    kind: 'command',
+    codec: redactCodec,
+    route: { customer: ({ customerId }) => customerId, effect: () => 'idempotent', followsSplit: true },
+    right(caller, { aggregateType, replacement }) {
+      caller.need('remove', aggregateType);
+      // Success and failure show which fields the event has, and what its schema makes of them.
+      if (!caller.seesAllOf(aggregateType)) throw caller.lacks(`--read ${aggregateType} --unmasked`);
+      // A replacement of one's own choice writes data, such as another amount.
+      if (replacement.length > 0) caller.need('append', aggregateType);
+    },
   }),
 
   awaitErasure: call({

@@ -20,6 +20,7 @@ import { addPersonCommand } from './commands/person.js';
 import { addPostgresCommand } from './commands/postgres.js';
 import { addProjectionCommand } from './commands/projection.js';
 import { addRecoverCommand } from './commands/recover.js';
+import { addRedactCommand } from './commands/redact.js';
 import { addRehearseCommand } from './commands/rehearse.js';
 import { addRemovalsCommand } from './commands/removals.js';
 import { addRemoveCommand } from './commands/remove.js';
@@ -92,6 +93,7 @@ export function createProgram(parts: ProgramParts): Command {
   addConsumersCommand(program, parts);
   addValuesCommand(program, parts);
   addRemoveCommand(program, parts);
+  addRedactCommand(program, parts);
   addImportCommand(program, parts);
   addExportCommand(program, parts);
   addBackupCommand(program, parts);

@@ -257,6 +257,25 @@ export interface SubscribeWithRemovalsOptions extends SubscribeOptions {
   removals: boolean;
 }
 
+export interface SubscribeWithRedactionsOptions extends SubscribeWithRemovalsOptions {
+  /** With `removals`: also reports redacted events. */
+  redactions: boolean;
+}
+
+/** The additional item that a subscription yields with `redactions`. Read the event again to replace your copy. */
+export type RedactionItem = {
+  kind: 'redacted';
+  redaction: {
+    customerId: string;
+    aggregate: string;
+    revision: bigint;
+    redactedAt: Date;
+    /** The account that did it. Absent if access control was off. */
+    actor?: string;
+  };
+  readonly checkpoint: string;
+};
+
 /** A stream that was removed: all its events up to a revision are gone. */
 export interface StreamRemoval {
   /** Absent if the removal is reported late, when the id is no longer stored. */
@@ -300,6 +319,23 @@ export interface RemoveResult {
   /** Values are removed only with a whole customer. */
   removedValues: number;
   sessionToken: string;
+}
+
+export interface RedactOptions extends CallOptions {
+  /** Default `customer`. */
+  aggregate?: string | undefined;
+  /** The new value. Default: the text `[redacted]`. */
+  with?: unknown;
+}
+
+export interface RedactResult {
+  /** The value's place in the event, such as `data.note`. */
+  path: string;
+  /** An earlier redaction has put the same value there. */
+  repeated: boolean;
+  sessionToken: string;
+  /** The places that a redaction cannot reach, as phrases for people. */
+  notCovered: string[];
 }
 
 export interface AwaitErasureOptions extends Pick<CallOptions, 'signal'> {

@@ -21,6 +21,7 @@ import { getRequest, readRequest } from './calls/lookup-request.js';
 import { PeopleClient } from './calls/people.js';
 import { CALL_OPTIONS, checkRequest, prepareCall } from './calls/prepared-call.js';
 import { StreamReading } from './calls/read-events.js';
+import { redact } from './calls/redact.js';
 import { callRemoval, removeRequest } from './calls/removal.js';
 import { appendResult, lookup } from './calls/results.js';
 import { ClientSession } from './calls/session.js';
@@ -78,12 +79,15 @@ import type {
   NearCacheStatistics,
   NewEvent,
   ReadOptions,
+  RedactionItem,
+  RedactResult,
   RemovalItem,
   RemoveOptions,
   RemoveResult,
   RestoreOutcome,
   Session,
   SubscribeOptions,
+  SubscribeWithRedactionsOptions,
   SubscribeWithRemovalsOptions,
   Subscription,
   SubscriptionItem,
@@ -104,6 +108,7 @@ const SUBSCRIBE_OPTIONS = [
   'aggregates',
   'eventTypes',
   'removals',
+  'redactions',
   'asStored',
 ];
 const HISTORIES_OPTIONS = [...CALL_OPTIONS, 'customerId'];
@@ -285,9 +290,12 @@ export class RingfoldClient implements Client {
     return explain(this.nodes, this.deadlineMs, customerId, path, options);
   }
 
+  subscribe(
+    options: SubscribeWithRedactionsOptions,
+  ): Subscription<SubscriptionItem | RemovalItem | RedactionItem>;
   subscribe(options: SubscribeWithRemovalsOptions): Subscription<SubscriptionItem | RemovalItem>;
   subscribe(options?: SubscribeOptions): Subscription;
-  subscribe(options: SubscribeOptions = {}): Subscription<SubscriptionItem | RemovalItem> {
+  subscribe(options: SubscribeOptions = {}): Subscription<SubscriptionItem | RemovalItem | RedactionItem> {
     const { request, bounds } = checkedArguments(() => {
       checkOptionNames(options, SUBSCRIBE_OPTIONS);
       return { request: subscribeRequest(options), bounds: callBounds(options, Number.POSITIVE_INFINITY) };
@@ -337,6 +345,10 @@ export class RingfoldClient implements Client {
     });
     await withRetries(nodes, bounds, () => nodes.checkConnection(customerId, bounds));
     return callRemoval(nodes, bounds, attempt);
+  }
+
+  redact(...given: Parameters<Client['redact']>): Promise<RedactResult> {
+    return redact(this.nodes, this.deadlineMs, given);
   }
 
   awaitErasure(customerIds: readonly string[], options: AwaitErasureOptions = {}): Promise<ErasureReceipt> {

@@ -27,11 +27,16 @@ import type {
   NewEvent,
   ReadOptions,
   RecordedEvent,
+  RedactionItem,
+  RedactOptions,
+  RedactResult,
   RemovalItem,
   RemoveOptions,
   RemoveResult,
   RestoreOutcome,
+  RevisionInput,
   SubscribeOptions,
+  SubscribeWithRedactionsOptions,
   SubscribeWithRemovalsOptions,
   Subscription,
   SubscriptionItem,
@@ -142,6 +147,9 @@ export interface Client extends CustomerQueries, PeopleCalls {
   clusterId(options?: CallOptions): Promise<string>;
   /** The cluster's feature level, which `ringfold upgrade` raises. 0 if the node is too old to report it. */
   featureLevel(options?: CallOptions): Promise<number>;
+  subscribe(
+    options: SubscribeWithRedactionsOptions,
+  ): Subscription<SubscriptionItem | RemovalItem | RedactionItem>;
   subscribe(options: SubscribeWithRemovalsOptions): Subscription<SubscriptionItem | RemovalItem>;
   subscribe(options?: SubscribeOptions): Subscription;
   /**
@@ -162,7 +170,19 @@ export interface Client extends CustomerQueries, PeopleCalls {
    */
   remove(customerId: string, options?: RemoveOptions): Promise<RemoveResult>;
   /**
-   * Waits until everything that was removed of these customers before the call has left the files of every node. Check
+   * Replaces one value of a stored event permanently: `redact('ana', 4, 'note')`. States and indexes follow at once, and
+   * `awaitErasure` waits until the old value has left the disks. It is safe to repeat.
+   * @param path in the event as it is stored, like `note`, `items[0].name` or `metadata.ip`, or a list of its parts
+   * @throws INVALID_EVENT if the event would not pass its schema; INVALID_ARGUMENT if it has no such value
+   */
+  redact(
+    customerId: string,
+    revision: RevisionInput,
+    path: string | readonly (string | number)[],
+    options?: RedactOptions,
+  ): Promise<RedactResult>;
+  /**
+   * Waits until everything that was removed or redacted of these customers before the call has left the files of every node. Check
    * `complete`: after `waitMs` it resolves anyway, and names the nodes that have not confirmed.
    */
   awaitErasure(customerIds: readonly string[], options?: AwaitErasureOptions): Promise<ErasureReceipt>;

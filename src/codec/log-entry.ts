@@ -1,4 +1,5 @@
 /** Entries of a partition's log ↔ bytes: proto/ringfold/internal/log.proto. */
+
 import { auditOf } from '../core/access/actor.js';
 import type { KnownAppend, RemovedAppend } from '../core/customer-store.js';
 import { RingfoldError } from '../core/errors.js';
@@ -7,6 +8,7 @@ import type {
   EntryBase,
   EntryEvent,
   LogEntry,
+  RedactEntry,
   RemoveEntry,
   RestoredRemoval,
   RestoreEntry,
@@ -19,6 +21,7 @@ import { restorationFromMessage, restorationSizeBytes, restorationToMessage } fr
 import { decodeCommit, encodeCommit } from './rows.js';
 import { setFromMessage, setSizeBytes, setToMessage } from './set-entry.js';
 import { knownAppendFromWire } from './wire/history.js';
+import { redactionFromWire, redactionToWire } from './wire/redact.js';
 
 const { CustomerCommand } = ringfold.internal;
 
@@ -50,6 +53,8 @@ function contentToMessage(entry: Exclude<LogEntry, AppendEntry>): ringfold.inter
       return entry.isRedefining ? { redefine: setToMessage(entry) } : { set: setToMessage(entry) };
     case 'cut':
       return { cut: truncationToMessage(entry) };
+    case 'redact':
+      return { redact: redactToMessage(entry) };
     case 'split':
       return { split: splitToMessage(entry) };
     case 'restoration':
@@ -83,6 +88,8 @@ function decodeOtherEntry(bytes: Uint8Array): LogEntry {
   }
   if (message.cut != null)
     return { space, customerId, stampedAtMs, actor, ...truncationFromMessage(message.cut) };
+  if (message.redact != null)
+    return { space, customerId, stampedAtMs, actor, ...redactFromMessage(message.redact) };
   if (message.split != null) {
     const { child, atHash, ready, leader } = message.split;
     const split = { child: child ?? 0, atHash: atHash ?? 0, ready: ready ?? [], leader: leader ?? 0 };
@@ -126,6 +133,10 @@ function contentSizeBytes(entry: LogEntry): number {
       return setSizeBytes(entry);
     case 'restoration':
       return restorationSizeBytes(entry);
+    case 'redact': {
+      const keysBytes = entry.indexes.flatMap(({ keys }) => keys).reduce((sum, key) => sum + key.length, 0);
+      return entry.row.length + JSON.stringify(entry.redaction).length + keysBytes;
+    }
     case 'cut':
       return entry.before.state.length;
     case 'restore': {
@@ -213,6 +224,7 @@ function truncationToMessage({ before, ...truncation }: TruncationEntry) {
     ...{ aggregateType, firstRevision, expectedFirstRevision, countedIndex },
     ...{ state, stateVersion, recordedAtMs },
     nextAppendId: nextAppendId.length === 0 ? undefined : nextAppendId,
+    foldedAtIndex: truncation.foldedAtIndex,
   };
 }
 
@@ -227,12 +239,36 @@ function truncationFromMessage(
     expectedFirstRevision: message.expectedFirstRevision ?? undefined,
     countedIndex: message.countedIndex ?? 0,
     nextAppendId: message.nextAppendId ?? NO_BYTES,
+    ...(message.foldedAtIndex && { foldedAtIndex: message.foldedAtIndex }),
     before: {
       revision: firstRevision - 1,
       stateVersion: message.stateVersion ?? 0,
       recordedAtMs: message.recordedAtMs ?? 0,
       state: message.state ?? NO_BYTES,
     },
+  };
+}
+
+function redactToMessage({ redaction, firstRevision, row, indexes, readAtIndex, lastRevision }: RedactEntry) {
+  return {
+    ...{ redaction: redactionToWire(redaction), firstRevision, row, readAtIndex, lastRevision },
+    indexes: indexes.map(({ checkpoint, keys }) => ({ checkpoint, keys: [...keys] })),
+  };
+}
+
+function redactFromMessage(message: ringfold.internal.IRedactCommand): Omit<RedactEntry, keyof EntryBase> {
+  const { redaction, firstRevision, row, indexes, readAtIndex, lastRevision } =
+    message as ringfold.internal.RedactCommand;
+  return {
+    ...{
+      kind: 'redact',
+      redaction: redactionFromWire(redaction!),
+      firstRevision,
+      row,
+      readAtIndex,
+      lastRevision,
+    },
+    indexes: indexes.map(({ checkpoint, keys }) => ({ checkpoint: checkpoint ?? 0, keys: keys ?? [] })),
   };
 }
 

@@ -4,6 +4,7 @@
  * The three rows of every append are written field by field, which spares each replica a copy of them as messages.
  * test/property/written-fields.test.ts compares the bytes with those of the generated code.
  */
+
 import { auditOf } from '../core/access/actor.js';
 import type { StoredEvent } from '../core/customer-store.js';
 import type {
@@ -18,6 +19,7 @@ import type {
 import type { Scratch } from '../lib/scratch.js';
 import { ringfold } from './generated/messages.js';
 import { MessageWriter } from './message-writer.js';
+import { redactionFromWire, redactionToWire } from './wire/redact.js';
 
 const messages = ringfold.internal;
 
@@ -142,6 +144,9 @@ export function encodeTombstone(tombstone: Tombstone): Uint8Array {
     customerRemovedIndex: tombstone.customerRemovedIndex,
     customerRemovedVersion: tombstone.customerRemovedVersion,
     cuts: tombstone.cuts as Tombstone['streams'][number][] | undefined,
+    redactions: tombstone.redactions?.map(({ index, originIndex, ...redaction }) => ({
+      ...{ redaction: redactionToWire(redaction), index, originIndex },
+    })),
   }).finish();
 }
 
@@ -149,11 +154,17 @@ export function decodeTombstone(value: Uint8Array): Tombstone {
   const message = messages.TombstoneRow.decode(value);
   const streams = message.streams.map(removedStream);
   const { customerRemovedIndex, customerRemovedVersion, cuts } = message;
+  const redactions = message.redactions.map(({ redaction, index, originIndex }) => ({
+    ...redactionFromWire(redaction!),
+    index: index ?? 0,
+    ...(originIndex && { originIndex }),
+  }));
   return {
     streams,
     ...(customerRemovedIndex > 0 && { customerRemovedIndex }),
     ...(customerRemovedVersion > 0 && { customerRemovedVersion }),
     ...(cuts.length > 0 && { cuts: cuts.map(removedStream) }),
+    ...(redactions.length > 0 && { redactions }),
   };
 }
 

@@ -1,3 +1,4 @@
+import type { Redaction } from './redaction.js';
 /**
  * The data plane in domain types, shared by the gRPC services and the embedded node. Revisions are plain numbers, and
  * data is JSON in UTF-8 bytes.
@@ -237,6 +238,8 @@ export interface SubscribeRequest {
   asStored?: boolean;
   /** Also reports removed streams, regardless of `eventTypes`. */
   removals?: boolean;
+  /** With `removals`: redacted events are reported among them. */
+  redactions?: boolean;
 }
 
 export interface SubscribedEvent {
@@ -259,6 +262,8 @@ export interface StreamRemoval {
   lastRecordedAtMs: number;
   /** Absent: access control was off. */
   audit?: RemovalAudit;
+  /** Only in feeds that ask for it. Nothing is gone: the event `lastRevision` was redacted at `lastRecordedAtMs`. */
+  isRedaction?: boolean;
 }
 
 /** Which account removed a stream, and when. */
@@ -357,6 +362,8 @@ export interface CustomerHistory {
   knownAppends?: readonly KnownAppend[];
   /** Also store values that were deleted or removed here. From feature level 7 on. */
   revivesValues?: boolean;
+  /** Only in lists of removals, for the backups that were taken earlier. */
+  redactions?: readonly Redaction[];
 }
 
 /** Recognizes the retry of a write whose events cannot identify it, because it changed values or passed stages. */

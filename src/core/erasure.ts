@@ -63,12 +63,16 @@ export function receiptFrom<Time>(report: ErasureReport, timeOf: (atMs: number) 
   };
 }
 
+export const COPIES_ELSEWHERE: readonly string[] = [
+  'backups, until a new one is taken and `ringfold backup scrub` has rewritten the others',
+  'exports and imported files',
+  'what subscribers and consumers have copied or sent elsewhere',
+];
+
 /** The places that no erasure in the cluster reaches, as phrases for people. */
 function notCoveredBy({ database, formerNodeIds }: ErasureReport): string[] {
   return [
-    'backups, until `ringfold backup scrub` has rewritten them',
-    'exports and imported files',
-    'what subscribers and consumers have copied or sent elsewhere',
+    ...COPIES_ELSEWHERE,
     'totals across customers, and mentions in the events of other customers',
     'logs and the read log, which can hold customer ids',
     ...(database === ''

@@ -43,6 +43,8 @@ export const FEATURE_LEVELS = {
   writeAheadLog: 7,
   /** Confirmations of a leader carry a promise not to vote, so that it can read without asking again. */
   readLeases: 7,
+  /** A value of a stored event can be replaced. */
+  redactions: 7,
   /** Reserved aggregates hold identifiers, links and write keys. Older software would show them to callers. */
   reservedAggregates: 7,
 } as const;

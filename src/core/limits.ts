@@ -61,6 +61,13 @@ export const LIMITS = {
   explainedBytesMax: 12 * 1024 * 1024,
   /** @limit read Folds that `why` or `explain` runs. `REQUEST_TOO_LARGE`. Ask about a smaller part of the state. */
   explanationFoldsMax: 10_000_000,
+  /** @limit write Size of the replacement in a redaction, as JSON. `REQUEST_TOO_LARGE`. */
+  replacementBytesMax: 16 * 1024,
+  /**
+   * They are in the customer's tombstone, which is read and written whole.
+   * @limit write Size of the paths and replacements of a customer's redactions, about 1,000 short ones. `REQUEST_TOO_LARGE`.
+   */
+  redactionsBytesMax: 256 * 1024,
   /** @limit write Customers in one `awaitErasure`. `REQUEST_TOO_LARGE`. Ask for several receipts. */
   erasedCustomersMax: 100_000,
   /** @limit cluster Partitions. No further partition is split. */

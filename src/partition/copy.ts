@@ -55,6 +55,8 @@ export class PartitionCopy implements RowReader {
   openedRange: KeyRange;
   /** Requests that the copy has served. */
   operations = 0;
+  /** The last redaction that this copy has published. What was read before it must not be cached. */
+  lastRedactionIndex = 0;
   /** The newest commits that readers may see. */
   tail: Tail;
   private readonly environment: CopyEnvironment;

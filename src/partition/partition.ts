@@ -22,6 +22,7 @@ import { FoldedStatesJob } from './read/folded-states-job.js';
 import { Interests } from './read/interests.js';
 import { Lookups } from './read/lookup.js';
 import { type EncodeSessionToken, Positions } from './read/positions.js';
+import { Redactions } from './redaction/redactions.js';
 import { PartitionRestore } from './restore/partition-restore.js';
 import type { Restoration } from './restore/restoration.js';
 import { type RetentionEnvironment, RetentionJob } from './retention/retention-job.js';
@@ -71,6 +72,7 @@ export class Partition {
 
   readonly reads: CustomerReads;
   readonly writes: CustomerWrites;
+  readonly redactions: Redactions;
   readonly feeds: Feeds;
   readonly histories: Histories;
   readonly consumers: PartitionConsumers;
@@ -126,6 +128,7 @@ export class Partition {
     this.retention = new RetentionJob(environment, lookups, this.views);
     this.erasure = new ErasureJob(eraser, copy.checkpoints, erasureRounds, logger);
     const { views, retention, erasure } = this;
+    this.redactions = new Redactions({ copy, positions, writes: this.writes, views }, environment);
     this.machine = new PartitionStateMachine({
       copy,
       foldCache,

@@ -3,7 +3,13 @@ import type { KeyRange } from '../core/key-range.js';
 import type { Checkpoints } from '../core/stream/checkpoints.js';
 import type { HistoryMarks } from '../core/stream/history-marks.js';
 import type { LogEntry } from '../core/stream/log-entry.js';
-import { type CustomerRecord, headOf, type StreamHead, type Tombstone } from '../core/stream/records.js';
+import {
+  type CustomerRecord,
+  headOf,
+  redactedAtIndex,
+  type StreamHead,
+  type Tombstone,
+} from '../core/stream/records.js';
 import { PackedRows } from '../lib/packed-rows.js';
 import type { WakeUp } from '../lib/wake-up.js';
 import type { Cancel, Clock } from '../ports/clock.js';
@@ -13,7 +19,13 @@ import type { PartitionCopy } from './copy.js';
 import type { Tail } from './feed/tail.js';
 import { beingRestored } from './restore/restoration.js';
 import type { CacheUse } from './rows/customer-rows.js';
-import { type CustomerAddress, customerAddress, parseStreamKey, type SlotKeys } from './rows/keys.js';
+import {
+  type CustomerAddress,
+  customerAddress,
+  parseCustomerKey,
+  parseStreamKey,
+  type SlotKeys,
+} from './rows/keys.js';
 import { RowCursor } from './rows/row-cursor.js';
 import { kindsWhere, ROW_KINDS } from './rows/row-kinds.js';
 import type { RowReader } from './rows/row-reader.js';
@@ -36,6 +48,7 @@ export interface JobRun {
   observe?(operation: ScopeOperation): Promise<void> | undefined;
 }
 
+const SAME_HASH_PAGE_ROWS = 16;
 const STREAM_ROW_CODES = new Set<number>(kindsWhere('removal', 'stream').map((kind) => ROW_KINDS[kind]));
 
 /**
@@ -109,6 +122,18 @@ export class PartitionScope implements RowReader {
 
   tombstone(address: CustomerAddress): Tombstone | undefined {
     return this.read(() => this.copy.customers.tombstone(address));
+  }
+
+  /** Finds the customer that a digest names. Undefined if nothing of it is left. */
+  async customerIdOf(hash: number, digest: Uint8Array): Promise<string | undefined> {
+    for await (const rows of this.pages(this.keys.ofHash('customer', hash), SAME_HASH_PAGE_ROWS)) {
+      for (const { key } of rows) {
+        const { space, customerId } = parseCustomerKey(key)!;
+        const own = this.copy.customers.digestOf(customerAddress(space, customerId, hash));
+        if (Buffer.compare(own, digest) === 0) return customerId;
+      }
+    }
+    return undefined;
   }
 
   /** For a remote store: holds the rows that `customer`, `head` and `tombstone` read. */
@@ -198,6 +223,11 @@ export class PartitionScope implements RowReader {
     return this.copy.restoration.restoredAtIndex;
   }
 
+  /** As in `PartitionCopy`. */
+  get lastRedactionIndex(): number {
+    return this.copy.lastRedactionIndex;
+  }
+
   get marks(): HistoryMarks {
     return this.copy.log.marks;
   }
@@ -255,7 +285,7 @@ export class PartitionScope implements RowReader {
   /**
    * Calls `fill` when the next batch is made, unless the scope has ended by then, and writes all of its rows or none.
    * `fill` sees the rows of all earlier batches.
-   * @param readAtIndex the applied index at which the rows were computed. Rows of streams that were removed since,
+   * @param readAtIndex the applied index at which the rows were computed. Rows of streams that were removed or redacted since,
    * or that have left with a split, are dropped.
    */
   write(fill: (batch: RowBatch) => void, readAtIndex?: number): Promise<void> {
@@ -364,6 +394,10 @@ export class PartitionScope implements RowReader {
     const address = customerAddress(stream.space, stream.customerId, stream.hash);
     const customer = this.customer(address);
     if (headOf(customer, stream.aggregateType) === undefined) return true;
+    // A redaction keeps the revisions, so a state that is written in its batch would pass for a current one.
+    const { customers } = this.copy;
+    const latest = customers.latest(address)?.hasTombstone ? customers.latestTombstone(address) : undefined;
+    if (redactedAtIndex(latest, stream.aggregateType) > index) return true;
     const removals = customer?.hasTombstone ? this.tombstone(address)?.streams : undefined;
     return removals?.some((one) => one.aggregateType === stream.aggregateType && one.index > index) === true;
   }

@@ -82,6 +82,10 @@ export function withoutReservedWrites(handlers: ReturnType<typeof handlersOf>): 
       checkOrdinary(customerId, aggregateType),
     ),
     write: checked(handlers.write, checkOrdinaryWrite),
+    redact(request, context) {
+      checkOrdinary(request.customerId, request.aggregateType);
+      return handlers.redact(request, context);
+    },
     remove: checked(handlers.remove, ({ customerId, aggregateType }) =>
       checkOrdinary(customerId, aggregateType),
     ),

@@ -28,6 +28,7 @@ import { RingfoldError } from '../core/errors.js';
 import { isSameRange } from '../core/key-range.js';
 import type { Model } from '../core/model/model.js';
 import { checkAggregateType } from '../core/names.js';
+import type { RedactRequest, RedactResult } from '../core/redaction.js';
 import { checkHistory } from '../core/stream/check-history.js';
 import type { MarkedPosition } from '../core/stream/history-marks.js';
 import { relay } from '../lib/reply.js';
@@ -112,6 +113,11 @@ export class NodeCustomerStore implements Omit<CustomerStore, 'append' | 'write'
       else relay(this.intake.remove(request, context), reply);
     },
   };
+
+  async redact(request: RedactRequest, context: CallContext): Promise<RedactResult> {
+    const { partition, hash } = this.partitions.placeOf(request.customerId);
+    return await partition.redactions.redact(request, hash, context);
+  }
 
   getValues(request: GetValuesRequest, { room }: CallContext): GetValuesResult | Promise<GetValuesResult> {
     const { partition, hash } = this.partitions.placeOf(request.customerId);

@@ -96,6 +96,12 @@ const DATA: Record<string, Row<Client>> = {
     (client) => client.remove('ana', { aggregate: 'activity' }),
     'DELETE /v1/customers/{id}?aggregate=activity',
   ],
+  redact: [
+    ['other'],
+    (client) => client.redact('ana', 0, '', { aggregate: 'activity' }),
+    'POST /v1/customers/{id}/events/{revision}/redact?aggregate=activity {"path":"url"}',
+  ],
+  awaitErasure: [['eraser', 'other'], (client) => client.awaitErasure(['ana'], { waitMs: 0 })],
   list: [[...READERS, 'ops'], (client) => client.list().toArray(), 'GET /v1/customers'],
   find: [
     [...UNMASKED, 'granted'],
@@ -169,7 +175,13 @@ const CONTROL: Record<keyof typeof CONTROL_CALLS, Row<AdminClient>> = {
   ],
 };
 
-const PARAMETERS: Record<string, string> = { id: 'ana', name: 'mail', partition: '9', nodeId: 'x' };
+const PARAMETERS: Record<string, string> = {
+  id: 'ana',
+  name: 'mail',
+  partition: '9',
+  revision: '0',
+  nodeId: 'x',
+};
 
 interface Caller {
   name: string;

@@ -24,6 +24,7 @@ export function feedOver(rows: FeedRows, filter: FeedFilter, cursor: Cursor): Fe
     check: () => undefined,
     read: (read) => read(),
     page: (range, options) => drain(scan(range, options)),
+    customerIdOf: async () => undefined,
     head: ({ customerId }, aggregateType) => {
       const firstRevision = firstRevisionOf(customerId, aggregateType);
       return firstRevision === undefined ? undefined : ({ firstRevision } as StreamHead);

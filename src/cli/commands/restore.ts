@@ -95,12 +95,13 @@ async function restoreOne(
   const { checkReaches } = await import('../../tools/backup/restore/check-until.js');
   const { callOptions, settings, notes, out } = session;
   if (until !== undefined) checkReaches(chain, until.getTime());
-  const { removalNote } = await import('../../tools/backup/removals/removals-to-apply.js');
+  const { laterRedactions, removalNote } = await import('../../tools/backup/removals/removals-to-apply.js');
   const removal = isStreamed ? undefined : await removalNote(chain, customerId, session.stopped);
+  const redactions = isStreamed ? [] : await laterRedactions(chain, customerId, session.stopped);
   const totals = await session.withClient((client) =>
     restoreCustomer({
       client: restoreTarget(client, session),
-      ...{ chain, customerId, untilMs: until?.getTime(), callOptions },
+      ...{ chain, customerId, redactions, untilMs: until?.getTime(), callOptions },
     }),
   );
   const name = printable(customerId);

@@ -1,8 +1,9 @@
 import { type Command, Option } from 'commander';
 import type { ConsumeOptions } from '../../client/consume-types.js';
 import type {
+  RedactionItem,
   RemovalItem,
-  SubscribeWithRemovalsOptions,
+  SubscribeWithRedactionsOptions,
   Subscription,
   SubscriptionItem,
 } from '../../client/types.js';
@@ -29,6 +30,7 @@ interface TailCommandOptions {
   aggregate?: string[];
   type?: string[];
   removals?: boolean;
+  redactions?: boolean;
   untilCaughtUp?: boolean;
   limit?: number;
   exec?: string;
@@ -56,6 +58,7 @@ export function addTailCommand(program: Command, parts: ProgramParts): void {
     .option('--aggregate <type>', 'only events of this aggregate; may be repeated', collect)
     .option('--type <eventType>', 'only events of this type; may be repeated', collect)
     .option('--removals', 'also print removals')
+    .option('--redactions', 'also print removals and redactions')
     .option('--until-caught-up', 'exit after the events stored so far')
     .option('--limit <count>', 'maximum number of events', parseCount)
     .option('--exec <command>', 'run this command for each event, with the event as JSON on stdin')
@@ -70,7 +73,15 @@ export function addTailCommand(program: Command, parts: ProgramParts): void {
       new Option(
         '--consumer <name>',
         'with --exec: share the events with other processes of this name',
-      ).conflicts(['checkpoint', 'checkpointFile', 'removals', 'untilCaughtUp', 'limit', 'batch']),
+      ).conflicts([
+        'checkpoint',
+        'checkpointFile',
+        'removals',
+        'redactions',
+        'untilCaughtUp',
+        'limit',
+        'batch',
+      ]),
     )
     .option('--no-imported', 'with --consumer: leave out imported events')
     .option('--concurrency <count>', 'with --consumer: commands that run at a time (default: 1)', parseCount)
@@ -101,12 +112,13 @@ async function tail(session: Session, options: TailCommandOptions): Promise<Exit
     return await consumeByCommand(session, options.consumer, options.exec!, consumeOptionsOf(options));
   const file = options.checkpointFile === undefined ? undefined : new CheckpointFile(options.checkpointFile);
   const saved = options.checkpoint ?? (await file?.read());
-  const subscribeOptions: SubscribeWithRemovalsOptions = {
+  const subscribeOptions: SubscribeWithRedactionsOptions = {
     ...session.callOptions,
     from: saved === undefined ? (options.fromBeginning ? 'beginning' : 'now') : { checkpoint: saved },
     aggregates: options.aggregate,
     eventTypes: options.type,
-    removals: options.removals === true,
+    removals: options.removals === true || options.redactions === true,
+    redactions: options.redactions === true,
   };
   return session.withClient(async (client) => {
     try {
@@ -140,7 +152,7 @@ async function remarkOnTypos({ notes }: Session, { aggregate, type }: TailComman
 async function deliver(
   session: Session,
   options: TailCommandOptions,
-  subscription: Subscription<SubscriptionItem | RemovalItem>,
+  subscription: Subscription<SubscriptionItem | RemovalItem | RedactionItem>,
   file: CheckpointFile | undefined,
 ): Promise<ExitCode> {
   const failed = new AbortController();
@@ -173,7 +185,7 @@ async function deliver(
 async function follow(
   { stopped }: Session,
   options: TailCommandOptions,
-  subscription: Subscription<SubscriptionItem | RemovalItem>,
+  subscription: Subscription<SubscriptionItem | RemovalItem | RedactionItem>,
   delivery: Delivery,
   saver: CheckpointSaver | undefined,
 ): Promise<void> {

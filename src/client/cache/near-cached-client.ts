@@ -24,6 +24,7 @@ import type {
   LookupOutcome,
   NearCacheStatistics,
   NewEvent,
+  RedactResult,
   RemoveOptions,
   RemoveResult,
 } from '../types.js';
@@ -119,6 +120,14 @@ export class NearCachedClient extends RingfoldClient {
 
   protected override forget(customerId: string): void {
     this.cache.forget(customerId);
+  }
+
+  override async redact(...given: Parameters<RingfoldClient['redact']>): Promise<RedactResult> {
+    try {
+      return await super.redact(...given);
+    } finally {
+      this.cache.forget(given[0]);
+    }
   }
 
   private async getNextTurn<State>(customerId: string, options?: GetOptions): Promise<Lookup<State>> {

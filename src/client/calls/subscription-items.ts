@@ -1,6 +1,6 @@
 import { decodeCheckpoint, encodeCheckpoint } from '../../codec/checkpoint.js';
 import type * as domain from '../../core/customer-store.js';
-import type { RecordedEvent, RemovalItem, StreamRemoval, SubscriptionItem } from '../types.js';
+import type { RecordedEvent, RedactionItem, RemovalItem, StreamRemoval, SubscriptionItem } from '../types.js';
 import { answer } from './answer.js';
 import { recordedEvent } from './results.js';
 
@@ -101,16 +101,27 @@ class RemovedItem {
 export function* itemsOf(
   step: domain.SubscriptionStep,
   before: string,
-): Generator<SubscriptionItem | RemovalItem> {
+): Generator<SubscriptionItem | RemovalItem | RedactionItem> {
   const checkpoints = new StepCheckpoints(before, step);
   const removals = step.removals ?? [];
   for (const [at, { removal }] of removals.entries()) {
-    yield new RemovedItem(streamRemoval(removal), checkpoints, at);
+    if (removal.isRedaction)
+      yield { kind: 'redacted', redaction: redactionOf(removal), checkpoint: checkpoints.after(at) };
+    else yield new RemovedItem(streamRemoval(removal), checkpoints, at);
   }
   for (const [at, { event }] of step.events.entries()) {
     yield new EventItem(recordedEvent(event), checkpoints, removals.length + at);
   }
   if (step.caughtUp) yield { kind: 'caughtUp', checkpoint: step.checkpoint };
+}
+
+function redactionOf(notice: domain.StreamRemoval): RedactionItem['redaction'] {
+  const { customerId, aggregateType, lastRevision, lastRecordedAtMs, audit } = notice;
+  return answer({
+    ...{ customerId, aggregate: aggregateType, revision: BigInt(lastRevision) },
+    redactedAt: new Date(lastRecordedAtMs),
+    ...(audit && { actor: audit.actor }),
+  });
 }
 
 function streamRemoval(removal: domain.StreamRemoval): StreamRemoval {

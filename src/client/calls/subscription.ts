@@ -1,5 +1,6 @@
 import { CUSTOMER_STORE_SERVICE } from '../../api/customer-store-service.js';
 import { decodeCheckpoint } from '../../codec/checkpoint.js';
+import { checkAsksForRemovals } from '../../codec/wire/subscribe.js';
 import type { SubscribeRequest, SubscriptionStep } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { checkArray, checkOptionNames, invalid, shown } from '../check-arguments.js';
@@ -10,15 +11,16 @@ import type { ResponseStream } from '../transport/response-stream.js';
 import { StreamBreaks } from '../transport/stream-breaks.js';
 import { SilentNode, unlessSilent } from '../transport/unless-silent.js';
 import type {
+  RedactionItem,
   RemovalItem,
   SubscribeOptions,
-  SubscribeWithRemovalsOptions,
+  SubscribeWithRedactionsOptions,
   Subscription,
   SubscriptionItem,
 } from '../types.js';
 import { itemsOf } from './subscription-items.js';
 
-type Item = SubscriptionItem | RemovalItem;
+type Item = SubscriptionItem | RemovalItem | RedactionItem;
 
 /**
  * Follows events, and resumes after the last received step when the connection breaks. Once started it retries for
@@ -148,7 +150,7 @@ export class GrpcSubscription implements Subscription<Item> {
 
 /** @throws INVALID_ARGUMENT, INVALID_CHECKPOINT */
 export function subscribeRequest(
-  options: SubscribeOptions & Partial<SubscribeWithRemovalsOptions>,
+  options: SubscribeOptions & Partial<SubscribeWithRedactionsOptions>,
 ): SubscribeRequest {
   const { partitions = [], aggregates = [], eventTypes = [], removals = false, asStored = false } = options;
   checkArray(partitions, 'partitions');
@@ -165,12 +167,17 @@ export function subscribeRequest(
   }
   if (typeof removals !== 'boolean') throw invalid(`removals must be true or false, not ${shown(removals)}`);
   if (typeof asStored !== 'boolean') throw invalid(`asStored must be true or false, not ${shown(asStored)}`);
+  const { redactions = false } = options;
+  if (typeof redactions !== 'boolean')
+    throw invalid(`redactions must be true or false, not ${shown(redactions)}`);
+  if (redactions) checkAsksForRemovals(removals);
   return {
     start: start(options.from),
     partitions,
     aggregateTypes: aggregates,
     eventTypes,
     removals,
+    ...(redactions && { redactions }),
     asStored,
   };
 }

@@ -19,6 +19,7 @@ import { coding, type OrError, orThrow } from '../method.js';
 import { resultFromWire, resultToWire } from './batch.js';
 import { checkItemCount, checkSpace } from './checks.js';
 import { recordedEventFromWire, recordedEventToWire } from './event.js';
+import { redactionFromWire, redactionToWire } from './redact.js';
 
 /** @throws INVALID_ARGUMENT */
 function exportRequestFromWire(message: ringfold.v1.ExportRequest): ExportRequest {
@@ -74,6 +75,7 @@ function historyToWire(history: CustomerHistory): ringfold.v1.ICustomerHistory {
     earlierStates: earlierStates as EarlierState[] | undefined,
     knownAppends: history.knownAppends as KnownAppend[] | undefined,
     revivesValues: history.revivesValues,
+    redactions: history.redactions?.map(redactionToWire),
   };
 }
 
@@ -94,6 +96,7 @@ function historyFromWire(message: ringfold.v1.CustomerHistory): CustomerHistory 
     ...(message.removedValueVersion > 0 && { removedValueVersion: message.removedValueVersion }),
     ...(message.knownAppends.length > 0 && { knownAppends: message.knownAppends.map(knownAppendFromWire) }),
     ...(message.revivesValues && { revivesValues: true }),
+    ...(message.redactions.length > 0 && { redactions: message.redactions.map(redactionFromWire) }),
   };
 }
 
@@ -128,6 +131,7 @@ export function removalFromWire(message: ringfold.v1.StreamRemoval): StreamRemov
     lastRevision,
     lastRecordedAtMs,
     ...auditOf(message),
+    ...(message.isRedaction && { isRedaction: true }),
   };
 }
 

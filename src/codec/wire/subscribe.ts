@@ -18,7 +18,23 @@ function subscribeRequestFromWire(message: ringfold.v1.SubscribeRequest): Subscr
   checkFilter(eventTypes, 'event types', LIMITS.filterValuesMax);
   for (const aggregateType of aggregateTypes) checkAggregateType(aggregateType);
   for (const eventType of eventTypes) checkEventType(eventType);
-  return { start: startFromWire(message), partitions, aggregateTypes, eventTypes, asStored, removals };
+  const request = {
+    start: startFromWire(message),
+    partitions,
+    aggregateTypes,
+    eventTypes,
+    asStored,
+    removals,
+  };
+  if (!message.redactions) return request;
+  checkAsksForRemovals(removals);
+  return { ...request, redactions: true };
+}
+
+/** @throws INVALID_ARGUMENT */
+export function checkAsksForRemovals(removals: boolean): void {
+  if (!removals)
+    throw new RingfoldError('INVALID_ARGUMENT', 'redactions are reported with removals: ask for both');
 }
 
 function subscribeRequestToWire(request: SubscribeRequest): ringfold.v1.ISubscribeRequest {
@@ -32,6 +48,7 @@ function subscribeRequestToWire(request: SubscribeRequest): ringfold.v1.ISubscri
     eventTypes: [...request.eventTypes],
     asStored: request.asStored,
     removals: request.removals,
+    redactions: request.redactions,
   };
 }
 

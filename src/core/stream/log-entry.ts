@@ -1,4 +1,5 @@
 import type { ExpectedRevision, KnownAppend, RemovalAudit, RemovedAppend } from '../customer-store.js';
+import type { Redaction } from '../redaction.js';
 import type { Commit, FoldedState } from './records.js';
 
 /**
@@ -8,6 +9,7 @@ import type { Commit, FoldedState } from './records.js';
 export type LogEntry =
   | AppendEntry
   | RemoveEntry
+  | RedactEntry
   | RestoreEntry
   | SetEntry
   | TruncationEntry
@@ -80,6 +82,21 @@ export interface RemoveEntry extends EntryBase {
   isOfCustomer: boolean;
 }
 
+/** Replaces a commit by one with a redacted event. From feature level 7 on. */
+export interface RedactEntry extends EntryBase {
+  kind: 'redact';
+  /** It includes the earlier redactions of the event. */
+  redaction: Redaction;
+  firstRevision: number;
+  /** The new value of the commit row. */
+  row: Uint8Array;
+  /** The customer's keys from now on, for each stored index of the aggregate. */
+  indexes: readonly { checkpoint: number; keys: readonly Uint8Array[] }[];
+  /** The applied index, and the stream's last revision, when the entry was made. */
+  readAtIndex: number;
+  lastRevision: number;
+}
+
 /** Deletes the oldest events of a stream, and stores the state that they led to. From feature level 4 on. */
 export interface TruncationEntry extends EntryBase {
   kind: 'cut';
@@ -100,6 +117,8 @@ export interface TruncationEntry extends EntryBase {
   nextAppendId: Uint8Array;
   /** The state before `firstRevision`. */
   before: FoldedState;
+  /** The applied index when `before` was folded. The entry is refused if the stream was redacted since. */
+  foldedAtIndex?: number;
 }
 
 /** Restores data that was stored elsewhere or earlier, without changing it. */

@@ -1,4 +1,5 @@
 import type { KnownAppend, RemovalAudit, StoredEvent } from '../customer-store.js';
+import type { Redaction } from '../redaction.js';
 
 /** A stored append. See `Commit` in proto/ringfold/internal/storage.proto. */
 export interface Commit {
@@ -77,6 +78,8 @@ export interface RemovedStream {
 /** After a recovery, it stands for removed streams whose type is lost. No stream has an empty type. */
 export const UNKNOWN_TYPE = '';
 
+export type StoredRedaction = Redaction & Pick<RemovedStream, 'index' | 'originIndex'>;
+
 export interface Tombstone {
   streams: readonly RemovedStream[];
   /** Streams whose oldest events were truncated. The state that these events led to has a row of its own. */
@@ -85,6 +88,16 @@ export interface Tombstone {
   customerRemovedIndex?: number;
   /** Undefined: the same as `customerRemovedIndex`. Read it with `removedValueVersion`. */
   customerRemovedVersion?: number;
+  /** One for each redacted event. They go when their stream is removed. */
+  redactions?: readonly StoredRedaction[];
+}
+
+/** The index of the last redaction in a stream. 0: there was none. */
+export function redactedAtIndex(tombstone: Tombstone | undefined, aggregateType: string): number {
+  let last = 0;
+  for (const one of tombstone?.redactions ?? [])
+    if (one.aggregateType === aggregateType) last = Math.max(last, one.index);
+  return last;
 }
 
 /** The last removal of the whole customer took the values up to this version. 0: there was no such removal. */
@@ -135,4 +148,6 @@ export interface FoldedState {
   recordedAtMs: number;
   /** JSON in UTF-8. */
   state: Uint8Array;
+  /** As the function of this name returns it. Lookups set it, and it is not stored. */
+  redactedAtIndex?: number;
 }

@@ -80,9 +80,10 @@ export function customerColumns(keyText: string, value: Uint8Array): { customerI
   return { customerId: customerId.replaceAll('\0', '\uFFFD'), streams: `{${streams.join(',')}}` };
 }
 
-/** The index of the latest removal in a tombstone, by which feeds find it. Undefined for other rows. */
+/** The index of the latest removal or redaction in a tombstone, by which feeds find it. Undefined for other rows. */
 export function removalIndex(kind: number, value: Uint8Array): number | undefined {
   if (kind !== ROW_KINDS.tombstone) return undefined;
-  const { streams } = decodeTombstone(value);
-  return streams.length === 0 ? undefined : Math.max(...streams.map(({ index }) => index));
+  const { streams, redactions = [] } = decodeTombstone(value);
+  const indexes = [...streams, ...redactions].map(({ index }) => index);
+  return indexes.length === 0 ? undefined : Math.max(...indexes);
 }

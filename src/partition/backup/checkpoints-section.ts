@@ -17,8 +17,13 @@ import { consumerOf } from '../consumers/consumer-checkpoints.js';
 /**
  * Whether a customer's stream was removed after the backup. Without an aggregate: whether the whole customer was. It is
  * also asked about customers that the backup does not have.
+ * @param isOfIndex a redaction counts too, because only the model knows which keys came from the old value
  */
-export type IsRemoved = (customerId: string, aggregateType: string | undefined) => boolean | Promise<boolean>;
+export type IsRemoved = (
+  customerId: string,
+  aggregateType: string | undefined,
+  isOfIndex?: boolean,
+) => boolean | Promise<boolean>;
 
 /**
  * A section without the index keys, totals by customer and consumers' rows of removed streams, without unfinished writes to
@@ -79,7 +84,7 @@ class RemovalFilter {
     if (checkpoint === undefined) return chunk;
     const { aggregateType, isByCustomer } = checkpoint;
     const customers = await this.kept(chunk.customers, (row) =>
-      this.isRemoved(row.customerId, aggregateType),
+      this.isRemoved(row.customerId, aggregateType, true),
     );
     if (!isByCustomer) return { ...chunk, customers };
     const totals = await this.kept(chunk.totals, (row) =>

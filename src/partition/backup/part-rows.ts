@@ -115,10 +115,10 @@ function emptyChunk() {
 
 /** A customer that merely has nothing left leaves a tombstone without an index, which always counts as new. */
 export function isNewSince(
-  { streams, cuts = [], customerRemovedIndex = 0 }: Tombstone,
+  { streams, cuts = [], redactions = [], customerRemovedIndex = 0 }: Tombstone,
   sinceIndex: number,
 ): boolean {
-  const indexes = [...streams, ...cuts].map(({ index }) => index);
+  const indexes = [...streams, ...cuts, ...redactions].map(({ index }) => index);
   if (customerRemovedIndex > 0) indexes.push(customerRemovedIndex);
   return indexes.length === 0 || indexes.some((index) => index > sinceIndex);
 }

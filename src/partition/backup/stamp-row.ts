@@ -64,13 +64,14 @@ export function contentOfRow({ kind, value }: BackupRow): Uint8Array {
 function stampTombstone(
   value: Uint8Array,
   index: number,
-  originIndexOf: (removal: RemovedStream) => number | undefined,
+  originIndexOf: (removal: Pick<RemovedStream, 'index' | 'originIndex'>) => number | undefined,
 ): Uint8Array {
   const tombstone = decodeTombstone(value);
-  const { streams, cuts, customerRemovedIndex } = tombstone;
+  const { streams, cuts, redactions, customerRemovedIndex } = tombstone;
   return encodeTombstone({
     streams: streams.map((stream) => ({ ...stream, index, originIndex: originIndexOf(stream) })),
     ...(cuts && { cuts: cuts.map((cut) => ({ ...cut, index })) }),
+    redactions: redactions?.map((one) => ({ ...one, index, originIndex: originIndexOf(one) })),
     ...(customerRemovedIndex && {
       customerRemovedIndex: index,
       customerRemovedVersion: removedValueVersion(tombstone),

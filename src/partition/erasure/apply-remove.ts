@@ -6,7 +6,7 @@ import { headOf, type RemovedStream, type StreamHead, type Tombstone } from '../
 import type { RowBatch } from '../../ports/storage.js';
 import type { CustomerRows } from '../rows/customer-rows.js';
 import type { CustomerAddress, SlotKeys } from '../rows/keys.js';
-import { ERASED_VALUES } from '../write/apply-append.js';
+import { ERASED_BY_REDACTION, ERASED_VALUES } from '../write/apply-append.js';
 import type { Outcome } from '../write/outcome.js';
 
 const DELETION = { value: undefined, expectedVersion: undefined, expiresAtMs: 0 };
@@ -30,7 +30,7 @@ export function applyRemove(
 ): RemoveDecision {
   const customer = rows.latest(address);
   const { aggregateType, expectedRevision } = entry;
-  const isConcerned = (stream: StreamHead | RemovedStream) =>
+  const isConcerned = (stream: { aggregateType: string }) =>
     aggregateType === undefined || stream.aggregateType === aggregateType;
   const audited = isActor(entry.actor) ? { audit: { actor: entry.actor, atMs: entry.stampedAtMs } } : {};
   const removed = (customer?.streams ?? []).filter(isConcerned).map((head) => ({ ...head, ...audited }));
@@ -68,6 +68,8 @@ export function applyRemove(
   if (!isThere) return { outcome, removed };
   for (const { aggregateType } of lone) batch.delete(keys.cut(address, aggregateType));
   const erased = [...removed, ...lone, ...(values.length > 0 ? [ERASED_VALUES] : [])];
+  // The tombstone's earlier version has the replacements.
+  if (tombstone?.redactions?.some(isConcerned)) erased.push(ERASED_BY_REDACTION);
   for (const { aggregateType, lastRevision } of erased) {
     const key = keys.erasure(address.hash, digest, aggregateType);
     batch.put(key, encodeErasure(lastRevision, index));
@@ -91,8 +93,14 @@ function withRemoved(
     const stream: RemovedStream = { aggregateType, lastRevision, lastRecordedAtMs, ...removal };
     streams.set(aggregateType, stream);
   }
-  const isRemoved = ({ aggregateType }: RemovedStream) =>
+  const isRemoved = ({ aggregateType }: { aggregateType: string }) =>
     removed.some((head) => head.aggregateType === aggregateType);
   const cuts = (before?.cuts ?? []).filter((cut) => !isRemoved(cut));
-  return { ...before, streams: [...streams.values()], ...(before?.cuts && { cuts }) };
+  const redactions = before?.redactions?.filter((redaction) => !isRemoved(redaction));
+  return {
+    ...before,
+    streams: [...streams.values()],
+    ...(before?.cuts && { cuts }),
+    ...(redactions && { redactions }),
+  };
 }

@@ -5,7 +5,7 @@ import { cellOf, kindsWhere, type RowKind } from '../rows/row-kinds.js';
 import { withRows } from '../rows/with-rows.js';
 import type { ByteRange, PartitionScope, Row, RowBatch } from '../scope.js';
 import type { Splitting } from '../split/splitting.js';
-import { ERASED_VALUES } from '../write/apply-append.js';
+import { ERASED_BY_REDACTION, ERASED_VALUES } from '../write/apply-append.js';
 import { deleteRows } from './delete-rows.js';
 import { FileClearing } from './file-clearing.js';
 
@@ -22,7 +22,10 @@ const STREAM_ROW_KINDS = kindsWhere('removal', 'stream');
 const STREAM_KINDS = kindsWhere('removal', 'stream', 'updated');
 const VALUE_KINDS = kindsWhere('removal', 'values', 'updated');
 
-/** One removed stream whose rows are still on disk. With an empty type, it stands for removed values. */
+/** The rows that a redaction overwrites or deletes, apart from those of indexes. */
+const REDACTED_KINDS: readonly RowKind[] = ['commit', 'foldedState', 'appendId', 'tombstone'];
+
+/** One removed stream whose rows are still on disk. Two special types stand for removed values and for redactions. */
 interface Erasure extends Row {
   hash: number;
   customerDigest: Buffer;
@@ -114,7 +117,7 @@ export class Eraser {
 
   private async deleteRows(scope: PartitionScope, erasure: Erasure): Promise<void> {
     // A customer has few values, so the removal itself has deleted them.
-    if (isOfValues(erasure)) return;
+    if (isOfValues(erasure) || isOfRedaction(erasure)) return;
     for (const kind of STREAM_ROW_KINDS) {
       await deleteRows(
         scope,
@@ -142,7 +145,9 @@ export class Eraser {
     const hashes = [...new Set(erasures.map((erasure) => erasure.hash))];
     const isWhole = hashes.length > HASHES_APART_MAX || erasures.some(({ isOfPartition }) => isOfPartition);
     const kinds = new Set(
-      erasures.flatMap<RowKind>((erasure) => (isOfValues(erasure) ? VALUE_KINDS : STREAM_KINDS)),
+      erasures.flatMap<RowKind>((erasure) =>
+        isOfValues(erasure) ? VALUE_KINDS : isOfRedaction(erasure) ? REDACTED_KINDS : STREAM_KINDS,
+      ),
     );
     // The customer may have had values that were deleted before the removal, and are still in files.
     if (scope.get(scope.keys.endedValues()) !== undefined) for (const kind of VALUE_KINDS) kinds.add(kind);
@@ -184,6 +189,10 @@ function erasureOf({ key, value }: Row): Erasure {
     aggregateType: rest.toString('utf8'),
     lastRevision: decodeErasure(value),
   };
+}
+
+function isOfRedaction({ aggregateType }: Erasure): boolean {
+  return aggregateType === ERASED_BY_REDACTION.aggregateType;
 }
 
 function isOfValues({ aggregateType }: Erasure): boolean {

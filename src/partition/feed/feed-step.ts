@@ -16,6 +16,8 @@ export interface FeedFilter {
   eventTypes: ReadonlySet<string>;
   /** Removals as well, whatever the event types. */
   removals?: boolean;
+  /** With `removals`: redacted events among them. */
+  redactions?: boolean;
   /** Events as they were appended, instead of in their newest shape. */
   asStored?: boolean;
   /** A scan gathers many events in a step, for a reader that pays a log entry for each step. */
@@ -100,6 +102,7 @@ export class FeedStep {
   /** As `add`. */
   addRemoval(removal: StreamRemoval, cursor: Cursor): void {
     assert(this.added.length === 0, 'removals come before the events of a step');
+    if (removal.isRedaction && !this.filter.redactions) return;
     if (!hasAggregate(this.filter, removal.aggregateType)) return;
     const encoded = this.source.encodeCursor(cursor);
     this.addedRemovals.push({ removal, partition: this.source.partition, cursor: encoded });

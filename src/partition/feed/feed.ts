@@ -37,6 +37,7 @@ export type FeedScope = Pick<
   | 'scan'
   | 'page'
   | 'head'
+  | 'customerIdOf'
 >;
 
 /** Makes the bytes that a subscriber gets of a cursor. */
@@ -345,11 +346,17 @@ export class Feed {
       afterIndex: this.passedIndex,
     });
     for (const row of rows) {
+      let customerId: string | undefined;
       for (const scanned of removalsOf(row, lastRemoval)) {
         const { removal, index, key } = scanned;
         pass(key);
         const isWanted = index > fromIndex && index <= toIndex && !this.passedBefore?.hasRemoval(scanned);
-        if (isWanted) step.addRemoval(removal, this.position);
+        if (!isWanted) continue;
+        if (removal.isRedaction && this.filter.redactions) {
+          // The subscriber needs the id to read the event again. Without one, the customer was removed meanwhile.
+          customerId ??= await this.scope.customerIdOf(removal.customerHash, removal.customerDigest);
+          if (customerId !== undefined) step.addRemoval({ ...removal, customerId }, this.position);
+        } else step.addRemoval(removal, this.position);
       }
       pass(keyAfter(row));
       if (step.isFull) return step;

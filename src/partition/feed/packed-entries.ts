@@ -14,11 +14,13 @@ export interface TailCommit {
   isHistory?: boolean;
 }
 
-/** The streams that one entry has removed, by aggregate type. */
+/** The streams that one entry has removed, by aggregate type, or the event that it has redacted. */
 export interface TailRemoval {
   index: number;
   removals: readonly StreamRemoval[];
 }
+
+export type ChangedCommit = Pick<TailCommit, 'customerId' | 'aggregateType' | 'firstRevision' | 'row'>;
 
 export type TailEntry = TailCommit | TailRemoval;
 
@@ -106,6 +108,23 @@ export class PackedEntries {
     this.move(0);
     // Removed events must not stay in memory either.
     this.memory.fill(0, this.end);
+  }
+
+  /** Gives a commit another row, and overwrites the old one. */
+  replaceRow({ customerId, aggregateType, firstRevision, row }: ChangedCommit): void {
+    const isChanged = (entry: TailEntry): entry is TailCommit =>
+      !isRemoval(entry) &&
+      entry.firstRevision === firstRevision &&
+      entry.customerId === customerId &&
+      entry.aggregateType === aggregateType;
+    const { lastDropped } = this;
+    this.dropped = lastDropped && isChanged(lastDropped) ? { ...lastDropped, row } : lastDropped;
+    const entries = Array.from({ length: this.size }, (_, place) => this.at(place));
+    // Commits lie in their order, so a row of another size moves all later ones.
+    this.items.replace([]);
+    this.memory.fill(0);
+    [this.end, this.liveBytes] = [0, 0];
+    for (const entry of entries) this.push(isChanged(entry) ? { ...entry, row } : entry);
   }
 
   /** Replaces each removal, or drops it for undefined. */

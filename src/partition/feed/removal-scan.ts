@@ -1,5 +1,6 @@
 import { decodeTombstone } from '../../codec/rows.js';
 import type { StreamRemoval } from '../../core/customer-store.js';
+import type { Redaction } from '../../core/redaction.js';
 import type { ScanCursor } from '../../core/stream/cursor.js';
 import { parseDigestKey, type SlotKeys } from '../rows/keys.js';
 import type { ByteRange, Row } from '../scope.js';
@@ -26,10 +27,24 @@ export interface ScannedRemoval {
   key: Uint8Array;
 }
 
-export function removalKey({ customerHash, customerDigest, aggregateType }: StreamRemoval): Uint8Array {
+/** Feeds carry a redaction as a removal with a mark. It has no path, which may name a masked field. */
+export function redactionNotice(
+  { aggregateType, revision, atMs, actor }: Redaction,
+  customer: Pick<StreamRemoval, 'customerId' | 'customerHash' | 'customerDigest'>,
+): StreamRemoval {
+  return {
+    ...{ ...customer, aggregateType, lastRevision: revision, lastRecordedAtMs: atMs, isRedaction: true },
+    ...(actor !== '' && { audit: { actor, atMs } }),
+  };
+}
+
+/** The redactions of a stream follow its removal. */
+export function removalKey(removal: StreamRemoval): Uint8Array {
+  const { customerHash, customerDigest, aggregateType, isRedaction, lastRevision } = removal;
+  const name = isRedaction ? `${aggregateType}\0${String(lastRevision).padStart(16, '0')}` : aggregateType;
   const hash = Buffer.alloc(4);
   hash.writeUInt32BE(customerHash);
-  return Buffer.concat([hash, customerDigest, Buffer.from(aggregateType)]);
+  return Buffer.concat([hash, customerDigest, Buffer.from(name)]);
 }
 
 /** The tombstones that hold the removals after `last`. The first may hold earlier ones too. */
@@ -43,14 +58,24 @@ export function tombstonesAfter(keys: SlotKeys, last: Uint8Array | undefined): B
   return { start: Buffer.compare(next, start) < 0 ? start : next, end };
 }
 
-/** The removals in a tombstone that come after `last`, in order. The customer's id is no longer known. */
+/** The removals and redactions in a tombstone that come after `last`, in order. The customer's id is no longer known. */
 export function removalsOf(row: Row, last: Uint8Array | undefined): ScannedRemoval[] {
   const { hash: customerHash, customerDigest } = parseDigestKey(row.key);
-  return decodeTombstone(row.value)
-    .streams.map(({ index, originIndex, ...stream }) => {
-      const removal = { customerId: '', customerHash, customerDigest, ...stream };
-      return { removal, index, originIndex, key: removalKey(removal) };
-    })
+  const customer = { customerId: '', customerHash, customerDigest };
+  const { streams, redactions = [] } = decodeTombstone(row.value);
+  return [
+    ...streams.map(({ index, originIndex, ...stream }) => ({
+      removal: { ...customer, ...stream },
+      index,
+      originIndex,
+    })),
+    ...redactions.map(({ index, originIndex, ...one }) => ({
+      removal: redactionNotice(one, customer),
+      index,
+      originIndex,
+    })),
+  ]
+    .map((scanned) => ({ ...scanned, key: removalKey(scanned.removal) }))
     .filter(({ key }) => last === undefined || Buffer.compare(key, last) > 0)
     .sort((a, b) => Buffer.compare(a.key, b.key));
 }

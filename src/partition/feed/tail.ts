@@ -2,6 +2,7 @@ import { decodeCommit } from '../../codec/rows.js';
 import type { StreamRemoval } from '../../core/customer-store.js';
 import { hexText } from '../../lib/bytes.js';
 import {
+  type ChangedCommit,
   isRemoval,
   PackedEntries,
   type TailCommit,
@@ -90,16 +91,22 @@ export class Tail {
       const left = removals.filter((stream) => !keys.has(keyOf(stream)));
       return left.length === 0 ? undefined : { index, removals: left };
     });
-    this.sizeBytes = 0;
-    for (let place = 0; place < this.entries.size; place++) this.sizeBytes += this.sizeBytesAt(place);
+    this.measure();
     this.append(removal);
+  }
+
+  /** Replaces a commit that a redaction has changed, and adds the notice for subscribers. */
+  redact(commit: ChangedCommit, notice: TailRemoval): void {
+    this.entries.replaceRow(commit);
+    this.measure();
+    this.append(notice);
   }
 
   /** Keeps only the digests of removed customers, since ids may be e-mail addresses. */
   forgetRemovedCustomers(): void {
     this.entries.mapRemovals(({ index, removals }) => ({
       index,
-      removals: removals.map((removal) => ({ ...removal, customerId: '' })),
+      removals: removals.map((removal) => (removal.isRedaction ? removal : { ...removal, customerId: '' })),
     }));
   }
 
@@ -122,6 +129,11 @@ export class Tail {
     if (lastDropped?.isHistory) return undefined;
     const isKnown = (lastDropped === undefined ? sinceMs : recordedAtOf(lastDropped)) < recordedFromMs;
     return isKnown ? (index ?? this.startIndex) : undefined;
+  }
+
+  private measure(): void {
+    this.sizeBytes = 0;
+    for (let place = 0; place < this.entries.size; place++) this.sizeBytes += this.sizeBytesAt(place);
   }
 
   private shrink(): void {

@@ -1,5 +1,6 @@
 import type { KnownAppend, StoredEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
+import { isRedactedAppend } from '../../core/redaction.js';
 import type { RestoredCommit, RestoreEntry } from '../../core/stream/log-entry.js';
 import {
   type AppendRecord,
@@ -14,6 +15,7 @@ import type { CustomerAddress } from '../rows/keys.js';
 import {
   type AppendDecision,
   advance,
+  ERASED_BY_REDACTION,
   lastOf,
   type NewCommit,
   removedStream,
@@ -52,7 +54,11 @@ export function applyRestore(
   if (lacksEarlier(entry, address, rows))
     return { outcome: { kind: 'refused', error: tooEarly() }, commits: [] };
   const { as, commit, removed, firstRevision } = decideCommit(entry, address, index, rows, customer, known);
+  const isRedacted = ({ appendId }: { appendId: Uint8Array }) =>
+    isRedactedAppend(before?.redactions, appendId);
   const completed = (entry.knownAppends ?? []).flatMap((append) => {
+    // A redaction has emptied the digest on purpose.
+    if (isRedacted(append)) return [];
     const key = rows.appendKey(address, append.appendId);
     const record = completedRecord(append, rows.latestAppend(key), index);
     return record === undefined ? [] : [{ key, record }];
@@ -79,7 +85,12 @@ export function applyRestore(
   else if (customer !== undefined && tombstone !== undefined && !customer.hasTombstone)
     rows.putCustomer(batch, address, { ...customer, hasTombstone: true });
   const outcome = { kind: 'restored', commit: as, firstRevision, removals: removals.length, index } as const;
-  return { outcome, commits, erasures: removed === undefined ? [] : [removed], removals };
+  const appends = [...(entry.knownAppends ?? []), ...(entry.commit ? [entry.commit.commit] : [])];
+  const erasures = [
+    ...(removed ? [removed] : []),
+    ...(appends.some(isRedacted) ? [ERASED_BY_REDACTION] : []),
+  ];
+  return { outcome, commits, erasures, removals };
 }
 
 /** The row for a known append, or undefined if the stored row says as much, or the append's events are not here. */

@@ -320,6 +320,7 @@ export class ChunkBuilder {
     this.events = [];
     const { removals, removedAppends, knownAppends = [] } = history;
     this.sizeBytes += (removals.length + removedAppends.length + knownAppends.length) * REMOVED_APPEND_BYTES;
+    if (history.redactions !== undefined) this.sizeBytes += JSON.stringify(history.redactions).length;
   }
 
   addValue(value: (CustomerValue & { customerId: string }) | undefined): void {

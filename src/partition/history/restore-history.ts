@@ -12,6 +12,7 @@ import type {
 import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { LIMITS } from '../../core/limits.js';
+import { redactionsAt } from '../../core/redaction.js';
 import type { RestoredCommit, RestoreEntry } from '../../core/stream/log-entry.js';
 import type { Commit } from '../../core/stream/records.js';
 import { NO_BYTES, utf8Text } from '../../lib/bytes.js';
@@ -171,7 +172,15 @@ function checkSame(
   // It was removed meanwhile.
   if (row === undefined) return;
   const stored = decodeCommit(row);
-  const isSame = stored.events.length === commit.events.length && stored.events.every(isEqualTo(commit));
+  const isEqual = isEqualTo(commit);
+  // An export from before a redaction still has the old value.
+  const isRedacted = (at: number) => {
+    const place = { aggregateType, revision: outcome.firstRevision + at, appendId: commit.appendId };
+    return redactionsAt(copy.customers.tombstone(address)?.redactions ?? [], place).length > 0;
+  };
+  const isSame =
+    stored.events.length === commit.events.length &&
+    stored.events.every((event, at) => isEqual(event, at) || isRedacted(at));
   if (isSame) return;
   throw new RingfoldError(
     'APPEND_ID_REUSED',

@@ -221,9 +221,12 @@ async function* removalChunks(
   yield { moment, ...chunks.take() };
   for (let row = await tombstones.next(); row !== undefined; row = await tombstones.next()) {
     chunks.lastHash = hashOf(row.key);
-    const removedVersion = removedValueVersion(decodeTombstone(row.value)) || undefined;
+    const tombstone = decodeTombstone(row.value);
+    const removedVersion = removedValueVersion(tombstone) || undefined;
+    let { redactions } = tombstone;
     for await (const history of removedHistories(source, row)) {
-      chunks.add({ ...history, removedValueVersion: removedVersion });
+      chunks.add({ ...history, removedValueVersion: removedVersion, ...(redactions && { redactions }) });
+      redactions = undefined;
       if (chunks.isFull) yield chunks.take();
     }
   }

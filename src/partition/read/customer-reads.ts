@@ -165,9 +165,13 @@ export class CustomerReads {
     );
     if (!(found instanceof Promise)) return this.result(request, found, room);
     const scope = new PartitionScope(this.copy);
+    const { lastRedactionIndex } = this.copy;
     return found.then(
       (late) => {
         this.checkHere(hash);
+        // The answer's token would vouch for a state from before the redaction.
+        if (this.copy.lastRedactionIndex !== lastRedactionIndex)
+          return this.fold(request, aggregate, hash, room);
         return this.result(request, late, room);
       },
       (thrown: unknown) => Promise.reject(scope.report(thrown)),
@@ -189,7 +193,9 @@ export class CustomerReads {
     const since = request.notModifiedSince;
     const isSame = since?.revision === revision && since.stateVersion === stateVersion;
     const isComparable = recordedAtMs <= (request.comparableUntilMs ?? recordedAtMs);
-    if (isSame && isComparable && this.positions.isOfThisHistory(since, request.held)) {
+    // A redaction keeps the revision. Only a token shows that the caller's state is from after it.
+    const isRedacted = (folded.redactedAtIndex ?? 0) > (request.held?.index ?? 0);
+    if (isSame && isComparable && !isRedacted && this.positions.isOfThisHistory(since, request.held)) {
       return { status: 'not_modified', revision, stateVersion, recordedAtMs, sessionToken };
     }
     room?.claim(state.length);

@@ -11,17 +11,22 @@ export class CachedState implements FoldedState {
   readonly stateVersion: number;
   readonly recordedAtMs: number;
   readonly state: Uint8Array;
+  readonly redactedAtIndex: number;
   /** No event came after it. An outdated state is still useful as the start of a fold. */
   current: boolean;
   /** Whose state it is. The cache sets these two, because its keys do not say. */
   slot = 0;
   aggregateType = '';
 
-  constructor({ revision, stateVersion, recordedAtMs, state }: FoldedState, current: boolean) {
+  constructor(
+    { revision, stateVersion, recordedAtMs, state, redactedAtIndex = 0 }: FoldedState,
+    current: boolean,
+  ) {
     this.revision = revision;
     this.stateVersion = stateVersion;
     this.recordedAtMs = recordedAtMs;
     this.state = state;
+    this.redactedAtIndex = redactedAtIndex;
     this.current = current;
   }
 }

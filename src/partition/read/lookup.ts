@@ -3,7 +3,7 @@ import type { GetRequest } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
 import { isBuiltIn } from '../../core/model/built-in-versions.js';
-import { type FoldedState, headOf, type StreamHead } from '../../core/stream/records.js';
+import { type FoldedState, headOf, redactedAtIndex, type StreamHead } from '../../core/stream/records.js';
 import { utf8Text } from '../../lib/bytes.js';
 import type { RowHold } from '../../ports/remote-rows.js';
 import type { PartitionCopy } from '../copy.js';
@@ -87,7 +87,7 @@ export class Lookups {
     }
     let folded: FoldedState | undefined;
     if (cacheUse === 'fill' && fold.foldedEvents > 0) {
-      folded = fold.result();
+      folded = this.resultOf(fold, address, aggregate);
       this.remember(address, aggregate, folded, fold.foldedEvents, this.head(address, aggregate));
     }
     // An author's fold may set fields to undefined, which a state that was encoded does not have.
@@ -111,8 +111,11 @@ export class Lookups {
     const { customers, keys } = this.copy;
     if (customers.expect(address, hold) && headOf(customers.published(address, 'peek'), type) === undefined)
       customers.expectTombstone(address, hold);
-    else if (this.cache.peek(address.customerId, type) === undefined)
+    else if (this.cache.peek(address.customerId, type) === undefined) {
       hold.add(keys.foldedState(address, type));
+      if (customers.isLoaded(address) && customers.published(address, 'peek')?.hasTombstone)
+        customers.expectTombstone(address, hold);
+    }
   }
 
   private attemptLoaded(
@@ -144,6 +147,7 @@ export class Lookups {
     progressSoFar: FoldProgress,
   ): Promise<Found> {
     let progress = progressSoFar;
+    const beganAtIndex = this.copy.log.appliedIndex;
     while (progress === 'more' || progress === 'unloaded') {
       if (progress === 'unloaded') progress = await fold.fetchAndAdvance(COMMITS_PER_TURN);
       else {
@@ -152,6 +156,12 @@ export class Lookups {
       }
     }
     return withRows(this.copy, () => {
+      // The fold may have passed an event that was redacted since.
+      if (
+        this.copy.lastRedactionIndex > beganAtIndex &&
+        this.isRedactedAfter(beganAtIndex, address, aggregate)
+      )
+        return this.attempt(address, aggregate, asOf, attemptNumber);
       const now = this.head(address, aggregate);
       if (progress === 'done') return this.finish(address, aggregate, fold, head, asOf, now);
       const wasRemoved = now === undefined || now.firstRevision > fold.nextRevision;
@@ -159,6 +169,10 @@ export class Lookups {
         throw missingCommit(address, aggregate, fold.nextRevision);
       return this.attempt(address, aggregate, asOf, attemptNumber + 1);
     });
+  }
+
+  private isRedactedAfter(index: number, address: CustomerAddress, { type }: Aggregate): boolean {
+    return redactedAtIndex(this.copy.customers.tombstone(address), type) > index;
   }
 
   private outsideOf(head: StreamHead, revision: number, address: CustomerAddress): Found | undefined {
@@ -250,9 +264,19 @@ export class Lookups {
         ? { status: 'not_found' }
         : { status: 'removed', revision: head.firstRevision - 1 };
     }
-    const folded = fold.result();
+    const folded = this.resultOf(fold, address, aggregate);
     if (asOf === undefined) this.remember(address, aggregate, folded, fold.foldedEvents, headNow);
     return { status: 'found', folded };
+  }
+
+  /** A redaction deletes the cached state, so one that is cached knows the last redaction. */
+  private resultOf(fold: StreamFold, address: CustomerAddress, { type }: Aggregate): FoldedState {
+    const { customers } = this.copy;
+    if (!customers.published(address, 'peek')?.hasTombstone) return fold.result();
+    const index =
+      this.cache.peek(address.customerId, type)?.redactedAtIndex ??
+      redactedAtIndex(customers.tombstone(address), type);
+    return { ...fold.result(), redactedAtIndex: index };
   }
 
   private remember(

@@ -11,6 +11,7 @@ import { customerHash } from '../../core/hash.js';
 import { APPEND_ID_BYTES } from '../../core/limits.js';
 import type { Model } from '../../core/model/model.js';
 import { checkAggregateType, checkCustomerId, checkEventType, checkValueName } from '../../core/names.js';
+import { REDACTION } from '../../core/redaction-schema.js';
 import type { RestoredRow } from '../../core/stream/log-entry.js';
 import { type RemovedStream, removedValueVersion, UNKNOWN_TYPE } from '../../core/stream/records.js';
 import { NO_BYTES, utf8Text } from '../../lib/bytes.js';
@@ -112,6 +113,11 @@ class RowBuilder implements Record<BackupRowKind, (key: Buffer, value: Uint8Arra
     for (const stream of [...streams, ...cuts]) {
       if (stream.aggregateType !== UNKNOWN_TYPE) checkAggregateType(stream.aggregateType);
       checkEnd(stream);
+    }
+    for (const redaction of tombstone.redactions ?? []) {
+      check(REDACTION.safeParse(redaction).success, 'a redaction is malformed');
+      checkAggregateType(redaction.aggregateType);
+      checkEnd({ lastRevision: redaction.revision, lastRecordedAtMs: redaction.atMs });
     }
     checkNumbers(removedValueVersion(tombstone));
   }

@@ -2,13 +2,19 @@ import { decodeCursor } from '../../codec/checkpoint.js';
 import { encodeFoldedState } from '../../codec/rows.js';
 import type { Checkpoints } from '../../core/stream/checkpoints.js';
 import type { TruncationEntry } from '../../core/stream/log-entry.js';
-import { goneOf, headOf, type RemovedStream, type StreamHead } from '../../core/stream/records.js';
+import {
+  goneOf,
+  headOf,
+  type RemovedStream,
+  redactedAtIndex,
+  type StreamHead,
+} from '../../core/stream/records.js';
 import { NO_BYTES } from '../../lib/bytes.js';
 import type { RowBatch } from '../../ports/storage.js';
 import type { CheckpointRows } from '../rows/checkpoint-rows.js';
 import type { CustomerRows } from '../rows/customer-rows.js';
 import type { CustomerAddress, SlotKeys } from '../rows/keys.js';
-import type { AppendDecision } from '../write/apply-append.js';
+import { type AppendDecision, ERASED_BY_REDACTION } from '../write/apply-append.js';
 
 /**
  * Decides a truncation. Apart from the state that it keeps, it is a removal of the oldest events: the tombstone records
@@ -30,7 +36,11 @@ export function applyTruncation(
     entry.expectedFirstRevision === undefined
       ? head === undefined && rows.latestAppend(rows.appendKey(address, entry.nextAppendId)) === undefined
       : head !== undefined && isInside(entry, head) && isCounted(entry, checkpoints.latest());
-  if (!isWanted) return { outcome: { kind: 'cut', isApplied: false, index }, commits: [] };
+  const refused = { outcome: { kind: 'cut', isApplied: false, index }, commits: [] } as const;
+  // The state may have a value that was redacted since.
+  if (redactedAtIndex(tombstone, aggregateType) > (entry.foldedAtIndex ?? index))
+    return { ...refused, erasures: [ERASED_BY_REDACTION] };
+  if (!isWanted) return refused;
 
   // Removed revisions are not used again, so a restored stream begins after them.
   const lastRevision = Math.max(

@@ -217,6 +217,7 @@ export class RetentionJob implements Job {
     if (await withRows(scope, () => this.isAwaited(scope, address, aggregateType, firstRevision)))
       return false;
 
+    const foldedAtIndex = scope.appliedIndex;
     const found = await scope.read(() =>
       this.lookups.find(address, model.aggregate(aggregateType), {
         kind: 'revision',
@@ -238,6 +239,7 @@ export class RetentionJob implements Job {
         countedIndex,
         nextAppendId: NO_BYTES,
         before,
+        foldedAtIndex,
       },
     });
     return true;

@@ -148,7 +148,7 @@ export class DeriveStep {
 
   /**
    * Returns a promise only if a state has to be waited for.
-   * @param commits all that the step has read of the event's stream, in order
+   * @param commits all that the step has read of the event's stream, in order; empty if that may be outdated
    * @throws MODEL_OUTDATED if the model does not know the event
    */
   add(event: RecordedEvent, commits: readonly PlacedCommit[]): Promise<void> | undefined {
@@ -208,7 +208,8 @@ export class DeriveStep {
     const address = addressOf(customerId);
     const aggregate = environment.model.aggregate(aggregateType);
     return scope.read(() => {
-      const state = lookups.foldCommits(address, aggregate, commits, this.cacheUse);
+      const state =
+        commits.length === 0 ? undefined : lookups.foldCommits(address, aggregate, commits, this.cacheUse);
       if (state !== undefined) return state;
       return stateIn(
         this.cacheUse === 'peek'

@@ -99,7 +99,7 @@ export class Track {
     const newStep = () => new DeriveStep(this.context, this.views, cacheUse);
     const changes = await withRows(
       scope,
-      () => this.derive(events, newStep()),
+      () => this.derive(events, newStep(), derivedAtIndex),
       (hold) => newStep().expectRows(events, hold),
     );
     if (events.length > 0) this.changedAtMs = scope.clock.monotonicMs();
@@ -146,7 +146,11 @@ export class Track {
   }
 
   /** Returns what the events change. Events that do not fit into one entry are left to the next step. */
-  private async derive(events: readonly FedEvent[], step: DeriveStep): Promise<CheckpointChange[]> {
+  private async derive(
+    events: readonly FedEvent[],
+    step: DeriveStep,
+    readAtIndex: number,
+  ): Promise<CheckpointChange[]> {
     const { scope, environment } = this.context;
     const commits = commitsOfStreams(events);
     for (let at = 0; at < events.length; at++) {
@@ -154,7 +158,8 @@ export class Track {
       if (!step.isOfInterest(event)) continue;
       if (at === 0 || environment.timeSlice.isOver) await scope.wait(environment.timeSlice.next());
       try {
-        const added = step.add(event, commits[at]!);
+        // Commits from before a redaction must not be folded into the cache.
+        const added = step.add(event, scope.lastRedactionIndex > readAtIndex ? [] : commits[at]!);
         if (added !== undefined) await added;
       } catch (thrown) {
         const error = RingfoldError.from(thrown);

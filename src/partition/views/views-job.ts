@@ -1,13 +1,15 @@
 import type { CallContext } from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { KeyPage, KeyQuery } from '../../core/key-pages.js';
+import { BUILT_IN_STATE_VERSIONS_FROM } from '../../core/model/built-in-versions.js';
 import type { Projection } from '../../core/model/derived.js';
 import { WakeUp } from '../../lib/wake-up.js';
 import type { PartitionCopy } from '../copy.js';
 import type { Job } from '../jobs.js';
 import type { Lookups } from '../read/lookup.js';
 import { PartitionScope } from '../scope.js';
-import type { Derived, ViewEnvironment } from './derive-step.js';
+import { type Derived, idOf, type ViewEnvironment } from './derive-step.js';
 import { Deriver } from './deriver.js';
 import { PostingFiltersJob } from './posting-filters-job.js';
 import { findOne, listCustomers, readPostings, readTotals } from './read-keys.js';
@@ -21,6 +23,8 @@ export interface ViewQuery extends KeyQuery {
   /** How long to wait for a view that is still being built. */
   readonly patienceMs: number;
 }
+
+const COUNT_PATIENCE_MS = 1000;
 
 /** Keeps a partition's indexes and projections up with its events, and answers queries from them. */
 export class ViewsJob implements Job {
@@ -79,6 +83,22 @@ export class ViewsJob implements Job {
         return found.then((late) => late ?? this.readPage(scope, query, oneKey, context, index));
       return found ?? this.readPage(scope, query, oneKey, context, index);
     });
+  }
+
+  /** Lets the projections of an aggregate count up to `index`. It does not wait long for one that is being built. */
+  async countTotals(aggregateType: string, index: number, deadlineMs: number): Promise<void> {
+    const scope = new PartitionScope(this.copy);
+    const untilMs = Math.min(deadlineMs, scope.clock.monotonicMs() + COUNT_PATIENCE_MS);
+    for (const projection of this.environment.model.projections) {
+      if (projection.aggregateType !== aggregateType) continue;
+      const isStored = scope.checkpoints().keepers.some(({ id }) => id === idOf(projection));
+      if (!isStored && projection.version >= BUILT_IN_STATE_VERSIONS_FROM) continue;
+      await scope
+        .read(() => this.deriver.reach(projection, index, untilMs))
+        .catch((thrown: unknown) => {
+          if (RingfoldError.from(thrown).details.isBeingBuilt !== true) throw thrown;
+        });
+    }
   }
 
   /** As `Deriver.compactTotals`. */

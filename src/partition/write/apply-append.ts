@@ -1,5 +1,6 @@
 import type { StoredEvent } from '../../core/customer-store.js';
 import { type ErrorDetails, RingfoldError } from '../../core/errors.js';
+import { isRedactedAppend } from '../../core/redaction.js';
 import { expectationFailure } from '../../core/stream/expected-revision.js';
 import type { AppendEntry, StreamAppend } from '../../core/stream/log-entry.js';
 import {
@@ -28,6 +29,9 @@ export type Erasure = Pick<RemovedStream, 'aggregateType' | 'lastRevision'>;
 
 /** Values have no stream. */
 export const ERASED_VALUES: Erasure = { aggregateType: '', lastRevision: 0 };
+
+/** Stands for the old bytes of a customer's redacted events. No stream has this type, and no row is deleted. */
+export const ERASED_BY_REDACTION: Erasure = { aggregateType: '\0', lastRevision: 0 };
 
 /** A commit that an entry became: one for each of its streams. */
 export interface NewCommit {
@@ -182,6 +186,7 @@ function answerAgain(
   const hasValue = (name: string) => customer?.values.some((value) => value.name === name);
   if (entry.values.some(({ name, value }) => value !== undefined && !hasValue(name)))
     erasures.push(ERASED_VALUES);
+  if (isRedactedAppend(tombstone?.redactions, entry.appendId)) erasures.push(ERASED_BY_REDACTION);
   const error = isOther ? reused(first) : streams.length < entry.streams.length ? notAllThere() : undefined;
   const unchecked = !isComparable && { isUnchecked: true };
   const outcome: Outcome =

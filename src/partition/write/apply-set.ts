@@ -10,13 +10,19 @@ import { customerHash } from '../../core/hash.js';
 import { LIMITS } from '../../core/limits.js';
 import { decodeKey, encodeKey } from '../../core/model/ordered-key.js';
 import type { CheckpointRecord, Checkpoints, Posting } from '../../core/stream/checkpoints.js';
-import type { CheckpointChange, CustomerKeysChange, SetEntry } from '../../core/stream/log-entry.js';
-import { headOf, type RemovedStream } from '../../core/stream/records.js';
+import type {
+  CheckpointChange,
+  CustomerKeysChange,
+  RedactEntry,
+  SetEntry,
+} from '../../core/stream/log-entry.js';
+import { headOf, redactedAtIndex } from '../../core/stream/records.js';
 import { compareBytes, latin1Text, NO_BYTES } from '../../lib/bytes.js';
 import type { RowBatch } from '../../ports/storage.js';
 import type { CheckpointRows } from '../rows/checkpoint-rows.js';
 import type { CustomerRows } from '../rows/customer-rows.js';
 import { type CustomerAddress, customerAddress, type SlotKeys } from '../rows/keys.js';
+import { ERASED_BY_REDACTION, type Erasure } from './apply-append.js';
 import type { Outcome } from './outcome.js';
 
 interface SetRows {
@@ -25,14 +31,14 @@ interface SetRows {
   keys: SlotKeys;
 }
 
-/** A removed stream that has data in the log again. */
+/** A removed or redacted stream that has data in the log again. */
 export interface LateStream {
   readonly address: CustomerAddress;
-  readonly removed: RemovedStream;
+  readonly removed: Erasure;
 }
 
 /**
- * Applies what the leader has derived, unless one of its checkpoints has changed since. All reading comes before the
+ * Applies what the leader has derived, unless one of its checkpoints, or an event behind its index keys, has changed since. All reading comes before the
  * first `put`.
  */
 export function applySet(
@@ -44,7 +50,7 @@ export function applySet(
   const known = rows.checkpoints.latest();
   const gone = new GoneCustomers(entry, rows.customers, rows.keys);
   const counterOf = (id: string) => known.keepers.find((checkpoint) => checkpoint.id === id)?.counter ?? 0;
-  if (entry.keepers.some(({ id, counter }) => counterOf(id) !== counter))
+  if (gone.hasRedactedKeys || entry.keepers.some(({ id, counter }) => counterOf(id) !== counter))
     return { outcome: { kind: 'set', isApplied: false, index }, gone };
   putSet(entry, index, gone, rows, batch);
   return { outcome: { kind: 'set', isApplied: true, index }, gone };
@@ -104,6 +110,22 @@ export function keptOf(
   };
 }
 
+/** Reads a customer's keys in some indexes. The returned function replaces them. */
+export function replacingKeys(
+  customerId: string,
+  indexes: RedactEntry['indexes'],
+  rows: { checkpoints: CheckpointRows; keys: SlotKeys },
+): (batch: RowBatch) => void {
+  const changes = new CheckpointChanges(rows.checkpoints, rows.keys);
+  for (const { checkpoint, keys } of indexes)
+    changes.setKeys(checkpoint, { customerId, keys, areAdded: false });
+  return (batch) => changes.writeTo(batch);
+}
+
+export function isIndex({ id }: { id: string }): boolean {
+  return id.startsWith('index/');
+}
+
 function advance({ keepers, nextNumber }: Checkpoints, entry: SetEntry, index: number): Checkpoints {
   const kept = keepers.filter(({ id }) => !entry.dropped.includes(id));
   const cursor = passingItself(entry.cursor, index);
@@ -139,6 +161,9 @@ class GoneCustomers {
   readonly late: LateStream[] = [];
   /** The entry names customers who have left with a split. */
   hasLeavers = false;
+  /** The entry has index keys of a customer whose events were redacted since. */
+  hasRedactedKeys = false;
+  private readonly redacted = new Set<string>();
   private readonly isGone = new Map<string, boolean>();
   private readonly rows: CustomerRows;
   private readonly keys: SlotKeys;
@@ -148,8 +173,13 @@ class GoneCustomers {
     this.rows = rows;
     this.keys = keys;
     this.derivedAtIndex = derivedAtIndex;
-    for (const { aggregateType, isByCustomer, customers, totals } of keepers) {
+    for (const change of keepers) {
+      const { aggregateType, isByCustomer, customers, totals } = change;
       for (const { customerId } of customers) this.inspect(customerId, aggregateType);
+      if (this.redacted.size > 0 && isIndex(change))
+        this.hasRedactedKeys ||= customers.some(({ customerId }) =>
+          this.redacted.has(`${aggregateType}\0${customerId}`),
+        );
       if (isByCustomer) for (const { key } of totals) this.inspect(String(decodeKey(key).key), aggregateType);
     }
   }
@@ -168,8 +198,12 @@ class GoneCustomers {
     }
     const customer = this.rows.latest(address, 'peek');
     const isThere = headOf(customer, aggregateType) !== undefined;
-    const streams = isThere && !customer!.hasTombstone ? [] : this.rows.latestTombstone(address)?.streams;
-    const removed = streams?.find((stream) => stream.aggregateType === aggregateType);
+    const tombstone = isThere && !customer!.hasTombstone ? undefined : this.rows.latestTombstone(address);
+    if (redactedAtIndex(tombstone, aggregateType) > this.derivedAtIndex) {
+      this.redacted.add(name);
+      this.late.push({ address, removed: ERASED_BY_REDACTION });
+    }
+    const removed = tombstone?.streams.find((stream) => stream.aggregateType === aggregateType);
     const wasRemoved = removed !== undefined && removed.index > this.derivedAtIndex;
     if (wasRemoved) this.late.push({ address, removed });
     this.isGone.set(name, !isThere || wasRemoved);

@@ -98,6 +98,11 @@ export class CustomerWrites {
     this.runs.add(entry, call, this.answerRemove);
   }
 
+  /** As `EntryRuns.alone`. */
+  alone<Result>(customerId: string, work: () => Promise<Result>): Promise<Result> {
+    return this.runs.alone(customerId, work);
+  }
+
   /**
    * Checks a write that is stored now and done later, and returns what to store.
    * @throws STAGE_FAILED, and as `prepareWrite`

@@ -54,17 +54,26 @@ export class EntryRuns {
     else this.delay(proposal, earlier?.then(check) ?? check!());
   }
 
+  /** Runs `work` in the customer's turn. The customer's later entries wait for it. */
+  alone<Result>(customerId: string, work: () => Promise<Result>): Promise<Result> {
+    const result = (this.delayed.get(customerId) ?? AFTER_RUNNING_CODE).then(work);
+    this.delayUntil(customerId, Promise.allSettled([result]));
+    return result;
+  }
+
   private delay(proposal: Proposal, checked: Promise<void>): void {
-    const { customerId } = proposal.entry;
-    const added = checked
-      .then(
-        () => this.gather(proposal),
-        (error) => proposal.call.reject(error),
-      )
-      .finally(() => {
-        if (this.delayed.get(customerId) === added) this.delayed.delete(customerId);
-      });
-    this.delayed.set(customerId, added);
+    const added = checked.then(
+      () => this.gather(proposal),
+      (error) => proposal.call.reject(error),
+    );
+    this.delayUntil(proposal.entry.customerId, added);
+  }
+
+  private delayUntil(customerId: string, done: Promise<unknown>): void {
+    const ended: Promise<void> = done.then(() => {
+      if (this.delayed.get(customerId) === ended) this.delayed.delete(customerId);
+    });
+    this.delayed.set(customerId, ended);
   }
 
   private gather(proposal: Proposal): void {

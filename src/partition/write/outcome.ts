@@ -36,6 +36,8 @@ export type Outcome =
    * events.
    */
   | { kind: 'cut'; isApplied: boolean; index: number }
+  /** It is not applied if the rows that it was made from have changed since. */
+  | { kind: 'redacted'; isApplied: boolean; index: number }
   | { kind: 'removed'; removedStreams: number; removedValues: number; index: number }
   /** Not applied when it was done before, or a replica is not ready. */
   | { kind: 'split'; isApplied: boolean; index: number }

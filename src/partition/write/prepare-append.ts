@@ -250,7 +250,7 @@ export function checkStoredEvent(event: RecordedEvent): void {
   checkMetadata(event, event.revision, JSON.parse);
 }
 
-function checkMetadata(event: ProposedEvent, at: number, parse = parseWholeJson): void {
+export function checkMetadata(event: ProposedEvent, at: number, parse = parseWholeJson): void {
   if (event.metadata.length === 0) return;
   const what = `metadata of event ${at} (${event.type})`;
   const metadata = parseJson(event.metadata, what, parse);

@@ -6,6 +6,7 @@ import { customerHash } from '../../core/hash.js';
 import type { CheckpointRecord } from '../../core/stream/checkpoints.js';
 import type {
   LogEntry,
+  RedactEntry,
   RemoveEntry,
   RestorationEntry,
   SetEntry,
@@ -20,9 +21,11 @@ import type { PartitionCopy } from '../copy.js';
 import { applyRemove } from '../erasure/apply-remove.js';
 import type { ErasureJob } from '../erasure/erasure-job.js';
 import type { TailCommit, TailRemoval } from '../feed/packed-entries.js';
+import { redactionNotice } from '../feed/removal-scan.js';
 import { applyRestore } from '../history/apply-restore.js';
 import type { SlotFoldCache } from '../read/fold-cache.js';
 import type { Interests } from '../read/interests.js';
+import { applyRedaction } from '../redaction/apply-redaction.js';
 import { applyRestoration } from '../restore/apply-restoration.js';
 import { beingRestored, type Restoration } from '../restore/restoration.js';
 import { applyTruncation } from '../retention/apply-truncation.js';
@@ -63,6 +66,7 @@ type Applied =
   | { kind: 'forgotten' }
   /** The stream may have more events than it should. */
   | { kind: 'growth'; address: CustomerAddress; aggregateType: string }
+  | { kind: 'redaction'; entry: RedactEntry; notice: TailRemoval }
   | { kind: 'removal'; removal: TailRemoval };
 
 /** What the log drives: entries become rows, and what has become durable is shown to readers. */
@@ -137,6 +141,7 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
         return { kind: 'refused', error: movedOn() };
       }
       if (entry.kind === 'remove') return this.applyRemove(entry, address, index, batch);
+      if (entry.kind === 'redact') return this.applyRedaction(entry, address, index, batch);
       const { rows } = this.target;
       const decision =
         entry.kind === 'append'
@@ -185,6 +190,7 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
     for (const applied of sealed) {
       if (applied.kind === 'commit') this.publishCommit(applied);
       else if (applied.kind === 'removal') this.publishRemoval(applied.removal);
+      else if (applied.kind === 'redaction') this.publishRedaction(applied.entry, applied.notice);
       else if (applied.kind === 'expiry') expiry.expect(applied.atMs);
       else if (applied.kind === 'leftover') erasure.leftovers.expect();
       else if (applied.kind === 'forgotten') erasure.leftovers.markForgotten();
@@ -292,6 +298,21 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
     return outcome;
   }
 
+  private applyRedaction(
+    entry: RedactEntry,
+    address: CustomerAddress,
+    index: number,
+    batch: RowBatch,
+  ): Outcome {
+    const isApplied = applyRedaction(entry, address, index, this.target, batch);
+    const { customerId, hash: customerHash } = address;
+    const customer = { customerId, customerHash, customerDigest: this.copy.customers.digestOf(address) };
+    const notice = { index, removals: [redactionNotice(entry.redaction, customer)] };
+    if (isApplied) this.applied.push({ kind: 'redaction', entry, notice });
+    this.applied.push({ kind: 'erasure' });
+    return { kind: 'redacted', isApplied, index };
+  }
+
   private recordRemovals(
     removed: readonly (StreamHead | RemovedStream)[],
     address: CustomerAddress,
@@ -308,6 +329,15 @@ export class PartitionStateMachine implements StateMachine<LogEntry, Outcome> {
     this.options.foldCache.outdate(entry.customerId, entry.aggregateType);
     this.copy.tail.append(entry);
     this.options.interests.changed(entry.customerId, entry.aggregateType);
+  }
+
+  private publishRedaction(entry: RedactEntry, notice: TailRemoval): void {
+    const { customerId, firstRevision, row } = entry;
+    const { aggregateType } = entry.redaction;
+    this.copy.lastRedactionIndex = notice.index;
+    this.copy.tail.redact({ customerId, aggregateType, firstRevision, row }, notice);
+    this.options.foldCache.delete(customerId, aggregateType);
+    this.options.interests.changed(customerId, aggregateType);
   }
 
   private publishRemoval(removal: TailRemoval): void {

@@ -1,6 +1,6 @@
 /**
  * Distinguishes a retry from a reused append id when the id's row has no digest: the events came from an export or an
- * older backup, or a recovery rebuilt the row. The stored events stand in for the first request. They have passed a
+ * older backup, a recovery rebuilt the row, or a redaction emptied it. The stored events stand in for the first request. They have passed a
  * model that may have changed since, so only a difference that no model explains counts. The log is not involved: it
  * has ignored the request already.
  */
@@ -12,10 +12,13 @@ import { RingfoldError } from '../../core/errors.js';
 import { isJsonObject } from '../../core/model/json-value.js';
 import type { Model } from '../../core/model/model.js';
 import { type Stage, stagesFor } from '../../core/model/stage.js';
+import { redactionsAt } from '../../core/redaction.js';
 import { utf8Text } from '../../lib/bytes.js';
 import type { PartitionCopy } from '../copy.js';
 import type { CustomerAddress } from '../rows/keys.js';
 import { reused } from './apply-append.js';
+
+type ComparedEvent = StoredEvent & { isRedacted: boolean };
 
 /**
  * Does nothing if the id is new or has a digest.
@@ -40,7 +43,17 @@ export function checkStoredRequest(
       const commit = row && decodeCommit(row);
       return commit && Buffer.compare(commit.appendId, id) === 0 ? commit.events : undefined;
     };
-    const stored = eventsIn(stream.aggregateType);
+    const redactions = rows.latest(address)?.hasTombstone
+      ? rows.latestTombstone(address)?.redactions
+      : undefined;
+    const stored = eventsIn(stream.aggregateType)?.map((event, at) => {
+      const place = {
+        aggregateType: stream.aggregateType,
+        revision: record.firstRevision + at,
+        appendId: id,
+      };
+      return { ...event, isRedacted: redactionsAt(redactions ?? [], place).length > 0 };
+    });
     // Without the events, which may have been truncated or removed, their number is all that is known.
     const isSame =
       mayHaveKept(record.lastRevision - record.firstRevision + 1, stream, model) &&
@@ -60,7 +73,7 @@ function mayHaveKept(storedCount: number, { aggregateType, events }: StreamEvent
 /** Whether the stored events are among the sent ones, in their order. */
 function mayHaveLeft(
   { aggregateType, events }: StreamEvents,
-  stored: readonly StoredEvent[],
+  stored: readonly ComparedEvent[],
   model: Model,
 ): boolean {
   let found = 0;
@@ -71,14 +84,14 @@ function mayHaveLeft(
 
 function mayHaveBecome(
   sent: ProposedEvent,
-  stored: StoredEvent,
+  stored: ComparedEvent,
   aggregateType: string,
   model: Model,
 ): boolean {
   const { type, occurredAtMs = stored.occurredAtMs } = sent;
   if (type !== stored.type || occurredAtMs !== stored.occurredAtMs) return false;
-  // It may overwrite any field.
-  if (hasStage('enrich', aggregateType, type, model)) return true;
+  // A redaction or a stage may have overwritten any field.
+  if (stored.isRedacted || hasStage('enrich', aggregateType, type, model)) return true;
   if (!isDeepStrictEqual(parsed(sent.metadata), parsed(stored.metadata))) return false;
   const [sentData, storedData] = [parsed(sent.data), parsed(stored.data)];
   if (isDeepStrictEqual(sentData, storedData)) return true;

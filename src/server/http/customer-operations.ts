@@ -2,7 +2,9 @@ import { z } from 'zod';
 import { checkEventCount } from '../../codec/wire/append.js';
 import type { GetRequest, ReadBatch, RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
-import { parsePath } from '../../core/model/path-text.js';
+import { parsePath, pathText } from '../../core/model/path-text.js';
+import { eventPath, NOT_REDACTED } from '../../core/redaction.js';
+import { NO_BYTES, utf8Bytes } from '../../lib/bytes.js';
 import { momentText } from '../../lib/moment.js';
 import { appendIdOf, CHANGE_HEADERS, expectationOf, proposedEvents, revisionsJson } from './change-parts.js';
 import type { HttpEnvironment } from './environment.js';
@@ -18,7 +20,7 @@ const atRevision = schemas.count.optional().describe('Use the state after this r
 
 /** One customer's states and events. */
 export function customerOperations(environment: HttpEnvironment): Operation[] {
-  return [getCustomer, appendEvents, listEvents, explainValue, removeCustomer].map((make) =>
+  return [getCustomer, appendEvents, listEvents, explainValue, removeCustomer, redactEvent].map((make) =>
     make(environment),
   );
 }
@@ -215,6 +217,31 @@ function removeCustomer({ calls }: HttpEnvironment): Operation {
       const removed = await calls.remove(request, call.context);
       if (!receipt) return removed;
       return { ...removed, receipt: await receiptOf(calls, [id], 'the removal is done', call.context) };
+    },
+  });
+}
+
+function redactEvent({ calls }: HttpEnvironment): Operation {
+  return operation({
+    id: 'redactEvent',
+    method: 'POST',
+    path: '/v1/customers/{id}/events/{revision}/redact',
+    summary: 'Replace one value of a stored event for good',
+    rights: '`--remove`, `--read` and `--unmasked` for the aggregate, and `--append` to use `with`',
+    parameters: { ...STREAM, revision: schemas.count.describe("The event's revision."), ...RECEIPT },
+    body: schemas.Redact,
+    answer: schemas.Redacted,
+    checkRights: (caller, { aggregate }) => caller.need('remove', aggregate),
+    async run({ id, aggregate, revision, receipt }, { body, context }) {
+      const path = parsePath(body.path);
+      const replacement = body.with === undefined ? NO_BYTES : utf8Bytes(JSON.stringify(body.with));
+      const request = { customerId: id, aggregateType: aggregate, revision, path, replacement };
+      return {
+        path: pathText(eventPath(path)),
+        ...(await calls.redact(request, context)),
+        notCovered: NOT_REDACTED,
+        receipt: receipt ? await receiptOf(calls, [id], 'the value is replaced', context) : undefined,
+      };
     },
   });
 }

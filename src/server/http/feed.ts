@@ -40,6 +40,7 @@ const PARAMETERS = {
     .default([])
     .describe('Only events of this partition. Can be repeated.'),
   removals: z.boolean().default(false).describe('Also send `removed` messages.'),
+  redactions: z.boolean().default(false).describe('Also send `removed` and `redacted` messages.'),
   untilCaughtUp: z.boolean().default(false).describe('End after the events stored so far.'),
   limit: z.int().min(1).optional().describe('End after this many events and removals.'),
 };
@@ -64,7 +65,7 @@ export function feedOperation(environment: HttpEnvironment): Operation {
     rights: '`--read`. Without `aggregate`, the feed covers what the account may read',
     description:
       'Server-Sent Events. A message without a name holds a `RecordedEvent`. The others are `caught-up`, ' +
-      '`checkpoint`, `removed`, and `problem`, which ends the feed. An `EventSource` that reconnects after the end of a feed with `limit` or ' +
+      '`checkpoint`, `removed`, `redacted`, and `problem`, which ends the feed. An `EventSource` that reconnects after the end of a feed with `limit` or ' +
       '`untilCaughtUp` gets 204.',
     parameters: PARAMETERS,
     headers: {
@@ -74,7 +75,7 @@ export function feedOperation(environment: HttpEnvironment): Operation {
     async run(parameters, call) {
       if (feeds >= feedsMax)
         throw new RingfoldError('RESOURCE_EXHAUSTED', `this port serves at most ${feedsMax} feeds at a time`);
-      const { from, aggregate, type, partition, removals } = parameters;
+      const { from, aggregate, type, partition, removals, redactions } = parameters;
       for (const name of aggregate) model.aggregate(name);
       for (const name of type) checkEventType(name);
       const lastEventId = call.header('last-event-id');
@@ -99,7 +100,8 @@ export function feedOperation(environment: HttpEnvironment): Operation {
         partitions: partition,
         aggregateTypes: aggregate,
         eventTypes: type,
-        removals,
+        removals: removals || redactions,
+        redactions,
       };
       feeds++;
       try {
@@ -131,7 +133,7 @@ async function* messagesOf(
           : ids.withinStep(item, checkpoint, remaining);
       yield 'event' in item
         ? eventMessage({ id, value: eventJson(item.event) })
-        : eventMessage({ id, name: 'removed', value: removalJson(item.removal) });
+        : eventMessage({ id, ...noticeOf(item.removal) });
       if (remaining === 0) return;
     }
     if (!caughtUp && items.length > 0) continue;
@@ -140,6 +142,13 @@ async function* messagesOf(
     yield eventMessage({ id, name: caughtUp ? 'caught-up' : 'checkpoint', value: {} });
     if (isEnd) return;
   }
+}
+
+function noticeOf(removal: StreamRemoval): { name: string; value: object } {
+  if (!removal.isRedaction) return { name: 'removed', value: removalJson(removal) };
+  const { customerId, aggregateType: aggregate, lastRevision: revision, lastRecordedAtMs, audit } = removal;
+  const redactedAt = momentText(lastRecordedAtMs);
+  return { name: 'redacted', value: { customerId, aggregate, revision, redactedAt, actor: audit?.actor } };
 }
 
 function removalJson({

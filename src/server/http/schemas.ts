@@ -141,6 +141,25 @@ export const Removed = named(
   z.object({ removedStreams: count, removedValues: count, sessionToken, receipt: Receipt.optional() }),
 );
 
+export const Redact = named(
+  'Redact',
+  z.strictObject({
+    path: z.string().describe('The value in the stored event, such as `note` or `metadata.ip`.'),
+    with: z.unknown().optional().describe('The new value. Default: `"[redacted]"`.'),
+  }),
+);
+
+export const Redacted = named(
+  'Redacted',
+  z.object({
+    path: z.string(),
+    repeated: z.boolean().describe('An earlier redaction has put the same value there.'),
+    sessionToken,
+    notCovered: names.describe('The places that a redaction cannot reach.'),
+    receipt: Receipt.optional(),
+  }),
+);
+
 export const ValueList = named(
   'ValueList',
   z.object({

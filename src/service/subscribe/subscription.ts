@@ -164,6 +164,7 @@ function feedOf(
     aggregateTypes: new Set(request.aggregateTypes),
     eventTypes: new Set(request.eventTypes),
     removals: request.removals,
+    redactions: request.redactions,
     asStored: request.asStored,
   };
   const feed = partition.feeds.open(filter, cursor);

@@ -3,6 +3,7 @@
  * their own lines, and so do removed customers, who leave only a digest. The append ids of value writes and staged
  * appends follow the customer's events.
  */
+
 import { z } from 'zod';
 import type { CustomerHistory } from '../../client/types.js';
 import type {
@@ -14,6 +15,7 @@ import type {
   StreamRemoval,
 } from '../../core/customer-store.js';
 import { customerHash } from '../../core/hash.js';
+import { REDACTION } from '../../core/redaction-schema.js';
 import { asBuffer, hexText, NO_BYTES, utf8Bytes, utf8Text } from '../../lib/bytes.js';
 import { utcMoment } from '../../lib/moment.js';
 import { uuidBytes, uuidText } from '../../lib/uuid.js';
@@ -27,8 +29,12 @@ export function* linesOf(history: CustomerHistory): Generator<string> {
   const { removals, removedAppends, events, customerId, values = [], knownAppends = [] } = history;
   for (let at = 0; at === 0 || at < removedAppends.length; at += APPENDS_PER_LINE_MAX) {
     const appends = removedAppends.slice(at, at + APPENDS_PER_LINE_MAX);
-    if (appends.length > 0 || (at === 0 && removals.length > 0))
-      yield removalLine(history, at === 0 ? removals : [], appends);
+    if (appends.length > 0 || (at === 0 && (removals.length > 0 || history.redactions !== undefined)))
+      yield removalLine(
+        at === 0 ? history : { ...history, redactions: undefined },
+        at === 0 ? removals : [],
+        appends,
+      );
   }
   for (const value of values) yield valueLine(customerId, value);
   for (const event of events) yield eventLine(event);
@@ -81,7 +87,7 @@ function stateText(before: StateBefore | undefined): string {
 }
 
 function removalLine(
-  { customerId, customerHash: hash, customerDigest, removedValueVersion }: CustomerHistory,
+  { customerId, customerHash: hash, customerDigest, removedValueVersion, redactions }: CustomerHistory,
   removals: readonly StreamRemoval[],
   removedAppends: readonly RemovedAppend[],
 ): string {
@@ -96,6 +102,7 @@ function removalLine(
       ...[uuidText(appendId), firstRevision, lastRevision, hexText(requestDigest)],
     ]),
     ...(removedValueVersion !== undefined && { valuesUpTo: removedValueVersion }),
+    redactions,
   };
   return JSON.stringify({ removed });
 }
@@ -166,6 +173,7 @@ const REMOVED = z.strictObject({
     ),
     appends: z.array(z.tuple([uuid, revision, revision, hex])),
     valuesUpTo: revision.optional(),
+    redactions: z.array(REDACTION).optional(),
   }),
   /** The marks on the first and last line of `ringfold removals`. */
   ...{ begin: z.unknown().optional(), end: z.unknown().optional() },
@@ -307,7 +315,7 @@ function parseRemoval(text: string): ParsedHistory | undefined {
   }
   const parsed = REMOVED.safeParse(value);
   if (!parsed.success) return undefined;
-  const { customerId, hash, digest, streams, appends, valuesUpTo } = parsed.data.removed;
+  const { customerId, hash, digest, streams, appends, valuesUpTo, redactions } = parsed.data.removed;
   const named = { customerId, customerHash: hash, customerDigest: asBuffer(digest) };
   return {
     ...named,
@@ -321,5 +329,6 @@ function parseRemoval(text: string): ParsedHistory | undefined {
     })),
     events: [],
     ...(valuesUpTo !== undefined && { removedValueVersion: valuesUpTo }),
+    ...(redactions && { redactions }),
   };
 }

@@ -1,7 +1,7 @@
-import type { RemovalItem, SubscriptionItem } from '../../client/types.js';
+import type { RedactionItem, RemovalItem, SubscriptionItem } from '../../client/types.js';
 
 /** An event or a removal. */
-export type TailItem = Exclude<SubscriptionItem, { kind: 'caughtUp' }> | RemovalItem;
+export type TailItem = Exclude<SubscriptionItem, { kind: 'caughtUp' }> | RemovalItem | RedactionItem;
 
 /** Passes items to a reader, and tracks how far the reader has got. */
 export interface Delivery {

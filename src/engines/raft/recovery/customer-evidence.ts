@@ -27,6 +27,7 @@ import {
   type SlotKeys,
 } from '../../../partition/rows/keys.js';
 import { kindsWhere } from '../../../partition/rows/row-kinds.js';
+import { ERASED_BY_REDACTION } from '../../../partition/write/apply-append.js';
 import type { Digest } from '../../../ports/digest.js';
 import type { FoundRow } from '../../../ports/recoverable-storage.js';
 import type { Recovery } from './recovery.js';
@@ -200,7 +201,7 @@ class CustomersOfHash {
       this.ofKey(key).tombstone = tombstone;
     } else if (rest.length === 0) {
       this.ofKey(key).valuesErasedTo = indexOfErasure(value);
-    } else {
+    } else if (rest.toString('utf8') !== ERASED_BY_REDACTION.aggregateType) {
       const lastRevision = decodeErasure(value);
       this.ofKey(key).erasures.set(rest.toString('utf8'), lastRevision);
     }

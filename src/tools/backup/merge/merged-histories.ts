@@ -4,6 +4,7 @@ import type {
   EarlierState,
   RecordedEvent,
 } from '../../../core/customer-store.js';
+import { type Redaction, redactedEvent } from '../../../core/redaction.js';
 import { compareBytes, hexText } from '../../../lib/bytes.js';
 import type { Backup, BackupPart } from '../format/manifest.js';
 import { type HashWindow, readPart } from '../format/read-part.js';
@@ -49,7 +50,10 @@ export async function* mergedHistories(options: MergeOptions): AsyncGenerator<Cu
           if (history.removals.length > 0) yield history;
         }
       }
-      for await (const history of later?.restOf(hash) ?? []) {
+      const redactions = new Map<string, Redaction[]>();
+      for await (const { redactions: redacted = [], ...history } of later?.restOf(hash) ?? []) {
+        const digest = hexText(history.customerDigest);
+        redactions.set(digest, [...(redactions.get(digest) ?? []), ...redacted]);
         gone.add(history);
         goneLater.add(history);
         if (history.removals.length > 0) yield { ...history, removedAppends: [] };
@@ -65,7 +69,9 @@ export async function* mergedHistories(options: MergeOptions): AsyncGenerator<Cu
           // A ledger has no append ids, so those of the events that it removes must stay.
           const taken = goneLater.taken(history);
           if (taken.length > 0) yield* withoutDigests.add({ ...history, customerId: '' }, appendsOf(taken));
-          const events = at <= eventsAt ? gone.without(history, at, untilMs) : [];
+          const own = redactions.get(hexText(history.customerDigest));
+          const left = at <= eventsAt ? gone.without(history, at, untilMs) : [];
+          const events = own === undefined ? left : left.map((event) => redactedEvent(event, event, own));
           if (events.length > 0) yield { ...history, events, values: undefined };
           if (history.values === undefined || at > valuesAt) continue;
           const whole = history.values.map((value) => {

@@ -21,6 +21,7 @@ import {
   valuesBackupAt,
   within,
 } from './merged-histories.js';
+import { redacting } from './redacted-rows.js';
 import { type Generation, RowsUntil } from './rows-until.js';
 import { headsWithout } from './without-removed.js';
 
@@ -112,10 +113,11 @@ async function* rowsOfHash(
   if (until === undefined) yield rows;
 
   const isKept = (row: BackupRow) => until?.keeps(row) ?? live.isLive(row);
+  const redacted = redacting(heads);
   const isCommit = (row: BackupRow | undefined) => row?.kind === 'commit';
   for (const cursor of holders)
     while (cursor.hash === hash && isCommit(cursor.next))
-      yield (await cursor.takePage(hash, isCommit)).filter(isKept);
+      yield redacted((await cursor.takePage(hash, isCommit)).filter(isKept));
 
   const removedAppends = removedAppendRows(hash, removed);
   // Every part repeats the append ids of index 0.
@@ -124,7 +126,7 @@ async function* rowsOfHash(
   while (holders.some((cursor) => cursor.hash === hash)) {
     const kept = (await takeAppendIds(holders, hash, isCurrent)).filter(isKept);
     if (removedAppends.size > 0) for (const { key } of kept) removedAppends.delete(latin1Text(key));
-    yield kept;
+    yield redacted(kept);
   }
   if (until !== undefined) yield encodeHeads(hash, until.heads).rows;
   yield [...removedAppends.values()];

@@ -109,7 +109,12 @@ class CustomerUntil {
     const cuts = kept.flatMap(({ cut }) => cut ?? []);
     const values = this.#values.record?.values ?? [];
     const { tombstone: known } = this.#newest;
-    const tombstone = known && { ...known, cuts: cuts.map(({ stream }) => stream) };
+    // A later event may get the revision of one that is left out.
+    const redactions = known?.redactions?.filter(
+      ({ aggregateType, revision }) =>
+        revision <= (headOf({ streams: kept }, aggregateType)?.lastRevision ?? -1),
+    );
+    const tombstone = known && { ...known, redactions, cuts: cuts.map(({ stream }) => stream) };
     return {
       key: this.#newest.key ?? this.#values.key,
       record: {

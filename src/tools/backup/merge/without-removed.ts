@@ -1,5 +1,7 @@
-/** Applies removals that happened after a backup to its rows. A removal always takes a whole stream. */
+/** Applies removals and redactions that happened after a backup to its rows. A removal always takes a whole stream. */
+
 import type { CustomerHistory, StreamRemoval } from '../../../core/customer-store.js';
+import { includesRedaction, isOfSameEvent, joinRedactions, type Redaction } from '../../../core/redaction.js';
 import { headOf, removedValueVersion, type Tombstone } from '../../../core/stream/records.js';
 import { hexText } from '../../../lib/bytes.js';
 import { type CustomerHeads, type HashHeads, NO_HEADS } from './customer-heads.js';
@@ -11,10 +13,11 @@ export function headsWithout(
   index: number,
 ): HashHeads {
   const left = new Map(heads);
-  for (const { customerDigest, removals, removedValueVersion: version = 0 } of removed) {
+  for (const { customerDigest, removals, removedValueVersion: version = 0, redactions = [] } of removed) {
     const digest = hexText(customerDigest);
     let customer = left.get(digest) ?? NO_HEADS;
     for (const removal of removals) customer = withoutStream(customer, removal);
+    for (const redaction of redactions) customer = withRedaction(customer, redaction);
     if (version > removedValueVersion(customer.tombstone))
       customer = withoutValues(customer, version, index + 1);
     left.set(digest, customer);
@@ -43,8 +46,28 @@ function withoutStream(customer: CustomerHeads, removal: StreamRemoval): Custome
       ...tombstone,
       streams: [...tombstone.streams.filter(isOther), removedStream],
       ...(tombstone.cuts && { cuts: tombstone.cuts.filter(isOther) }),
+      ...(tombstone.redactions && { redactions: tombstone.redactions.filter(isOther) }),
     },
   );
+}
+
+/** Only records the redaction. `redacting` applies it to the commits. */
+function withRedaction(customer: CustomerHeads, redaction: Redaction): CustomerHeads {
+  const { record, tombstone = { streams: [] } } = customer;
+  const { aggregateType, revision } = redaction;
+  const removed = tombstone.streams.find((stream) => stream.aggregateType === aggregateType);
+  const isStored =
+    revision <= (headOf(record, aggregateType)?.lastRevision ?? -1) &&
+    revision > (removed?.lastRevision ?? -1);
+  const { redactions = [] } = tombstone;
+  const known = redactions.find((one) => isOfSameEvent(one, redaction));
+  if (!isStored || (known !== undefined && includesRedaction(known, redaction))) return customer;
+  // Index 0: no subscriber's position has passed this redaction.
+  const joined = { ...(known === undefined ? redaction : joinRedactions(known, redaction)), index: 0 };
+  return withTombstone(customer, {
+    ...tombstone,
+    redactions: [...redactions.filter((one) => one !== known), joined],
+  });
 }
 
 function withoutValues(

@@ -1,13 +1,14 @@
 import { decodeCustomerRecord } from '../../../codec/rows.js';
 import type { CustomerHistory } from '../../../core/customer-store.js';
-import type { CustomerRecord } from '../../../core/stream/records.js';
+import { redactionsAt } from '../../../core/redaction.js';
+import { type CustomerRecord, headOf } from '../../../core/stream/records.js';
 import { hexText } from '../../../lib/bytes.js';
 import type { BackupRow } from '../../../partition/backup/backup-rows.js';
 import { type Backup, HISTORY_FORMAT } from '../format/manifest.js';
 import { digestOfRow } from '../merge/customer-heads.js';
 import { mergedHistories } from '../merge/merged-histories.js';
 import { mergedRows } from '../merge/merged-rows.js';
-import { HashLookup, type RemovedCustomer, type RemovedCustomers } from './removal.js';
+import { HashLookup, type RemovedCustomer, type RemovedCustomers, takesEvent } from './removal.js';
 import type { Kept } from './scratch.js';
 import { unlessStopped } from './tombstones.js';
 
@@ -79,6 +80,7 @@ export function takesFromHistory(customer: RemovedCustomer, history: CustomerHis
   const { events, values = [], earlierStates = [] } = history;
   return (
     [...events, ...earlierStates].some((one) => takesEvent(customer, one.aggregateType, one.revision)) ||
+    events.some((event) => redactionsAt(customer.redactions ?? [], event).length > 0) ||
     values.some(({ version }) => takesValue(customer, version))
   );
 }
@@ -86,13 +88,10 @@ export function takesFromHistory(customer: RemovedCustomer, history: CustomerHis
 function takesFromRecord(customer: RemovedCustomer, { streams, values }: CustomerRecord): boolean {
   return (
     streams.some((head) => takesEvent(customer, head.aggregateType, head.firstRevision)) ||
+    (customer.redactions ?? []).some(
+      (one) => one.revision <= (headOf({ streams }, one.aggregateType)?.lastRevision ?? -1),
+    ) ||
     values.some(({ version }) => takesValue(customer, version))
-  );
-}
-
-export function takesEvent({ streams }: RemovedCustomer, aggregateType: string, revision: number): boolean {
-  return streams.some(
-    ({ aggregate, lastRevision }) => aggregate === aggregateType && revision <= lastRevision,
   );
 }
 

@@ -36,13 +36,15 @@ export async function indexRemovals(customers: RemovedCustomers, scratch: Scratc
     for await (const customer of pages[low]!.customers) if (customer.digest === digest) return customer;
     return undefined;
   };
-  return (customerId, aggregateType) => {
+  return (customerId, aggregateType, isOfIndex = false) => {
     const hash = customerHash('', customerId);
     if ((filter[byteOf(hash)]! & bitOf(hash)) === 0) return false;
     return find(hash, customerDigest(customerId)).then(
       (found) =>
         found !== undefined &&
-        (found.values.length > 0 || found.streams.some(({ aggregate }) => aggregate === aggregateType)),
+        (found.values.length > 0 ||
+          (isOfIndex && found.redactions?.some((one) => one.aggregateType === aggregateType) === true) ||
+          found.streams.some(({ aggregate }) => aggregate === aggregateType)),
     );
   };
 }

@@ -1,6 +1,15 @@
 /** Removals as a repository knows them. Every sequence here is in the order of hashes, and then of digests. */
+
 import { z } from 'zod';
 import type { CustomerHistory } from '../../../core/customer-store.js';
+import {
+  includesRedaction,
+  isOfSameEvent,
+  joinRedactions,
+  REDACTED,
+  type Redaction,
+} from '../../../core/redaction.js';
+import { REDACTION } from '../../../core/redaction-schema.js';
 import { hexText } from '../../../lib/bytes.js';
 import type { Backup } from '../format/manifest.js';
 
@@ -32,6 +41,9 @@ const REMOVED_VALUES = z.object({
   ...TIMES,
 });
 
+const REDACTED_EVENT = REDACTION.extend(TIMES);
+type RedactedEvent = z.infer<typeof REDACTED_EVENT>;
+
 /** A customer who came back and was removed again has several removals, since each is due for a scrub at its own time. */
 export const REMOVED_CUSTOMER = z.object({
   hash: count,
@@ -39,11 +51,35 @@ export const REMOVED_CUSTOMER = z.object({
   digest: z.hex(),
   streams: z.array(REMOVED_STREAM),
   values: z.array(REMOVED_VALUES),
+  /** One for each redacted event. Absent: none. */
+  redactions: z.array(REDACTED_EVENT).optional(),
 });
 
 export type RemovedCustomer = z.infer<typeof REMOVED_CUSTOMER>;
-export type Removal = z.infer<typeof REMOVED_STREAM> | z.infer<typeof REMOVED_VALUES>;
+export type Removal = z.infer<typeof REMOVED_STREAM> | z.infer<typeof REMOVED_VALUES> | RedactedEvent;
 export type RemovedCustomers = AsyncIterable<RemovedCustomer>;
+
+export function allRemovalsOf({ streams, values, redactions = [] }: RemovedCustomer): Removal[] {
+  return [...streams, ...values, ...redactions];
+}
+
+/** Returns the customer with these removals, or nothing if there are none. */
+export function withRemovals(
+  { hash, digest }: Pick<RemovedCustomer, 'hash' | 'digest'>,
+  { streams, values, redactions = [] }: Omit<RemovedCustomer, 'hash' | 'digest'>,
+): RemovedCustomer[] {
+  if (streams.length + values.length + redactions.length === 0) return [];
+  return [{ hash, digest, streams, values, ...(redactions.length > 0 && { redactions }) }];
+}
+
+/** Returns a redaction as the ledger has it. */
+export function redactedEventOf(redaction: Redaction, seenAtMs: number): RedactedEvent {
+  return { ...bare(redaction), removedAtMs: redaction.atMs, seenAtMs };
+}
+
+function bare({ aggregateType, revision, appendIds, replacements, atMs, actor }: Redaction): Redaction {
+  return { aggregateType, revision, appendIds, replacements, atMs, actor };
+}
 
 function compareCustomers(one: RemovedCustomer, other: RemovedCustomer): number {
   return one.hash - other.hash || Number(one.digest > other.digest) - Number(one.digest < other.digest);
@@ -60,7 +96,7 @@ export async function* union(
     for (; !next.done && compareCustomers(next.value, customer) < 0; next = await rest.next())
       yield next.value;
     if (next.done || compareCustomers(next.value, customer) > 0) {
-      yield joined({ ...customer, streams: [], values: [] }, customer);
+      yield joined({ ...customer, streams: [], values: [], redactions: undefined }, customer);
       continue;
     }
     yield joined(next.value, customer);
@@ -82,7 +118,45 @@ function joined(known: RemovedCustomer, found: RemovedCustomer): RemovedCustomer
   const values = found.values
     .filter(({ lastVersion }) => !known.values.some((one) => one.lastVersion === lastVersion))
     .map((removal) => ({ ...removal, removedAtMs: timeOf(removal) }));
-  return { ...known, streams: [...known.streams, ...streams], values: [...known.values, ...values] };
+  const { hash, digest } = known;
+  const all = { hash, digest, streams: [...known.streams, ...streams], values: [...known.values, ...values] };
+  const redactions = (found.redactions ?? []).reduce(withRedaction, known.redactions ?? []);
+  return redactions.length === 0
+    ? all
+    : { ...all, redactions: redactions.map((one) => blankIfRemoved(one, all)) };
+}
+
+/** A second redaction of an event is due as early as the first, and concerns all backups before its own. */
+function withRedaction(known: RedactedEvent[], found: RedactedEvent): RedactedEvent[] {
+  const earlier = known.find((one) => isOfSameEvent(one, found));
+  if (earlier === undefined) return [...known, found];
+  if (includesRedaction(earlier, found)) return known;
+  return known.with(known.indexOf(earlier), {
+    ...joinRedactions(earlier, found),
+    removedAtMs: Math.min(earlier.removedAtMs, found.removedAtMs),
+    seenAtMs: Math.max(earlier.seenAtMs, found.seenAtMs),
+  });
+}
+
+/**
+ * A replacement may be personal data too, which the ledger must not keep after the removal of its stream. The redaction
+ * itself is still needed, because `restore --customer` undoes removals.
+ */
+function blankIfRemoved(redaction: RedactedEvent, customer: RemovedCustomer): RedactedEvent {
+  if (!takesEvent(customer, redaction.aggregateType, redaction.revision)) return redaction;
+  const blank = (_: string, value: unknown) =>
+    typeof value === 'string' ? JSON.parse(REDACTED) : typeof value === 'number' ? 0 : value;
+  const replacements = redaction.replacements.map(({ path, json }) => ({
+    path,
+    json: JSON.stringify(JSON.parse(json, blank)),
+  }));
+  return { ...redaction, replacements };
+}
+
+export function takesEvent({ streams }: RemovedCustomer, aggregateType: string, revision: number): boolean {
+  return streams.some(
+    ({ aggregate, lastRevision }) => aggregate === aggregateType && revision <= lastRevision,
+  );
 }
 
 /** Keeps only the wanted removals, and the customers who have any. */
@@ -93,7 +167,8 @@ export async function* select(
   for await (const customer of customers) {
     const streams = customer.streams.filter((removal) => isWanted(removal, customer.hash));
     const values = customer.values.filter((removal) => isWanted(removal, customer.hash));
-    if (streams.length + values.length > 0) yield { ...customer, streams, values };
+    const redactions = customer.redactions?.filter((removal) => isWanted(removal, customer.hash));
+    yield* withRemovals(customer, { streams, values, redactions });
   }
 }
 
@@ -110,8 +185,8 @@ export function newerThan({ manifest }: Backup, customers: RemovedCustomers): Re
   });
 }
 
-/** Returns the last removal of each stream and of the values. */
-export function historyOf({ hash, digest, streams, values }: RemovedCustomer): CustomerHistory {
+/** Returns the last removal of each stream and of the values, and the redactions. */
+export function historyOf({ hash, digest, streams, values, redactions }: RemovedCustomer): CustomerHistory {
   const named = { customerId: '', customerHash: hash, customerDigest: Buffer.from(digest, 'hex') };
   const byRevision = streams.toSorted((one, other) => one.lastRevision - other.lastRevision);
   const latest = new Map(byRevision.map((stream) => [stream.aggregate, stream]));
@@ -122,6 +197,7 @@ export function historyOf({ hash, digest, streams, values }: RemovedCustomer): C
   return {
     ...{ ...named, removals, removedAppends: [], events: [] },
     ...(values.length > 0 && { removedValueVersion: Math.max(...values.map((one) => one.lastVersion)) }),
+    ...(redactions && { redactions: redactions.map(bare) }),
   };
 }
 
@@ -182,7 +258,11 @@ export async function* without(
     const values = customer.values.filter(
       ({ lastVersion }) => !knownValues.some((one) => one.lastVersion >= lastVersion),
     );
-    if (streams.length + values.length > 0) yield { ...customer, streams, values };
+    const knownRedactions = same.flatMap((one) => one.redactions ?? []);
+    const redactions = customer.redactions?.filter(
+      (redaction) => !knownRedactions.some((one) => includesRedaction(one, redaction)),
+    );
+    yield* withRemovals(customer, { streams, values, redactions });
   }
 }
 
@@ -192,8 +272,15 @@ export async function* removedCustomersOf(
   seenAtMs: number,
 ): AsyncGenerator<RemovedCustomer> {
   let customers: RemovedCustomer[] = [];
-  for await (const { customerHash: hash, customerDigest, removals, removedValueVersion = 0 } of histories) {
-    if (removals.length === 0 && removedValueVersion === 0) continue;
+  for await (const history of histories) {
+    const {
+      customerHash: hash,
+      customerDigest,
+      removals,
+      removedValueVersion = 0,
+      redactions = [],
+    } = history;
+    if (removals.length + redactions.length === 0 && removedValueVersion === 0) continue;
     if (hash !== customers[0]?.hash) {
       yield* customers.sort(compareCustomers);
       customers = [];
@@ -201,7 +288,9 @@ export async function* removedCustomersOf(
     const digest = hexText(customerDigest);
     if (!customers.some((one) => one.digest === digest))
       customers.push({ hash, digest, streams: [], values: [] });
-    const { streams, values } = customers.find((one) => one.digest === digest)!;
+    const customer = customers.find((one) => one.digest === digest)!;
+    const { streams, values } = customer;
+    if (redactions.length > 0) customer.redactions = redactions.map((one) => redactedEventOf(one, seenAtMs));
     for (const { aggregateType: aggregate, lastRevision, lastRecordedAtMs, audit } of removals) {
       const times = { removedAtMs: audit?.atMs ?? seenAtMs, seenAtMs };
       streams.push({ aggregate, lastRevision, lastRecordedAtMs, ...(audit && { audit }), ...times });

@@ -3,6 +3,7 @@ import { customerDigest } from '../../../client/customer-digest.js';
 import type { CustomerHistory } from '../../../core/customer-store.js';
 import { RingfoldError } from '../../../core/errors.js';
 import { customerHash } from '../../../core/hash.js';
+import type { Redaction } from '../../../core/redaction.js';
 import { momentText } from '../../../lib/moment.js';
 import { counted } from '../../../lib/printable.js';
 import type { IsRemoved } from '../../../partition/backup/checkpoints-section.js';
@@ -122,10 +123,10 @@ export async function removalNote(
   const found = await withScratch(async (scratch) => {
     const later = await removalsAfter({ chain, scratch, signal, lines: [] }, true);
     const own = await ownOf(later);
-    if (own === undefined) return undefined;
+    if (own === undefined || own.streams.length + own.values.length === 0) return undefined;
     // Only a scrub puts a later removal into a backup.
     const left = await ownOf(without(later, await removalsInChain(chain, scratch, signal)));
-    return { ...own, isScrubbed: left === undefined };
+    return { ...own, isScrubbed: left === undefined || left.streams.length + left.values.length === 0 };
   });
   if (found === undefined) return undefined;
   const { streams, values, isScrubbed } = found;
@@ -140,6 +141,21 @@ export async function removalNote(
     text: `${what} ${values.length > 0 ? 'was' : 'were'} removed after this backup, ${when}.`,
     isScrubbed,
   };
+}
+
+/** Returns the redactions of a customer that the repository knows after a backup. `restore --customer` keeps them. */
+export function laterRedactions(
+  chain: readonly Backup[],
+  customerId: string,
+  signal: AbortSignal,
+): Promise<readonly Redaction[]> {
+  return withScratch(async (scratch) => {
+    const later = new HashLookup(await removalsAfter({ chain, scratch, signal, lines: [] }, true));
+    const own = (await later.at(customerHash('', customerId))).find(
+      ({ digest }) => digest === customerDigest(customerId),
+    );
+    return own?.redactions ?? [];
+  });
 }
 
 /** @param isForInformation a damaged ledger is then reported, and not refused */

@@ -6,7 +6,14 @@ import type { BackupRow } from '../../../partition/backup/backup-rows.js';
 import { type Backup, type BackupPart, HISTORY_FORMAT } from '../format/manifest.js';
 import { readPart, readRows } from '../format/read-part.js';
 import { digestOfRow } from '../merge/customer-heads.js';
-import { type RemovedCustomer, type RemovedCustomers, removedCustomersOf, union } from './removal.js';
+import {
+  type RemovedCustomer,
+  type RemovedCustomers,
+  redactedEventOf,
+  removedCustomersOf,
+  union,
+  withRemovals,
+} from './removal.js';
 import type { Kept, Scratch } from './scratch.js';
 
 /** The removals that a backup's own files have. @throws STORAGE_DAMAGED, INVALID_ARGUMENT */
@@ -53,9 +60,8 @@ export function removalsOfRow(row: BackupRow, part: BackupPart): RemovedCustomer
     lastVersion === 0
       ? []
       : [{ lastVersion, ...(isInherited && { isInherited }), removedAtMs: seenAtMs, seenAtMs }];
-  return streams.length + values.length === 0
-    ? []
-    : [{ hash: row.hash, digest: digestOfRow(row), streams, values }];
+  const redactions = tombstone.redactions?.map((one) => redactedEventOf(one, seenAtMs));
+  return withRemovals({ hash: row.hash, digest: digestOfRow(row) }, { streams, values, redactions });
 }
 
 export async function* historiesIn(

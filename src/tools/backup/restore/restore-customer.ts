@@ -3,7 +3,8 @@ import type { CustomerHistory, RecordedEvent } from '../../../core/customer-stor
 import { RingfoldError } from '../../../core/errors.js';
 import { FEATURE_LEVELS } from '../../../core/feature-levels.js';
 import { customerHash } from '../../../core/hash.js';
-import { latin1Text } from '../../../lib/bytes.js';
+import { isRedactedAppend, type Redaction, redactedEvent } from '../../../core/redaction.js';
+import { latin1Text, NO_BYTES } from '../../../lib/bytes.js';
 import { counted } from '../../../lib/printable.js';
 import { uuidBytes, uuidText } from '../../../lib/uuid.js';
 import { followingId } from '../../import/append-ids.js';
@@ -14,6 +15,8 @@ import { HistoryWriter, noTotals, type RestoredTotals } from './history-writer.j
 import type { RestoreTarget } from './restore-target.js';
 
 export interface RestoreCustomerOptions {
+  /** Those that came after the backup. Unlike a removal, a redaction is never undone. */
+  redactions?: readonly Redaction[];
   client: RestoreTarget;
   chain: readonly Backup[];
   customerId: string;
@@ -30,7 +33,7 @@ export interface RestoreCustomerOptions {
  * @throws INVALID_ARGUMENT if missing events would come after newer ones: states would then end with the old events
  */
 export async function restoreCustomer(options: RestoreCustomerOptions): Promise<RestoredTotals | undefined> {
-  const { client, customerId, callOptions } = options;
+  const { client, customerId, callOptions, redactions = [] } = options;
   const present = await presentAppends(client, customerId, callOptions);
   const missing = new Set<string>();
   /**
@@ -64,7 +67,7 @@ export async function restoreCustomer(options: RestoreCustomerOptions): Promise<
   for await (const history of historiesOf(options)) {
     const events = history.events
       .filter(({ aggregateType, revision }) => revision > (knownRevisions.get(aggregateType) ?? -1))
-      .map((event) => ({ ...event, appendId: present.idOf(event) }));
+      .map((event) => ({ ...redactedEvent(event, event, redactions), appendId: present.idOf(event) }));
     totals.repeatedEvents += history.events.length - events.length;
     if (events.length > 0) await writer.add({ ...history, events });
   }
@@ -78,9 +81,21 @@ export async function restoreCustomer(options: RestoreCustomerOptions): Promise<
     await writer.add({ ...history, values: revived, revivesValues: true });
   }
   await writer.flush();
-  for await (const history of rowsOf(options)?.appendIds() ?? []) await writer.add(history);
+  for await (const history of rowsOf(options)?.appendIds() ?? [])
+    await writer.add(withoutDigests(history, redactions));
   await writer.flush();
   return totals;
+}
+
+function withoutDigests(history: CustomerHistory, redactions: readonly Redaction[]): CustomerHistory {
+  const isRedacted = ({ appendId }: { appendId: Uint8Array }) => isRedactedAppend(redactions, appendId);
+  return {
+    ...history,
+    removedAppends: history.removedAppends.map((one) =>
+      isRedacted(one) ? { ...one, requestDigest: NO_BYTES } : one,
+    ),
+    knownAppends: history.knownAppends?.filter((one) => !isRedacted(one)),
+  };
 }
 
 /** Undefined for a backup of format 1. */

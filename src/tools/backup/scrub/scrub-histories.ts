@@ -1,22 +1,20 @@
 /** Scrubs a backup of format 1. Each backup of a chain can be rewritten by itself. */
+
 import { encodeHistories } from '../../../client/calls/encoded-histories.js';
 import type { CustomerHistory } from '../../../core/customer-store.js';
+import { redactedEvent } from '../../../core/redaction.js';
 import { hexText } from '../../../lib/bytes.js';
 import type { Backup, BackupPart } from '../format/manifest.js';
 import type { PartContent } from '../format/part-writer.js';
 import { readPart } from '../format/read-part.js';
-import {
-  affectedInHistories,
-  takesEvent,
-  takesFromHistory,
-  takesValue,
-} from '../removals/affected-customers.js';
+import { affectedInHistories, takesFromHistory, takesValue } from '../removals/affected-customers.js';
 import {
   countOf,
   HashLookup,
   historyOf,
   type RemovedCustomer,
   type RemovedCustomers,
+  takesEvent,
 } from '../removals/removal.js';
 import { appendsOf } from '../removals/removed-appends.js';
 import type { Scratch } from '../removals/scratch.js';
@@ -49,6 +47,12 @@ function isAffected(customer: RemovedCustomer, history: CustomerHistory): boolea
   return takesFromHistory(customer, history) || (isOnlyRemoval(history) && history.customerId !== '');
 }
 
+/** This format has no record of redactions. Its events are just rewritten. */
+function removalHistoryOf(customer: RemovedCustomer): CustomerHistory[] {
+  const { hash, digest, streams, values } = customer;
+  return streams.length + values.length === 0 ? [] : [historyOf({ hash, digest, streams, values })];
+}
+
 function isOnlyRemoval({ events, values = [], earlierStates = [] }: CustomerHistory): boolean {
   return events.length + values.length + earlierStates.length === 0;
 }
@@ -65,7 +69,7 @@ async function* contentsWithout(
     for (const history of histories) {
       const removed = await lookup.at(history.customerHash);
       // Removals precede the other histories of their hash.
-      if (history.customerHash !== lastHash) left.push(...removed.map(historyOf));
+      if (history.customerHash !== lastHash) left.push(...removed.flatMap(removalHistoryOf));
       lastHash = history.customerHash;
       const customer = removed.find(({ digest }) => digest === hexText(history.customerDigest));
       left.push(...(customer === undefined ? [history] : historiesWithout(history, customer)));
@@ -92,7 +96,9 @@ function historiesWithout(history: CustomerHistory, customer: RemovedCustomer): 
     takesEvent(customer, one.aggregateType, one.revision);
   const left: CustomerHistory = {
     ...history,
-    events: history.events.filter((event) => !isTaken(event)),
+    events: history.events
+      .filter((event) => !isTaken(event))
+      .map((event) => redactedEvent(event, event, customer.redactions ?? [])),
     values: history.values?.filter(({ version }) => !takesValue(customer, version)),
     earlierStates: history.earlierStates?.filter((state) => !isTaken(state)),
   };

@@ -5,7 +5,7 @@ import { type Lock, withLock } from '../files/lock.js';
 import { type Backup, HISTORY_FORMAT, isPartFile, manifestText } from '../format/manifest.js';
 import { damaged } from '../format/records.js';
 import { Ledgers } from '../removals/ledgers.js';
-import { newerThan, type Removal, type RemovedCustomer, select } from '../removals/removal.js';
+import { allRemovalsOf, newerThan, type Removal, type RemovedCustomer, select } from '../removals/removal.js';
 import { type Kept, type Scratch, withScratch } from '../removals/scratch.js';
 import {
   chainIn,
@@ -197,17 +197,16 @@ class Scrub {
     let lastSeenAtMs = 0;
     for await (const customer of customers) {
       checksum.update(JSON.stringify(customer));
-      for (const { seenAtMs } of [...customer.streams, ...customer.values])
-        lastSeenAtMs = Math.max(lastSeenAtMs, seenAtMs);
+      for (const { seenAtMs } of allRemovalsOf(customer)) lastSeenAtMs = Math.max(lastSeenAtMs, seenAtMs);
     }
     return { customers, checksum: checksum.digest('hex'), lastSeenAtMs };
   }
 
   async #countNotDue(removals: Kept<RemovedCustomer>, oldest: Backup): Promise<void> {
     const { notDue } = this.#report;
-    for await (const { streams, values } of select(newerThan(oldest, removals), (one) => !this.#isDue(one))) {
+    for await (const customer of select(newerThan(oldest, removals), (one) => !this.#isDue(one))) {
       notDue.customers++;
-      const times = [...streams, ...values].map(({ removedAtMs }) => removedAtMs);
+      const times = allRemovalsOf(customer).map(({ removedAtMs }) => removedAtMs);
       notDue.oldestAtMs = Math.min(notDue.oldestAtMs ?? Number.POSITIVE_INFINITY, ...times);
     }
   }

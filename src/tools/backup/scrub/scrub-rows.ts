@@ -3,6 +3,7 @@
  * one that its own files lack. It then stands for the same rows before and after the earlier backups are scrubbed, so its
  * digests are right at every moment.
  */
+
 import { type BackupRow, compareRows, packRows, unpackRows } from '../../../partition/backup/backup-rows.js';
 import { checkpointsWithout, type IsRemoved } from '../../../partition/backup/checkpoints-section.js';
 import { LiveRows } from '../../../partition/backup/live-rows.js';
@@ -15,9 +16,11 @@ import {
 import type { Backup, BackupPart } from '../format/manifest.js';
 import type { PartContent } from '../format/part-writer.js';
 import { readCheckpoints, readRows } from '../format/read-part.js';
+import { decodeHeads } from '../merge/customer-heads.js';
 import { HashRowCursor } from '../merge/hash-row-cursor.js';
 import { partOf } from '../merge/merged-histories.js';
 import { mergedRows } from '../merge/merged-rows.js';
+import { redacting } from '../merge/redacted-rows.js';
 import { affectedInRows } from '../removals/affected-customers.js';
 import {
   countOf,
@@ -148,7 +151,7 @@ function isReplaced({ kind }: BackupRow): boolean {
   return kind === 'tombstone' || kind === 'customer';
 }
 
-/** A part's rows with other tombstones and customer rows, and without the rows that these no longer name. */
+/** A part's rows with other tombstones and customer rows, redacted by them, and without the rows that these no longer name. */
 async function* withHeads(pages: Pages, heads: HashRowCursor, { end }: BackupPart): Pages {
   const own = new HashRowCursor(pages);
   try {
@@ -160,8 +163,10 @@ async function* withHeads(pages: Pages, heads: HashRowCursor, { end }: BackupPar
       }
       const live = new LiveRows();
       const others = (await own.takeHeads(hash)).filter((row) => !isReplaced(row));
-      yield [...(await heads.takeHeads(hash)), ...others].sort(compareRows).filter((row) => live.isLive(row));
-      while (own.hash === hash) yield (await own.takePage(hash)).filter((row) => live.isLive(row));
+      const replaced = await heads.takeHeads(hash);
+      const redacted = redacting(decodeHeads(replaced));
+      yield [...replaced, ...others].sort(compareRows).filter((row) => live.isLive(row));
+      while (own.hash === hash) yield redacted((await own.takePage(hash)).filter((row) => live.isLive(row)));
     }
   } finally {
     await own.close();

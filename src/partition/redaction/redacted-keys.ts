@@ -1,0 +1,133 @@
+import { decodeCustomerKeys } from '../../codec/derived-rows.js';
+import type { ReadRequest, RecordedEvent } from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
+import { LIMITS } from '../../core/limits.js';
+import type { Aggregate } from '../../core/model/aggregate.js';
+import type { Index, Key } from '../../core/model/derived.js';
+import { encodeKey } from '../../core/model/ordered-key.js';
+import { projectedEvent } from '../../core/model/projected-event.js';
+import { type Redaction, redactedEvent } from '../../core/redaction.js';
+import type { RedactEntry } from '../../core/stream/log-entry.js';
+import type { StreamHead } from '../../core/stream/records.js';
+import { latin1Text, utf8Text } from '../../lib/bytes.js';
+import { readStream } from '../read/stream-reader.js';
+import { inNewestVersion, stateBefore } from '../retention/truncated-states.js';
+import type { CustomerAddress } from '../rows/keys.js';
+import { withRows } from '../rows/with-rows.js';
+import type { PartitionScope } from '../scope.js';
+import { idOf, type ViewEnvironment } from '../views/derive-step.js';
+import { customerPart } from '../write/apply-set.js';
+import { indexesOf } from './apply-redaction.js';
+
+/**
+ * Returns the keys that a customer has in each stored index after a redaction. Keys from events may depend on the state
+ * after each event, so the stream is folded twice: as it is, and as it will be. Keys from truncated events stay.
+ */
+export async function redactedKeys(
+  scope: PartitionScope,
+  { model, timeSlice }: ViewEnvironment,
+  { address, head }: { address: CustomerAddress; head: StreamHead },
+  redaction: Redaction,
+): Promise<RedactEntry['indexes']> {
+  const { aggregateType } = head;
+  const { customerId } = address;
+  const records = indexesOf(scope.checkpoints().keepers, aggregateType);
+  if (records.length === 0) return [];
+  const aggregate = model.aggregate(aggregateType);
+  const indexes = model.indexes.filter((index) => records.some(({ id }) => id === idOf(index)));
+  const cut = await withRows(scope, () => stateBefore(scope, address, head));
+  const start = () => (cut ? JSON.parse(utf8Text(inNewestVersion(cut, aggregate).state)) : aggregate.initial);
+  const [before, after] = [new KeyFold(aggregate, indexes, start), new KeyFold(aggregate, indexes, start)];
+  const request: ReadRequest = {
+    customerId,
+    aggregateType,
+    direction: 'forwards',
+    limit: Number.POSITIVE_INFINITY,
+    consistency: 'linearizable',
+    sessionToken: '',
+  };
+  for await (const { events } of scope.iterate(readStream(scope, address, head, request))) {
+    for (const event of events) {
+      if (timeSlice.isOver) await scope.wait(timeSlice.next());
+      if (before.eventKeys.size > 0) before.add(event);
+      after.add(redactedEvent(event, event, [redaction]));
+    }
+  }
+
+  const keysIn = (checkpoint: number, index: Index | undefined): Uint8Array[] => {
+    // This node's model lacks the index, so nothing says which of its keys come from the old value.
+    if (index === undefined) return [];
+    const [old, next] = [before.eventKeys.get(index), after.eventKeys.get(index)];
+    if (old === undefined || next === undefined) return keysOr(() => index.keysOf(after.state(), customerId));
+    const row = scope.get(scope.keys.ofCheckpoint('customerKeys', checkpoint, customerPart(customerId)));
+    const isOfTruncated = (key: Uint8Array) => !old.has(latin1Text(key)) && !next.has(latin1Text(key));
+    const kept = row === undefined ? [] : decodeCustomerKeys(row).filter(isOfTruncated);
+    return [...kept, ...next.values()].slice(-LIMITS.eventKeysPerCustomerMax);
+  };
+  return await withRows(scope, () =>
+    records.map(({ id, number }) => ({
+      checkpoint: number,
+      keys: keysIn(
+        number,
+        indexes.find((index) => idOf(index) === id),
+      ),
+    })),
+  );
+}
+
+/** Folds a stream, and collects the keys that its events give. */
+class KeyFold {
+  /** For each index that takes its keys from events: its keys by their text, the oldest first. */
+  readonly eventKeys = new Map<Index, Map<string, Uint8Array>>();
+  private readonly aggregate: Aggregate;
+  private current: unknown;
+  private failure: RingfoldError | undefined;
+
+  constructor(aggregate: Aggregate, indexes: readonly Index[], start: () => unknown) {
+    this.aggregate = aggregate;
+    this.advance(start);
+    for (const index of indexes) if (index.keysOfEvent !== undefined) this.eventKeys.set(index, new Map());
+  }
+
+  /** @throws FOLD_FAILED if it has failed for any event so far */
+  readonly state = (): unknown => {
+    if (this.failure !== undefined) throw this.failure;
+    return this.current;
+  };
+
+  add(stored: RecordedEvent): void {
+    const metadata = stored.metadata.length === 0 ? {} : JSON.parse(utf8Text(stored.metadata));
+    const event = { ...stored, data: JSON.parse(utf8Text(stored.data)), metadata };
+    this.advance(() => this.aggregate.fold(this.state(), event));
+    for (const [{ eventTypes, keysOfEvent }, keys] of this.eventKeys) {
+      if (eventTypes.size > 0 && !eventTypes.has(event.type)) continue;
+      for (const key of keysOr(() => keysOfEvent!(projectedEvent(this.aggregate, event, this.state))))
+        keys.set(latin1Text(key), key);
+    }
+  }
+
+  private advance(next: () => unknown): void {
+    try {
+      this.current = next();
+    } catch (thrown) {
+      this.failure = foldFailure(thrown);
+    }
+  }
+}
+
+/** As in the index itself, a function that fails gives no keys. */
+function keysOr(keysOf: () => readonly Key[]): Uint8Array[] {
+  try {
+    return keysOf().map(encodeKey);
+  } catch (thrown) {
+    foldFailure(thrown);
+    return [];
+  }
+}
+
+/** @throws any other error */
+function foldFailure(thrown: unknown): RingfoldError {
+  const error = RingfoldError.from(thrown);
+  if (error.code !== 'FOLD_FAILED') throw error;
+  return error;
+}
