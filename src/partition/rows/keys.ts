@@ -23,8 +23,8 @@
  * | customer | hash · space · customer | its streams |
  * | foldedState | hash · space · customer · aggregate type | a state, now and then |
  * | appendId | hash · customer digest · append id | the first answer |
- * | tombstone | hash · customer digest | removed streams |
- * | erasure | hash · customer digest · aggregate type (empty: values) | what is still to be cleared |
+ * | tombstone | hash · customer digest | removed streams, and redactions |
+ * | erasure | hash · customer digest · aggregate type (empty: values; a zero byte: redactions) | what is still to be cleared |
  * | value | hash · space · customer · name | a customer's value |
  * | expiry | time · hash · space · customer · name | (nothing) |
  * | endedValues | | values were deleted that may still be in files |

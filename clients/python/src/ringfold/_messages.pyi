@@ -136,7 +136,8 @@ class StreamRemoval(_Message):
     last_revision: int
     last_recorded_at_ms: int
     audit: RemovalAudit
-    def __init__(self, *, customer_id: str | None = ..., customer_hash: int | None = ..., customer_digest: bytes | None = ..., aggregate_type: str | None = ..., last_revision: int | None = ..., last_recorded_at_ms: int | None = ..., audit: RemovalAudit | None = ...) -> None: ...
+    is_redaction: bool
+    def __init__(self, *, customer_id: str | None = ..., customer_hash: int | None = ..., customer_digest: bytes | None = ..., aggregate_type: str | None = ..., last_revision: int | None = ..., last_recorded_at_ms: int | None = ..., audit: RemovalAudit | None = ..., is_redaction: bool | None = ...) -> None: ...
 
 class RemovalAudit(_Message):
     actor: str
@@ -254,7 +255,8 @@ class SubscribeRequest(_Message):
     space: str
     as_stored: bool
     removals: bool
-    def __init__(self, *, beginning: Empty | None = ..., now: Empty | None = ..., checkpoint: str | None = ..., partitions: Sequence[int] | None = ..., aggregate_types: Sequence[str] | None = ..., event_types: Sequence[str] | None = ..., space: str | None = ..., as_stored: bool | None = ..., removals: bool | None = ...) -> None: ...
+    redactions: bool
+    def __init__(self, *, beginning: Empty | None = ..., now: Empty | None = ..., checkpoint: str | None = ..., partitions: Sequence[int] | None = ..., aggregate_types: Sequence[str] | None = ..., event_types: Sequence[str] | None = ..., space: str | None = ..., as_stored: bool | None = ..., removals: bool | None = ..., redactions: bool | None = ...) -> None: ...
 
 class SubscribeResponse(_Message):
     events: Sequence[SubscribedEvent]
@@ -288,6 +290,33 @@ class RemoveResponse(_Message):
     session_token: str
     removed_values: int
     def __init__(self, *, removed_streams: int | None = ..., session_token: str | None = ..., removed_values: int | None = ...) -> None: ...
+
+class RedactRequest(_Message):
+    customer_id: str
+    aggregate_type: str
+    revision: int
+    path: Sequence[str]
+    replacement: bytes
+    space: str
+    def __init__(self, *, customer_id: str | None = ..., aggregate_type: str | None = ..., revision: int | None = ..., path: Sequence[str] | None = ..., replacement: bytes | None = ..., space: str | None = ...) -> None: ...
+
+class RedactResponse(_Message):
+    repeated: bool
+    session_token: str
+    def __init__(self, *, repeated: bool | None = ..., session_token: str | None = ...) -> None: ...
+
+class Redaction(_Message):
+    class Replacement(_Message):
+        path: Sequence[str]
+        json: str
+        def __init__(self, *, path: Sequence[str] | None = ..., json: str | None = ...) -> None: ...
+    aggregate_type: str
+    revision: int
+    append_ids: Sequence[str]
+    replacements: Sequence[Redaction.Replacement]
+    at_ms: int
+    actor: str
+    def __init__(self, *, aggregate_type: str | None = ..., revision: int | None = ..., append_ids: Sequence[str] | None = ..., replacements: Sequence[Redaction.Replacement] | None = ..., at_ms: int | None = ..., actor: str | None = ...) -> None: ...
 
 class AwaitErasureRequest(_Message):
     customer_hashes: Sequence[int]
@@ -375,7 +404,8 @@ class CustomerHistory(_Message):
     earlier_states: Sequence[CustomerHistory.EarlierState]
     known_appends: Sequence[CustomerHistory.KnownAppend]
     revives_values: bool
-    def __init__(self, *, customer_id: str | None = ..., customer_hash: int | None = ..., customer_digest: bytes | None = ..., removals: Sequence[StreamRemoval] | None = ..., removed_appends: Sequence[CustomerHistory.RemovedAppend] | None = ..., events: Sequence[RecordedEvent] | None = ..., after_append_id: bytes | None = ..., values: Sequence[CustomerHistory.Value] | None = ..., removed_value_version: int | None = ..., earlier_states: Sequence[CustomerHistory.EarlierState] | None = ..., known_appends: Sequence[CustomerHistory.KnownAppend] | None = ..., revives_values: bool | None = ...) -> None: ...
+    redactions: Sequence[Redaction]
+    def __init__(self, *, customer_id: str | None = ..., customer_hash: int | None = ..., customer_digest: bytes | None = ..., removals: Sequence[StreamRemoval] | None = ..., removed_appends: Sequence[CustomerHistory.RemovedAppend] | None = ..., events: Sequence[RecordedEvent] | None = ..., after_append_id: bytes | None = ..., values: Sequence[CustomerHistory.Value] | None = ..., removed_value_version: int | None = ..., earlier_states: Sequence[CustomerHistory.EarlierState] | None = ..., known_appends: Sequence[CustomerHistory.KnownAppend] | None = ..., revives_values: bool | None = ..., redactions: Sequence[Redaction] | None = ...) -> None: ...
 
 class RestoreRequest(_Message):
     customers: Sequence[CustomerHistory]
