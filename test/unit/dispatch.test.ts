@@ -33,6 +33,7 @@ describe('every call of the table', () => {
       names: [],
       streams: [],
       values: [],
+      replacement: [],
     },
     ...{ index: 'email', projection: 'count', restoreId: 'r', deliveries: [] },
     consumer: { name: 'mail', aggregateTypes: [] },

@@ -50,7 +50,8 @@ export function applySet(
   const known = rows.checkpoints.latest();
   const gone = new GoneCustomers(entry, rows.customers, rows.keys);
   const counterOf = (id: string) => known.keepers.find((checkpoint) => checkpoint.id === id)?.counter ?? 0;
-  if (gone.hasRedactedKeys || entry.keepers.some(({ id, counter }) => counterOf(id) !== counter))
+  if (gone.hasRedactedKeys) return { outcome: { kind: 'set', isApplied: false, index }, gone };
+  if (entry.keepers.some(({ id, counter }) => counterOf(id) !== counter))
     return { outcome: { kind: 'set', isApplied: false, index }, gone };
   putSet(entry, index, gone, rows, batch);
   return { outcome: { kind: 'set', isApplied: true, index }, gone };
