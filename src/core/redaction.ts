@@ -1,7 +1,6 @@
 /** The replacement of a value in a stored event, in domain types. docs/internals/decisions/0044-redaction.md explains it. */
 import { hexText, utf8Bytes, utf8Text } from '../lib/bytes.js';
 import { spliceJson } from '../lib/splice-json.js';
-import type { StoredEvent } from './customer-store.js';
 import { COPIES_ELSEWHERE } from './erasure.js';
 import type { ValuePath } from './model/json-value.js';
 
@@ -109,7 +108,7 @@ export function redactionsAt(redactions: readonly Redaction[], place: EventPlace
 }
 
 /** Applies the redactions that are of this event. Every copy of the event gets the same bytes, however often this runs. */
-export function redactedEvent<Event extends StoredEvent>(
+export function redactedEvent<Event extends Record<'data' | 'metadata', Uint8Array>>(
   event: Event,
   place: EventPlace,
   redactions: readonly Redaction[],

@@ -16,6 +16,7 @@ import {
 import type { RedactEntry } from '../../core/stream/log-entry.js';
 import type { StreamHead, Tombstone } from '../../core/stream/records.js';
 import { compareBytes, hexText, utf8SizeBytes } from '../../lib/bytes.js';
+import { redactedCommit } from '../backup/redacted-commit.js';
 import type { PartitionCopy } from '../copy.js';
 import { checkFeatureLevel } from '../history/restore-history.js';
 import type { Positions } from '../read/positions.js';
@@ -28,7 +29,6 @@ import type { ViewEnvironment } from '../views/derive-step.js';
 import type { ViewsJob } from '../views/views-job.js';
 import type { CustomerWrites } from '../write/customer-writes.js';
 import { checkedReplacement } from './check-replacement.js';
-import { redactedCommit } from './redacted-commit.js';
 import { redactedKeys } from './redacted-keys.js';
 
 /** The customer's new writes wait, so only those that were under way can overtake an attempt. */
