@@ -122,6 +122,12 @@ describe('with --identify, one person is one customer with an opaque id', () => 
     await expectOneCustomer({ email: OLD }, 1);
   });
 
+  it('if an import of her order by phone was interrupted at that point', async () => {
+    await files.client.identify({ phone: PHONE });
+    await identifyAll(byPhone, list);
+    await expectOneCustomer({ shopify: '71' }, 1);
+  });
+
   it('if her records are thousands of rows apart', async () => {
     const others = Array.from({ length: 2100 }, (_, at) =>
       order(100 + at, `p${at % 50}@example.com`, { name: '' }).replace('paid', 'pending'),

@@ -97,7 +97,7 @@ export class IdentifyingTarget extends RecordWindows {
       else {
         const { customerId } = outcome;
         const isNew = evidence[at]!.own === undefined && finder.hasPhoneIndex;
-        const phone = isNew && record.isProvisional ? phoneOf(record, this.#namedBy(record, customerId)) : [];
+        const phone = isNew ? phoneOf(record, this.#namedBy(record, customerId)) : [];
         for (const append of [...phone, ...record.appends]) await sender.add({ ...append, customerId });
       }
     }
