@@ -15,6 +15,7 @@ import type { Scenario } from '../scenario.js';
 
 const BATCH = 100;
 const CALLERS = 8;
+const ATTEMPTS_MAX = 10;
 const NODES = [1, 3];
 /** The highest rate that a key can have, so that the limit does not decide the result. */
 const RATE = 10_000_000;
@@ -137,7 +138,8 @@ async function rateOf(send: Sender, count: number): Promise<number> {
   return (count / durationMs) * 1000;
 }
 
-async function post(agent: Agent, url: string, body: object): Promise<void> {
+/** Sends a batch again after a 503, as a library would. Its time counts. */
+async function post(agent: Agent, url: string, body: object, attempt = 1): Promise<void> {
   const answer = await new Promise<string>((resolve, reject) => {
     request(url, { method: 'POST', agent }, (response) => {
       response
@@ -148,6 +150,8 @@ async function post(agent: Agent, url: string, body: object): Promise<void> {
       .on('error', reject)
       .end(JSON.stringify(body));
   });
+  if (attempt < ATTEMPTS_MAX && JSON.parse(answer).status === 503)
+    return await post(agent, url, body, attempt + 1);
   checkThat(answer.trim() === '{"success":true}', `a batch was not stored: ${answer}`);
 }
 

@@ -2,11 +2,13 @@ import type { CallContext } from '../../core/customer-store.js';
 import type { IdentifyRequest } from '../../core/people.js';
 import { hexText } from '../../lib/bytes.js';
 import { groupBy } from '../../lib/group-by.js';
+import { identity } from '../identity/aggregates.js';
 import { anonymousAppendIds } from './device-history.js';
 import { type Envelope, readMessage } from './message.js';
 import { asRejection, MessageWriter, type WriterParts } from './message-writer.js';
 import type { RecentSenders } from './recent-senders.js';
 import { Rejection } from './rejections.js';
+import { LINEARIZABLE } from './streams.js';
 import { fromBrowser, fromServer, isActivity, senderOf, type TrackedMessage } from './tracked-message.js';
 
 /** `suppressed`: the message belongs to a removed person. */
@@ -186,6 +188,13 @@ export class MessageGroup {
    */
   async #confirm(item: Item, began: readonly string[]): Promise<Outcome> {
     const { people, store } = this.#parts;
+    const { customerId } = item;
+    // `identify` has given the customer an identity, which any removal takes along.
+    const { status } = await store.get(
+      { customerId, aggregateType: identity.type, ...LINEARIZABLE },
+      this.#context,
+    );
+    if (status === 'found') return 'stored';
     const now = await people
       .identify({ ...requestOf([item]), isDryRun: true }, this.#context)
       .catch((thrown) => {
@@ -193,8 +202,7 @@ export class MessageGroup {
         if (!(asRejection(thrown, 'no-identity') instanceof Rejection)) throw thrown;
       });
     if (now?.status !== 'suppressed') return 'stored';
-    for (const aggregateType of began)
-      await store.remove({ customerId: item.customerId, aggregateType }, this.#context);
+    for (const aggregateType of began) await store.remove({ customerId, aggregateType }, this.#context);
     return 'suppressed';
   }
 
