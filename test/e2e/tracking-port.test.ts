@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { request } from 'node:https';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { connect, connectAdmin } from '../../src/client/index.js';
 import type { RunningNode } from '../../src/embedded.js';
 import { run } from '../support/command-line.js';
@@ -204,7 +204,10 @@ describe('write keys', () => {
       const { key } = await admin.writeKeys.create('new');
       let status = 503;
       // Partitions are still moving to the second node.
-      while (status === 503) status = await post(key);
+      await waitUntil(async () => {
+        status = await post(key);
+        return status !== 503;
+      }, 'the second node answers');
       expect(status).toBe(200);
       await admin.writeKeys.revoke('new');
       const revokedAtMs = performance.now();
@@ -219,6 +222,31 @@ describe('write keys', () => {
       await first.close();
     }
   });
+});
+
+it('counts a tracked order once in import --identify by an account that may only use customers', async () => {
+  const own = await TrackedShop.start();
+  onTestFinished(() => own.close());
+  const properties = { order_id: '1001', total: 30, currency: 'EUR' };
+  const batch = [
+    { type: 'track', anonymousId: 'device', event: 'Order Completed', properties },
+    { type: 'identify', userId: 'u-17', anonymousId: 'device', traits: { email: 'ana@example.com' } },
+  ];
+  await own.post('batch', { batch });
+  const rights = { operate: true, read: ['customer'], append: ['customer'] };
+  const { token } = await own.admin.access.grant('importer', rights);
+  const open = () => connect({ address: own.node.address, token });
+  const stdin = table([shopifyOrder('ana@example.com', 1001, 30)]);
+  for (const more of [['--dry-run'], []]) {
+    const words = ['import', '-', '--identify', '--json', ...more];
+    const { stdout, stderr } = await run(words, { stdin, client: open() as unknown as FakeClient });
+    expect(stdout, stderr).toContain('tracked-before');
+  }
+  await using client = open();
+  expect(await client.get('u-17')).toMatchObject({
+    state: { spend: { EUR: { placedMinor: 0, paidMinor: 3000 } } },
+  });
+  expect(await client.person('u-17')).toMatchObject({ state: { spend: { EUR: { placedMinor: 3000 } } } });
 });
 
 let count = 0;

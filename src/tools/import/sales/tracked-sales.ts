@@ -110,13 +110,19 @@ export class TrackedSales {
   async #linkedTo(customerIds: readonly string[]) {
     const linked: { customerId: string; aggregate: string; ofId: string }[] = [];
     const addLinked = async (ofId: string) => {
-      for (const { customerId } of (await this.#store.person(ofId, this.#callOptions))?.customers ?? [])
+      const person = await this.#store.person(ofId, this.#callOptions).catch(unlessOlderNode);
+      for (const { customerId } of person?.customers ?? [])
         if (customerId !== ofId) linked.push({ customerId, aggregate: AGGREGATE, ofId });
     };
     for (let from = 0; from < customerIds.length; from += PERSONS_AT_ONCE_MAX)
       await Promise.all(customerIds.slice(from, from + PERSONS_AT_ONCE_MAX).map(addLinked));
     return linked;
   }
+}
+
+/** A node of an older release lacks the call, and has no links. */
+function unlessOlderNode(thrown: unknown): undefined {
+  if (RingfoldError.from(thrown).code !== 'INVALID_CONFIGURATION') throw thrown;
 }
 
 function isCompared({ aggregate, events, exportedRevision }: NumberedAppend): boolean {
