@@ -184,6 +184,7 @@ export interface Client extends CustomerQueries, PeopleCalls {
   /**
    * Waits until everything that was removed or redacted of these customers before the call has left the files of every node. Check
    * `complete`: after `waitMs` it resolves anyway, and names the nodes that have not confirmed.
+   * @param customerIds empty for all customers
    */
   awaitErasure(customerIds: readonly string[], options?: AwaitErasureOptions): Promise<ErasureReceipt>;
   /** Undefined without a near cache. */

@@ -3,7 +3,7 @@ import { RingfoldError } from './errors.js';
 import type { KeyRange } from './key-range.js';
 
 export interface AwaitErasureRequest {
-  /** As `customerHash` makes them. The ids of removed customers need not travel again. */
+  /** As `customerHash` makes them. The ids of removed customers need not travel again. Empty: all customers. */
   readonly customerHashes: readonly number[];
   /** The answer comes after this time at the latest, complete or not. 0: ask each node once. */
   readonly waitMs: number;

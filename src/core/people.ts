@@ -144,8 +144,8 @@ export interface RemovePersonRequest {
 
 export interface RemovePersonResult {
   readonly customerIds: readonly string[];
-  /** The hidden customers that held the identifiers. A receipt must cover them too. */
-  readonly claimIds: readonly string[];
+  /** Other customers whose reserved streams named the person. A receipt must cover them too. */
+  readonly otherIds: readonly string[];
   readonly removedStreams: number;
   readonly removedValues: number;
 }

@@ -7,7 +7,10 @@ import { NO_BYTES, utf8Bytes, utf8Text } from '../lib/bytes.js';
 import type { Random } from '../ports/random.js';
 
 /** The calls that features are written against. They are routed to the owner, and check no rights. */
-export type FeatureCalls = Pick<Calls, 'get' | 'append' | 'remove' | 'read' | 'explain' | 'subscribe'>;
+export type FeatureCalls = Pick<
+  Calls,
+  'get' | 'append' | 'remove' | 'redact' | 'read' | 'explain' | 'subscribe'
+>;
 
 /** A state, and the revision that a change of it must expect. */
 export interface Revised<State> {

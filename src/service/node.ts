@@ -210,6 +210,7 @@ export class RingfoldNode {
       get: (request, context) => this.ownCalls.get(request, context),
       append: (request, context) => this.ownCalls.append(request, context),
       remove: (request, context) => this.ownCalls.remove(request, context),
+      redact: (request, context) => this.ownCalls.redact(request, context),
       read: (request, context) => this.ownCalls.read(request, context),
       explain: (request, context) => this.ownCalls.explain(request, context),
       subscribe: (request, context) => this.ownCalls.subscribe(request, context),

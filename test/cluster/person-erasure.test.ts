@@ -34,23 +34,23 @@ it('remove --person --receipt leaves nothing in any file, and a restore brings n
   await client.values.put(account, 'cart', MARKER);
   await client.link(account, shopId, { evidence: MARKER });
   await client.identify({ customerId: 'bob', email: 'bob@example.com', anonymous: 'tablet' });
+  await client.link('bob', account, { evidence: `a mistake about ${MARKER}` });
+  await client.unlink('bob', account, { evidence: MARKER });
   await client.find('email', email).toArray();
   expect((await client.person({ email }))?.customers).toHaveLength(5);
   await backUp(join(backups, 'before'));
   await cluster.settled({ isQuiet: true });
   for (const node of cluster.nodes) expect(await placesWithText([node], MARKER)).not.toEqual([]);
 
-  const receipt = await succeed(
-    'remove',
-    '--person',
-    `email=${email}`,
-    '--receipt',
-    '--yes',
-    '--address',
-    process.address,
-  );
+  const remove = ['remove', '--person', `email=${email}`, '--receipt', '--yes', '--address', process.address];
+  const receipt = await succeed(...remove);
   expect(receipt).toContain('cleared from the files of all nodes');
   expect(await placesWithText(cluster.nodes, MARKER)).toEqual([]);
+  const repeat = await runRingfold(...remove);
+  expect(repeat).toMatchObject({
+    exitCode: EXIT.notFound,
+    stdout: expect.stringContaining('cleared 4 replicas'),
+  });
 
   await backUp(join(backups, 'after'), '--since', join(backups, 'before'));
   await cluster.killAll();

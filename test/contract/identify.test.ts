@@ -205,8 +205,8 @@ describe('the removal of a person', () => {
 
   it('removes all its customers and identifiers', async () => {
     const { ids } = await person('u1');
-    const { customerIds, claimIds } = await removePerson('u1');
-    expect([customerIds.toSorted(), claimIds.length]).toEqual([ids, 2]);
+    const { customerIds, otherIds } = await removePerson('u1');
+    expect([customerIds.toSorted(), otherIds.length]).toEqual([ids, 2]);
     for (const who of [...ids, { email }, { anonymous: 'device' }] as Who[])
       expect((await person(who)).ids).toEqual([]);
   });

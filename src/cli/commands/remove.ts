@@ -96,22 +96,20 @@ async function removePerson(
 ): Promise<ExitCode> {
   const person = await findPerson(session, client, who);
   if (person === undefined) {
-    if (session.settings.json)
-      await session.out.line(JSON.stringify({ customerIds: [], removedStreams: 0, removedValues: 0 }));
-    return EXIT.notFound;
+    // This may be a repeat. Nothing says which customers the person had, so the receipt covers every removal so far.
+    const result = { customerIds: [], removedStreams: 0, removedValues: 0 };
+    const lines = options.receipt ? ['nothing to remove; this receipt covers all earlier removals'] : [];
+    return (await reportPerson(session, client, options, { result, ids: [], lines })) ?? EXIT.notFound;
   }
   const customers = counted(person.customers.length, 'customer');
   // The list names the person, so it stays out of the receipt on stdout.
   if (!session.settings.json || !options.yes) await session.notes.line(customersTable(session, person));
   if (!options.yes && person.conflicts.length === 0)
     await confirm(session, `${customers} with their identifiers`);
-  const { claimIds, ...result } = await client.persons
+  const { otherIds, ...result } = await client.persons
     .remove(person, { deadlineMs: PERSON_DEADLINE_MS, ...session.callOptions })
     .catch((thrown) => Promise.reject(withNextStep(RingfoldError.from(thrown), person.id)));
-  const ids = [...result.customerIds, ...claimIds];
-  const receipt = options.receipt
-    ? await awaitReceipt(session, client, ids, 'the removal is done')
-    : undefined;
+  const ids = [...result.customerIds, ...otherIds];
   const identifiers = counted(
     person.customers.flatMap((customer) => customer.identifiers).length,
     'identifier',
@@ -120,10 +118,23 @@ async function removePerson(
     resultText(result.customerIds.join(', '), result),
     `released ${identifiers}; older data stays out from now on`,
   ];
+  return (await reportPerson(session, client, options, { result, ids, lines })) ?? EXIT.ok;
+}
+
+/** Returns an exit code if the receipt is not complete. */
+async function reportPerson(
+  session: Session,
+  client: Client,
+  options: RemoveCommandOptions,
+  { result, ids, lines }: { result: object; ids: readonly string[]; lines: readonly string[] },
+): Promise<ExitCode | undefined> {
+  const receipt = options.receipt
+    ? await awaitReceipt(session, client, ids, 'the removal is done')
+    : undefined;
   if (session.settings.json) await session.out.line(JSON.stringify({ ...result, receipt }));
-  else
-    await session.out.line(receipt === undefined ? lines.join('\n') : receiptText(session, lines, receipt));
-  return receipt?.complete === false ? EXIT.unavailable : EXIT.ok;
+  else if (receipt !== undefined) await session.out.line(receiptText(session, lines, receipt));
+  else if (lines.length > 0) await session.out.line(lines.join('\n'));
+  return receipt?.complete === false ? EXIT.unavailable : undefined;
 }
 
 /** The id that was typed may be gone after a failure, but the person's own id goes last. */

@@ -6,7 +6,6 @@ import { coding } from '../method.js';
 
 /** @throws INVALID_ARGUMENT, REQUEST_TOO_LARGE */
 export function checkErasedCount(count: number): void {
-  if (count === 0) throw new RingfoldError('INVALID_ARGUMENT', 'name at least one customer to wait for');
   if (count <= LIMITS.erasedCustomersMax) return;
   const message = `a receipt covers at most ${LIMITS.erasedCustomersMax} customers, not ${count}; ask for several`;
   throw new RingfoldError('REQUEST_TOO_LARGE', message);
@@ -40,6 +39,8 @@ export const awaitErasureCodec = {
 export interface ErasureQuestion {
   readonly customerHashes: readonly number[];
   readonly marks: readonly ErasureMark[];
+  /** The question is about all customers of the hashes' partitions. */
+  readonly isOfAll?: boolean;
 }
 
 export interface ErasureAnswer {
@@ -49,11 +50,12 @@ export interface ErasureAnswer {
 
 export const erasureQuestionCoding = coding(
   ringfold.internal.ErasureQuestion,
-  ({ customerHashes, marks }: ErasureQuestion) => ({
+  ({ customerHashes, marks, isOfAll }: ErasureQuestion) => ({
+    isOfAll,
     customerHashes: [...customerHashes],
     marks: [...marks],
   }),
-  ({ customerHashes, marks }) => ({ customerHashes, marks }),
+  ({ customerHashes, marks, isOfAll }) => ({ customerHashes, marks, isOfAll }),
 );
 
 export const erasureAnswerCoding = coding(

@@ -199,11 +199,11 @@ export const removePersonCodec = {
     (result: RemovePersonResult) => ({
       ...result,
       customerIds: [...result.customerIds],
-      claimIds: [...result.claimIds],
+      otherIds: [...result.otherIds],
     }),
-    ({ customerIds, claimIds, removedStreams, removedValues }) => ({
+    ({ customerIds, otherIds, removedStreams, removedValues }) => ({
       customerIds,
-      claimIds,
+      otherIds,
       removedStreams,
       removedValues,
     }),

@@ -1,8 +1,9 @@
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { Identifier, RemovePersonRequest, RemovePersonResult } from '../../core/people.js';
-import { utf8Text } from '../../lib/bytes.js';
+import { NO_BYTES, utf8Text } from '../../lib/bytes.js';
 import { Semaphore } from '../../lib/semaphore.js';
+import { identity } from './aggregates.js';
 import { CUSTOMER_ID, isJunk, normalized } from './identifiers.js';
 import type { Member } from './members.js';
 import type { IdentityParts } from './parts.js';
@@ -35,13 +36,17 @@ export async function removePerson(
 
   const result = {
     customerIds: [] as string[],
-    claimIds: [] as string[],
+    otherIds: [] as string[],
     removedStreams: 0,
     removedValues: 0,
   };
+  const ids = new Set(request.expectedCustomerIds);
+  const partners = new Set((await forEach([...ids], (id) => everLinkedTo(parts, id, context))).flat());
+  result.otherIds.push(...[...partners].filter((id) => !ids.has(id)));
+  await forEach(result.otherIds, (partnerId) => redactMentions(parts, partnerId, ids, context));
   const remove = async (member: Member) => {
     const { customerId } = member;
-    result.claimIds.push(...(await claims.erase(member, context)));
+    result.otherIds.push(...(await claims.erase(member, context)));
     const { removedStreams, removedValues } = await streams.calls.remove({ customerId }, context);
     result.customerIds.unshift(customerId);
     result.removedStreams += removedStreams;
@@ -93,27 +98,68 @@ async function namesOf(
 }
 
 /** A customer that was never identified has its addresses and numbers only in its events, or as its id. */
-async function profileIdentifiers({ streams }: IdentityParts, customerId: string, context: CallContext) {
+async function profileIdentifiers(parts: IdentityParts, customerId: string, context: CallContext) {
   const found = new Map<string, Identifier>();
   const add = (kind: string, value: unknown) => {
     const identifier = typeof value === 'string' ? normalized({ kind, value }) : undefined;
     if (identifier !== undefined && !isJunk(identifier)) found.set(`${kind} ${identifier.value}`, identifier);
   };
   add(customerId.startsWith('+') ? 'phone' : 'email', customerId);
-  const all = {
-    customerId,
-    aggregateType: 'customer',
-    direction: 'forwards',
-    limit: Number.POSITIVE_INFINITY,
-  } as const;
+  for await (const { type, data } of eventsOf(parts, customerId, 'customer', context)) {
+    if (!PROFILE_EVENTS.includes(type)) continue;
+    add('email', data.email);
+    add('phone', data.phone);
+  }
+  return [...found.values()];
+}
+
+async function everLinkedTo(
+  parts: IdentityParts,
+  customerId: string,
+  context: CallContext,
+): Promise<string[]> {
+  const ids: string[] = [];
+  for await (const { type, data } of eventsOf(parts, customerId, identity.type, context))
+    if (type === 'linked') ids.push(data.customerId);
+  return ids;
+}
+
+/** A customer that was unlinked from the person still has the person's id, and the evidence, in its events. */
+async function redactMentions(
+  parts: IdentityParts,
+  customerId: string,
+  ids: ReadonlySet<string>,
+  context: CallContext,
+) {
+  const mentions = [];
+  for await (const event of eventsOf(parts, customerId, identity.type, context))
+    if (ids.has(event.data.customerId)) mentions.push(event);
+  for (const { revision, data } of mentions) {
+    // The id goes last, because a repeat finds the event by it.
+    for (const field of data.evidence ? ['evidence', 'customerId'] : ['customerId']) {
+      const request = {
+        customerId,
+        aggregateType: identity.type,
+        revision,
+        path: [field],
+        replacement: NO_BYTES,
+      };
+      await parts.streams.calls.redact(request, context);
+    }
+  }
+}
+
+async function* eventsOf(
+  { streams }: IdentityParts,
+  customerId: string,
+  aggregateType: string,
+  context: CallContext,
+) {
+  const all = { customerId, aggregateType, direction: 'forwards', limit: Number.POSITIVE_INFINITY } as const;
   for await (const { events } of streams.calls.read(
     { ...all, consistency: 'linearizable', sessionToken: '' },
     context,
   ))
-    for (const { data } of events.filter(({ type }) => PROFILE_EVENTS.includes(type))) {
-      const { email, phone } = Object(JSON.parse(utf8Text(data)));
-      add('email', email);
-      add('phone', phone);
-    }
-  return [...found.values()];
+    for (const { type, revision, data } of events)
+      yield { type, revision, data: Object(JSON.parse(utf8Text(data))) };
 }

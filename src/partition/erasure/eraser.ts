@@ -63,10 +63,10 @@ export class Eraser {
     return this.deleted !== undefined;
   }
 
-  /** Whether this copy has still to clear something of a customer with one of these hashes. */
-  async isPendingFor(scope: PartitionScope, hashes: ReadonlySet<number>): Promise<boolean> {
+  /** Whether this copy has still to clear something of a customer with a wanted hash. */
+  async isPendingFor(scope: PartitionScope, isWanted: (hash: number) => boolean): Promise<boolean> {
     for await (const rows of scope.pages(scope.keys.all('erasure'), ERASURES_PER_RUN))
-      if (rows.some(({ key }) => hashes.has(hashOf(key)))) return true;
+      if (rows.some(({ key }) => isWanted(hashOf(key)))) return true;
     return false;
   }
 

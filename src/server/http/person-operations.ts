@@ -144,12 +144,12 @@ function removePerson({ calls }: HttpEnvironment): Operation {
           'REVISION_CONFLICT',
           'the person has other customers or identifiers now: get it again',
         );
-      const { claimIds, ...removed } = await calls.removePerson(
+      const { otherIds, ...removed } = await calls.removePerson(
         { customerId: id, ...expectationOf(person) },
         context,
       );
       if (!receipt) return removed;
-      const ids = [...removed.customerIds, ...claimIds];
+      const ids = [...removed.customerIds, ...otherIds];
       return { ...removed, receipt: await receiptOf(calls, ids, 'the removal is done', context) };
     },
   });

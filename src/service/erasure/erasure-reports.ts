@@ -48,7 +48,7 @@ export class ErasureReports {
   async awaitErasure(request: AwaitErasureRequest, context: CallContext): Promise<ErasureReport> {
     const { clock, stopping, partitions } = this.options;
     if (partitions.map.isEmpty) throw nodeIsJoining();
-    const { customerHashes } = request;
+    const isOfAll = request.customerHashes.length === 0;
     // The last round must end before the deadline, because an incomplete report says more than an error.
     const lastRoundAtMs = Math.min(
       clock.monotonicMs() + request.waitMs,
@@ -57,8 +57,11 @@ export class ErasureReports {
     const marks: ErasureMark[] = [];
     for (;;) {
       checkStillWanted(context, clock, stopping);
+      const customerHashes = isOfAll
+        ? partitions.map.inOrder.map((number) => partitions.map.ranges[number]!.start)
+        : request.customerHashes;
       marks.push(...(await this.marksOf(outside(marks, customerHashes), context)));
-      const report = await this.round({ customerHashes, marks }, context);
+      const report = await this.round({ customerHashes, marks, isOfAll }, context);
       if (report.isComplete || clock.monotonicMs() >= lastRoundAtMs) return report;
       await sleep(clock, POLL_MS, stopping);
     }

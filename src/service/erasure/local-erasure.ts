@@ -30,7 +30,7 @@ export class LocalErasure {
   }
 
   /** Checks this node's copies, and hurries the erasure of those that are not clear. */
-  async check({ customerHashes, marks }: ErasureQuestion): Promise<ErasureAnswer> {
+  async check({ customerHashes, marks, isOfAll = false }: ErasureQuestion): Promise<ErasureAnswer> {
     const { map } = this.partitions;
     if (map.isEmpty) return { copies: [], obstacle: 'it is still joining the cluster' };
     const hashes = new Set(customerHashes);
@@ -45,7 +45,7 @@ export class LocalErasure {
       const scope = partition.scope();
       checked.set(partition, scope);
       if (!hasAny(scope.range, customerHashes)) continue;
-      const obstacle = await obstacleIn(partition, scope, hashes, marks);
+      const obstacle = await obstacleIn(partition, scope, hashes, marks, isOfAll);
       if (obstacle === undefined) copies.push({ ...scope.range, index: scope.appliedIndex });
       else obstacles.push(`partition ${partition.number} ${obstacle}`);
     }
@@ -69,13 +69,14 @@ async function obstacleIn(
   scope: PartitionScope,
   hashes: ReadonlySet<number>,
   marks: readonly ErasureMark[],
+  isOfAll: boolean,
 ): Promise<string | undefined> {
   const own = [...hashes].filter((hash) => scope.keys.has(hash));
   try {
     scope.check();
     if (marks.some((mark) => mark.index > scope.appliedIndex && hasAny(mark, own)))
       return 'has not caught up with its leader';
-    if (!(await erasure.eraser.isPendingFor(scope, hashes))) return undefined;
+    if (!(await erasure.eraser.isPendingFor(scope, (hash) => isOfAll || hashes.has(hash)))) return undefined;
     erasure.hurry();
     return 'is still clearing its files';
   } catch (thrown) {

@@ -16,6 +16,7 @@ export class OracleCustomer {
   readonly identifiers: string[] = [];
   readonly events: OracleEvent[] = [];
   readonly links = new Set<OracleCustomer>();
+  readonly everLinked = new Set<OracleCustomer>();
   readonly apart = new Set<string>();
 
   constructor(id: string, kind: CustomerKind) {
@@ -80,6 +81,14 @@ export class Oracle {
     for (const other of removed.links) other.links.delete(removed);
   }
 
+  /** Nothing names the person afterwards, so nobody is kept apart from its ids. */
+  removePerson(start: OracleCustomer): void {
+    for (const removed of this.personOf(start)) {
+      this.remove(removed);
+      for (const other of removed.everLinked) other.apart.delete(removed.id);
+    }
+  }
+
   holder(identifier: string): OracleCustomer | undefined {
     return this.customers.find(({ identifiers }) => identifiers.includes(identifier));
   }
@@ -108,6 +117,8 @@ export class Oracle {
   private connect(one: OracleCustomer, other: OracleCustomer): void {
     one.links.add(other);
     other.links.add(one);
+    one.everLinked.add(other);
+    other.everLinked.add(one);
   }
 }
 

@@ -221,7 +221,8 @@ export class PeopleWorkload {
       await this.port.call('removePerson', { customerId, expectedCustomerIds, expectedIdentifiers });
     };
     const expect = () => {
-      for (const removed of isOfPerson ? oracle.personOf(target) : [target]) oracle.remove(removed);
+      if (isOfPerson) oracle.removePerson(target);
+      else oracle.remove(target);
       return true;
     };
     const send = isOfPerson ? removePerson : () => this.port.call('remove', { customerId });
