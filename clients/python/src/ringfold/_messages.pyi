@@ -792,7 +792,7 @@ class RemovePersonRequest(_Message):
 
 class RemovePersonResponse(_Message):
     customer_ids: Sequence[str]
-    claim_ids: Sequence[str]
+    other_ids: Sequence[str]
     removed_streams: int
     removed_values: int
-    def __init__(self, *, customer_ids: Sequence[str] | None = ..., claim_ids: Sequence[str] | None = ..., removed_streams: int | None = ..., removed_values: int | None = ...) -> None: ...
+    def __init__(self, *, customer_ids: Sequence[str] | None = ..., other_ids: Sequence[str] | None = ..., removed_streams: int | None = ..., removed_values: int | None = ...) -> None: ...
