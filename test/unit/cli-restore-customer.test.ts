@@ -56,6 +56,20 @@ async function startWithIda() {
 }
 
 describe('ringfold restore --customer', () => {
+  it('claims the identifiers that are still free again', async () => {
+    const { client, ringfold, at } = await startWithIda();
+    const [email, phone] = ['ida@example.com', '+49305550142'];
+    await client.identify({ customerId: 'ida', email, phone });
+    await ringfold(['backup', at('one')]);
+    await client.remove('ida');
+    await client.identify({ customerId: 'jon', phone });
+    await ringfold(['restore', at('one'), '--customer', 'ida']);
+    expect((await client.person({ email }))?.customers).toMatchObject([
+      { customerId: 'ida', identifiers: [{ value: email }] },
+    ]);
+    expect((await client.person({ phone }))?.id).toBe('jon');
+  });
+
   it('brings versions and append ids into another cluster, from a chain, once', async () => {
     const { client, ringfold, at, append, put, firstVersion, before } = await startWithIda();
     await ringfold(['backup', at('one')]);

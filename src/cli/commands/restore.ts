@@ -1,5 +1,8 @@
 import { rm } from 'node:fs/promises';
 import { type Command, Option } from 'commander';
+import type { Client } from '../../client/types.js';
+import { RingfoldError } from '../../core/errors.js';
+import { isReserved } from '../../core/reserved.js';
 import { counted, printable } from '../../lib/printable.js';
 import type { Backup } from '../../tools/backup/format/manifest.js';
 import type { RestoredTotals } from '../../tools/backup/restore/history-writer.js';
@@ -98,12 +101,14 @@ async function restoreOne(
   const { laterRedactions, removalNote } = await import('../../tools/backup/removals/removals-to-apply.js');
   const removal = isStreamed ? undefined : await removalNote(chain, customerId, session.stopped);
   const redactions = isStreamed ? [] : await laterRedactions(chain, customerId, session.stopped);
-  const totals = await session.withClient((client) =>
-    restoreCustomer({
+  const totals = await session.withClient(async (client) => {
+    const restored = await restoreCustomer({
       client: restoreTarget(client, session),
       ...{ chain, customerId, redactions, untilMs: until?.getTime(), callOptions },
-    }),
-  );
+    });
+    if (restored !== undefined) await reclaimIdentifiers(session, client, customerId);
+    return restored;
+  });
   const name = printable(customerId);
   if (removal?.isScrubbed)
     await notes.prose(`${printable(removal.text)} A scrub has erased that data from the backup.`);
@@ -119,6 +124,25 @@ async function restoreOne(
   if (totals.movedEvents > 0 && !settings.json)
     await notes.prose('Consumers, subscribers and projections treat these events as new.');
   return EXIT.ok;
+}
+
+/** The customer's stream lists its identifiers, but their claims belong to other streams, which were not restored. */
+async function reclaimIdentifiers(
+  { callOptions, notes }: Session,
+  client: Client,
+  customerId: string,
+): Promise<void> {
+  let hasIdentity = false;
+  for await (const { events } of client.histories({ ...callOptions, customerId }))
+    hasIdentity ||= events.some(({ aggregateType }) => isReserved(aggregateType));
+  if (!hasIdentity) return;
+  try {
+    await client.identify({ customerId }, callOptions);
+  } catch (thrown) {
+    const { message } = RingfoldError.from(thrown);
+    const command = `ringfold identify customerId=${customerId}`;
+    await notes.prose(printable(`Its identifiers do not find it yet: ${message}. Run \`${command}\`.`));
+  }
 }
 
 function customerText(name: string, totals: RestoredTotals): string {

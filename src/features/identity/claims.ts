@@ -48,11 +48,11 @@ export class Claims {
   /** Returns the identifier's holder, which is the claimant if the identifier was free. */
   take(identifier: Identifier, claimant: Claimant, context: CallContext): Promise<Member> {
     return untilDecided('the identifier', async () => {
-      const stored =
-        (await this.first(identifier, context)) ?? (await this.stake(identifier, claimant, context));
+      const earlier = await this.first(identifier, context);
+      const stored = earlier ?? (await this.stake(identifier, claimant, context));
       if (stored === undefined) return undefined;
       const holder =
-        (await this.holderOf(stored.state, context)) ??
+        (earlier && (await this.holderOf(earlier.state, context))) ??
         (await this.complete(identifier, stored.state, context));
       if (holder === undefined) await this.streams.remove(stored.hiddenId, claim, stored.revision, context);
       return holder;

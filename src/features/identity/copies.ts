@@ -1,10 +1,8 @@
 /** Finds the orders, payments and refunds that several customers of a person have, as after imports under two ids. */
 import type { FoldedEvent } from '../../core/model/aggregate.js';
-import { normalOrderId } from '../../core/model/normal-forms.js';
+import type { Money } from '../../core/model/customer-events.js';
+import { isSameOrder, orderKey } from '../../core/same-order.js';
 import { groupBy } from '../../lib/group-by.js';
-
-/** Two shops may both have an order 1001. Copies have the same total, or times as close as time zones allow. */
-const SAME_ORDER_WITHIN_MS = 2 * 86_400_000;
 
 /** The events of each group add up to one fact about an order. */
 const FACTS: ReadonlyMap<string, string> = new Map([
@@ -23,11 +21,6 @@ interface Sale {
   readonly orderId?: unknown;
   readonly total?: Money;
   readonly amount?: Money;
-}
-
-interface Money {
-  readonly amountMinor?: number;
-  readonly currency?: string;
 }
 
 export interface Copies {
@@ -59,19 +52,17 @@ export function findCopies(events: readonly FoldedEvent[]): Copies {
   return { surplus, orders };
 }
 
-/** Shops write `#1001` in their exports and `1001` in their events. Empty for an event without an order. */
+/** Empty for an event without an order. */
 function orderIdOf(event: FoldedEvent): string {
   const { orderId } = saleOf(event);
-  return typeof orderId === 'string' || typeof orderId === 'number'
-    ? normalOrderId(`${orderId}`).replace(/^#/, '')
-    : '';
+  return typeof orderId === 'string' || typeof orderId === 'number' ? orderKey(`${orderId}`) : '';
 }
 
 function saleOf({ data }: FoldedEvent): Sale {
   return Object(data);
 }
 
-function moneyOf(event: FoldedEvent): Money {
+function moneyOf(event: FoldedEvent): Partial<Money> {
   const { amount, total } = saleOf(event);
   return Object(amount ?? total);
 }
@@ -82,12 +73,10 @@ function moneyText(event: FoldedEvent): string {
 }
 
 function sameOrders(placed: readonly FoldedEvent[]): FoldedEvent[][] {
+  const copyOf = (event: FoldedEvent) => ({ total: saleOf(event).total, occurredAtMs: event.occurredAtMs });
   const orders: FoldedEvent[][] = [];
   for (const event of placed) {
-    const isSame = ([first]: FoldedEvent[]) =>
-      moneyText(first!) === moneyText(event) ||
-      Math.abs(first!.occurredAtMs - event.occurredAtMs) <= SAME_ORDER_WITHIN_MS;
-    const order = orders.find(isSame);
+    const order = orders.find(([first]) => isSameOrder(copyOf(first!), copyOf(event)));
     if (order === undefined) orders.push([event]);
     else order.push(event);
   }

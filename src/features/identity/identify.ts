@@ -63,7 +63,7 @@ export class Identification {
     if (request.isDryRun)
       return this.result(isNew ? 'created' : 'found', found?.customerId ?? '', removedAtMs);
 
-    const { subject, isCreated } = await this.establish(naming, found, removedAtMs);
+    const { subject, isCreated } = await this.establish(naming, found, removedAtMs, isNew);
     if (isKnown(subject)) {
       for (const identifier of others) await this.attach(subject, identifier);
       if (visitor !== undefined) await this.join(subject, visitor, visitor.identifiers[0] ?? given[0]!);
@@ -102,13 +102,13 @@ export class Identification {
   }
 
   /** Makes sure that the customer which `naming` names has an identity. */
-  private async establish(naming: Usable, found: Member | undefined, removedAtMs: number) {
+  private async establish(naming: Usable, found: Member | undefined, removedAtMs: number, isNew: boolean) {
     if (found === undefined) return await this.holderOrNew({ ...naming, removedAtMs });
     if (found.isIdentified && found.removedAtMs === removedAtMs) return { subject: found, isCreated: false };
     const kind = this.request.isGuest ? 'guest' : 'account';
     const subject = await this.parts.members.begin(
       found,
-      { kind, removedAtMs, isIdentified: true },
+      { kind, removedAtMs, isIdentified: true, sinceMs: isNew ? this.parts.clock.nowMs() : undefined },
       this.context,
     );
     return { subject, isCreated: true };

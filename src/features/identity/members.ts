@@ -67,10 +67,17 @@ export class Members {
     return lookups.includes('found') ? 'found' : lookups.includes('removed') ? 'removed' : 'not_found';
   }
 
-  /** Starts the customer's identity, or adds to how it began. Returns the customer as it is afterwards. */
-  async begin(member: Member, beginning: Omit<Beginning, 'sinceMs'>, context: CallContext): Promise<Member> {
+  /**
+   * Starts the customer's identity, or adds to how it began. Returns the customer as it is afterwards.
+   * @param beginning without `sinceMs`, the customer's first event gives it
+   */
+  async begin(
+    member: Member,
+    beginning: Omit<Beginning, 'sinceMs'> & { sinceMs?: number | undefined },
+    context: CallContext,
+  ): Promise<Member> {
     const { customerId } = member;
-    const sinceMs = member.sinceMs || (await this.firstSeenMs(customerId, context));
+    const sinceMs = member.sinceMs || beginning.sinceMs || (await this.firstSeenMs(customerId, context));
     const events = [{ type: 'began', data: { ...beginning, sinceMs } }] as const;
     await this.streams.append(customerId, identity, { events, expected: ANY }, context);
     return await this.read(customerId, context);
