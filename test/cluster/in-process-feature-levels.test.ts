@@ -48,6 +48,16 @@ it('every node asks for an upgrade that is missing, and none for one that is don
   for (const member of cluster.running) {
     for (const call of Object.values(CALLS))
       await expect(patiently(() => call(member))).rejects.toThrow('run `ringfold upgrade`');
+    const redaction = {
+      customerId: 'ada',
+      aggregateType: 'customer',
+      revision: 0,
+      path: ['name'],
+      replacement: new Uint8Array(),
+    };
+    await expect(patiently(() => member.node.store.redact(redaction, anyCall))).rejects.toThrow(
+      'cannot redact events yet',
+    );
   }
   await patiently(() => cluster.running[0]!.node.admin.upgrade({ checkOnly: false }, anyCall));
   expect(cluster.running.map(({ node }) => node.record!.featureLevel)).toEqual(Array(3).fill(FEATURE_LEVEL));

@@ -4,6 +4,7 @@ import type { CustomerHistory, SubscribeRequest } from '../../src/core/customer-
 import { customerHash } from '../../src/core/hash.js';
 import { LIMITS } from '../../src/core/limits.js';
 import { createModel, customer, defineAggregate, defineIndex, z } from '../../src/core/model/index.js';
+import { encodeKey } from '../../src/core/model/ordered-key.js';
 import { parsePath } from '../../src/core/model/path-text.js';
 import type { RedactRequest } from '../../src/core/redaction.js';
 import { NO_BYTES, utf8Bytes, utf8Text } from '../../src/lib/bytes.js';
@@ -134,6 +135,9 @@ describe('a redaction', () => {
     await start();
     await node.store.append(anAppend('ana', [noted(SECRET, 5), noted('b'), noted('c')], NOTES), anyCall);
     expect([await texts(), await keysIn('first-note')]).toEqual([[SECRET, 'b', 'c'], [SECRET]]);
+    const scope = node.local.ofCustomer('ana')!.scope();
+    const isStored = async () => (await scope.page(scope.keys.all('foldedState'), { limit: 1 })).length > 0;
+    await waitUntil(isStored, 'the state is stored');
     await note('b', { events: [noted('b', 2)] });
     await redact(3, 'cents', 100);
     await redact(0, 'text');
@@ -195,6 +199,39 @@ describe('a redaction', () => {
       ['[redacted]'],
       ['[redacted]', 'b'],
     ]);
+  });
+
+  it('refuses a truncation and index keys that were computed before it', async () => {
+    await open();
+    await note(SECRET);
+    await note('b');
+    const scope = node.local.ofCustomer('ana')!.scope();
+    const earlier = scope.appliedIndex;
+    await redact(0, 'text');
+    await keysIn('first-note');
+    const common = { space: '', customerId: 'ana', stampedAtMs: 0, actor: '' };
+    const state = utf8Bytes(JSON.stringify({ texts: [SECRET] }));
+    const truncation = await scope.propose({
+      ...{
+        ...common,
+        ...NOTES,
+        firstRevision: 1,
+        expectedFirstRevision: 0,
+        countedIndex: 0,
+        foldedAtIndex: earlier,
+      },
+      kind: 'cut',
+      nextAppendId: NO_BYTES,
+      before: { revision: 0, stateVersion: 1, recordedAtMs: 0, state },
+    });
+    const index = scope.checkpoints().keepers.find(({ id }) => id === 'index/first-note/1')!;
+    const customers = [{ customerId: 'ana', keys: [encodeKey(SECRET)], areAdded: false }];
+    const keys = await scope.propose({
+      ...{ ...common, cursor: index.cursor, derivedAtIndex: earlier, dropped: [] },
+      kind: 'set',
+      keepers: [{ ...index, customers, totals: [] }],
+    });
+    expect([truncation, keys]).toMatchObject([{ isApplied: false }, { isApplied: false }]);
   });
 
   it('is reported to subscribers who ask, from memory and from the store, and resends no event', async () => {
