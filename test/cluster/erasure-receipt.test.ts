@@ -38,9 +38,20 @@ describe('remove --receipt and redact on three nodes', () => {
     await must(first, 'backup', join(backups, 'before'));
     // This moves the rows from the write-ahead log into LevelDB's tables.
     await client.append('cid', registered('cid'));
+    await client.append('dan', { type: 'tagged', data: { tag: `${MARKER}dan` } });
+    await client.append('eve', registered(`${MARKER}eve`));
     await must(first, 'remove', 'cid', '--receipt', '--yes');
     await cluster.settled({ isQuiet: true });
     for (const text of [REMOVED, REDACTED]) expect(await placesWithText([third], text)).not.toEqual([]);
+    // Nothing else is being cleared, so a receipt that came too early would be noticed.
+    for (const [id, erase] of [
+      ['dan', () => client.redact('dan', 0, 'tag')],
+      ['eve', () => client.remove('eve')],
+    ] as const) {
+      await erase();
+      expect(await client.awaitErasure([id])).toMatchObject({ complete: true });
+      expect(await placesWithText(cluster.nodes, MARKER + id)).toEqual([]);
+    }
 
     await third.kill();
     await client.getMany(['ana', 'ben'], { deadlineMs: 30_000 });
