@@ -6,6 +6,10 @@ import type { Session } from '../tools/terminal/session.js';
 
 const KIND_AND_VALUE = /^([A-Za-z][\w-]*)=(.+)$/s;
 
+export function looksLikeIdentifier(word: string): boolean {
+  return /^[a-z][a-z0-9_-]*=[^=]/.test(word);
+}
+
 /** Reads words like `email=ana@example.com`. @throws INVALID_ARGUMENT */
 export function parseIdentifiers(words: readonly string[]): Identifiers {
   const identifiers = new Map<string, string>();
@@ -33,7 +37,7 @@ export async function findPerson(
   aggregate?: string,
 ): Promise<Person | undefined> {
   const options = { ...session.callOptions, aggregate };
-  const isIdentifier = /^[a-z][a-z0-9_-]*=./s.test(who);
+  const isIdentifier = looksLikeIdentifier(who);
   const person =
     (await client.person(who, options)) ??
     (isIdentifier ? await client.person(parseIdentifiers([who]), options) : undefined);

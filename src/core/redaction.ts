@@ -25,6 +25,7 @@ export const REDACTED = '"[redacted]"';
 /** The places that a redaction does not reach, as phrases for people. */
 export const NOT_REDACTED: readonly string[] = [
   'the same value in other events and values, and append ids that were computed from it',
+  'an identifier with the same value, until you release it',
   'the totals of projections',
   'states from before a truncation',
   'what consumers have stored',

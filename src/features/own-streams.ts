@@ -74,6 +74,36 @@ export class OwnStreams {
     }
   }
 
+  /** All events of any stream, with their data parsed. */
+  async *events(customerId: string, aggregateType: string, context: CallContext) {
+    const all = {
+      customerId,
+      aggregateType,
+      direction: 'forwards',
+      limit: Number.POSITIVE_INFINITY,
+    } as const;
+    for await (const { events } of this.calls.read(
+      { ...all, consistency: 'linearizable', sessionToken: '' },
+      context,
+    ))
+      for (const { type, revision, data } of events)
+        yield { type, revision, data: Object(JSON.parse(utf8Text(data))) };
+  }
+
+  /** Erases one text field of a stored event. */
+  async redact(
+    customerId: string,
+    { type }: Aggregate,
+    revision: number,
+    field: string,
+    context: CallContext,
+  ): Promise<void> {
+    await this.calls.redact(
+      { customerId, aggregateType: type, revision, path: [field], replacement: NO_BYTES },
+      context,
+    );
+  }
+
   /** Removes a stream, unless it has changed since that revision. */
   async remove(
     customerId: string,

@@ -1,10 +1,11 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
 import { IDENTITY_LIMITS } from '../../src/features/identity/limits.js';
+import { utf8Text } from '../../src/lib/bytes.js';
 import { UNDATED_AT_MS } from '../../src/lib/undated.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import { anyCall } from '../support/open-node.js';
 import { onDay, orderOnDay, peopleOf, type Who } from '../support/people.js';
-import { anAppend, anEvent, aRemove, aSubscription, aWrite } from '../support/store-requests.js';
+import { anAppend, anEvent, aRemove, aSubscription, aWrite, eventsOf } from '../support/store-requests.js';
 import { openNode } from './engine.js';
 
 let node: RingfoldNode;
@@ -67,6 +68,9 @@ describe('identify', () => {
   it.each([
     {},
     { userId: 'u1' },
+    { customerid: 'u1' },
+    { emial: email },
+    { anonymous_id: 'device' },
     { customer: 'u1' },
     { customerId: 'null' },
     { customerId: '$ringfold/digest-keys' },
@@ -177,6 +181,15 @@ describe('the guards', () => {
       { reason: 'too-many-identifiers' },
     ]);
   });
+});
+
+it('erases a released identifier from its customer', async () => {
+  await identify({ customerId: 'u1', email });
+  await change('release', { email });
+  const events = await eventsOf(node.store, 'u1', { aggregateType: '$identity' });
+  expect(events.map(({ data }) => utf8Text(data)).join()).not.toContain(email);
+  expect((await identify({ customerId: 'u1', email })).refusals).toEqual([]);
+  expect((await person({ email })).customers).toMatchObject([{ identifiers: [{ value: email }] }]);
 });
 
 describe('a plain removal', () => {

@@ -361,7 +361,7 @@ describe('orders', () => {
     await send([
       order('Completed', { ...EUR_30, products }),
       order('Refunded', { products }),
-      order('Refunded', { total: 5 }),
+      order('Refunded', { amount: 5 }),
     ]);
     expect(await spend()).toMatchObject({ EUR: { refundedMinor: 1000 } });
     await send([
@@ -397,9 +397,26 @@ describe('a removed person', () => {
     );
     expect([await types('ana'), await types('ana', 'customer')]).toEqual([[], []]);
     expect(await metrics.text()).toContain('ringfold_tracked_messages_total{result="suppressed"} 6');
-    await send([...history(), page({ userId: 'ana' }), order('Completed', { order_id: '2', total: 1 })]);
+    await send([
+      ...history(),
+      page({ userId: 'ana' }),
+      order('Completed', { order_id: '2', total: 1 }, { timestamp: iso() }),
+    ]);
     expect([await types('ana'), await types('ana', 'customer')]).toEqual([['page'], ['order-placed']]);
     expect((await person({ kind: 'email', value: 'ana@example.com' })).personId).toBe('');
+  });
+
+  it('stays removed for the retry of a message without a time', async () => {
+    const untimed = [
+      identify({ email: 'ana@example.com' }, { messageId: 'm1' }),
+      order('Completed', EUR_30, { messageId: 'm2' }),
+    ];
+    await send(untimed);
+    await removePerson('ana');
+    const removedAtMs = Date.now();
+    await waitUntil(() => Date.now() > removedAtMs);
+    await send(untimed);
+    expect((await person('ana')).customers).toEqual([]);
   });
 
   it('stays removed for a sender that the node remembers, as a plainly removed customer does not', async () => {

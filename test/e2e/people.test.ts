@@ -74,7 +74,13 @@ describe('the command line', () => {
       expect(exported).toContain(part);
     expect(exported).not.toContain('$ringfold/');
     expect((await ringfold('remove --person shop-7')).exitCode).toBe(EXIT.invalid);
+    expect(await ringfold(`remove email=${email} --yes --receipt`)).toMatchObject({
+      stdout: expect.not.stringContaining('cleared'),
+      stderr: expect.stringContaining('--person'),
+    });
+    await guarded.root.append('twin', { type: 'registered', data: { email } });
     const removed = await ringfold('remove --person shop-7 --yes');
+    expect(removed.stderr).toMatch(/NOT\s+removed:\s+twin\./);
     expect(removed.stderr).toContain(`email=${email}`);
     expect(removed.stdout).toBe(
       'removed 2 streams of ana, shop-7\nreleased 1 identifier; older data stays out from now on\n',

@@ -60,6 +60,7 @@ describe.runIf(hasTestDatabase())('the view `events`', () => {
       await client.append(customerId, noted(false), { aggregate: 'notes-2' });
     }
     await client.values.put('only-values', 'seat', 1);
+    await client.identify({ customerId: 'ada', email: 'ada@example.com' });
 
     const expected = [];
     for (const customerId of customers.toSorted()) {

@@ -1,6 +1,5 @@
 import { type Command, Option } from 'commander';
 import type { Client, CustomerHistory } from '../../client/types.js';
-import { RingfoldError } from '../../core/errors.js';
 import { isReserved } from '../../core/reserved.js';
 import { counted, printable } from '../../lib/printable.js';
 import { AtomicFile } from '../../tools/atomic-file.js';
@@ -32,7 +31,11 @@ export function addExportCommand(program: Command, parts: ProgramParts): void {
     )
     .option('--aggregate <type>', 'only this aggregate; may be repeated', collect)
     .addHelpText('after', EXAMPLES);
-  setAction<ExportCommandOptions>(command, parts, exportEvents);
+  setAction<ExportCommandOptions>(command, parts, (session, options) =>
+    exportEvents(session, options).catch((thrown) =>
+      thrown instanceof NoSuchPerson ? EXIT.notFound : Promise.reject(thrown),
+    ),
+  );
 }
 
 const EXAMPLES = `
@@ -47,6 +50,9 @@ versions of values.
 Removed customers stay removed: the file contains only a digest of their ids.
 An export has no consumer states, totals or accounts; a backup has them.
 To answer an access request, see docs/guides/privacy-requests.md.`;
+
+/** Ends an export without leaving a file. */
+class NoSuchPerson extends Error {}
 
 async function exportEvents(session: Session, options: ExportCommandOptions): Promise<ExitCode> {
   if (options.output === undefined) {
@@ -119,8 +125,7 @@ async function writeAll(
 async function* historiesOf(session: Session, client: Client, options: ExportCommandOptions) {
   const { customer, person: who } = options;
   const person = who === undefined ? undefined : await findPerson(session, client, who);
-  if (who !== undefined && person === undefined)
-    throw new RingfoldError('REVISION_NOT_REACHED', 'nothing was exported');
+  if (who !== undefined && person === undefined) throw new NoSuchPerson();
   for (const customerId of person?.customers.map((member) => member.customerId) ?? [customer])
     yield* client.histories({ ...session.callOptions, customerId });
 }

@@ -19,7 +19,7 @@ export function addRedactCommand(program: Command, parts: ProgramParts): void {
     .description('Replace one value of a stored event, for good.')
     .argument('<customerId>', "the customer's id")
     .argument('<revision>', "the event's revision", parseRevision)
-    .argument('<path>', 'the value, such as note, items[0].name or metadata.ip')
+    .argument('<path>', 'the value, such as text, items[0].name or metadata.ip')
     .option('--aggregate <type>', 'the aggregate of the stream', 'customer')
     .option('--with <json>', 'the replacement, as JSON, @file or - for stdin (default: "[redacted]")')
     .addHelpText('after', EXAMPLES);
@@ -28,7 +28,7 @@ export function addRedactCommand(program: Command, parts: ProgramParts): void {
 
 const EXAMPLES = `
 Examples:
-  $ ringfold redact alice 4 note
+  $ ringfold redact alice 4 text
   $ ringfold redact alice 0 email --with '"nobody@example.com"'
 
 You cannot undo this. The event must still pass its schema. The command waits

@@ -1,13 +1,14 @@
 import { once } from 'node:events';
 import { createInterface } from 'node:readline/promises';
 import { type Command, Option } from 'commander';
+import type { Person } from '../../client/people-types.js';
 import type { Client, RemoveResult } from '../../client/types.js';
 import { RingfoldError } from '../../core/errors.js';
 import { counted, printable } from '../../lib/printable.js';
 import { parseRevision } from '../../tools/input/arguments.js';
 import { EXIT, type ExitCode } from '../../tools/terminal/exit-codes.js';
 import type { Session } from '../../tools/terminal/session.js';
-import { findPerson } from '../find-person.js';
+import { findPerson, looksLikeIdentifier } from '../find-person.js';
 import { customersTable } from '../output/person-text.js';
 import { awaitReceipt, receiptText } from '../output/receipt.js';
 import type { ProgramParts } from '../program-parts.js';
@@ -71,12 +72,22 @@ async function remove(
   }
   const what = aggregate === undefined ? 'all events and values' : `the ${aggregate} stream`;
   if (!options.yes) await confirm(session, `${what} of customer ${printable(customerId)}`);
-  const { receipt, ...result } = await session.withClient(async (client) => ({
-    ...(await client.remove(customerId, { ...session.callOptions, aggregate, expectedRevision: expected })),
-    receipt: options.receipt
+  const { receipt, ...result } = await session.withClient(async (client) => {
+    const removed = await client.remove(customerId, {
+      ...session.callOptions,
+      aggregate,
+      expectedRevision: expected,
+    });
+    // A receipt for an id that nobody has would read like the erasure of the person that was meant.
+    if (removed.removedStreams + removed.removedValues === 0 && looksLikeIdentifier(customerId)) {
+      await session.notes.prose('To remove the person that has this identifier, add --person.');
+      return { ...removed, receipt: undefined };
+    }
+    const receipt = options.receipt
       ? await awaitReceipt(session, client, [customerId], 'the removal is done')
-      : undefined,
-  }));
+      : undefined;
+    return { ...removed, receipt };
+  });
   const text = resultText(customerId, result);
   if (session.settings.json)
     await session.out.line(
@@ -104,6 +115,7 @@ async function removePerson(
   const customers = counted(person.customers.length, 'customer');
   // The list names the person, so it stays out of the receipt on stdout.
   if (!session.settings.json || !options.yes) await session.notes.line(customersTable(session, person));
+  await warnOfNamesakes(session, client, person);
   if (!options.yes && person.conflicts.length === 0)
     await confirm(session, `${customers} with their identifiers`);
   const { otherIds, ...result } = await client.persons
@@ -119,6 +131,34 @@ async function removePerson(
     `released ${identifiers}; older data stays out from now on`,
   ];
   return (await reportPerson(session, client, options, { result, ids, lines })) ?? EXIT.ok;
+}
+
+/** A customer that was never identified is not linked, although its profile may have the person's address or number. */
+async function warnOfNamesakes(
+  { notes, callOptions }: Session,
+  client: Client,
+  person: Person,
+): Promise<void> {
+  const profile = Object(Object(person.state).profile);
+  const own = ['email', 'phone'].map((kind) => ({ kind, value: profile[kind] }));
+  const keys = [...person.customers.flatMap(({ identifiers }) => identifiers), ...own];
+  const ids = new Set<string>();
+  try {
+    for (const { kind, value } of keys.filter((key) => ['email', 'phone'].includes(key.kind) && key.value)) {
+      const byId = kind === 'email' && (await client.person(value, callOptions))?.id;
+      if (byId) ids.add(byId);
+      for (const { customerId } of await client.find(kind, value, callOptions).toArray()) ids.add(customerId);
+    }
+  } catch (thrown) {
+    const { message } = RingfoldError.from(thrown);
+    await notes.prose(
+      printable(`Other customers with the same address or number could not be looked for: ${message}`),
+    );
+  }
+  for (const { customerId } of person.customers) ids.delete(customerId);
+  if (ids.size === 0) return;
+  const others = `These customers have the same email address or phone number, and are NOT removed: ${[...ids].join(', ')}.`;
+  await notes.prose(printable(`${others} If they are the same person, remove them too.`));
 }
 
 /** Returns an exit code if the receipt is not complete. */

@@ -1,6 +1,7 @@
 import type { WriteRequest } from '../customer-store.js';
 import { RingfoldError } from '../errors.js';
 import type { Model } from '../model/model.js';
+import { isReserved } from '../reserved.js';
 import { ALL, covers, type ListedRight, RIGHT_FLAGS, type Rights } from './account.js';
 
 /** Values and the list of customers belong to no aggregate. The rights for this aggregate apply to them. */
@@ -38,7 +39,8 @@ export class Caller {
   }
 
   need(right: ListedRight, name: string): void {
-    if (!this.has(right, name)) throw this.lacks(`--${RIGHT_FLAGS[right]} ${name === ALL ? "'*'" : name}`);
+    if (!this.has(right, name))
+      throw this.lacks(`--${RIGHT_FLAGS[right]} ${name === ALL || isReserved(name) ? `'${name}'` : name}`);
   }
 
   /** An empty list needs at least one grant, because `narrow` would leave it asking for everything. */

@@ -67,7 +67,7 @@ export class Claims {
     }
   }
 
-  /** Frees an identifier. Returns the customer that had it. */
+  /** Frees an identifier, and erases it from its customer's events. Returns the customer that had it. */
   async release(identifier: Identifier, context: CallContext): Promise<string | undefined> {
     let holderId: string | undefined;
     for (const stored of await this.all(identifier, context)) {
@@ -76,6 +76,7 @@ export class Claims {
         (await this.holderOf(stored.state, context)) ??
         (await this.complete(identifier, stored.state, context));
       if (holder !== undefined) await this.releaseAt(holder.customerId, stored.state.claimId, context);
+      await this.redactValue(stored.state, context);
       await this.streams.remove(stored.hiddenId, claim, stored.revision, context);
       holderId ??= holder?.customerId;
     }
@@ -161,6 +162,13 @@ export class Claims {
       : { events: [added], expected: STREAM_EXISTS };
     await this.streams.append(customerId, identity, { ...change, appendId: uuidBytes(claimId)! }, context);
     return await this.holderOf(staked, context);
+  }
+
+  private async redactValue({ customerId, claimId }: Claim, context: CallContext): Promise<void> {
+    let addedAt: number | undefined;
+    for await (const { type, revision, data } of this.streams.events(customerId, identity.type, context))
+      if (type === 'identifier-added' && data.claimId === claimId) addedAt = revision;
+    if (addedAt !== undefined) await this.streams.redact(customerId, identity, addedAt, 'value', context);
   }
 
   private async releaseAt(customerId: string, claimId: string, context: CallContext): Promise<void> {

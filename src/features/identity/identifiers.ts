@@ -3,6 +3,7 @@ import { RingfoldError } from '../../core/errors.js';
 import { normalEmail, normalPhone, trimmed } from '../../core/model/normal-forms.js';
 import type { Identifier } from '../../core/people.js';
 import { shorten } from '../../lib/shorten.js';
+import { similarName } from '../../lib/similar-name.js';
 import { IDENTITY_LIMITS } from './limits.js';
 
 export const ANONYMOUS = 'anonymous';
@@ -11,6 +12,8 @@ export const CUSTOMER_ID = 'customer';
 
 /** Lower case only, so that `userId` or `customerID` is refused instead of becoming a kind. */
 const KIND = /^[a-z][a-z0-9_-]{0,31}$/;
+
+const KNOWN_KINDS = ['email', 'phone', ANONYMOUS, CUSTOMER_ID];
 
 /** What programs send when they have no id. */
 const JUNK = new Set([
@@ -45,12 +48,26 @@ export function normalized({ kind, value }: Identifier): Identifier {
       "a-z 0-9 _ - for a kind of your own. A customer's id is given as customerId";
     throw new RingfoldError('INVALID_ARGUMENT', message);
   }
+  const meant = KNOWN_KINDS.includes(kind) ? undefined : meantKind(kind);
+  if (meant !== undefined) {
+    const message = `the kind of identifier '${kind}' looks like a mistake: write ${meant}, or give your own kind another name`;
+    throw new RingfoldError('INVALID_ARGUMENT', message);
+  }
   // One character past the limit keeps an overlong value junk, and bounds what is stored for review.
   const text = value.slice(0, IDENTITY_LIMITS.identifierLengthMax + 1).toWellFormed();
   if (kind === CUSTOMER_ID || text.length > IDENTITY_LIMITS.identifierLengthMax) return { kind, value: text };
   if (kind === 'email') return { kind, value: normalEmail(text) };
   if (kind === 'phone') return { kind, value: normalPhone(text) || trimmed(text) };
   return { kind, value: trimmed(text).normalize('NFC') };
+}
+
+function meantKind(kind: string): string | undefined {
+  if (/^(?:customer|user)?[_-]?id$/.test(kind)) return 'customerId';
+  const word = kind.replace(/[_-]?(?:id|address|number)$/, '');
+  const letters = (text: string) => [...text].sort().join('');
+  const kinds = ['email', 'phone', ANONYMOUS];
+  // Two swapped letters are too many for `similarName` in so short a word.
+  return similarName(word, kinds) ?? kinds.find((one) => letters(one) === letters(word));
 }
 
 /** @param identifier in its normal form */

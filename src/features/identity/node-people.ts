@@ -277,7 +277,10 @@ function refusedLink(reason: JoinOutcome, { customerId }: Member): RingfoldError
 }
 
 function nobody({ customerId }: Member): RingfoldError {
-  return invalid(`there is no customer ${JSON.stringify(customerId)}: check the id`);
+  const advice = /[=@]/.test(customerId)
+    ? 'a link needs a customer id, which `ringfold person` shows'
+    : 'check the id';
+  return invalid(`there is no customer ${JSON.stringify(customerId)}: ${advice}`);
 }
 
 function noRevisions(): RingfoldError {

@@ -1,7 +1,6 @@
 import type { CallContext } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { Identifier, RemovePersonRequest, RemovePersonResult } from '../../core/people.js';
-import { NO_BYTES, utf8Text } from '../../lib/bytes.js';
 import { Semaphore } from '../../lib/semaphore.js';
 import { identity } from './aggregates.js';
 import { CUSTOMER_ID, isJunk, normalized } from './identifiers.js';
@@ -105,7 +104,7 @@ async function profileIdentifiers(parts: IdentityParts, customerId: string, cont
     if (identifier !== undefined && !isJunk(identifier)) found.set(`${kind} ${identifier.value}`, identifier);
   };
   add(customerId.startsWith('+') ? 'phone' : 'email', customerId);
-  for await (const { type, data } of eventsOf(parts, customerId, 'customer', context)) {
+  for await (const { type, data } of parts.streams.events(customerId, 'customer', context)) {
     if (!PROFILE_EVENTS.includes(type)) continue;
     add('email', data.email);
     add('phone', data.phone);
@@ -119,7 +118,7 @@ async function everLinkedTo(
   context: CallContext,
 ): Promise<string[]> {
   const ids: string[] = [];
-  for await (const { type, data } of eventsOf(parts, customerId, identity.type, context))
+  for await (const { type, data } of parts.streams.events(customerId, identity.type, context))
     if (type === 'linked') ids.push(data.customerId);
   return ids;
 }
@@ -132,34 +131,11 @@ async function redactMentions(
   context: CallContext,
 ) {
   const mentions = [];
-  for await (const event of eventsOf(parts, customerId, identity.type, context))
+  for await (const event of parts.streams.events(customerId, identity.type, context))
     if (ids.has(event.data.customerId)) mentions.push(event);
   for (const { revision, data } of mentions) {
     // The id goes last, because a repeat finds the event by it.
-    for (const field of data.evidence ? ['evidence', 'customerId'] : ['customerId']) {
-      const request = {
-        customerId,
-        aggregateType: identity.type,
-        revision,
-        path: [field],
-        replacement: NO_BYTES,
-      };
-      await parts.streams.calls.redact(request, context);
-    }
+    for (const field of data.evidence ? ['evidence', 'customerId'] : ['customerId'])
+      await parts.streams.redact(customerId, identity, revision, field, context);
   }
-}
-
-async function* eventsOf(
-  { streams }: IdentityParts,
-  customerId: string,
-  aggregateType: string,
-  context: CallContext,
-) {
-  const all = { customerId, aggregateType, direction: 'forwards', limit: Number.POSITIVE_INFINITY } as const;
-  for await (const { events } of streams.calls.read(
-    { ...all, consistency: 'linearizable', sessionToken: '' },
-    context,
-  ))
-    for (const { type, revision, data } of events)
-      yield { type, revision, data: Object(JSON.parse(utf8Text(data))) };
 }

@@ -11,8 +11,8 @@ const WITHOUT_ZONE = /[T ][\d:.]+$/;
 
 export interface MessageTime {
   readonly occurredAtMs: number;
-  /** The time by the sender's clock. */
-  readonly statedAtMs: number;
+  /** The time by the sender's clock. Undefined if the message has none. */
+  readonly statedAtMs: number | undefined;
 }
 
 /** The difference between this node's clock and the sender's. It is 0 if `sentAt` is missing or unreadable. */
@@ -34,7 +34,7 @@ export function timeOf(
   receivedAtMs: number,
 ): MessageTime {
   const stated = timestamp ?? originalTimestamp;
-  if (stated == null) return { occurredAtMs: receivedAtMs, statedAtMs: receivedAtMs };
+  if (stated == null) return { occurredAtMs: receivedAtMs, statedAtMs: undefined };
   const statedAtMs = statedTimeOf(stated);
   // With both fields, `timestamp` was set by hand or is already corrected.
   const correctedMs = timestamp != null && originalTimestamp != null ? statedAtMs : statedAtMs + skewMs;

@@ -52,7 +52,7 @@ export function amountsOf({ properties }: OrderMessage, orderCurrency = CURRENCY
   if (!Array.isArray(products) || !products.every(isFields))
     throw invalidMessage('properties.products must be a list of objects');
   const items = products.map((product) => itemOf(product, currency, decimals));
-  const field = ['total', 'revenue', 'value'].find((name) => properties[name] != null);
+  const field = ['total', 'revenue', 'value', 'amount'].find((name) => properties[name] != null);
   const minor = field === undefined ? sumOf(items) : shifted(properties[field], decimals, field);
   return {
     total: minor === undefined ? undefined : { amountMinor: Math.round(minor), currency },

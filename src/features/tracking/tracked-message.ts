@@ -28,16 +28,25 @@ export function fromServer(message: Message): TrackedMessage {
   const { type, name, data, previousId } = message;
   const identifiers = deviceOf(message.anonymousId);
   // A request that is sent again unchanged looks like one from a slow clock, and its corrected time is too late.
-  const earliestAtMs = Math.min(message.occurredAtMs, message.statedAtMs);
+  const earliestAtMs = Math.min(message.occurredAtMs, message.statedAtMs ?? message.occurredAtMs);
+  // Without a time, the retry of a removed person's old message looks like a new one.
+  const isUndated = message.statedAtMs === undefined;
   if (type === 'identify') {
     const traits = readTraits(data);
     const { email, phone } = traits.profile;
     if (email !== undefined) identifiers.push({ kind: 'email', value: email });
     if (phone !== undefined) identifiers.push({ kind: 'phone', value: phone });
-    return { message, identifiers, isPassive: false, earliestAtMs, traits };
+    return { message, identifiers, isPassive: isUndated, earliestAtMs, traits };
   }
   const order = type === 'track' ? readOrder(name, data) : undefined;
-  return { message, identifiers, isPassive: order?.action !== 'completed', earliestAtMs, order, previousId };
+  return {
+    message,
+    identifiers,
+    isPassive: isUndated || order?.action !== 'completed',
+    earliestAtMs,
+    order,
+    previousId,
+  };
 }
 
 /** Whether the message only adds an event to `activity`. */
