@@ -59,6 +59,7 @@ function anyMoment(text: string, zone: TimeZone | undefined): Date {
 
 function dateAt(ms: number): Date {
   const date = new Date(ms);
+  if (Number.isNaN(date.getTime())) throw new MomentError('it is too far from the present');
   if (date.getUTCFullYear() === 0) throw new MomentError('there was no year 0');
   return date;
 }

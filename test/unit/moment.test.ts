@@ -71,6 +71,7 @@ describe('parseMoment', () => {
     ['0001-01-01T00:00+01:00', 'there was no year 0'],
     ['+012023-02-29', 'there is no +012023-02-29'],
     ['+999999-01-01', 'there is no +999999-01-01'],
+    ['+275760-09-13T23:59Z', 'it is too far from the present'],
   ])('refuses %s and says why', (text, reason) => {
     expect(() => parseMoment(text)).toThrow(MomentError);
     expect(() => parseMoment(text)).toThrow(reason);
