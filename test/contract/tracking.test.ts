@@ -16,6 +16,7 @@ import { NODE_METRIC_DEFINITIONS } from '../../src/ports/node-metrics.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import { collect } from '../support/collect.js';
 import { anyCall } from '../support/open-node.js';
+import { anAppend, anEvent } from '../support/store-requests.js';
 import { waitUntil } from '../support/wait-until.js';
 import { type Database, newDatabase, openNode } from './engine.js';
 
@@ -294,6 +295,12 @@ describe('identities', () => {
     const alias = (previousId: string) => ({ type: 'alias', userId: 'ana', previousId });
     expect(await send([alias('old'), alias('device'), alias('ana')])).toEqual({});
     expect((await person('ana', 'activity')).state.types.page.events).toBe(2);
+  });
+
+  it('are not linked by an alias whose previousId is a placeholder, although a customer has that id', async () => {
+    await node.store.append(anAppend('guest', [anEvent('note-added', { text: 'the till' })]), anyCall);
+    expect(await send([{ type: 'alias', userId: 'ana', previousId: 'guest' }])).toEqual({});
+    expect((await person('ana')).customers).toHaveLength(1);
   });
 
   it("give a browser's key no way to change money or a profile, to claim an address or to join customers", async () => {

@@ -1,4 +1,5 @@
 import type { Identifier } from '../../core/people.js';
+import { CUSTOMER_ID, isJunk } from '../identity/identifiers.js';
 import type { Message } from './message.js';
 import { type OrderMessage, readOrder } from './order-message.js';
 import { readTraits, type Traits } from './traits.js';
@@ -25,7 +26,7 @@ export function fromBrowser(message: Message): TrackedMessage {
 
 /** @throws Rejection */
 export function fromServer(message: Message): TrackedMessage {
-  const { type, name, data, previousId } = message;
+  const { type, name, data } = message;
   const identifiers = deviceOf(message.anonymousId);
   // A request that is sent again unchanged looks like one from a slow clock, and its corrected time is too late.
   const earliestAtMs = Math.min(message.occurredAtMs, message.statedAtMs ?? message.occurredAtMs);
@@ -39,6 +40,9 @@ export function fromServer(message: Message): TrackedMessage {
     return { message, identifiers, isPassive: isUndated, earliestAtMs, traits };
   }
   const order = type === 'track' ? readOrder(name, data) : undefined;
+  // `link` has no guard against placeholders, so a customer named `guest` would join everybody.
+  const isNobody = isJunk({ kind: CUSTOMER_ID, value: message.previousId ?? '' });
+  const previousId = isNobody ? undefined : message.previousId;
   return {
     message,
     identifiers,
