@@ -68,6 +68,8 @@ export interface LinkRequest {
   readonly otherId: string;
   /** Why the two are one person, or are not. It may be empty. */
   readonly evidence: string;
+  /** For links that a message asks for: an earlier unlink refuses them. Only the node itself sets it. */
+  readonly yieldsToUnlink?: boolean;
 }
 
 export interface LinkResult {

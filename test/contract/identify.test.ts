@@ -1,10 +1,16 @@
 import { afterEach, beforeEach, describe, expect, it } from 'vitest';
+import { systemClock } from '../../src/adapters/system-clock.js';
+import { systemRandom } from '../../src/adapters/system-random.js';
+import { customerModel } from '../../src/core/model/index.js';
 import { IDENTITY_LIMITS } from '../../src/features/identity/limits.js';
+import { NodePeople } from '../../src/features/identity/node-people.js';
+import type { FeatureCalls } from '../../src/features/own-streams.js';
+import { withReservedAggregates } from '../../src/features/reserved-aggregates.js';
 import { utf8Text } from '../../src/lib/bytes.js';
 import { UNDATED_AT_MS } from '../../src/lib/undated.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import { anyCall } from '../support/open-node.js';
-import { onDay, orderOnDay, peopleOf, type Who } from '../support/people.js';
+import { anIdentify, onDay, orderOnDay, peopleOf, type Who } from '../support/people.js';
 import { anAppend, anEvent, aRemove, aSubscription, aWrite, eventsOf } from '../support/store-requests.js';
 import { openNode } from './engine.js';
 
@@ -136,6 +142,12 @@ describe('the guards', () => {
     expect((await identify({ customerId: 'u1', email })).linked).toEqual([email]);
   });
 
+  it('do not let a page view turn an imported guest into an account', async () => {
+    await append(email, orderOnDay(1, 'A', 100));
+    await identify({ customerId: email }, { isPassive: true });
+    expect((await person(email)).customers).toMatchObject([{ kind: 'guest' }]);
+  });
+
   it('do not link again what was unlinked', async () => {
     const guest = (await identify({ email })).customerId;
     await identify({ customerId: 'u1', email });
@@ -262,6 +274,35 @@ describe('the removal of a person', () => {
     });
     expect(await visit()).toBe('found');
     expect(await person('u1')).toMatchObject({ state: undefined, customers: [{}, { kind: 'anonymous' }] });
+  });
+
+  it('is not undone by a call that it overtakes', async () => {
+    let removal: Promise<unknown> | undefined;
+    const get: FeatureCalls['get'] = async (request, context) => {
+      // The call has read the rules, and found no suppression.
+      if (request.aggregateType === '$identity') removal ??= removePerson('u1');
+      await removal;
+      return await node.ownCalls.get(request, context);
+    };
+    const environment = {
+      calls: { ...node.ownCalls, get },
+      model: withReservedAggregates(customerModel),
+      clock: systemClock,
+      random: systemRandom,
+    };
+    const old = anIdentify({ customerId: 'u1', email, anonymous: 'device' }, { occurredAtMs: 5000 });
+    expect((await new NodePeople(environment, node.engine.catalog).identify(old, anyCall)).status).toBe(
+      'suppressed',
+    );
+    for (const who of ['u1', { email }, { anonymous: 'device' }] as Who[])
+      expect((await person(who)).ids).toEqual([]);
+  });
+
+  it("keeps its device out of a stranger's page views", async () => {
+    await removePerson('u1');
+    expect(
+      (await identify({ customerId: 'u2', anonymous: 'device' }, { ...later(), isPassive: true })).linked,
+    ).toEqual([]);
   });
 
   it('does not touch a relative with the same address', async () => {

@@ -384,6 +384,36 @@ describe('orders', () => {
   });
 });
 
+describe("a person's messages under several customers", () => {
+  const ofDevice = { userId: undefined, anonymousId: 'device' };
+  const alias = { type: 'alias', userId: 'ana', previousId: 'shop-7', messageId: 'alias-1' };
+
+  it('count equal refunds, also in the batch of their order', async () => {
+    const ofUser = { anonymousId: 'device' };
+    const refund = (fields: Fields) => order('Refunded', { total: 10 }, fields);
+    expect(await send([refund(ofUser), order('Completed', EUR_30, ofDevice)])).toEqual({});
+    await send([refund(ofDevice)]);
+    expect((await person('ana')).state.spend).toMatchObject({ EUR: { refundedMinor: 2000 } });
+  });
+
+  it('do not undo an unlink, or name a removed person, by an alias', async () => {
+    await send([page({ userId: 'shop-7' })]);
+    await send([alias]);
+    await node.people.unlink({ customerId: 'ana', otherId: 'shop-7', evidence: '' }, anyCall);
+    expect(await send([alias])).toEqual({ 0: 'link-refused' });
+    await removePerson('shop-7');
+    expect(await send([alias])).toEqual({ 0: 'link-refused' });
+    expect((await person('ana')).customers).toHaveLength(1);
+  });
+
+  it('keep an order whose page title ends in half an emoji', async () => {
+    await send([order('Completed', EUR_30, { context: { title: 'Tea \\ud83c \ud83c' } })]);
+    expect(await events('ana', 'customer')).toMatchObject([
+      { metadata: { context: { title: 'Tea \\ud83c \ufffd' } } },
+    ]);
+  });
+});
+
 describe('a removed person', () => {
   const history = () => [
     page({ anonymousId: 'device', timestamp: iso(HOUR_MS) }),

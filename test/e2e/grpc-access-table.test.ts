@@ -32,6 +32,7 @@ const EVERYBODY = Object.keys(ACCOUNTS) as Name[];
 const UNMASKED: Name[] = ['reader', 'auditor', 'worker'];
 const READERS: Name[] = [...UNMASKED, 'masked'];
 const TAGGED = { type: 'tagged', data: { tag: 'vip' } };
+const EMAIL = { email: 'ana@example.com' };
 const HISTORY = {
   customerId: 'bo',
   customerHash: customerHash('', 'bo'),
@@ -102,6 +103,35 @@ const DATA: Record<string, Row<Client>> = {
     'POST /v1/customers/{id}/events/{revision}/redact?aggregate=activity {"path":"url"}',
   ],
   awaitErasure: [['eraser', 'other'], (client) => client.awaitErasure(['ana'], { waitMs: 0 })],
+  identify: [
+    ['writer'],
+    (client) => client.identify({ customerId: 'ana' }),
+    'POST /v1/persons {"customerId":"ana"}',
+  ],
+  link: [['writer'], (client) => client.link('ana', 'x'), 'PUT /v1/customers/{id}/links/{otherId}'],
+  unlink: [['writer'], (client) => client.unlink('ana', 'x'), 'DELETE /v1/customers/{id}/links/{otherId}'],
+  person: [READERS, (client) => client.person('ana'), 'GET /v1/persons/{id}'],
+  'person by an identifier': [UNMASKED, (client) => client.person(EMAIL), 'GET /v1/persons/{id}?by=email'],
+  "a person's events": [
+    READERS,
+    (client) => collect(client.persons.read('ana')),
+    'GET /v1/persons/{id}/events',
+  ],
+  'explain a person': [
+    READERS,
+    (client) => client.persons.explain('ana', 'tags'),
+    'GET /v1/persons/{id}/why?path=tags',
+  ],
+  'remove a person': [['eraser'], (client) => client.persons.remove({ id: '$ringfold/x', customers: [] })],
+  'read and remove a person': [[], undefined, 'DELETE /v1/persons/{id}?version=0'],
+  review: [UNMASKED, (client) => collect(client.identifiers.review()), 'GET /v1/refusals'],
+  release: [[], (client) => client.identifiers.release(EMAIL), 'DELETE /v1/identifiers/{kind}/{value}'],
+  block: [[], (client) => client.identifiers.block(EMAIL), 'PUT /v1/blocked-identifiers/{kind}/{value}'],
+  unblock: [
+    [],
+    (client) => client.identifiers.unblock(EMAIL),
+    'DELETE /v1/blocked-identifiers/{kind}/{value}',
+  ],
   list: [[...READERS, 'ops'], (client) => client.list().toArray(), 'GET /v1/customers'],
   find: [
     [...UNMASKED, 'granted'],
@@ -177,6 +207,9 @@ const CONTROL: Record<keyof typeof CONTROL_CALLS, Row<AdminClient>> = {
 
 const PARAMETERS: Record<string, string> = {
   id: 'ana',
+  otherId: 'x',
+  kind: 'email',
+  value: 'x',
   name: 'mail',
   partition: '9',
   revision: '0',

@@ -2,6 +2,7 @@
 import type { FoldedEvent } from '../../core/model/aggregate.js';
 import type { Money } from '../../core/model/customer-events.js';
 import { isSameOrder, orderKey } from '../../core/same-order.js';
+import { TRACKING_SOURCE } from '../../core/write-keys.js';
 import { groupBy } from '../../lib/group-by.js';
 
 /** The events of each group add up to one fact about an order. */
@@ -103,12 +104,17 @@ function outrankedReports(ofOrder: readonly FoldedEvent[]): FoldedEvent[] {
   });
 }
 
+/** Tracking stores each message once in a person, so two tracked refunds are two refunds, whichever customers have them. */
+function reporterOf({ customerId, type, metadata }: FoldedEvent): string {
+  return metadata.source === TRACKING_SOURCE && type === 'payment-refunded' ? '' : customerId;
+}
+
 /** Equal events count as often as the customer with the most of them has them. */
 function repeats(events: readonly FoldedEvent[], needsSameTime: boolean): FoldedEvent[] {
   const keyOf = (event: FoldedEvent) =>
     `${event.type} ${moneyText(event)} ${needsSameTime ? event.occurredAtMs : ''}`;
   return [...groupBy(events, keyOf).values()].flatMap((equal) => {
-    const reports = [...groupBy(equal, ({ customerId }) => customerId).values()];
+    const reports = [...groupBy(equal, reporterOf).values()];
     return reports
       .sort((one, other) => other.length - one.length)
       .slice(1)

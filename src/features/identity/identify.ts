@@ -31,6 +31,9 @@ export class Identification {
   private readonly context: CallContext;
   private readonly refusals: Refusal[] = [];
   private readonly linked: string[] = [];
+  /** The customers whose identities this call has begun. */
+  private readonly begunIds: string[] = [];
+  private usable: readonly Usable[] = [];
   private hasKeys = true;
 
   constructor(parts: IdentityParts, request: IdentifyRequest, context: CallContext) {
@@ -39,12 +42,35 @@ export class Identification {
     this.context = context;
   }
 
+  /** A removal may overtake the call. Its suppression comes first, so the call checks for one after it has created something. */
   async run(): Promise<IdentifyResult> {
+    const attempt = this.attempt();
+    await attempt.catch(() => undefined);
+    if (this.begunIds.length === 0 || !(await this.wasOvertaken())) return await attempt;
+    for (const customerId of this.begunIds) await this.takeBack(customerId);
+    return await new Identification(this.parts, this.request, this.context).run();
+  }
+
+  private async wasOvertaken(): Promise<boolean> {
+    const rules = await Promise.all(this.usable.map((one) => this.parts.claims.ruleOf(one, this.context)));
+    return rules.some(({ removedAtMs }, at) => removedAtMs > this.usable[at]!.removedAtMs);
+  }
+
+  private async takeBack(customerId: string): Promise<void> {
+    const { members, claims, streams } = this.parts;
+    const member = await members.read(customerId, this.context);
+    if (member.revision === undefined) return;
+    await claims.erase(member, this.context);
+    await streams.remove(customerId, identity, member.revision, this.context);
+  }
+
+  private async attempt(): Promise<IdentifyResult> {
     const { parts, request, context } = this;
     const given = givenIdentifiers(request);
     if (request.isDryRun) this.hasKeys = await parts.hiddenIds.load(context);
     else await parts.hiddenIds.loadOrCreate(context);
     let usable = await this.screen(given);
+    this.usable = usable;
     let found = await this.find(usable[0]!);
     // A caller may pass the id that it got for a visitor, together with what the visitor has revealed since.
     const visitor = usable[0]!.kind === CUSTOMER_ID && found?.kind === 'anonymous' ? found : undefined;
@@ -105,7 +131,10 @@ export class Identification {
   private async establish(naming: Usable, found: Member | undefined, removedAtMs: number, isNew: boolean) {
     if (found === undefined) return await this.holderOrNew({ ...naming, removedAtMs });
     if (found.isIdentified && found.removedAtMs === removedAtMs) return { subject: found, isCreated: false };
-    const kind = this.request.isGuest ? 'guest' : 'account';
+    const { isGuest, isPassive } = this.request;
+    // Anybody can send a page view, so that must not turn an imported guest into an account.
+    const kind = isGuest ? 'guest' : isPassive && !isNew ? found.kind : 'account';
+    if (found.revision === undefined) this.begunIds.push(found.customerId);
     const subject = await this.parts.members.begin(
       found,
       { kind, removedAtMs, isIdentified: true, sinceMs: isNew ? this.parts.clock.nowMs() : undefined },
@@ -126,6 +155,7 @@ export class Identification {
       isIdentified: true,
     } as const;
     const subject = await claims.take({ kind, value }, { customerId, beginning }, this.context);
+    if (subject.customerId === customerId) this.begunIds.push(customerId);
     return { subject, isCreated: subject.customerId === customerId };
   }
 
@@ -134,12 +164,13 @@ export class Identification {
     const { claims } = this.parts;
     const { kind, value, removedAtMs } = identifier;
     if (!this.isAfter(removedAtMs)) return;
+    const staysFree = removedAtMs > subject.removedAtMs && this.request.isPassive;
     // A device always has a customer of its own, so that unlinking it takes its events along.
-    if (kind === ANONYMOUS)
+    if (kind === ANONYMOUS && !staysFree)
       return await this.join(subject, (await this.holderOrNew(identifier)).subject, identifier);
     let holder = await claims.holder(identifier, this.context);
     if (holder === undefined) {
-      if (removedAtMs > subject.removedAtMs && this.request.isPassive) return;
+      if (staysFree) return;
       if (subject.identifiers.length >= IDENTITY_LIMITS.identifiersMax)
         return this.refuse(identifier, 'too-many-identifiers');
       holder = await claims.take({ kind, value }, { customerId: subject.customerId }, this.context);

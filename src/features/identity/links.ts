@@ -15,7 +15,10 @@ const BACKOFF_MS_MAX = 128;
 export type JoinOutcome = 'linked' | 'unchanged' | RefusalReason;
 
 /** Why a link is made: by a kind of identifier, or with an empty `by` on a caller's word. */
-type Grounds = Pick<LinkHalf, 'by' | 'evidence'>;
+interface Grounds extends Pick<LinkHalf, 'by' | 'evidence'> {
+  /** An earlier unlink refuses it. That always holds for a link by an identifier. */
+  readonly yieldsToUnlink?: boolean | undefined;
+}
 
 /**
  * Makes and cuts links. A link exists while both customers have its half, so its second write makes it, either
@@ -111,7 +114,8 @@ export class Links {
         return verdict;
       }
       const record = {
-        ...grounds,
+        by: grounds.by,
+        evidence: grounds.evidence,
         atMs: this.clock.nowMs(),
         actor: isActor(context.principal) ? context.principal : '',
       };
@@ -195,13 +199,13 @@ function withoutHalf([first, ...others]: readonly Member[], otherId: string): Me
 function verdictOf(
   one: readonly Member[],
   other: readonly Member[],
-  { by }: Grounds,
+  { by, yieldsToUnlink }: Grounds,
 ): JoinOutcome | undefined {
   const isDevice = !isKnown(other[0]!);
   const isOnePerson = other.some(({ customerId }) => customerId === one[0]!.customerId);
   if (isOnePerson) return by === '' && !isDevice ? undefined : 'unchanged';
   if (isDevice && other.length > 1) return 'shared-device';
-  if (by !== '' && areKeptApart(one, other)) return 'unlinked';
+  if ((by !== '' || yieldsToUnlink) && areKeptApart(one, other)) return 'unlinked';
   if (by !== '' && haveRivalAccounts(one, other)) return 'shared-identifier';
   return passedLimit(one, other);
 }

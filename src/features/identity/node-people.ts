@@ -79,7 +79,7 @@ export class NodePeople implements People {
     const outcome = await links.join(
       first.customerId,
       second.customerId,
-      { by: '', evidence: request.evidence },
+      { by: '', evidence: request.evidence, yieldsToUnlink: request.yieldsToUnlink },
       context,
     );
     if (outcome !== 'linked' && outcome !== 'unchanged') throw refusedLink(outcome, second);
@@ -266,6 +266,8 @@ async function* nothing(): AsyncIterable<never> {}
 
 function refusedLink(reason: JoinOutcome, { customerId }: Member): RingfoldError {
   const { knownCustomersMax, anonymousCustomersMax } = IDENTITY_LIMITS;
+  if (reason === 'unlinked')
+    return invalid('somebody has unlinked these customers: only `link` joins them again');
   if (reason === 'shared-device') {
     const message = `the anonymous customer ${JSON.stringify(customerId)} is linked to another person, and can have one link only: unlink it first`;
     return new RingfoldError('INVALID_ARGUMENT', message, { details: { reason } });

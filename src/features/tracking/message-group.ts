@@ -107,10 +107,16 @@ export class MessageGroup {
       );
     }
     const identified = items.filter(({ customerId }) => customerId !== '');
-    await this.#forEach(
-      groupBy(identified, ({ customerId }) => customerId),
-      (own) => this.#write(own),
-    );
+    // A refund or a cancellation needs its order, which may go to another customer of the person.
+    for (const isFollowUp of [false, true]) {
+      const some = identified.filter(
+        ({ tracked: { order } }) => (order !== undefined && order.action !== 'completed') === isFollowUp,
+      );
+      await this.#forEach(
+        groupBy(some, ({ customerId }) => customerId),
+        (own) => this.#write(own),
+      );
+    }
   }
 
   async #forEach(groups: Map<string, Item[]>, work: (items: Item[]) => Promise<void>): Promise<void> {

@@ -130,9 +130,21 @@ export class MessageWriter {
     if (previousId === userId) return;
     const { people } = this.#parts;
     try {
+      const probe = {
+        customerId: previousId,
+        identifiers: [],
+        occurredAtMs,
+        isPassive: true,
+        isDryRun: true,
+      };
+      if ((await people.identify(probe, this.#context)).status === 'suppressed')
+        throw new Rejection('link-refused', 'previousId belongs to a person that was removed');
       const { personId } = await people.person({ who: previousId, aggregateType: CUSTOMER }, this.#context);
       if (personId !== '') {
-        await people.link({ customerId, otherId: previousId, evidence: 'a tracked alias' }, this.#context);
+        await people.link(
+          { customerId, otherId: previousId, evidence: 'a tracked alias', yieldsToUnlink: true },
+          this.#context,
+        );
         return;
       }
       const identifiers = [{ kind: 'anonymous', value: previousId }];
@@ -167,9 +179,7 @@ export class MessageWriter {
     return {
       type,
       data: utf8Bytes(JSON.stringify(data)),
-      metadata: utf8Bytes(
-        JSON.stringify({ source: TRACKING_SOURCE, browser, messageId, context, ...metadata }),
-      ),
+      metadata: metadataBytes({ source: TRACKING_SOURCE, browser, messageId, context, ...metadata }),
       occurredAtMs,
     };
   }
@@ -184,6 +194,17 @@ export class MessageWriter {
     uuid[8] = (uuid[8]! & 0x3f) | 0x80;
     return uuid;
   }
+}
+
+/** `JSON.stringify` escapes a surrogate only if it is half a pair. */
+const ESCAPE = /\\(?:\\|ud[89a-f][0-9a-f]{2})/g;
+
+/** Libraries truncate a page's title, also in the middle of an emoji. The store would refuse the whole event for that. */
+function metadataBytes(value: unknown): Uint8Array {
+  const text = JSON.stringify(value);
+  return utf8Bytes(
+    text.includes('\\ud') ? text.replace(ESCAPE, (found) => (found.length > 2 ? '\ufffd' : found)) : text,
+  );
 }
 
 /** Returns any other failure unchanged. */

@@ -1,5 +1,6 @@
 import { createHash } from 'node:crypto';
 import { z } from 'zod';
+import { ALL } from '../../core/access/account.js';
 import type { RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import { parsePath } from '../../core/model/path-text.js';
@@ -136,6 +137,7 @@ function removePerson({ calls }: HttpEnvironment): Operation {
       ...RECEIPT,
     },
     answer: schemas.RemovedPerson,
+    checkRights: (caller) => caller.need('remove', ALL),
     async run({ id, version, receipt }, { context }) {
       checkCustomerId(id);
       const person = found(await calls.getPerson({ who: id, aggregateType: 'customer' }, context));
