@@ -1,11 +1,13 @@
 import type { WriteRequest } from '../customer-store.js';
 import { RingfoldError } from '../errors.js';
 import type { Model } from '../model/model.js';
-import { isReserved } from '../reserved.js';
 import { ALL, covers, type ListedRight, RIGHT_FLAGS, type Rights } from './account.js';
 
 /** Values and the list of customers belong to no aggregate. The rights for this aggregate apply to them. */
 export const CUSTOMER = 'customer';
+
+/** A shell would expand `*`, and the `$` of a reserved aggregate. */
+const NEEDS_QUOTES = /^[*$]/;
 
 export type ViewKind = 'indexes' | 'projections';
 
@@ -40,7 +42,7 @@ export class Caller {
 
   need(right: ListedRight, name: string): void {
     if (!this.has(right, name))
-      throw this.lacks(`--${RIGHT_FLAGS[right]} ${name === ALL || isReserved(name) ? `'${name}'` : name}`);
+      throw this.lacks(`--${RIGHT_FLAGS[right]} ${NEEDS_QUOTES.test(name) ? `'${name}'` : name}`);
   }
 
   /** An empty list needs at least one grant, because `narrow` would leave it asking for everything. */
