@@ -289,7 +289,12 @@ function garbage(prng: Prng): Uint8Array {
 describe('a node', () => {
   it('has a sample of every metric that docs/reference/metrics.md names, from the start', async () => {
     const intake = [filter({ name: 'all', of: customer, keep: () => true })];
-    await using node = await startRealNode({ intake, ephemeral: false, dataDir: await temporaryDirectory() });
+    await using node = await startRealNode({
+      intake,
+      trackingListen: '127.0.0.1:0',
+      ephemeral: false,
+      dataDir: await temporaryDirectory(),
+    });
     // The age of a backup is absent before the first one.
     const backup = ['backup', join(await temporaryDirectory(), 'backup')];
     expect((await runAt(node, backup, { adminAt: () => connectAdmin(node.controlAddress) })).exitCode).toBe(
