@@ -287,6 +287,18 @@ describe('a projection', () => {
     expect(await read()).toEqual([sumTo(150) - sumTo(50)]);
   });
 
+  it('that lags for a moment does not put a truncation off for an hour', async () => {
+    await node.close();
+    await open(meter(), [total(1)]);
+    await measure('ada', 150);
+    await retain();
+    expect(await revisions('ada')).toHaveLength(150);
+    await read();
+    nowMs += 10_000;
+    for (const partition of node.partitions) await jobs.retain(partition);
+    expect(await revisions('ada')).toHaveLength(100);
+  });
+
   it.each([
     ['', false],
     [' after a split', true],

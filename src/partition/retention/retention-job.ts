@@ -53,6 +53,8 @@ const TRUNCATIONS_WAITING_MAX = 1000;
  * @limit model Time between truncation rounds for `retain`. A stream that grows too long waits for the next round.
  */
 const TRUNCATION_INTERVAL_MS = 3_600_000;
+/** Time until the next round if every stream had to wait for a view or a consumer. */
+const RETRY_INTERVAL_MS = 10_000;
 const STEP_INTERVAL_MS = 500;
 /** Streams checked in one step. */
 const CHECKS_PER_STEP = 32;
@@ -207,8 +209,9 @@ export class RetentionJob implements Job {
     const { model, truncationIntervalMs = TRUNCATION_INTERVAL_MS } = this.environment;
     const head = await withRows(scope, () => scope.head(address, aggregateType));
     if (head === undefined || !(await this.hasTooMuch(scope, address, head, nowMs))) return true;
-    // A round that finds nothing to truncate must not delay the next one.
-    this.nextRoundAtMs = scope.clock.monotonicMs() + truncationIntervalMs;
+    // Only a round that truncates delays the next one by the whole interval. A view may lag for just a moment.
+    const retryAtMs = scope.clock.monotonicMs() + Math.min(truncationIntervalMs, RETRY_INTERVAL_MS);
+    this.nextRoundAtMs = Math.max(this.nextRoundAtMs, retryAtMs);
     const first = await this.firstToStay(scope, address, head, nowMs);
     if (first === undefined || first.firstRevision <= head.firstRevision) return true;
     const { firstRevision } = first;
@@ -217,6 +220,7 @@ export class RetentionJob implements Job {
     if (await withRows(scope, () => this.isAwaited(scope, address, aggregateType, firstRevision)))
       return false;
 
+    this.nextRoundAtMs = scope.clock.monotonicMs() + truncationIntervalMs;
     const foldedAtIndex = scope.appliedIndex;
     const found = await scope.read(() =>
       this.lookups.find(address, model.aggregate(aggregateType), {
