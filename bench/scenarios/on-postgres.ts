@@ -18,7 +18,8 @@ import { withCluster } from '../ringfold-cluster.js';
 import { countEvents, patiently, startRingfold } from '../ringfold-nodes.js';
 import type { Findings, Run, Scenario } from '../scenario.js';
 
-const PARTITIONS: Record<Scale['name'], number> = { full: 64, small: 4 };
+/** With only four, two of three nodes may own them all, and the third would never serve a share. */
+const PARTITIONS: Record<Scale['name'], number> = { full: 64, small: 16 };
 const CALLERS = [1, 256];
 const TINY_CACHES = ['fold', 'customer', 'store'].flatMap((cache) => [`--${cache}-cache-bytes`, '1MiB']);
 
