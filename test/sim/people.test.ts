@@ -9,7 +9,7 @@ it('persons agree with a naive oracle under all faults', async () => {
   const seedCount = times(6, 300);
   let [steps, failures] = [0, 0];
   for (let seed = 1; seed <= seedCount; seed++) {
-    const result = await simulate(seed, { subject: ringfoldSubject(), adjust: people });
+    const result = await simulate(seed, { subject: ringfoldSubject(), adjust: people, operationsMin: 600 });
     expect(result.failure && failureText(result)).toBeUndefined();
     steps += result.people.steps;
     failures += result.people.failures;
