@@ -31,7 +31,7 @@ import type { CustomerWrites } from '../write/customer-writes.js';
 import { checkedReplacement } from './check-replacement.js';
 import { redactedKeys } from './redacted-keys.js';
 
-/** The customer's new writes wait, so only those that were under way can overtake an attempt. */
+/** The customer's new writes wait, so only writes in flight can overtake an attempt. */
 const ATTEMPTS_MAX = 4;
 const APPEND_IDS_PER_PAGE = 1000;
 

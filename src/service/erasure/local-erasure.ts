@@ -17,7 +17,7 @@ export class LocalErasure {
     this.partitions = partitions;
   }
 
-  /** Returns how far the customers' partitions are committed. It leaves out those that this node does not lead. */
+  /** Returns how far the customers' partitions are committed. It covers only partitions that this node leads. */
   async marks({ customerHashes }: ErasureQuestion): Promise<ErasureAnswer> {
     const owned = this.partitions.owned().filter(({ range }) => hasAny(range, customerHashes));
     const marks = await Promise.allSettled(
@@ -29,7 +29,7 @@ export class LocalErasure {
     return { copies: marks.flatMap((mark) => (mark.status === 'fulfilled' ? mark.value : [])), obstacle: '' };
   }
 
-  /** Checks this node's copies, and hurries the erasure of those that are not clear. */
+  /** Checks this node's copies, and hurries any erasure that is still pending. */
   async check({ customerHashes, marks, isOfAll = false }: ErasureQuestion): Promise<ErasureAnswer> {
     const { map } = this.partitions;
     if (map.isEmpty) return { copies: [], obstacle: 'it is still joining the cluster' };

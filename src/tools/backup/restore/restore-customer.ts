@@ -15,7 +15,7 @@ import { HistoryWriter, noTotals, type RestoredTotals } from './history-writer.j
 import type { RestoreTarget } from './restore-target.js';
 
 export interface RestoreCustomerOptions {
-  /** Those that came after the backup. Unlike a removal, a redaction is never undone. */
+  /** The redactions since the backup. Unlike a removal, a redaction is never undone. */
   redactions?: readonly Redaction[];
   client: RestoreTarget;
   chain: readonly Backup[];
