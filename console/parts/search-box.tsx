@@ -18,7 +18,10 @@ export function SearchBox({ route }: { route: Route }) {
     event.preventDefault();
     const { hash } = location;
     if (text.trim() === '') return;
-    const result = await ask<SearchResult>(withQuery('search', { q: text.trim() })).catch(() => undefined);
+    let result: SearchResult | undefined;
+    // The node waits for an index for a while before it answers, so this loop needs no pause.
+    do result = await ask<SearchResult>(withQuery('search', { q: text.trim() })).catch(() => undefined);
+    while (result?.customers.length === 0 && result.building.length > 0 && location.hash === hash);
     if (result?.customers[0] === undefined || location.hash !== hash) return;
     input.current?.blur();
     navigate(customerLink(result.customers[0]));
@@ -29,7 +32,7 @@ export function SearchBox({ route }: { route: Route }) {
         ref={input}
         type="search"
         aria-label="Search customers"
-        placeholder="Email, order number, phone or id"
+        placeholder="Name, email, phone, order or id"
         autocomplete="off"
         autocapitalize="off"
         spellcheck={false}

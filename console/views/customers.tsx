@@ -1,3 +1,4 @@
+import { useEffect } from 'preact/hooks';
 import type { CustomerPage, FoundCustomer, SearchResult } from '../api.js';
 import { literal, printingEach } from '../export-text.js';
 import { counted, hueOf, printable, profileText, rawText, sentence, timeText } from '../format.js';
@@ -33,7 +34,11 @@ function Results({ text }: { text: string }) {
   const { model } = useSession();
   const path = withQuery('search', { q: text, states: true });
   const result = useResource<SearchResult>(path);
-  const { customers, hasMore, failures = [] } = result.value ?? {};
+  const { customers, hasMore, failures = [], building = [] } = result.value ?? {};
+  const isWaiting = building.length > 0;
+  useEffect(() => {
+    if (isWaiting && result.isCurrent) result.reload();
+  }, [result.value]);
   const indexes = [...new Set(customers?.flatMap(({ index }) => index ?? []))];
   const aggregate = customers?.[0]?.aggregate;
   const byId = {
@@ -59,10 +64,16 @@ function Results({ text }: { text: string }) {
         />
       </Heading>
       <Progress of={result} />
-      {failures.length > 0 && (
+      {isWaiting && (
+        <p class="notice warning" role="status">
+          Preparing the search by {building.join(', ')}. This happens once. Results appear here when it is
+          done.
+        </p>
+      )}
+      {!isWaiting && failures.length > 0 && (
         <p class="notice warning">Some customers may be missing. {sentence(failures[0]!)}</p>
       )}
-      {customers?.length === 0 && (
+      {customers?.length === 0 && !isWaiting && (
         <Empty title="No customer matches">
           <p>
             Type a whole id, or the beginning of a key: {model.indexes.map(({ name }) => name).join(', ')}.

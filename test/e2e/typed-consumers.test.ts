@@ -79,7 +79,14 @@ it('the built-in indexes find states of the built-in customer', async () => {
   if (found?.status !== 'found') return expect.fail('Ada was not found');
   expectTypeOf(found.state).toEqualTypeOf<CustomerState>();
   expect(found.state.tags).toEqual(['vip']);
-  const typed: Record<BuiltInIndexName, 1> = { email: 1, phone: 1, tag: 1, order: 1, 'last-order': 1 };
+  const typed: Record<BuiltInIndexName, 1> = {
+    email: 1,
+    phone: 1,
+    tag: 1,
+    order: 1,
+    'last-order': 1,
+    name: 1,
+  };
   expect(new Set(builtInModel.indexes.map(({ name }) => name))).toEqual(new Set(Object.keys(typed)));
 });
 

@@ -5,6 +5,7 @@ import { LIMITS } from '../limits.js';
 import { customer } from './customer.js';
 import { defineBuiltInIndex } from './define-index.js';
 import type { Index, Key, KeySelection } from './derived.js';
+import { nameKeys, selectNames, writtenName } from './name-keys.js';
 import { foldedTag, normalEmail, normalOrderId, normalPhone, trimmed, trimmedStart } from './normal-forms.js';
 import { selectKeys } from './ordered-key.js';
 
@@ -46,6 +47,17 @@ const lastOrderIndex = defineBuiltInIndex({
   events: ['order-placed'],
 });
 
+/** A model's own index of this name replaces it, so the search compares with this object. */
+export const nameIndex: Index = {
+  ...defineBuiltInIndex({
+    ...{ name: 'name', version: 1, of: customer },
+    keys: (state) => nameKeys(state.profile.name),
+    events: ['registered', 'name-changed'],
+  }),
+  select: selectNames,
+  shownKey: writtenName,
+};
+
 /** Earlier versions, which nodes of an earlier release still maintain and query. Their keys must not change. */
 const earlierIndexes: Index[] = [
   emailIndex(1, (text) => text.toLowerCase()),
@@ -61,6 +73,7 @@ export const customerIndexes: readonly Index[] = [
   { ...tagIndex(2, tagKeys), select: selectTags, shownKey: tagOf },
   orderIndex(2, normalOrderId),
   { ...lastOrderIndex, select: selectTimes },
+  nameIndex,
   ...earlierIndexes,
 ];
 

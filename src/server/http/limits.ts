@@ -18,6 +18,8 @@ export const HTTP_LIMITS = {
   pageBytesMax: 1024 * 1024,
   /** @limit http Customers in a search result. The answer has `"hasMore": true`. */
   searchMatchesMax: 20,
+  /** @limit http Names that a search for several words compares. The answer has `"hasMore": true`. */
+  searchedNamesMax: 20_000,
   /** @limit http Length of an `Idempotency-Key`. Status 400. */
   idempotencyKeyLengthMax: 255,
 };

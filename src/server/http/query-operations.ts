@@ -67,7 +67,11 @@ function searchCustomers(environment: HttpEnvironment): Operation {
     summary: 'Search the ids and all indexes at once',
     rights: '`--read` or `--index`. The search covers only what the account may read',
     parameters: {
-      q: z.string().min(1).max(LIMITS.keyBytesMax).describe('An id, a key, or the beginning of a key.'),
+      q: z
+        .string()
+        .min(1)
+        .max(LIMITS.keyBytesMax)
+        .describe('An id, a key, the beginning of a key, or words of a name.'),
       states,
     },
     answer: schemas.SearchResult,

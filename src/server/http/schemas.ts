@@ -236,6 +236,7 @@ export const SearchResult = named(
     customers: listOf(FoundCustomer),
     hasMore: z.boolean(),
     failures: names.describe('Why the result may be incomplete.'),
+    building: names.describe('The indexes that are still being built. Ask again for their matches.'),
   }),
 );
 

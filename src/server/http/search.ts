@@ -1,24 +1,34 @@
 import type { SearchContext } from '../../core/access/gate.js';
 import type { CallContext } from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
+import { nameIndex } from '../../core/model/customer-indexes.js';
 import type { Index, Key, KeySelection } from '../../core/model/derived.js';
+import { nameWords, otherNameWords } from '../../core/model/name-keys.js';
 import { foldedTag, normalPhone, trimmed } from '../../core/model/normal-forms.js';
 import { momentText } from '../../lib/moment.js';
 import { failureOf } from '../error-mapping.js';
 import type { HttpEnvironment } from './environment.js';
 import { StoredJson } from './json-text.js';
 import type { FoundCustomer, SearchResult } from './schemas.js';
+import { searchNames } from './search-names.js';
 
 /** Each may hold a state that no longer fits in the page. */
 const LOOKUPS_AT_ONCE_MAX = 16;
 const LATER_PAGE_KEYS = 1000;
 const FRESH = { consistency: 'linearizable', sessionToken: '' } as const;
 
-/** Tries the text as an id, as a key of every index, and as the beginning of a key. Matches come in that order. */
+/**
+ * Tries the text as an id, as a key of every index, as the beginning of a key, and as words of a name in any order.
+ * Matches come in that order.
+ */
 export async function search(
-  { calls, model, limits, logger }: HttpEnvironment,
+  environment: HttpEnvironment,
   text: string,
   context: CallContext,
 ): Promise<SearchResult> {
+  const { calls, model, limits, logger } = environment;
+  const building = new Set<string>();
+  let hasUnreadNames = false;
   const searching: SearchContext = { ...context, isSearch: true };
   const byId = async (customerId: string, aggregate: string): Promise<FoundCustomer[]> => {
     const { status } = await calls.get({ customerId, aggregateType: aggregate, ...FRESH }, searching);
@@ -34,7 +44,12 @@ export async function search(
     let pageToken = '';
     do {
       const limit = pageToken === '' ? limits.searchMatchesMax + 1 : LATER_PAGE_KEYS;
-      const page = await calls.find({ index, keys, limit, pageToken, isDescending: false }, context);
+      const page = await calls
+        .find({ index, keys, limit, pageToken, isDescending: false }, context)
+        .catch((thrown: unknown) => {
+          if (RingfoldError.from(thrown).details.isBeingBuilt !== undefined) building.add(index);
+          throw thrown;
+        });
       const matching = page.customers.filter(({ key }) => isMatch(key!));
       for (const { customerId, key } of matching)
         if (!found.has(customerId)) found.set(customerId, { customerId, aggregate, index, key });
@@ -42,19 +57,31 @@ export async function search(
     } while (pageToken !== '' && found.size <= limits.searchMatchesMax);
     return [...found.values()];
   };
+  const byWords = async (words: readonly string[]) => {
+    const { customers, isComplete } = await searchNames(environment, words, context);
+    hasUnreadNames ||= !isComplete;
+    return customers;
+  };
   const indexes = [...new Map(model.indexes.map((index) => [index.name, index])).values()];
   // Pasted text often has spaces around it, but an id may have them too.
   const bare = trimmed(text) || text;
   const texts = [...new Set([text, bare])];
   const keys = String(Number(bare)) === bare ? [...texts, Number(bare)] : texts;
+  const wordings = indexes.includes(nameIndex) ? wordingsOf(bare) : [];
   const outcomes = await Promise.allSettled([
     ...texts.flatMap((customerId) => model.aggregates.map(({ type }) => byId(customerId, type))),
     ...keys.flatMap((equals) => indexes.map((index) => byKey(index, { equals }))),
     ...indexes.flatMap((index) =>
+      spellingsFor(index, bare)
+        .filter((spelling) => spelling !== bare)
+        .map((equals) => byKey(index, { equals })),
+    ),
+    ...indexes.flatMap((index) =>
       spellingsFor(index, bare).map((prefix) =>
-        byKey(index, { prefix }, (key) => beginsWith(String(key), prefix)),
+        byKey(index, { prefix }, (key) => index === nameIndex || beginsWith(String(key), prefix)),
       ),
     ),
+    ...wordings.filter((words) => words.length > 1).map(byWords),
   ]);
   const errors = outcomes.flatMap((one) =>
     one.status === 'rejected' ? [failureOf(one.reason, logger)] : [],
@@ -68,14 +95,26 @@ export async function search(
   }
   return {
     customers: [...matches.values()].slice(0, limits.searchMatchesMax),
-    hasMore: matches.size > limits.searchMatchesMax,
+    hasMore: matches.size > limits.searchMatchesMax || hasUnreadNames,
     failures: [...new Set(failures.map(({ message }) => message))],
+    building: [...building].sort(),
   };
 }
 
 /** The order index keeps ids as they are, but people type `a-10` for `A-10`, and `1001` for `#1001`. */
-function spellingsFor({ name }: Index, text: string): string[] {
-  return name === 'order' ? [...new Set([text, text.toUpperCase(), text.toLowerCase(), `#${text}`])] : [text];
+function spellingsFor(index: Index, text: string): string[] {
+  if (index === nameIndex) return wordingsOf(text).map((words) => words.join(' '));
+  if (index.name !== 'order') return [text];
+  const cases = [text, text.toUpperCase(), text.toLowerCase()];
+  const withOtherSign = cases.map((id) => (/^#./.test(id) ? id.slice(1) : `#${id}`));
+  return [...new Set([...cases, ...withOtherSign])];
+}
+
+/** `müller` also finds "Mueller". */
+function wordingsOf(text: string): string[][] {
+  const [plain, other] = [nameWords(text), otherNameWords(text)];
+  if (plain.length === 0) return [];
+  return plain.join(' ') === other.join(' ') ? [plain] : [plain, other];
 }
 
 /** An index may normalize most of a text away: if it keeps only digits, `ana` is a prefix of every key. */

@@ -21,7 +21,7 @@ import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { HASH_SPACE_SIZE } from '../../core/hash.js';
 import { type KeyPage, type KeyPlace, type KeyRow, mergePages, NO_PAGE } from '../../core/key-pages.js';
 import type { KeyRange } from '../../core/key-range.js';
-import { isInUse } from '../../core/model/built-in-versions.js';
+import { BUILT_IN_STATE_VERSIONS_FROM, isInUse } from '../../core/model/built-in-versions.js';
 import type { EncodedKeyRange, Index, Key, KeySelection, Projection } from '../../core/model/derived.js';
 import type { Model } from '../../core/model/model.js';
 import {
@@ -194,8 +194,9 @@ export class KeyQueries implements CustomerQueries {
         const nextPageToken = last === undefined ? '' : encodePageToken(idOf(definition), last);
         return { rows, nextPageToken, definition };
       } catch (error) {
-        if (earlier === undefined || !(error instanceof RingfoldError)) throw error;
+        if (!(error instanceof RingfoldError)) throw error;
         const isUnknown = error.code === 'MODEL_OUTDATED' && error.details.definition === idOf(definition);
+        if (earlier === undefined) throw isUnknown ? unknownElsewhere(definition, error) : error;
         if (hasStandIn ? error.details.isBeingBuilt === undefined : !isUnknown) throw error;
       }
     }
@@ -332,6 +333,13 @@ export class KeyQueries implements CustomerQueries {
 
 const EVERYTHING: EncodedKeyRange = { start: NO_BYTES, end: undefined };
 const ALL_HASHES: KeyRange = { start: 0, end: HASH_SPACE_SIZE };
+
+/** The other node asks for a model file, which does not help with a view that comes with a newer release. */
+function unknownElsewhere({ kind, name, version }: Derived, error: RingfoldError): RingfoldError {
+  if (version < BUILT_IN_STATE_VERSIONS_FROM) return error;
+  const message = `another node lacks the built-in ${kind} '${name}': give all nodes the same release and model`;
+  return new RingfoldError(error.code, message, { details: error.details, cause: error });
+}
 
 /** One of the two nodes has not heard of a split yet. */
 function dividedOtherwise(partition: number): RingfoldError {
