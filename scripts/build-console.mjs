@@ -1,5 +1,5 @@
 // Makes the four files of the web console. `npm run check` checks its types.
-import { copyFileSync, readFileSync } from 'node:fs';
+import { copyFileSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { build } from 'rolldown';
 
 export async function buildConsole(target) {
@@ -11,6 +11,8 @@ export async function buildConsole(target) {
     resolve: { extensionAlias: { '.js': ['.tsx', '.ts', '.js'] } },
     output: { file: `${target}/console.js`, minify: true, postFooter: `/*! Includes Preact.\n${license}*/` },
   });
-  for (const file of ['index.html', 'console.css', 'icon.svg'])
-    copyFileSync(`console/${file}`, `${target}/${file}`);
+  for (const file of ['index.html', 'icon.svg']) copyFileSync(`console/${file}`, `${target}/${file}`);
+  const styles = readdirSync('console/styles').filter((file) => file.endsWith('.css'));
+  const sheets = ['console.css', ...styles.sort().map((file) => `styles/${file}`)];
+  writeFileSync(`${target}/console.css`, sheets.map((file) => readFileSync(`console/${file}`)).join('\n'));
 }
