@@ -1,13 +1,12 @@
 import { useRef, useState } from 'preact/hooks';
 import { apiUrl, hasToken } from '../api.js';
-import { type Command, commandText, csvText, shellWord } from '../export-text.js';
+import { type Command, commandText, shellWord } from '../export-text.js';
 import { counted } from '../format.js';
 import { type Session, useSession } from '../session.js';
 import { Dialog } from './dialog.js';
+import { saveCsv } from './save-all.js';
 
 const DEFAULT_ADDRESS = /^(127\.0\.0\.1|localhost):7400$/;
-/** Without it, Excel does not read the file as UTF-8. */
-const BYTE_ORDER_MARK = '\ufeff';
 
 export interface Shared {
   /** Of the API. */
@@ -19,8 +18,8 @@ export interface Shared {
   code: string;
   /** The command and the code use the control port. */
   isControl?: boolean;
-  /** Rows for CSV files, by what they are. */
-  tables: Record<string, readonly object[] | undefined>;
+  /** Loaded rows for CSV files, by what they are. A view with pages has `SaveAll` instead. */
+  tables?: Record<string, readonly object[] | undefined>;
 }
 
 /** A command for this node. */
@@ -48,7 +47,7 @@ export function Share(shared: Shared) {
   );
 }
 
-function Formats({ path, command, pipe = '', code, isControl, tables }: Shared) {
+function Formats({ path, command, pipe = '', code, isControl, tables = {} }: Shared) {
   const session = useSession();
   const hasTls = location.protocol === 'https:';
   const [connect, port] = isControl
@@ -110,10 +109,4 @@ export function Snippet({ label, text }: { label: string; text: string }) {
       <pre ref={block}>{text}</pre>
     </figure>
   );
-}
-
-function saveCsv(name: string, rows: readonly object[]): void {
-  const href = URL.createObjectURL(new Blob([BYTE_ORDER_MARK, csvText(rows)], { type: 'text/csv' }));
-  Object.assign(document.createElement('a'), { href, download: `${name}.csv` }).click();
-  URL.revokeObjectURL(href);
 }

@@ -1,0 +1,40 @@
+import { ApiError, ask } from './api.js';
+import { type Query, withQuery } from './route.js';
+
+/** The most that the API returns at once. */
+const PAGE_ITEMS = 1000;
+const ATTEMPTS_MAX = 5;
+const RETRY_MS = 1000;
+
+/** All pages of a list. A temporary failure, such as a change of leader, does not waste the pages so far. */
+export async function* pagesOf<Page extends { nextPageToken?: string }>(
+  path: string,
+  query: Query = {},
+): AsyncGenerator<Page> {
+  let pageToken: string | undefined;
+  do {
+    const page = await askPatiently<Page>(withQuery(path, { limit: PAGE_ITEMS, ...query, pageToken }));
+    yield page;
+    pageToken = page.nextPageToken;
+  } while (pageToken !== undefined);
+}
+
+/** The rows of all pages of a list. */
+export async function* rowsOf<Page extends { nextPageToken?: string }>(
+  path: string,
+  query: Query,
+  rowsIn: (page: Page) => readonly object[],
+): AsyncGenerator<readonly object[]> {
+  for await (const page of pagesOf<Page>(path, query)) yield rowsIn(page);
+}
+
+async function askPatiently<Answer>(path: string): Promise<Answer> {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return await ask<Answer>(path);
+    } catch (error) {
+      if (attempt === ATTEMPTS_MAX || !(error instanceof ApiError && error.retryable)) throw error;
+      await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
+    }
+  }
+}
