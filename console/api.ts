@@ -1,6 +1,8 @@
 import { parseKeepingDigits } from '../src/lib/exact-json.js';
 import type { Problem } from '../src/server/http/schemas.js';
+import { type Query, withQuery } from './route.js';
 
+export type * from '../src/server/http/people-schemas.js';
 export type * from '../src/server/http/schemas.js';
 
 const TOKEN_ITEM = 'ringfold-token';
@@ -13,11 +15,19 @@ export class ApiError extends Error {
   /** 0: there was no answer. */
   readonly status: number;
   readonly retryable: boolean;
+  /** The cluster can do this only after `ringfold upgrade`. */
+  readonly needsUpgrade: boolean;
 
-  constructor({ detail, status, retryable }: Pick<Problem, 'detail' | 'status' | 'retryable'>) {
+  constructor({
+    detail,
+    status,
+    retryable,
+    details,
+  }: Pick<Problem, 'detail' | 'status' | 'retryable' | 'details'>) {
     super(detail);
     this.status = status;
     this.retryable = retryable;
+    this.needsUpgrade = !retryable && details?.neededFeatureLevel !== undefined;
   }
 }
 
@@ -40,6 +50,19 @@ export function signOut(): void {
 
 export function customerPath(id: string): string {
   return `customers/${encodeURIComponent(id)}`;
+}
+
+export interface Stream {
+  readonly customerId: string;
+  readonly aggregate: string;
+}
+
+export function streamPath({ customerId, aggregate }: Stream, resource: string, query?: Query): string {
+  return withQuery(`${customerPath(customerId)}${resource}`, { aggregate, ...query });
+}
+
+export function personPath(id: string): string {
+  return `persons/${encodeURIComponent(id)}`;
 }
 
 /** Relative to the page, so that the console also works below a path of a proxy. */
@@ -73,4 +96,15 @@ export async function ask<Answer = void>(path: string, options?: RequestInit): P
   return response.status === 204
     ? (undefined as Answer)
     : (parseKeepingDigits(await response.text()) as Answer);
+}
+
+export function send<Answer = void>(method: 'POST' | 'PUT', path: string, json: unknown): Promise<Answer> {
+  const body = JSON.stringify(json);
+  return ask(path, { method, body, headers: { 'content-type': 'application/json' } });
+}
+
+/** For `catch`: a customer that does not exist, or was removed, is no failure. */
+export function unlessMissing(error: unknown): undefined {
+  if (error instanceof ApiError && [404, 410].includes(error.status)) return undefined;
+  throw error;
 }

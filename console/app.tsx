@@ -3,14 +3,15 @@ import { ApiError, ask, CALLER_CHANGED, type Caller, hasToken, type ModelNames, 
 import { Empty, Progress } from './parts/page.js';
 import { SearchBox } from './parts/search-box.js';
 import { useResource } from './resource.js';
-import { linkTo, type Route, useRoute } from './route.js';
+import { isHistory, linkTo, type Route, useRoute } from './route.js';
 import { type Session, SessionContext, useSession } from './session.js';
 import { toggleTheme } from './theme.js';
 import { ClusterView } from './views/cluster.js';
 import { ConsumersView } from './views/consumers.js';
-import { CustomerView } from './views/customer.js';
 import { CustomersView } from './views/customers.js';
+import { HistoryView } from './views/history.js';
 import { LiveView } from './views/live.js';
+import { PersonView } from './views/person/person.js';
 import { ProjectionsView } from './views/projections.js';
 import { SignIn } from './views/sign-in.js';
 
@@ -54,7 +55,11 @@ function Shell() {
   const route = useRoute();
   const { account, rights, softwareVersion, pageProblem } = useSession();
   const main = useRef<HTMLElement>(null);
-  const place = JSON.stringify([route.view, route.subject, route.query.get('aggregate')]);
+  const place = JSON.stringify([
+    route.view,
+    route.subject,
+    isHistory(route) && (route.query.get('aggregate') ?? 'customer'),
+  ]);
   useLayoutEffect(() => {
     scrollTo(0, 0);
     // The link that had the focus is gone with its view.
@@ -115,7 +120,8 @@ function Shell() {
 function View({ route }: { route: Route }) {
   switch (route.view) {
     case 'customers':
-      return route.subject === '' ? <CustomersView route={route} /> : <CustomerView route={route} />;
+      if (route.subject === '') return <CustomersView route={route} />;
+      return isHistory(route) ? <HistoryView route={route} /> : <PersonView customerId={route.subject} />;
     case 'live':
       return <LiveView route={route} />;
     case 'projections':

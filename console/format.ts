@@ -90,6 +90,22 @@ export function timeText(time: string | number): string {
   return date.getTime() === UNDATED_AT_MS ? UNDATED_TEXT : DATE_TIME.format(date);
 }
 
+export function dayText(time: string | number): string {
+  const date = new Date(time);
+  return date.getTime() === UNDATED_AT_MS
+    ? UNDATED_TEXT
+    : date.toLocaleDateString(undefined, { dateStyle: 'medium' });
+}
+
+/** `Page viewed` for `page-viewed`, `Item count` for `itemCount`. */
+export function inWords(name: string): string {
+  const words = name
+    .replace(/(?<=[a-z])[A-Z]/g, (capital) => ` ${capital.toLowerCase()}`)
+    .replace(/[-_]+/g, ' ')
+    .trim();
+  return printable(words.charAt(0).toUpperCase() + words.slice(1) || name);
+}
+
 export function numberText(value: number): string {
   return value.toLocaleString(
     undefined,

@@ -21,14 +21,22 @@ export function linkTo(view: string, subject = '', query?: Query): string {
   return withQuery(`#/${view}${subject && `/${encodeURIComponent(subject)}`}`, query);
 }
 
-export function customerLink(
+/** Opens the page of the customer's person. */
+export function customerLink({ customerId }: { customerId: string }): string {
+  return linkTo('customers', customerId);
+}
+
+/** Opens one stream, with the slider. */
+export function historyLink(
   { customerId, aggregate }: { customerId: string; aggregate: string },
   query?: Query,
 ): string {
-  return linkTo('customers', customerId, {
-    aggregate: aggregate === 'customer' ? undefined : aggregate,
-    ...query,
-  });
+  return linkTo('customers', customerId, { aggregate, ...query });
+}
+
+/** Links that people have saved may name a revision or a value, but no aggregate. */
+export function isHistory({ query }: Route): boolean {
+  return ['aggregate', 'at', 'why'].some((name) => query.has(name));
 }
 
 export function navigate(link: string): void {

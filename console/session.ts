@@ -24,3 +24,12 @@ export function may(
 export function mayOperate({ rights }: Session): boolean {
   return rights?.operate ?? true;
 }
+
+export function readableAggregates(session: Session): string[] {
+  return session.model.aggregates.map(({ name }) => name).filter((name) => may(session, 'read', name));
+}
+
+/** A model file may replace the aggregate `customer`. The console then knows nothing about its events and its state. */
+export function hasBuiltInCustomer({ model }: Session): boolean {
+  return model.aggregates.some(({ name, builtIn }) => name === 'customer' && builtIn);
+}

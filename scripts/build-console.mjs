@@ -13,6 +13,6 @@ export async function buildConsole(target) {
   });
   for (const file of ['index.html', 'icon.svg']) copyFileSync(`console/${file}`, `${target}/${file}`);
   const styles = readdirSync('console/styles').filter((file) => file.endsWith('.css'));
-  const sheets = ['console.css', ...styles.sort().map((file) => `styles/${file}`)];
+  const sheets = ['console.css', 'parts/parts.css', ...styles.sort().map((file) => `styles/${file}`)];
   writeFileSync(`${target}/console.css`, sheets.map((file) => readFileSync(`console/${file}`)).join('\n'));
 }

@@ -27,32 +27,37 @@ function closeDialog({ target }: Event): void {
   (target as Element).closest('dialog')?.close();
 }
 
-interface ChangeProps {
+interface ChangeProps<Result> {
   label: string;
+  /** Makes the button a small link with this text. `label` stays its name for screen readers. */
+  short?: string;
+  /** The text of the confirming button. Default: `label`. */
+  action?: string;
   question: string;
   /** Default: true. */
   isAllowed?: boolean;
   isDangerous?: boolean;
   /** The consequences, and the fields of the form. */
   children: ComponentChildren;
-  run(form: FormData): Promise<unknown>;
-  onDone(): void;
+  run(form: FormData): Promise<Result>;
+  onDone(result: Result): void;
 }
 
 /** A button for a change, which is made only after a confirmation. */
-export function Change(props: ChangeProps) {
-  const { label, question, isAllowed = true, isDangerous } = props;
+export function Change<Result>(props: ChangeProps<Result>) {
+  const { label, short, question, isAllowed = true, isDangerous } = props;
   const [isOpen, setOpen] = useState(false);
   return (
     <>
       <button
         type="button"
-        class={isDangerous ? 'danger' : undefined}
+        class={[short && 'link', isDangerous && 'danger'].filter(Boolean).join(' ')}
+        aria-label={short && label}
         disabled={!isAllowed}
         title={isAllowed ? undefined : 'Your account lacks the right to do this'}
         onClick={() => setOpen(true)}
       >
-        {label}
+        {short ?? label}
       </button>
       {isOpen && (
         <Dialog title={question} onClose={() => setOpen(false)}>
@@ -63,7 +68,14 @@ export function Change(props: ChangeProps) {
   );
 }
 
-function Confirmation({ label, isDangerous, children, run, onDone }: ChangeProps) {
+function Confirmation<Result>({
+  label,
+  action = label,
+  isDangerous,
+  children,
+  run,
+  onDone,
+}: ChangeProps<Result>) {
   const [error, setError] = useState<Error>();
   const [isBusy, setBusy] = useState(false);
   const submit = async (event: Event) => {
@@ -71,9 +83,9 @@ function Confirmation({ label, isDangerous, children, run, onDone }: ChangeProps
     if (isBusy) return;
     setBusy(true);
     try {
-      await run(new FormData(event.target as HTMLFormElement));
+      const result = await run(new FormData(event.target as HTMLFormElement));
       closeDialog(event);
-      onDone();
+      onDone(result);
     } catch (thrown) {
       setError(thrown as Error);
       setBusy(false);
@@ -88,9 +100,25 @@ function Confirmation({ label, isDangerous, children, run, onDone }: ChangeProps
           Cancel
         </button>
         <button type="submit" class={isDangerous ? 'primary danger' : 'primary'} aria-busy={isBusy}>
-          {label}
+          {action}
         </button>
       </div>
     </form>
   );
+}
+
+/** The field that guards a removal. */
+export function TypedId({ id }: { id: string }) {
+  return (
+    <label>
+      <span>
+        Type <code>{id}</code> to confirm
+      </span>
+      <input name="id" autocomplete="off" autocapitalize="off" required />
+    </label>
+  );
+}
+
+export function checkTypedId(form: FormData, id: string): void {
+  if (String(form.get('id')).trim() !== id.trim()) throw new Error(`type ${id} to confirm`);
 }

@@ -30,7 +30,13 @@ export function EventType({ type }: { type: string }) {
 }
 
 /** The data of an event at a glance. With `onChoose`, each value is a button. */
-export function EventFields({ event, onChoose }: { event: RecordedEvent; onChoose?(field: Field): void }) {
+export function EventFields({
+  event,
+  onChoose,
+}: {
+  event: Pick<RecordedEvent, 'data' | 'actor' | 'imported'>;
+  onChoose?(field: Field): void;
+}) {
   const items = itemsText(event.data);
   const all = rawText(event.data) === '{}' ? [] : leavesOf({ path: ['data'], value: event.data });
   const leaves = items === undefined ? all : all.filter(({ path }) => path[1] !== 'items');
@@ -43,7 +49,9 @@ export function EventFields({ event, onChoose }: { event: RecordedEvent; onChoos
         const text = shorten(fieldText(field), TEXT_LENGTH_MAX);
         return (
           <span key={pathText(field.path)}>
-            <span class="muted">{shorten(labelOf(field), TEXT_LENGTH_MAX)}</span>{' '}
+            {pathText(field.path) !== 'data' && (
+              <span class="muted">{shorten(labelOf(field), TEXT_LENGTH_MAX)} </span>
+            )}
             {onChoose === undefined ? (
               <bdi>{text}</bdi>
             ) : (

@@ -1,13 +1,19 @@
-import { ask, type Consumer, type ConsumerList, type EventPage, type FailedEvent } from '../api.js';
+import {
+  ask,
+  type Consumer,
+  type ConsumerList,
+  type EventPage,
+  type FailedEvent,
+  streamPath,
+} from '../api.js';
 import { counted, durationText, numberText, printable, rawText } from '../format.js';
 import { Change } from '../parts/dialog.js';
 import { EventFields, EventType } from '../parts/event-fields.js';
 import { Card, Empty, Figures, Heading, Progress } from '../parts/page.js';
 import { Share, Snippet } from '../parts/share.js';
 import { useResource } from '../resource.js';
-import { customerLink, withQuery } from '../route.js';
+import { historyLink, withQuery } from '../route.js';
 import { may, mayOperate, useSession } from '../session.js';
-import { streamPath } from './customer-story.js';
 
 const REFRESH_MS = 2000;
 const FAILED_EVENTS_MAX = 20;
@@ -129,7 +135,7 @@ function Failed({ event }: { event: FailedEvent }) {
   return (
     <div class="stack">
       <div class="row">
-        <a href={customerLink(event, { at: timer === undefined ? revision : undefined })}>
+        <a href={historyLink(event, { at: timer === undefined ? revision : undefined })}>
           <strong>{printable(customerId)}</strong>
         </a>
         <span class="muted">

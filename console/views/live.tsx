@@ -6,7 +6,7 @@ import { type Field, pathText, printable, rawText, shorten, valueAt } from '../f
 import { EventFields, EventType, JsonButton } from '../parts/event-fields.js';
 import { Empty, Failure, Heading } from '../parts/page.js';
 import { Share, type Shared } from '../parts/share.js';
-import { customerLink, linkTo, navigate, type Route, withQuery } from '../route.js';
+import { historyLink, linkTo, navigate, type Route, withQuery } from '../route.js';
 
 const KEPT_EVENTS_MAX = 200;
 const DRAW_INTERVAL_MS = 250;
@@ -95,7 +95,7 @@ function Row({ event, onChoose }: { event: RecordedEvent; onChoose(field: Field)
         <EventFields event={event} onChoose={onChoose} />
         <div class="row">
           <JsonButton title="Event" value={event} />
-          <a class="link" href={customerLink(event, { at: event.revision })}>
+          <a class="link" href={historyLink(event, { at: event.revision })}>
             Open
           </a>
         </div>

@@ -1,5 +1,6 @@
 /** Identifiers, links and persons in domain types. docs/reference/people.md has the rules. */
 import type { CallContext, ExplainRequest, Explanation, ReadBatch, ReadRequest } from './customer-store.js';
+import type { REFUSAL_REASONS } from './refusal-reasons.js';
 
 /** `email`, `phone`, `anonymous`, or a kind of the user's own. */
 export interface Identifier {
@@ -35,17 +36,6 @@ export interface IdentifyResult {
   /** False after a dry run on a cluster that has never had an identifier, nor removed a person. */
   readonly hasIdentities: boolean;
 }
-
-export const REFUSAL_REASONS = [
-  'junk',
-  'blocked',
-  'shared-device',
-  'shared-identifier',
-  'unlinked',
-  'too-many-customers',
-  'too-many-devices',
-  'too-many-identifiers',
-] as const;
 
 export type RefusalReason = (typeof REFUSAL_REASONS)[number];
 

@@ -1,22 +1,20 @@
 import { readdirSync, readFileSync, statSync } from 'node:fs';
-import type { Browser, Locator, Page } from 'playwright-core';
+import type { Browser } from 'playwright-core';
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest';
 import { connect } from '../../src/client/index.js';
 import type { RunningNode } from '../../src/embedded.js';
 import { BROWSER_PATH, launchBrowser } from '../support/browser.js';
+import { button, type ConsoleOptions, openConsole, tabTo, textsOf, WAIT } from '../support/console-page.js';
 import { startGuardedNode } from '../support/guarded-node.js';
 import { askHttp } from '../support/http-api.js';
 import { startRealNode } from '../support/real-node.js';
 
 const BUILT_BYTES_MAX = 200 * 1024;
-const WAIT = { timeout: 30_000 };
 const tagged = (tag: string) => ({ type: 'tagged', data: { tag } });
 const order = (orderId: string) => ({
   type: 'order-placed',
   data: { orderId, itemCount: 2, total: { amountMinor: 4990, currency: 'EUR' } },
 });
-const textsOf = (locator: Locator) => expect.poll(() => locator.allTextContents(), WAIT);
-const button = (within: Page | Locator, name: string) => within.getByRole('button', { name, exact: true });
 
 it('the built console stays small', () => {
   const sizes = readdirSync('dist/console').map((file) => statSync(`dist/console/${file}`).size);
@@ -31,39 +29,14 @@ describe.skipIf(BROWSER_PATH === undefined)('the console in a browser', () => {
   });
   afterAll(() => Promise.all([browser.close(), node.stop()]));
 
-  /** The test fails if the page reports an error, or asks another origin. */
-  async function open(
-    route: string,
-    { url = node.httpUrl!, width = 1440, expectedError = /^$/ } = {},
-  ): Promise<Page> {
-    const page = await browser.newPage({ viewport: { width, height: 900 }, locale: 'en-US' });
-    const errors: string[] = [];
-    page.on('pageerror', (error) => errors.push(error.message));
-    page.on('console', (message) => message.type() === 'error' && errors.push(message.text()));
-    page.on('request', (request) => request.url().includes(url) || errors.push(request.url()));
-    onTestFinished(async () => {
-      await page.close();
-      expect(errors.filter((error) => !expectedError.test(error))).toEqual([]);
-    });
-    await page.goto(`${url}/#/${route}`);
-    await page.locator('h1').waitFor();
-    return page;
-  }
+  const open = (route: string, options?: Partial<ConsoleOptions>) =>
+    openConsole(browser, route, { url: node.httpUrl!, ...options });
 
   async function append(id: string, ...json: object[]): Promise<void> {
     const { status } = await askHttp(node.httpUrl!, `POST /v1/customers/${encodeURIComponent(id)}/events`, {
       json,
     });
     expect(status).toBe(201);
-  }
-
-  async function tabTo(page: Page, target: Locator): Promise<void> {
-    await target.waitFor();
-    const focused = target.and(page.locator(':focus'));
-    for (let presses = 0; (await focused.count()) === 0; presses++) {
-      expect(presses).toBeLessThan(30);
-      await page.keyboard.press('Tab');
-    }
   }
 
   it('finds a customer, goes back in time and explains a value, by keyboard alone', async () => {
@@ -75,6 +48,8 @@ describe.skipIf(BROWSER_PATH === undefined)('the console in a browser', () => {
     );
     const page = await open('');
     await page.keyboard.type('/A-17\n');
+    await tabTo(page, page.getByRole('link', { name: 'History of customer' }));
+    await page.keyboard.press('Enter');
     await page.getByRole('button', { name: 'placed €49.90' }).waitFor();
     await tabTo(page, page.getByRole('slider'));
     await page.keyboard.press('ArrowLeft');
@@ -97,8 +72,12 @@ describe.skipIf(BROWSER_PATH === undefined)('the console in a browser', () => {
       data: { text: '\u001b[2J\r\n\u202e' },
     });
     const page = await open('customers?q=%3D1', { width: 390 });
-    await page.getByText(name).click();
+    await page.getByRole('link', { name }).click();
     await textsOf(page.locator('h1')).toEqual([name]);
+    await textsOf(page.locator('.note')).toEqual(['\\u001b[2J', '\\u202e']);
+    expect(await page.locator('main img, main b').count()).toBe(0);
+    expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(390);
+    await page.getByRole('link', { name: 'History of customer' }).click();
     await page.locator('.story').getByText('\\u001b[2J\\u000d\\u000a\\u202e').waitFor();
     expect(await page.locator('main img, main b').count()).toBe(0);
     expect(await page.evaluate('document.documentElement.scrollWidth')).toBe(390);
@@ -111,7 +90,7 @@ describe.skipIf(BROWSER_PATH === undefined)('the console in a browser', () => {
   });
 
   it('appends and removes only after a confirmation', async () => {
-    const page = await open('customers/bo');
+    const page = await open('customers/bo?aggregate=customer');
     const dialog = page.getByRole('dialog');
     await button(page, 'Append event').click();
     await dialog.getByLabel('Type').fill('registered');
@@ -164,7 +143,10 @@ describe.skipIf(BROWSER_PATH === undefined)('the console in a browser', () => {
     onTestFinished(() => guarded.stop());
     await guarded.root.append('fay', { type: 'registered', data: { email: 'hidden@example.com' } });
     const token = await guarded.grant('support', { read: ['customer'], masked: true });
-    const page = await open('customers/fay', { url: guarded.node.httpUrl, expectedError: /status of 401/ });
+    const page = await open('customers/fay?at=0', {
+      url: guarded.node.httpUrl,
+      expectedError: /status of 401/,
+    });
     await page.keyboard.type('wrong\n');
     await page.getByRole('alert').waitFor();
     await page.getByLabel('Token').fill(token);

@@ -1,7 +1,8 @@
 /** The reserved streams that hold identifiers and links. docs/internals/decisions/0043-links-have-two-halves.md explains them. */
 import { z } from 'zod';
 import { defineReserved } from '../../core/model/define-aggregate.js';
-import { type CustomerKind, type Identifier, REFUSAL_REASONS, type Refusal } from '../../core/people.js';
+import type { CustomerKind, Identifier, Refusal } from '../../core/people.js';
+import { REFUSAL_REASONS } from '../../core/refusal-reasons.js';
 import { IDENTITY_LIMITS } from './limits.js';
 
 const identifier = { kind: z.string(), value: z.string() };

@@ -1,3 +1,4 @@
+import { isBuiltIn } from '../../core/model/built-in-versions.js';
 import type { Index, Projection } from '../../core/model/derived.js';
 import { whyPageCannotWrite } from './browser-guard.js';
 import type { HttpEnvironment } from './environment.js';
@@ -46,7 +47,11 @@ export function nodeOperations({
       answer: schemas.ModelNames,
       isLookup: true,
       run: async () => ({
-        aggregates: model.aggregates.map(({ type, eventTypes }) => ({ name: type, eventTypes })),
+        aggregates: model.aggregates.map((aggregate) => ({
+          name: aggregate.type,
+          builtIn: isBuiltIn(aggregate),
+          eventTypes: aggregate.eventTypes,
+        })),
         indexes: namesOf(model.indexes),
         projections: namesOf(model.projections),
       }),

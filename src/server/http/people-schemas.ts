@@ -1,6 +1,6 @@
 /** The JSON of identifiers, links and persons. */
 import { z } from 'zod';
-import { REFUSAL_REASONS } from '../../core/people.js';
+import { REFUSAL_REASONS } from '../../core/refusal-reasons.js';
 import { count, listOf, named, names, nextPageToken, Receipt, RecordedEvent, time } from './schemas.js';
 
 const identifier = { kind: z.string(), value: z.string() };
@@ -112,3 +112,9 @@ export const Refusals = named(
       .describe('More than `limit` wait. Settle some, or use `ringfold identifiers review`.'),
   }),
 );
+
+export type Person = z.output<typeof Person>;
+export type PersonExplanation = z.output<typeof PersonExplanation>;
+export type Linked = z.output<typeof Linked>;
+export type Unlinked = z.output<typeof Unlinked>;
+export type RemovedPerson = z.output<typeof RemovedPerson>;

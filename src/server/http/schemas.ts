@@ -309,7 +309,13 @@ const derived = listOf(z.object({ name: z.string(), aggregate: z.string() }));
 export const ModelNames = named(
   'ModelNames',
   z.object({
-    aggregates: listOf(z.object({ name: z.string(), eventTypes: names })),
+    aggregates: listOf(
+      z.object({
+        name: z.string(),
+        builtIn: z.boolean().describe('No model file has replaced it.'),
+        eventTypes: names,
+      }),
+    ),
     indexes: derived,
     projections: derived,
   }),
@@ -387,6 +393,8 @@ export type EventPage = z.output<typeof EventPage>;
 export type Customer = z.output<typeof Customer>;
 export type Explanation = z.output<typeof Explanation>;
 export type ValueList = z.output<typeof ValueList>;
+export type Receipt = z.output<typeof Receipt>;
+export type Redacted = z.output<typeof Redacted>;
 export type Written = z.output<typeof Written>;
 export type FoundCustomer = z.output<typeof FoundCustomer>;
 export type CustomerPage = z.output<typeof CustomerPage>;

@@ -1,9 +1,8 @@
-import { useRef } from 'preact/hooks';
-import { ask, customerPath } from '../api.js';
+import { ask, customerPath, type Stream, streamPath } from '../api.js';
+import { useAppend } from '../append.js';
 import { printable } from '../format.js';
-import { Change } from '../parts/dialog.js';
+import { Change, checkTypedId, TypedId } from '../parts/dialog.js';
 import { may, useSession } from '../session.js';
-import { type Stream, streamPath } from './customer-story.js';
 
 interface ChangeProps {
   stream: Stream;
@@ -13,18 +12,12 @@ interface ChangeProps {
 export function AppendEvent({ stream, onDone }: ChangeProps) {
   const session = useSession();
   const types = session.model.aggregates.find(({ name }) => name === stream.aggregate)?.eventTypes ?? [];
-  // Sending the same event again after a lost answer must not append it twice.
-  const attempt = useRef<{ body: string; key: string } | undefined>(undefined);
+  const appendJson = useAppend();
   const append = async (form: FormData) => {
     const data = String(form.get('data')).trim() || '{}';
     // Only a check: the node gets the text, so that no number is rounded on the way.
     JSON.parse(data);
-    const body = `{"type":${JSON.stringify(form.get('type'))},"data":${data}}`;
-    if (attempt.current?.body !== body)
-      attempt.current = { body, key: crypto.getRandomValues(new Uint32Array(4)).join('-') };
-    const headers = { 'content-type': 'application/json', 'idempotency-key': attempt.current.key };
-    await ask(streamPath(stream, '/events'), { method: 'POST', headers, body });
-    attempt.current = undefined;
+    await appendJson(stream, `{"type":${JSON.stringify(form.get('type'))},"data":${data}}`);
   };
   return (
     <Change
@@ -58,7 +51,7 @@ export function RemoveCustomer({ stream, onDone }: ChangeProps) {
   const id = printable(stream.customerId);
   const isWhole = may(session, 'remove', '*');
   const remove = async (form: FormData) => {
-    if (String(form.get('id')).trim() !== id.trim()) throw new Error('that is not the id of this customer');
+    checkTypedId(form, id);
     await ask(isWhole ? customerPath(stream.customerId) : streamPath(stream, ''), { method: 'DELETE' });
   };
   return (
@@ -74,12 +67,7 @@ export function RemoveCustomer({ stream, onDone }: ChangeProps) {
         This deletes {isWhole ? 'all events and values' : `the ${stream.aggregate} stream`} of this customer
         from every node. You cannot undo it.
       </p>
-      <label>
-        <span>
-          Type <code>{id}</code> to confirm
-        </span>
-        <input name="id" autocomplete="off" autocapitalize="off" required />
-      </label>
+      <TypedId id={id} />
     </Change>
   );
 }

@@ -1,17 +1,11 @@
 import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
-import { customerPath, type EventPage, type Explanation, type RecordedEvent } from '../api.js';
+import { type EventPage, type Explanation, type RecordedEvent, type Stream, streamPath } from '../api.js';
 import { counted, printable, timeText } from '../format.js';
 import { EventFields, EventType, JsonButton } from '../parts/event-fields.js';
 import { Card, Progress } from '../parts/page.js';
 import { type Resource, useResource } from '../resource.js';
-import { type Query, withQuery } from '../route.js';
 
 const SHOWN_EVENTS_MAX = 100;
-
-export interface Stream {
-  readonly customerId: string;
-  readonly aggregate: string;
-}
 
 export interface Revisions {
   readonly first: number;
@@ -21,10 +15,6 @@ export interface Revisions {
 interface Choice {
   at: number;
   onChoose(revision: number): void;
-}
-
-export function streamPath({ customerId, aggregate }: Stream, resource: string, query?: Query): string {
-  return withQuery(`${customerPath(customerId)}${resource}`, { aggregate, ...query });
 }
 
 /** The events around a revision, newest first, however long the stream is. */

@@ -1,23 +1,22 @@
 import { useLayoutEffect, useState } from 'preact/hooks';
-import { ask, type Customer, type EventPage, type RecordedEvent } from '../api.js';
+import { ask, type Customer, type EventPage, type RecordedEvent, type Stream, streamPath } from '../api.js';
 import { literal } from '../export-text.js';
 import { leavesOf, pathText, printable, profileText, timeText } from '../format.js';
+import { CustomerTabs } from '../parts/customer-tabs.js';
 import { EventType, JsonButton } from '../parts/event-fields.js';
-import { Card, Empty, Heading, Progress, Tabs } from '../parts/page.js';
+import { Card, Empty, Heading, Progress } from '../parts/page.js';
 import { Share, type Shared } from '../parts/share.js';
 import { StateTree } from '../parts/state-tree.js';
 import { type Resource, useResource } from '../resource.js';
-import { customerLink, type Route, replaceRoute } from '../route.js';
-import { may, useSession } from '../session.js';
-import { AppendEvent, RemoveCustomer } from './customer-changes.js';
-import { type Revisions, Story, type Stream, streamPath, useStory, Why } from './customer-story.js';
-import { Values } from './customer-values.js';
+import { historyLink, type Route, replaceRoute } from '../route.js';
+import { AppendEvent, RemoveCustomer } from './history-changes.js';
+import { type Revisions, Story, useStory, Why } from './history-events.js';
 
 const REFRESH_MS = 5000;
 /** Browsers limit how often a page may change its URL, so the link follows the slider after a pause. */
 const LINK_DELAY_MS = 150;
 
-export function CustomerView({ route: { subject: customerId, query } }: { route: Route }) {
+export function HistoryView({ route: { subject: customerId, query } }: { route: Route }) {
   const stream = { customerId, aggregate: query.get('aggregate') ?? 'customer' };
   const revisions = useResource('revisions', { load: () => loadRevisions(stream), refreshMs: REFRESH_MS });
   if (revisions.value)
@@ -27,15 +26,12 @@ export function CustomerView({ route: { subject: customerId, query } }: { route:
       <Heading title={printable(customerId)}>
         <AppendEvent stream={stream} onDone={revisions.reload} />
       </Heading>
-      <Aggregates stream={stream} />
+      <CustomerTabs {...stream} />
       <Progress of={revisions} />
       {revisions.value === null && (
-        <>
-          <Empty title="No events">
-            <p>This customer's {stream.aggregate} stream was never begun, or it was removed.</p>
-          </Empty>
-          <Values customerId={customerId} />
-        </>
+        <Empty title="No events">
+          <p>This customer's {stream.aggregate} stream was never begun, or it was removed.</p>
+        </Empty>
       )}
     </>
   );
@@ -45,19 +41,6 @@ export function CustomerView({ route: { subject: customerId, query } }: { route:
 async function loadRevisions(stream: Stream): Promise<Revisions | null> {
   const { events, lastRevision: last } = await ask<EventPage>(streamPath(stream, '/events', { limit: 1 }));
   return last === undefined ? null : { first: events[0]?.revision ?? last, last };
-}
-
-function Aggregates({ stream }: { stream: Stream }) {
-  const session = useSession();
-  const names = session.model.aggregates.map(({ name }) => name).filter((name) => may(session, 'read', name));
-  return (
-    <Tabs
-      label="Aggregates"
-      names={names}
-      current={stream.aggregate}
-      linkOf={(aggregate) => customerLink({ ...stream, aggregate })}
-    />
-  );
 }
 
 function History({
@@ -73,7 +56,7 @@ function History({
   const [slid, setSlid] = useState<number>();
   const at = Math.max(first, Math.min(slid ?? linked, last));
   const show = (revision: number, path: string | undefined) => {
-    replaceRoute(customerLink(stream, { at: revision >= last ? undefined : revision, why: path }));
+    replaceRoute(historyLink(stream, { at: revision >= last ? undefined : revision, why: path }));
     setSlid(undefined);
   };
   useLayoutEffect(() => {
@@ -110,7 +93,7 @@ function History({
         <AppendEvent stream={stream} onDone={showLatest} />
         <RemoveCustomer stream={stream} onDone={showLatest} />
       </Heading>
-      <Aggregates stream={stream} />
+      <CustomerTabs {...stream} />
       <Progress of={revisions} />
       <Slider
         first={first}
@@ -120,34 +103,31 @@ function History({
         onMove={setSlid}
       />
       <div class="beside">
-        <div class="stack">
-          <Card
-            title="State"
-            aside={
-              now && (
-                <>
-                  Click a value to see why{' '}
-                  <button type="button" class="link" onClick={() => setOnlyChanges(!showsOnlyChanges)}>
-                    {showsOnlyChanges ? 'Show all' : 'Only changes'}
-                  </button>
-                  <JsonButton title="State" value={now.state} />
-                </>
-              )
-            }
-          >
-            <Progress of={states} />
-            {now && (
-              <StateTree
-                field={{ path: [], value: now.state }}
-                before={before && { path: [], value: before.state }}
-                showsOnlyChanges={showsOnlyChanges}
-                chosen={why}
-                onChoose={(path) => show(at, path === why ? undefined : path)}
-              />
-            )}
-          </Card>
-          <Values customerId={stream.customerId} />
-        </div>
+        <Card
+          title="State"
+          aside={
+            now && (
+              <>
+                Click a value to see why{' '}
+                <button type="button" class="link" onClick={() => setOnlyChanges(!showsOnlyChanges)}>
+                  {showsOnlyChanges ? 'Show all' : 'Only changes'}
+                </button>
+                <JsonButton title="State" value={now.state} />
+              </>
+            )
+          }
+        >
+          <Progress of={states} />
+          {now && (
+            <StateTree
+              field={{ path: [], value: now.state }}
+              before={before && { path: [], value: before.state }}
+              showsOnlyChanges={showsOnlyChanges}
+              chosen={why}
+              onChoose={(path) => show(at, path === why ? undefined : path)}
+            />
+          )}
+        </Card>
         <div class={why === undefined ? 'side' : 'side sheet'}>
           {why === undefined ? (
             <Story

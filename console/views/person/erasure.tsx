@@ -1,0 +1,138 @@
+/** The two changes that cannot be undone. */
+import { useState } from 'preact/hooks';
+import {
+  ask,
+  customerPath,
+  personPath,
+  type Receipt,
+  type RecordedEvent,
+  type Redacted,
+  type RemovedPerson,
+  send,
+  streamPath,
+} from '../../api.js';
+import { counted, inWords, leavesOf, pathText, printable, rawText, shorten } from '../../format.js';
+import { Change, checkTypedId, TypedId } from '../../parts/dialog.js';
+import type { Outcome } from '../../parts/outcome.js';
+import { withQuery } from '../../route.js';
+import { may, useSession } from '../../session.js';
+import type { PersonProps } from './forms.js';
+
+const NAMED_CUSTOMERS_MAX = 10;
+const TEXT_LENGTH_MAX = 60;
+const REDACTED = '[redacted]';
+/** By field name. A redacted event must still pass its schema. */
+const REPLACEMENTS = new Map([
+  ['email', 'redacted@example.invalid'],
+  ['phone', '000'],
+  ['country', 'ZZ'],
+]);
+
+function outcomeOf(done: string, receipt: Receipt | undefined): Outcome {
+  if (receipt?.complete)
+    return { text: `${done} Every node has confirmed it. Backups and exports may still have a copy.` };
+  const nodes = receipt?.nodes.filter(({ cleared }) => !cleared).map(({ address }) => address) ?? [];
+  return {
+    text: `${done} Not every node has confirmed yet that its files are clear${nodes.length > 0 ? `: ${nodes.join(', ')}` : ''}.`,
+    isPartial: true,
+  };
+}
+
+export function Erase({ person: { customerId, linked }, onDone }: PersonProps) {
+  const session = useSession();
+  const id = printable(customerId);
+  const ids = linked?.customers.map((customer) => printable(customer.customerId)) ?? [id];
+  const erase = async (form: FormData) => {
+    checkTypedId(form, id);
+    // The version makes the node refuse if the person has other customers than this dialog names.
+    const path = withQuery(linked ? personPath(customerId) : customerPath(customerId), {
+      version: linked?.version,
+      receipt: true,
+    });
+    const { receipt } = await ask<Pick<RemovedPerson, 'receipt'>>(path, { method: 'DELETE' });
+    return outcomeOf(`Erased ${counted(ids.length, 'customer')}.`, receipt);
+  };
+  return (
+    <Change
+      label="Erase"
+      question={`Erase this ${linked ? 'person' : 'customer'} for good?`}
+      isDangerous
+      isAllowed={may(session, 'remove', '*') && may(session, 'read', 'customer')}
+      run={erase}
+      onDone={onDone}
+    >
+      <p>
+        This deletes all events and values of {counted(ids.length, 'customer')}:{' '}
+        <strong>{ids.slice(0, NAMED_CUSTOMERS_MAX).join(', ')}</strong>
+        {ids.length > NAMED_CUSTOMERS_MAX && ` and ${ids.length - NAMED_CUSTOMERS_MAX} more`}.{' '}
+        {linked && 'Imports and tracking will not bring their old data back. '}You cannot undo it.
+      </p>
+      <TypedId id={id} />
+    </Change>
+  );
+}
+
+interface Text {
+  readonly path: readonly string[];
+  readonly value: unknown;
+}
+
+/** Offers the texts of an event. The command line can also replace numbers and whole objects. */
+export function Redact({ event, onDone }: Pick<PersonProps, 'onDone'> & { event: RecordedEvent }) {
+  const session = useSession();
+  const { aggregate, revision, data, metadata } = event;
+  const texts = leavesOf({ path: [], value: { data, metadata } }).filter(
+    ({ value, path }) => typeof value === 'string' && value !== REDACTED && path.at(-1) !== 'currency',
+  );
+  if (texts.length === 0) return null;
+  const redact = async (form: FormData) => {
+    const replacement = form.get('with');
+    const json = { path: form.get('path'), with: replacement === REDACTED ? undefined : replacement };
+    const path = streamPath(event, `/events/${revision}/redact`, { receipt: true });
+    return outcomeOf(
+      'The text was replaced in this event.',
+      (await send<Redacted>('POST', path, json)).receipt,
+    );
+  };
+  return (
+    <Change
+      label="Redact"
+      short="Redact"
+      question="Redact a text of this event for good?"
+      isDangerous
+      isAllowed={may(session, 'remove', aggregate) && !session.rights?.masked}
+      run={redact}
+      onDone={onDone}
+    >
+      <TextChoice texts={texts} />
+      <p class="muted">You cannot undo it. Other events and identifiers with the same text keep it.</p>
+    </Change>
+  );
+}
+
+function TextChoice({ texts }: { texts: readonly Text[] }) {
+  const [chosen, setChosen] = useState(texts[0]!);
+  return (
+    <>
+      <label>
+        Text
+        <select name="path" onChange={({ currentTarget }) => setChosen(texts[currentTarget.selectedIndex]!)}>
+          {texts.map(({ path, value }) => (
+            <option key={pathText(path)} value={pathText(path)}>
+              {inWords(path.at(-1)!)}: {printable(shorten(rawText(value), TEXT_LENGTH_MAX))}
+            </option>
+          ))}
+        </select>
+      </label>
+      <label key={pathText(chosen.path)}>
+        Replace it with
+        <input
+          name="with"
+          autocomplete="off"
+          defaultValue={REPLACEMENTS.get(chosen.path.at(-1)!) ?? REDACTED}
+          required
+        />
+      </label>
+    </>
+  );
+}

@@ -1,0 +1,78 @@
+import type { CustomerState } from '../../../src/core/model/customer-state.js';
+import {
+  ApiError,
+  ask,
+  type Customer,
+  type Person,
+  personPath,
+  streamPath,
+  unlessMissing,
+} from '../../api.js';
+import { withQuery } from '../../route.js';
+import { hasBuiltInCustomer, may, readableAggregates, type Session } from '../../session.js';
+
+/** Each stream of a shown customer costs a request. docs/reference/console.md names this limit. */
+const SHOWN_CUSTOMERS_MAX = 25;
+
+export interface LoadedPerson {
+  /** The customer whose page is open. */
+  readonly customerId: string;
+  /** Undefined before the cluster's upgrade, and if the person is too large to read. */
+  readonly linked?: Person;
+  /** The customers whose events and values are shown. */
+  readonly shownIds: readonly string[];
+  /** The state of the aggregate `customer`. Undefined without events, or without the right. */
+  readonly state?: unknown;
+  /** The same state, if the model has the built-in customer. */
+  readonly builtIn?: CustomerState;
+  /** The state covers all linked customers. */
+  readonly isMerged: boolean;
+  /** Why the state covers one customer only. */
+  readonly problem?: ApiError;
+}
+
+/** Null: there is no such customer. */
+export async function loadPerson(customerId: string, session: Session): Promise<LoadedPerson | null> {
+  const { linked, problem } = await loadLinked(customerId, session);
+  if (linked === undefined && problem === undefined) return null;
+  const merged = linked?.aggregate === 'customer' ? linked.state : undefined;
+  const state = merged ?? (may(session, 'read', 'customer') ? await loadOwnState(customerId) : undefined);
+  const ids = linked?.customers.map((customer) => customer.customerId) ?? [];
+  return {
+    ...{ customerId, linked, state, problem },
+    shownIds: [...new Set([customerId, ...ids])].slice(0, SHOWN_CUSTOMERS_MAX),
+    builtIn: hasBuiltInCustomer(session) ? (state as CustomerState | undefined) : undefined,
+    isMerged: merged !== undefined,
+  };
+}
+
+export async function loadOwnState(customerId: string): Promise<unknown> {
+  const path = streamPath({ customerId, aggregate: 'customer' }, '');
+  return (await ask<Customer>(path).catch(unlessMissing))?.state;
+}
+
+/** If one aggregate has too many events to merge, the next one still names the linked customers. */
+async function loadLinked(id: string, session: Session): Promise<Pick<LoadedPerson, 'linked' | 'problem'>> {
+  const others = readableAggregates(session).filter((name) => name !== 'customer');
+  // An account that may read nothing asks for `customer`, and the node names the missing right.
+  const aggregates =
+    may(session, 'read', 'customer') || others.length === 0 ? ['customer', ...others] : others;
+  let problem: ApiError | undefined;
+  for (const aggregate of aggregates) {
+    try {
+      const linked = await ask<Person>(withQuery(personPath(id), { aggregate })).catch(unlessMissing);
+      return { linked, problem };
+    } catch (error) {
+      if (!(error instanceof ApiError && (error.needsUpgrade || error.status === 413))) throw error;
+      problem ??= error;
+      if (error.needsUpgrade) break;
+    }
+  }
+  return { problem };
+}
+
+/** The customers that can have a profile, consents and tags. */
+export function knownIds({ linked, customerId }: LoadedPerson): string[] {
+  const known = linked?.customers.filter(({ kind }) => kind !== 'anonymous');
+  return known?.length ? known.map((customer) => customer.customerId) : [customerId];
+}

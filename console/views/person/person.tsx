@@ -1,0 +1,123 @@
+import type { ComponentChildren } from 'preact';
+import { useState } from 'preact/hooks';
+import { personPath, streamPath } from '../../api.js';
+import { literal } from '../../export-text.js';
+import { printable, profileText, sentence } from '../../format.js';
+import { CustomerTabs } from '../../parts/customer-tabs.js';
+import { type Outcome, OutcomeNotice } from '../../parts/outcome.js';
+import { Empty, Heading, Progress } from '../../parts/page.js';
+import { Share, type Shared } from '../../parts/share.js';
+import { useResource } from '../../resource.js';
+import { hasBuiltInCustomer, may, useSession } from '../../session.js';
+import { AppendEvent } from '../history-changes.js';
+import { Erase } from './erasure.js';
+import { AddNote, type PersonProps } from './forms.js';
+import { LinkedCustomers } from './links.js';
+import { type LoadedPerson, loadPerson } from './load-person.js';
+import { Consents, Contact, OwnState, Spending, Tags } from './summary.js';
+import { Timeline, useTimeline } from './timeline.js';
+import { Values } from './values.js';
+
+/** The page of a customer and everyone who is linked to it. */
+export function PersonView({ customerId }: { customerId: string }) {
+  const session = useSession();
+  const loaded = useResource(customerId, { load: () => loadPerson(customerId, session) });
+  const [outcome, setOutcome] = useState<Outcome>();
+  const onDone = (latest?: Outcome) => {
+    setOutcome(latest);
+    loaded.reload();
+  };
+  return (
+    <>
+      {loaded.value ? (
+        <Overview person={loaded.value} onDone={onDone} progress={<Progress of={loaded} />} />
+      ) : (
+        <>
+          <Heading title={printable(customerId)}>
+            {loaded.value === null && (
+              <AppendEvent stream={{ customerId, aggregate: 'customer' }} onDone={() => onDone()} />
+            )}
+          </Heading>
+          <CustomerTabs customerId={customerId} />
+          <Progress of={loaded} />
+          {loaded.value === null && (
+            <Empty title="No events">
+              <p>There is no customer with this id, or it was erased.</p>
+            </Empty>
+          )}
+        </>
+      )}
+      <OutcomeNotice outcome={outcome} onDismiss={() => setOutcome(undefined)} />
+    </>
+  );
+}
+
+function Overview({ progress, ...props }: PersonProps & { progress: ComponentChildren }) {
+  const session = useSession();
+  const { person } = props;
+  const { customerId, state, builtIn } = person;
+  const timeline = useTimeline(person);
+  const id = printable(customerId);
+  const hasSummary = hasBuiltInCustomer(session) && may(session, 'read', 'customer');
+  return (
+    <>
+      <Heading
+        title={profileText(state, 'name') ?? profileText(state, 'email') ?? id}
+        about={
+          <>
+            <code>{id}</code> {builtIn?.closed && <span class="badge warning">Closed</span>}
+          </>
+        }
+      >
+        {hasBuiltInCustomer(session) && <AddNote {...props} />}
+        <Share {...sharing(person)} tables={{ events: timeline.events }} />
+        <Erase {...props} />
+      </Heading>
+      <CustomerTabs customerId={customerId} />
+      {progress}
+      {warningsOf(person).map((text) => (
+        <p key={text} class="notice warning">
+          {text}
+        </p>
+      ))}
+      {builtIn && <Spending person={person} state={builtIn} />}
+      <div class="overview">
+        <div class="stack">
+          {hasSummary ? (
+            <>
+              <Contact person={person} />
+              <Consents {...props} />
+              <Tags {...props} />
+            </>
+          ) : (
+            <OwnState person={person} />
+          )}
+          <LinkedCustomers {...props} />
+          <Values person={person} />
+        </div>
+        <Timeline {...props} timeline={timeline} />
+      </div>
+    </>
+  );
+}
+
+function warningsOf({ linked, problem, shownIds, customerId }: LoadedPerson): string[] {
+  const count = linked?.customers.length ?? 1;
+  const warnings = linked?.conflicts.map(sentence) ?? [];
+  if (problem?.needsUpgrade === false)
+    warnings.push(`The summary covers only ${printable(customerId)}. ${sentence(problem.message)}`);
+  if (count > shownIds.length)
+    warnings.push(
+      `The timeline and the values cover ${shownIds.length} of ${count} linked customers. Open another one to include it.`,
+    );
+  return warnings;
+}
+
+function sharing({ customerId, isMerged }: LoadedPerson): Omit<Shared, 'tables'> {
+  const name = isMerged ? 'person' : 'get';
+  return {
+    path: isMerged ? personPath(customerId) : streamPath({ customerId, aggregate: 'customer' }, ''),
+    command: { name, operands: [customerId] },
+    code: `console.log(await client.${name}(${literal(customerId)}));`,
+  };
+}

@@ -1,0 +1,11 @@
+/** Why a guard refuses an identifier. The console reads these through the HTTP schemas, so this file imports nothing. */
+export const REFUSAL_REASONS = [
+  'junk',
+  'blocked',
+  'shared-device',
+  'shared-identifier',
+  'unlinked',
+  'too-many-customers',
+  'too-many-devices',
+  'too-many-identifiers',
+] as const;
