@@ -4,7 +4,7 @@ import { counted, sentence } from '../format.js';
 
 /** Without it, Excel does not read the file as UTF-8. */
 const BYTE_ORDER_MARK = '\ufeff';
-/** @limit http Rows in a CSV file that the console saves. It saves nothing, and says so. */
+/** All rows are in the page's memory until the file is saved. */
 const CSV_ROWS_MAX = 500_000;
 
 export interface AllRows {
@@ -17,7 +17,7 @@ export interface AllRows {
 /** A button that loads all pages, and saves them as one CSV file. It saves nothing unless it has every page. */
 export function SaveAll({ name, label, pages, compare }: AllRows & { name: string; label: string }) {
   const [status, setStatus] = useState<{ text: string; isFailure?: boolean }>();
-  const running = useRef<object>();
+  const running = useRef<object | undefined>(undefined);
   const stop = () => {
     running.current = undefined;
   };
@@ -51,7 +51,7 @@ export function SaveAll({ name, label, pages, compare }: AllRows & { name: strin
   };
   const isRunning = running.current !== undefined;
   return (
-    <span class="row">
+    <span class="row save-all">
       <span class={status?.isFailure ? 'danger' : 'muted'} role="status">
         {status?.text}
       </span>

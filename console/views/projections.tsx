@@ -1,14 +1,33 @@
+import { useMemo } from 'preact/hooks';
 import type { ProjectionPage } from '../api.js';
 import { literal, printingEach } from '../export-text.js';
-import { type Field, fieldText, leavesOf, pathText, printable, rawText, shorten } from '../format.js';
+import { counted, printable, rawText, shorten } from '../format.js';
+import { pagesOf, rowsOf } from '../pages.js';
 import { JsonButton } from '../parts/event-fields.js';
 import { Empty, Heading, Pager, Progress, Table, Tabs } from '../parts/page.js';
+import { SaveAll } from '../parts/save-all.js';
 import { Share } from '../parts/share.js';
+import { TimeChart } from '../parts/time-chart.js';
 import { useResource } from '../resource.js';
 import { linkTo, type Query, type Route, replaceRoute, withQuery } from '../route.js';
 import { may, useSession } from '../session.js';
+import {
+  BY_KEY,
+  currencyInKey,
+  isCurrency,
+  type Measure,
+  type MoneyChoice,
+  measuresOf,
+  measureText,
+  periodOf,
+  seriesOf,
+  timeItemOf,
+} from '../totals.js';
 
 const REFRESH_MS = 5000;
+const CHART_REFRESH_MS = 30_000;
+const CHART_KEYS_MAX = 5000;
+const CHARTS_MAX = 6;
 const COLUMNS_MAX = 6;
 const TEXT_LENGTH_MAX = 120;
 
@@ -22,7 +41,7 @@ export function ProjectionsView({ route }: { route: Route }) {
     )
     .map(({ name }) => name);
   const name = route.subject || names[0];
-  if (name !== undefined) return <Projection name={name} names={names} query={route.query} />;
+  if (name !== undefined) return <Projection key={name} name={name} names={names} query={route.query} />;
   return (
     <>
       <Heading title="Projections" />
@@ -54,8 +73,10 @@ function Projection({
   const prefix = query.get('prefix') || undefined;
   const page = query.get('page') ?? undefined;
   const descending = query.has('descending') || undefined;
-  const link = (change: Query) => linkTo('projections', name, { prefix, descending, ...change });
-  const path = withQuery(`projections/${encodeURIComponent(name)}`, { prefix, descending, pageToken: page });
+  const money = query.getAll('money').find((choice) => choice === BY_KEY || isCurrency(choice));
+  const link = (change: Query) => linkTo('projections', name, { prefix, descending, money, ...change });
+  const resource = `projections/${encodeURIComponent(name)}`;
+  const path = withQuery(resource, { prefix, descending, pageToken: page });
   const totals = useResource<ProjectionPage>(path, { refreshMs: REFRESH_MS });
   const { entries, nextPageToken } = totals.value ?? {};
   const projection = literal({ kind: 'projection', name });
@@ -68,16 +89,21 @@ function Projection({
           value={prefix ?? ''}
           onInput={({ currentTarget }) => replaceRoute(link({ prefix: currentTarget.value || undefined }))}
         />
+        {entries && <MoneySelect entries={entries} money={money} link={link} />}
         <a class="button" href={link({ descending: descending ? undefined : true })}>
           Reverse order
         </a>
+        <SaveAll
+          name={name}
+          label="Export CSV"
+          pages={() => rowsOf<ProjectionPage>(resource, { prefix, descending }, (one) => one.entries)}
+        />
         <Share
           path={path}
           command={{ name: 'projection', operands: [name], options: { prefix, descending } }}
           code={printingEach(
             `client.for(${projection}).list(${literal({ prefix })}, ${literal({ descending })})`,
           )}
-          tables={{ totals: entries }}
         />
       </Heading>
       <Tabs
@@ -87,47 +113,110 @@ function Projection({
         linkOf={(other) => linkTo('projections', other)}
       />
       <Progress of={totals} />
+      {entries && timeItemOf(entries) !== undefined && (
+        <Charts path={resource} prefix={prefix} money={money} />
+      )}
       {entries &&
         (entries.length === 0 ? (
           <Empty title="No totals">
             <p>No event has counted for these keys yet.</p>
           </Empty>
         ) : (
-          <Totals entries={entries} />
+          <Totals entries={entries} money={money} />
         ))}
       <Pager current={page} next={nextPageToken} linkOf={(page) => link({ page })} />
     </>
   );
 }
 
-function Totals({ entries }: Pick<ProjectionPage, 'entries'>) {
+/** For totals that do not name their unit. */
+function MoneySelect({
+  entries,
+  money,
+  link,
+}: Pick<ProjectionPage, 'entries'> & { money: MoneyChoice; link(change: Query): string }) {
+  const open = entries.filter((entry) => measuresOf(entry, undefined).some(({ isOpen }) => isOpen));
+  if (open.length === 0) return null;
+  const choices = open.every(currencyInKey)
+    ? [BY_KEY]
+    : Intl.supportedValuesOf('currency').filter(isCurrency);
+  return (
+    <select
+      aria-label="Show totals as"
+      title="Money is counted in its smallest unit, such as cents"
+      value={money ?? ''}
+      onChange={({ currentTarget }) => replaceRoute(link({ money: currentTarget.value || undefined }))}
+    >
+      <option value="">As numbers</option>
+      {choices.map((choice) => (
+        <option key={choice} value={choice}>
+          As money{choice !== BY_KEY && `, ${choice}`}
+        </option>
+      ))}
+    </select>
+  );
+}
+
+/** They cover more than the table's page: all keys with the prefix, or the highest of them. */
+function Charts({ path, prefix, money }: { path: string; prefix: string | undefined; money: MoneyChoice }) {
+  const load = async () => {
+    const entries: ProjectionPage['entries'][number][] = [];
+    for await (const page of pagesOf<ProjectionPage>(path, { prefix, descending: true }))
+      if (entries.push(...page.entries) >= CHART_KEYS_MAX && page.nextPageToken !== undefined)
+        return { entries: entries.reverse(), isPart: true };
+    return { entries: entries.reverse(), isPart: false };
+  };
+  const loaded = useResource(withQuery(path, { prefix }), { load, refreshMs: CHART_REFRESH_MS });
+  const { entries, isPart } = loaded.value ?? {};
+  const all = useMemo(() => seriesOf(entries ?? [], money), [entries, money]);
+  const omissions = [
+    isPart && `The charts cover only the last ${counted(entries!.length, 'key')}.`,
+    all.length > CHARTS_MAX && `${CHARTS_MAX} of ${counted(all.length, 'chart')} are shown.`,
+  ].filter(Boolean);
+  return (
+    <>
+      <Progress of={loaded} />
+      <div class="time-charts">
+        {all.slice(0, CHARTS_MAX).map((series) => (
+          <TimeChart key={series.title + series.currency} series={series} />
+        ))}
+      </div>
+      {omissions.length > 0 && <p class="muted">{omissions.join(' ')} The export has all totals.</p>}
+    </>
+  );
+}
+
+function Totals({ entries, money }: Pick<ProjectionPage, 'entries'> & { money: MoneyChoice }) {
   const rows = entries.map((entry) => ({
     ...entry,
-    fields: new Map(
-      leavesOf({ path: ['total'], value: entry.value }).map((field) => [
-        printable(pathText(field.path)),
-        field,
-      ]),
-    ),
+    measures: new Map(measuresOf(entry, money).map((measure) => [measure.label, measure])),
   }));
-  const names = [...new Set(rows.flatMap(({ fields }) => [...fields.keys()]))].slice(0, COLUMNS_MAX);
-  const columns = names.map((name) => {
-    const largest = Math.max(
-      0,
-      ...rows.map(({ fields }) => fields.get(name)?.value).filter((value) => typeof value === 'number'),
-    );
-    return [
-      name,
-      ({ fields }: (typeof rows)[number]) => <Total field={fields.get(name)} largest={largest} />,
-    ] as const;
+  const labels = [...new Set(rows.flatMap(({ measures }) => [...measures.keys()]))].slice(0, COLUMNS_MAX);
+  const columns = labels.map((label) => {
+    // Amounts of different currencies cannot be compared, so each has its own scale.
+    const largest = new Map<string | undefined, number>();
+    for (const { field, currency } of rows.flatMap(({ measures }) => measures.get(label) ?? []))
+      if (typeof field.value === 'number')
+        largest.set(currency, Math.max(largest.get(currency) ?? 0, field.value));
+    const cell = ({ measures }: (typeof rows)[number]) => {
+      const measure = measures.get(label);
+      return measure && <Total measure={measure} largest={largest.get(measure.currency) ?? 0} />;
+    };
+    // A field must not replace the columns before and after these.
+    return [['Key', 'Actions'].includes(label) ? `Total · ${label}` : label, cell] as const;
   });
+  const timeAt = timeItemOf(entries);
+  const keyText = (key: (typeof rows)[number]['key']) =>
+    [key].flat().map((item, at) => (at === timeAt ? periodOf(item)!.text : item));
   return (
     <div class="card totals">
       <Table
         rows={rows}
         keyOf={({ key }) => literal(key)}
         columns={{
-          Key: ({ key }) => <strong>{printable([key].flat().join(' · '))}</strong>,
+          Key: ({ key }) => (
+            <strong title={printable(rawText(key))}>{printable(keyText(key).join(' · '))}</strong>
+          ),
           ...Object.fromEntries(columns),
           Actions: ({ key, value }) => <JsonButton title={printable(rawText(key))} value={value} />,
         }}
@@ -136,14 +225,13 @@ function Totals({ entries }: Pick<ProjectionPage, 'entries'>) {
   );
 }
 
-function Total({ field, largest }: { field: Field | undefined; largest: number }) {
-  if (field === undefined) return null;
-  const { value } = field;
-  const text = shorten(fieldText(field), TEXT_LENGTH_MAX);
+function Total({ measure, largest }: { measure: Measure; largest: number }) {
+  const { value } = measure.field;
+  const text = shorten(measureText(measure), TEXT_LENGTH_MAX);
   if (typeof value !== 'number') return <span>{text}</span>;
   return (
     <span class="bar" style={{ '--share': Math.max(0, value / (largest || 1)) }}>
-      {text === String(value) && Number.isInteger(value) ? value.toLocaleString() : text}
+      {text}
     </span>
   );
 }
