@@ -28,13 +28,17 @@ export async function* rowsOf<Page extends { nextPageToken?: string }>(
   for await (const page of pagesOf<Page>(path, query)) yield rowsIn(page);
 }
 
-async function askPatiently<Answer>(path: string): Promise<Answer> {
+export async function askPatiently<Answer>(path: string): Promise<Answer> {
   for (let attempt = 1; ; attempt++) {
     try {
       return await ask<Answer>(path);
     } catch (error) {
       if (attempt === ATTEMPTS_MAX || !(error instanceof ApiError && error.retryable)) throw error;
-      await new Promise((resolve) => setTimeout(resolve, RETRY_MS));
+      await pause(RETRY_MS);
     }
   }
+}
+
+export function pause(delayMs: number): Promise<void> {
+  return new Promise((resolve) => setTimeout(resolve, delayMs));
 }

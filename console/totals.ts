@@ -1,6 +1,6 @@
 /** What the console reads into the keys and totals of a projection: times, and amounts of money. */
 import { decimalsOf, localMoneyText } from '../src/lib/money.js';
-import type { ProjectionPage } from './api.js';
+import type { ProjectionPage } from '../src/server/http/schemas.js';
 import { currencyOf, type Field, fieldText, leavesOf, printable } from './format.js';
 
 type Entry = ProjectionPage['entries'][number];

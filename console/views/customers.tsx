@@ -1,14 +1,20 @@
 import { useEffect } from 'preact/hooks';
 import type { CustomerPage, FoundCustomer, SearchResult } from '../api.js';
 import { literal, printingEach } from '../export-text.js';
-import { counted, hueOf, printable, profileText, rawText, sentence, timeText } from '../format.js';
+import { counted, printable, profileText, rawText, sentence, timeText } from '../format.js';
+import { rowsOf } from '../pages.js';
 import { Empty, Heading, Pager, Progress, Table } from '../parts/page.js';
-import { commandFor, Share, type Shared, Snippet } from '../parts/share.js';
+import { PersonLink } from '../parts/person-link.js';
+import { SaveAll } from '../parts/save-all.js';
+import { Share, type Shared } from '../parts/share.js';
 import { useResource } from '../resource.js';
-import { customerLink, linkTo, type Route, withQuery } from '../route.js';
+import { linkTo, type Route, withQuery } from '../route.js';
 import { may, useSession } from '../session.js';
+import { PersonList } from './person-list.js';
 
 const PAGE_ROWS_MAX = 50;
+/** A page leaves out the states that do not fit it. */
+const EXPORT_PAGE_ROWS = 100;
 
 export function CustomersView({ route: { query } }: { route: Route }) {
   const session = useSession();
@@ -16,8 +22,8 @@ export function CustomersView({ route: { query } }: { route: Route }) {
     (name) => query.get(name)?.trim() || undefined,
   );
   if (text !== undefined) return <Results text={text} />;
-  if (index !== undefined || may(session, 'read', 'customer'))
-    return <List index={index} prefix={prefix} page={page} />;
+  if (index !== undefined || query.has('unsorted')) return <List index={index} prefix={prefix} page={page} />;
+  if (may(session, 'read', 'customer')) return <PersonList query={query} />;
   return (
     <>
       <Heading title="Customers" />
@@ -31,7 +37,7 @@ export function CustomersView({ route: { query } }: { route: Route }) {
 }
 
 function Results({ text }: { text: string }) {
-  const { model } = useSession();
+  const { model, rights } = useSession();
   const path = withQuery('search', { q: text, states: true });
   const result = useResource<SearchResult>(path);
   const { customers, hasMore, failures = [], building = [] } = result.value ?? {};
@@ -74,10 +80,11 @@ function Results({ text }: { text: string }) {
         <p class="notice warning">Some customers may be missing. {sentence(failures[0]!)}</p>
       )}
       {customers?.length === 0 && !isWaiting && (
-        <Empty title="No customer matches">
+        <Empty title={hasMore ? 'Too many names begin like this: type more' : 'No customer matches'}>
           <p>
-            Type a whole id, or the beginning of a key: {model.indexes.map(({ name }) => name).join(', ')}.
-            Only indexes that you may use are searched.
+            Type a whole id, or the beginning of one of these:{' '}
+            {model.indexes.map(({ name }) => name).join(', ')}.
+            {rights !== undefined && ' The search covers only what your account may see.'}
           </p>
         </Empty>
       )}
@@ -86,50 +93,39 @@ function Results({ text }: { text: string }) {
   );
 }
 
+/** Customers by an index, or as they are stored. It needs no count, so it works at any size. */
 function List({ index, prefix, page }: { index?: string; prefix?: string; page?: string }) {
-  const session = useSession();
   const path = withQuery('customers', { index, prefix, states: true, limit: PAGE_ROWS_MAX, pageToken: page });
   const list = useResource<CustomerPage>(path);
   const { customers, nextPageToken } = list.value ?? {};
-  const isAll = index === undefined && page === undefined;
+  const everyRow = () =>
+    rowsOf<CustomerPage>(
+      'customers',
+      { index, prefix, states: true, limit: EXPORT_PAGE_ROWS },
+      (one) => one.customers,
+    );
   return (
     <>
       <Heading
         title="Customers"
         about={
           index === undefined
-            ? 'Search above, or browse them all.'
+            ? 'Unsorted. Linked customers have a row each.'
             : printable(`Whose ${index} begins with “${prefix ?? ''}”`)
         }
       >
-        <Share path={path} tables={{ customers }} {...listing(index, prefix)} />
+        <SaveAll name="customers" label="Export CSV" pages={everyRow} />
+        <Share path={path} {...listing(index, prefix)} />
       </Heading>
       <Progress of={list} />
-      {customers?.length === 0 && !isAll && <Empty title="No more customers" />}
-      {customers?.length === 0 && isAll && (
-        <Empty title="No customers yet">
-          <p>A customer begins with its first event.</p>
-          <Snippet
-            label="Add one"
-            text={commandFor(session, {
-              name: 'append',
-              operands: ['alice', 'registered', '{"name":"Alice"}'],
-            })}
-          />
-          <Snippet
-            label="Or add sample data"
-            text={commandFor(session, { name: 'generate', options: { customers: 1000, send: true } })}
-          />
-          <button type="button" onClick={list.reload}>
-            Look again
-          </button>
-        </Empty>
-      )}
+      {customers?.length === 0 && <Empty title="No more customers" />}
       <CustomerTable customers={customers} hasMatches={index !== undefined} />
       <Pager
         current={page}
         next={nextPageToken}
-        linkOf={(page) => linkTo('customers', '', { index, prefix, page })}
+        linkOf={(page) =>
+          linkTo('customers', '', { index, prefix, unsorted: index === undefined || undefined, page })
+        }
       />
     </>
   );
@@ -155,41 +151,34 @@ function CustomerTable({
   hasMatches: boolean;
 }) {
   if (customers.length === 0) return null;
-  const match = ({ index = 'id', customerId, key = customerId }: FoundCustomer) => (
-    <>
-      <span class="badge">{index}</span> {printable(rawText(key))}
-    </>
-  );
+  const match = ({ index = 'id', customerId, key = customerId, state }: FoundCustomer) => {
+    const text = printable(rawText(key));
+    const isShownBeside = [
+      printable(customerId),
+      profileText(state, 'name'),
+      profileText(state, 'email'),
+    ].includes(text);
+    return (
+      <>
+        <span class="badge">{index}</span> {!isShownBeside && text}
+      </>
+    );
+  };
   return (
     <div class="card people">
       <Table
         rows={customers}
         keyOf={({ customerId, key }) => rawText([customerId, key])}
         columns={{
-          Customer: (customer) => <Person customer={customer} />,
+          Customer: (customer) => (
+            <PersonLink customer={customer} name={profileText(customer.state, 'name')} />
+          ),
           ...(hasMatches && { 'Found by': match }),
           Email: ({ state }) => profileText(state, 'email'),
-          Revision: ({ revision }) => revision,
+          Phone: ({ state }) => profileText(state, 'phone'),
           'Last change': ({ recordedAt }) => recordedAt && timeText(recordedAt),
         }}
       />
     </div>
-  );
-}
-
-function Person({ customer }: { customer: FoundCustomer }) {
-  const id = printable(customer.customerId);
-  const name = profileText(customer.state, 'name');
-  const initials = (name ?? id).split(' ', 2).map(([first]) => first);
-  return (
-    <a class="person" href={customerLink(customer)}>
-      <span class="avatar" style={hueOf(id)} aria-hidden="true">
-        {initials}
-      </span>
-      <span>
-        <strong>{name ?? id}</strong>
-        {name !== undefined && <small>{id}</small>}
-      </span>
-    </a>
   );
 }

@@ -138,6 +138,7 @@ const DATA: Record<string, Row<Client>> = {
     (client) => client.find('email', 'a').toArray(),
     'GET /v1/customers?index=email&key=a',
   ],
+  'list persons': [READERS, undefined, 'GET /v1/persons'],
   search: [[...READERS, 'other', 'granted'], undefined, 'GET /v1/search?q=a'],
   projection: [UNMASKED, (client) => client.for('mail').get('all'), 'GET /v1/projections/{name}'],
   'granted projection': [

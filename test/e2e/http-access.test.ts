@@ -43,6 +43,7 @@ it.each<[line: string, allowed: string, status: number, json?: unknown]>([
   ['GET /v1/customers/ana/events', 'reader masked', 200],
   ['GET /v1/customers/ana/why?path=registeredAtMs', 'reader masked', 200],
   ['GET /v1/customers?states', 'reader masked operator', 200],
+  ['GET /v1/persons', 'reader masked', 200],
   ['GET /v1/customers?index=email', 'reader', 200],
   ['GET /v1/search?q=hid&states', 'reader masked', 200],
   ['GET /v1/feed?from=beginning&untilCaughtUp', 'reader masked', 200],

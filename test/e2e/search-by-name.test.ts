@@ -4,6 +4,7 @@ import { collect } from '../support/collect.js';
 import { type GuardedNode, startGuardedNode } from '../support/guarded-node.js';
 import { askHttp } from '../support/http-api.js';
 import { startRealNode } from '../support/real-node.js';
+import { ordered, registered } from '../support/shop-events.js';
 
 const NAMES = {
   c1: 'Ana María Lima',
@@ -21,11 +22,6 @@ const NAMES = {
 };
 let guarded: GuardedNode;
 
-const registered = (name: string) => ({ type: 'registered', data: { name } });
-const ordered = (orderId: string) => ({
-  type: 'order-placed',
-  data: { orderId, itemCount: 1, total: { amountMinor: 100, currency: 'EUR' } },
-});
 const idsOf = (customers: { customerId: string }[]) => customers.map(({ customerId }) => customerId);
 
 async function search(text: string, token = guarded.rootToken, url = guarded.node.httpUrl!) {

@@ -20,6 +20,10 @@ export const HTTP_LIMITS = {
   searchMatchesMax: 20,
   /** @limit http Names that a search for several words compares. The answer has `"hasMore": true`. */
   searchedNamesMax: 20_000,
+  /** @limit http Customers that `GET /v1/persons` counts and sorts. Status 413; the console then lists them unsorted. */
+  listedCustomersMax: 500_000,
+  /** @limit http Lists of persons in memory: all persons, or a segment's. The least recently used is dropped. */
+  personListsMax: 4,
   /** @limit http Length of an `Idempotency-Key`. Status 400. */
   idempotencyKeyLengthMax: 255,
 };

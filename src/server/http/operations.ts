@@ -6,6 +6,7 @@ import { feedOperation } from './feed.js';
 import { identityOperations } from './identity-operations.js';
 import { nodeOperations } from './node-operations.js';
 import type { Operation } from './operation.js';
+import { listPersons } from './person-list/list-persons.js';
 import { personOperations } from './person-operations.js';
 import { queryOperations } from './query-operations.js';
 import { valueOperations } from './value-operations.js';
@@ -16,7 +17,7 @@ export function operationsOf(environment: HttpEnvironment): Record<string, Opera
   const { control } = environment;
   return {
     customers: customerOperations(environment),
-    people: [...personOperations(environment), ...identityOperations(environment)],
+    people: [listPersons(environment), ...personOperations(environment), ...identityOperations(environment)],
     values: valueOperations(environment),
     queries: queryOperations(environment),
     feed: [feedOperation(environment)],

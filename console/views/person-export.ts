@@ -1,0 +1,58 @@
+import { decimalsOf } from '../../src/lib/money.js';
+import {
+  comparePlaces,
+  figuresOf,
+  type Order,
+  type Place,
+  placeOf,
+} from '../../src/server/http/person-list/order.js';
+import type { ListedPerson, PersonPage } from '../api.js';
+import { askPatiently, pagesOf, pause } from '../pages.js';
+import type { AllRows } from '../parts/save-all.js';
+import { withQuery } from '../route.js';
+
+const POLL_MS = 500;
+
+/**
+ * All persons of a list, as rows for a spreadsheet. They are loaded by id and sorted afterwards: in any other order, a
+ * person whose figures change meanwhile could be missed.
+ */
+export function personExport(order: Order, segment: string | undefined): AllRows {
+  const places = new WeakMap<object, Place>();
+  async function* pages() {
+    // The file must not lack the persons that have come since the last count.
+    const askCount = (recount?: true) =>
+      askPatiently<PersonPage>(withQuery('persons', { segment, limit: 1, partial: true, recount }));
+    let first = await askCount(true);
+    while (first.countingPercent !== undefined) {
+      yield [];
+      await pause(POLL_MS);
+      first = await askCount();
+    }
+    const seen = new Set<string>();
+    for await (const { persons } of pagesOf<PersonPage>('persons', { segment })) {
+      yield persons
+        .filter(({ id }) => !seen.has(id) && seen.add(id))
+        .map((person) => {
+          const row = rowOf(person, first.currencies);
+          places.set(row, placeOf(figuresOf(person), order));
+          return row;
+        });
+    }
+  }
+  return { pages, compare: (one, other) => comparePlaces(places.get(one)!, places.get(other)!, order) };
+}
+
+/** Amounts are in whole units, with a column for each currency. */
+function rowOf(person: ListedPerson, currencies: readonly string[]): object {
+  const { id, name, email, phone, orders, lastOrderAt, spend = [], customerIds } = person;
+  const row: Record<string, unknown> = { id, name, email, phone, orders, lastOrderAt };
+  for (const currency of new Set([...currencies, ...spend.map((sums) => sums.currency)])) {
+    const sums = spend.find((one) => one.currency === currency);
+    const unit = 10 ** (decimalsOf(currency) ?? 0);
+    row[`ordered${currency}`] = sums && sums.orderedMinor / unit;
+    row[`paid${currency}`] = sums && sums.paidMinor / unit;
+  }
+  row.linkedCustomers = customerIds.filter((other) => other !== id).join(', ');
+  return row;
+}

@@ -1,0 +1,177 @@
+import { useEffect, useRef } from 'preact/hooks';
+import { ApiError, ask, type PersonPage } from '../api.js';
+import { literal, printingEach } from '../export-text.js';
+import { printable, sentence, timeText } from '../format.js';
+import { Empty, Heading, Pager, Progress } from '../parts/page.js';
+import { SaveAll } from '../parts/save-all.js';
+import { commandFor, Share, Snippet } from '../parts/share.js';
+import { useResource } from '../resource.js';
+import { linkTo, navigate, type Query, withQuery } from '../route.js';
+import { useSession } from '../session.js';
+import { personExport } from './person-export.js';
+import { FIGURES, isByAmount, PersonTable } from './person-table.js';
+
+const PAGE_ROWS = 50;
+const POLL_MS = 500;
+const DEFAULT_SORT = 'last-order';
+
+/** Everybody, or the members of a segment. Linked customers are one row. */
+export function PersonList({ query }: { query: URLSearchParams }) {
+  const [segment, currency, page] = ['segment', 'currency', 'page'].map(
+    (name) => query.get(name) || undefined,
+  );
+  const sort = FIGURES.find((figure) => figure.sort === query.get('sort'))?.sort ?? DEFAULT_SORT;
+  const descending = !query.has('ascending');
+  const link = (change: Query) =>
+    linkTo('customers', '', { segment, sort, ascending: !descending || undefined, currency, ...change });
+  const path = withQuery('persons', {
+    segment,
+    sort,
+    descending,
+    currency,
+    limit: PAGE_ROWS,
+    pageToken: page,
+  });
+  const wantsRecount = useRef(false);
+  const list = useResource(path, {
+    load: async (key) => {
+      const recount = wantsRecount.current ? '&recount' : '';
+      wantsRecount.current = false;
+      return { ...(await ask<PersonPage>(`${key}&partial${recount}`)), segment };
+    },
+  });
+  // The rows of another segment must not stand under this one's name while it loads.
+  const value = list.value?.segment === segment ? list.value : undefined;
+  useEffect(() => {
+    if (value?.countingPercent === undefined) return;
+    const timer = setTimeout(list.reload, POLL_MS);
+    return () => clearTimeout(timer);
+  }, [value]);
+  const recount = () => {
+    wantsRecount.current = true;
+    list.reload();
+  };
+  const order = { sort, descending, currency: currency ?? value?.currency };
+  const currencies = [...new Set([...(value?.currencies ?? []), ...(currency ? [currency] : [])])];
+  const hasFigures = value?.persons.some(({ orders }) => orders !== undefined) ?? false;
+  const isTooLarge = list.error instanceof ApiError && list.error.status === 413;
+  return (
+    <>
+      <Heading title="Customers" about={value && <Count page={value} segment={segment} recount={recount} />}>
+        {!isTooLarge && (
+          <SaveAll name={segment ?? 'customers'} label="Export CSV" {...personExport(order, segment)} />
+        )}
+        <Share path={path} {...listing(segment)} />
+      </Heading>
+      <div class="row list-controls">
+        {isByAmount(order) && currencies.length > 1 && (
+          <label>
+            Sort amounts in
+            <select
+              value={order.currency}
+              onChange={({ currentTarget }) => navigate(link({ currency: currentTarget.value }))}
+            >
+              {currencies.map((code) => (
+                <option key={code}>{code}</option>
+              ))}
+            </select>
+          </label>
+        )}
+        {hasFigures && (
+          <label class="sort-choice">
+            Sort by
+            <select value={link({})} onChange={({ currentTarget }) => navigate(currentTarget.value)}>
+              {FIGURES.flatMap(({ sort, title, ends }) =>
+                ends.map((end, at) => (
+                  <option key={title + end} value={link({ sort, ascending: at === 1 || undefined })}>
+                    {title}, {end} first
+                  </option>
+                )),
+              )}
+            </select>
+          </label>
+        )}
+      </div>
+      {isTooLarge ? (
+        <Empty title="Too many customers to sort">
+          <p>{sentence(list.error!.message)} The search above works at any size.</p>
+          <a class="button" href={linkTo('customers', '', { unsorted: true })}>
+            Browse them unsorted
+          </a>
+        </Empty>
+      ) : (
+        <Progress of={{ ...list, value }} />
+      )}
+      {value !== undefined && value.countedAt === undefined && (
+        <p class="notice warning">The count is not finished, so this list and its order are incomplete.</p>
+      )}
+      {value?.persons.length === 0 && value.countedAt !== undefined && (
+        <Nobody isAll={segment === undefined && value.count === 0} recount={recount} />
+      )}
+      {value !== undefined && value.persons.length > 0 && (
+        <PersonTable persons={value.persons} order={order} hasFigures={hasFigures} link={link} />
+      )}
+      <Pager current={page} next={value?.nextPageToken} linkOf={(page) => link({ page })} />
+    </>
+  );
+}
+
+function Count({
+  page,
+  segment,
+  recount,
+}: {
+  page: PersonPage;
+  segment: string | undefined;
+  recount(): void;
+}) {
+  const { count, countedAt, countingPercent } = page;
+  const people = `${count.toLocaleString()} ${count === 1 ? 'person' : 'people'}`;
+  const counting = countingPercent === undefined ? '' : ` · counting, ${countingPercent} %`;
+  return (
+    <>
+      <strong class="count">
+        {people}
+        {segment !== undefined && ` in ${printable(segment)}`}
+      </strong>
+      {countedAt === undefined ? ' so far' : ` as of ${timeText(countedAt)}`}
+      {counting}{' '}
+      <button type="button" class="link" aria-disabled={counting !== ''} onClick={recount}>
+        Refresh
+      </button>
+    </>
+  );
+}
+
+function Nobody({ isAll, recount }: { isAll: boolean; recount(): void }) {
+  const session = useSession();
+  if (!isAll) return <Empty title="Nobody is here" />;
+  return (
+    <Empty title="No customers yet">
+      <p>A customer begins with its first event.</p>
+      <Snippet
+        label="Add one"
+        text={commandFor(session, { name: 'append', operands: ['alice', 'registered', '{"name":"Alice"}'] })}
+      />
+      <Snippet
+        label="Or add sample data"
+        text={commandFor(session, { name: 'generate', options: { customers: 1000, send: true } })}
+      />
+      <button type="button" onClick={recount}>
+        Look again
+      </button>
+    </Empty>
+  );
+}
+
+function listing(segment: string | undefined) {
+  if (segment === undefined)
+    return {
+      command: { name: 'customers', options: { states: true } },
+      code: printingEach('client.list({ states: true })'),
+    };
+  return {
+    command: { name: 'segments', operands: ['members', segment] },
+    code: printingEach(`client.segments.members(${literal(segment)})`),
+  };
+}

@@ -1,0 +1,150 @@
+import type { CallContext } from '../../../core/customer-store.js';
+import { RingfoldError } from '../../../core/errors.js';
+import { counted } from '../../../lib/printable.js';
+import { sleep } from '../../../ports/clock.js';
+import { TimeSlice } from '../../../ports/time-slice.js';
+import type { HttpEnvironment } from '../environment.js';
+import { comparePlaces, type Figures, figuresOf, type Order, type Place, placeOf } from './order.js';
+import { readRow } from './person-row.js';
+
+/** Enough to hide the time that calls to other nodes take, and few enough to leave room for lookups. */
+const READS_AT_ONCE = 16;
+const CALL_MS_MAX = 30_000;
+const ATTEMPTS_MAX = 10;
+const RETRY_MS = 500;
+const ROWS_BETWEEN_PAUSES = 1024;
+
+/** Returns a page of the ids to count. An empty `nextPageToken` ends them. */
+export type IdSource = (
+  pageToken: string,
+  context: CallContext,
+) => Promise<{ ids: readonly string[]; nextPageToken: string }>;
+
+/**
+ * One pass over all persons, or over a segment's, which keeps the figures that the list is sorted by. An index cannot
+ * do this, because it knows customers only: it would list a person once for each customer, with a part of the sums.
+ *
+ * It checks no rights and is shared by all callers. No mask covers these figures, and the rows of a page are read again
+ * as the caller.
+ */
+export class Census {
+  readonly startedAtMs: number;
+  readonly persons: Figures[] = [];
+  /** Never rejects. */
+  readonly ended: Promise<void>;
+  /** On the monotonic clock. Undefined while it runs. */
+  end: { atMs: number; durationMs: number; error?: RingfoldError } | undefined;
+  percent = 0;
+  private readonly personsByCurrency = new Map<string, number>();
+  private readonly environment: HttpEnvironment;
+  private readonly stopping = new AbortController();
+
+  constructor(environment: HttpEnvironment, source: IdSource) {
+    const { clock, openCalls } = environment;
+    this.environment = environment;
+    this.startedAtMs = clock.nowMs();
+    const startMs = clock.monotonicMs();
+    const unregister = openCalls.add(() => this.stop());
+    const finish = (error?: RingfoldError) => {
+      unregister();
+      this.end = { atMs: clock.monotonicMs(), durationMs: clock.monotonicMs() - startMs, error };
+    };
+    this.ended = this.run(source).then(
+      () => finish(),
+      (thrown: unknown) => finish(RingfoldError.from(thrown)),
+    );
+  }
+
+  /** The most frequent first. */
+  get currencies(): string[] {
+    return [...this.personsByCurrency]
+      .sort(([one, ofOne], [other, ofOther]) => ofOther - ofOne || (one < other ? -1 : 1))
+      .map(([currency]) => currency);
+  }
+
+  stop(): void {
+    this.stopping.abort();
+  }
+
+  /** The first places after `after`. It selects them in one pass, because sorting all would block the node. */
+  async placesAfter(
+    after: Place | undefined,
+    order: Order,
+    limit: number,
+    slice: TimeSlice,
+  ): Promise<Place[]> {
+    const compare = (one: Place, other: Place) => comparePlaces(one, other, order);
+    let best: Place[] = [];
+    let worst: Place | undefined;
+    for (let at = 0; at < this.persons.length; at++) {
+      if (at % ROWS_BETWEEN_PAUSES === 0 && slice.isOver) await slice.next();
+      const place = placeOf(this.persons[at]!, order);
+      if ((after && compare(place, after) <= 0) || (worst && compare(place, worst) > 0)) continue;
+      if (best.push(place) < 2 * limit) continue;
+      best = best.sort(compare).slice(0, limit);
+      worst = best.at(-1);
+    }
+    return best.sort(compare).slice(0, limit);
+  }
+
+  private async run(source: IdSource): Promise<void> {
+    const { uncheckedCalls: calls, engine, clock } = this.environment;
+    const slice = new TimeSlice(clock, { ...this.context(), deadlineMs: Number.POSITIVE_INFINITY });
+    const ids = await this.listIds(source, slice);
+    const seen = new Set<string>();
+    const read = (id: string) => this.retried((context) => readRow({ calls, engine }, id, context));
+    for (let at = 0; at < ids.length; at += READS_AT_ONCE) {
+      const unseen = ids.slice(at, at + READS_AT_ONCE).filter((id) => !seen.has(id));
+      for (const row of await Promise.all(unseen.map(read))) {
+        if (row === undefined || seen.has(row.id)) continue;
+        for (const id of row.customerIds) seen.add(id);
+        this.persons.push(figuresOf(row));
+        for (const { currency } of row.spend ?? [])
+          this.personsByCurrency.set(currency, (this.personsByCurrency.get(currency) ?? 0) + 1);
+      }
+      this.percent = Math.min(99, Math.floor((100 * (at + READS_AT_ONCE)) / ids.length));
+      if (slice.isOver) await slice.next();
+    }
+  }
+
+  /** Ids are cheap to list, so a cluster with too many is refused before any state is read. */
+  private async listIds(source: IdSource, slice: TimeSlice): Promise<string[]> {
+    const { listedCustomersMax } = this.environment.limits;
+    const ids: string[] = [];
+    let pageToken = '';
+    do {
+      const page = await this.retried((context) => source(pageToken, context));
+      if (ids.push(...page.ids) > listedCustomersMax) {
+        const message = `more than ${counted(listedCustomersMax, 'customer')} cannot be counted and sorted here: choose a smaller segment, or use \`ringfold sql\``;
+        throw new RingfoldError('REQUEST_TOO_LARGE', message);
+      }
+      pageToken = page.nextPageToken;
+      await slice.next();
+    } while (pageToken !== '');
+    return ids;
+  }
+
+  /** A change of leader must not waste the work so far. */
+  private async retried<Result>(call: (context: CallContext) => Promise<Result>): Promise<Result> {
+    const { signal } = this.stopping;
+    for (let attempt = 1; ; attempt++) {
+      try {
+        return await call(this.context());
+      } catch (thrown) {
+        if (attempt === ATTEMPTS_MAX || signal.aborted || !RingfoldError.from(thrown).retryable) throw thrown;
+        await sleep(this.environment.clock, RETRY_MS);
+      }
+    }
+  }
+
+  private context(): CallContext {
+    const { signal } = this.stopping;
+    return {
+      principal: '',
+      deadlineMs: this.environment.clock.monotonicMs() + CALL_MS_MAX,
+      get isCancelled() {
+        return signal.aborted;
+      },
+    };
+  }
+}

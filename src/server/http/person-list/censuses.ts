@@ -1,0 +1,117 @@
+import { RingfoldError } from '../../../core/errors.js';
+import { type Cancel, within } from '../../../ports/clock.js';
+import type { HttpEnvironment } from '../environment.js';
+import { Census, type IdSource } from './census.js';
+
+/** A count that is this quick is repeated for every first page, so a small cluster's list is always current. */
+const QUICK_MS = 200;
+/** A slower count is reused for this many times its duration, which bounds its share of a processor. */
+const REUSE_FACTOR = 30;
+/** How long a request waits for a count, before it answers with what there is. */
+const PATIENCE_MS = 1000;
+/** A count stops if no request asks for it for this long. */
+const UNWATCHED_MS_MAX = 60_000;
+/** @limit http Time for which an unused list of persons stays in memory. The next request counts again. */
+const UNUSED_MS_MAX = 10 * 60_000;
+
+interface List {
+  /** The latest count that has ended. */
+  done?: Census;
+  running?: Census;
+  cancelTimer?: Cancel;
+}
+
+/** The counts of one port, by what they cover. They cost nothing until somebody asks, and go when nobody does. */
+export class Censuses {
+  private readonly environment: HttpEnvironment;
+  /** The least recently used first. */
+  private readonly lists = new Map<string, List>();
+
+  constructor(environment: HttpEnvironment) {
+    this.environment = environment;
+  }
+
+  /**
+   * Returns the latest complete count, or the first one while it runs.
+   * @param recount `never` keeps the order from page to page
+   * @throws the failure of the count
+   */
+  async get(
+    key: string,
+    source: IdSource,
+    recount: 'now' | 'if-old' | 'never',
+  ): Promise<{ census: Census; running: Census | undefined }> {
+    const list = this.use(key);
+    const wasQuick = recount !== 'never' && (list.done?.end?.durationMs ?? QUICK_MS) < QUICK_MS;
+    // A count that began before this request may have missed the caller's latest write.
+    if (wasQuick && list.running !== undefined) await this.waitFor(list.running);
+    const { done } = list;
+    const isDue = done === undefined || recount === 'now' || (recount === 'if-old' && this.isOld(done));
+    const running = list.running ?? (isDue ? this.start(list, source) : undefined);
+    if (running !== undefined && (done === undefined || wasQuick)) await this.waitFor(running);
+    const census = list.done ?? running ?? done!;
+    const error = census.end?.error;
+    if (error === undefined) return { census, running: list.running };
+    // Only the refusal of too many customers is worth remembering.
+    if (error.code !== 'REQUEST_TOO_LARGE') list.done = undefined;
+    throw error.code === 'CANCELLED'
+      ? new RingfoldError('UNAVAILABLE', 'the count was stopped; try again')
+      : error;
+  }
+
+  private waitFor({ ended }: Census): Promise<unknown> {
+    return within(this.environment.clock, PATIENCE_MS, ended);
+  }
+
+  private isOld({ end }: Census): boolean {
+    const { atMs, durationMs } = end!;
+    return durationMs < QUICK_MS || this.environment.clock.monotonicMs() - atMs > REUSE_FACTOR * durationMs;
+  }
+
+  private start(list: List, source: IdSource): Census {
+    const census = new Census(this.environment, source);
+    list.running = census;
+    void census.ended.then(() => {
+      list.running = undefined;
+      list.done = census;
+      this.makeRoom();
+    });
+    return census;
+  }
+
+  private use(key: string): List {
+    const { clock, openCalls } = this.environment;
+    const list = this.lists.get(key) ?? {};
+    list.cancelTimer?.();
+    this.lists.delete(key);
+    this.lists.set(key, list);
+    this.makeRoom();
+    let cancel = clock.schedule(UNWATCHED_MS_MAX, () => {
+      if (list.running !== undefined) this.drop(key);
+      else cancel = clock.schedule(UNUSED_MS_MAX - UNWATCHED_MS_MAX, () => this.drop(key));
+    });
+    // A timer would keep the process alive after the port has closed.
+    const unregister = openCalls.add(() => this.drop(key));
+    list.cancelTimer = () => {
+      cancel();
+      unregister();
+    };
+    return list;
+  }
+
+  private makeRoom(): void {
+    const { personListsMax, listedCustomersMax } = this.environment.limits;
+    let personCount = 0;
+    for (const [at, [key, { done }]] of [...this.lists].reverse().entries()) {
+      personCount += done?.persons.length ?? 0;
+      if (at >= personListsMax || personCount > listedCustomersMax) this.drop(key);
+    }
+  }
+
+  private drop(key: string): void {
+    const list = this.lists.get(key);
+    list?.cancelTimer?.();
+    list?.running?.stop();
+    this.lists.delete(key);
+  }
+}

@@ -1,0 +1,131 @@
+import { z } from 'zod';
+import type { CallContext } from '../../../core/customer-store.js';
+import { RingfoldError } from '../../../core/errors.js';
+import { LIMITS } from '../../../core/limits.js';
+import { momentText } from '../../../lib/moment.js';
+import { TimeSlice } from '../../../ports/time-slice.js';
+import type { HttpEnvironment } from '../environment.js';
+import { type Operation, operation } from '../operation.js';
+import { invalid } from '../request-input.js';
+import { PAGE } from '../request-parts.js';
+import type { IdSource } from './census.js';
+import { Censuses } from './censuses.js';
+import { type Order, type Place, SORTS } from './order.js';
+import { readRow } from './person-row.js';
+import { type ListedPerson, PersonPage } from './schemas.js';
+
+const READS_AT_ONCE = 16;
+/** The sort, the direction, the currency, and the value and id of the last place. */
+const PageToken = z.tuple([
+  z.enum(SORTS),
+  z.boolean(),
+  z.string().nullable(),
+  z.number().nullable(),
+  z.string(),
+]);
+
+export function listPersons(environment: HttpEnvironment): Operation {
+  const { uncheckedCalls, clock } = environment;
+  const censuses = new Censuses(environment);
+  const everybody: IdSource = async (pageToken, context) => {
+    const all = { index: undefined, keys: {}, limit: LIMITS.pageItemsMax, isDescending: false };
+    const { customers, nextPageToken } = await uncheckedCalls.find({ ...all, pageToken }, context);
+    return { ids: customers.map(({ customerId }) => customerId), nextPageToken };
+  };
+  return operation({
+    id: 'listPersons',
+    method: 'GET',
+    path: '/v1/persons',
+    summary: 'Count and sort all persons',
+    description:
+      'The node reads every person, and reuses the count and the order for a while. The rows of a page are always current. ' +
+      'To get each person once while data changes, sort by `id`.',
+    rights: '`--read customer`',
+    parameters: {
+      sort: z.enum(SORTS).default('id').describe('Persons without a value come last.'),
+      descending: z.boolean().default(false).describe('Start with the highest value.'),
+      currency: z
+        .string()
+        .regex(/^[A-Z]{3}$/, 'must be a code such as EUR')
+        .optional()
+        .describe('The currency for `paid` and `ordered`. Default: the most frequent.'),
+      recount: z.boolean().default(false).describe('Count again, even if the last count is recent.'),
+      partial: z
+        .boolean()
+        .default(false)
+        .describe('During the first count, answer with the persons so far instead of status 503.'),
+      ...PAGE,
+    },
+    answer: PersonPage,
+    checkRights: (caller) => caller.need('read', 'customer'),
+    async run({ recount, partial, limit, pageToken, ...asked }, { context }) {
+      const earlier = pageToken === undefined ? undefined : readToken(pageToken, asked);
+      const when = recount ? 'now' : earlier === undefined ? 'if-old' : 'never';
+      const { census, running } = await censuses.get('', everybody, when);
+      const isComplete = census.end !== undefined;
+      if (!isComplete && !partial) throw stillCounting(census.percent);
+      const { currencies } = census;
+      const order = { ...asked, currency: earlier?.currency ?? asked.currency ?? currencies[0] };
+      const places = await census.placesAfter(
+        earlier?.place,
+        order,
+        limit + 1,
+        new TimeSlice(clock, context),
+      );
+      const { persons, readCount } = await readRows(environment, places.slice(0, limit), context);
+      return {
+        persons,
+        // The next page of an incomplete list would lack the persons that are counted later and sort earlier.
+        nextPageToken:
+          isComplete && readCount < places.length ? tokenOf(order, places[readCount - 1]!) : undefined,
+        count: census.persons.length,
+        countedAt: isComplete ? momentText(census.startedAtMs) : undefined,
+        countingPercent: running?.percent,
+        currencies,
+        currency: order.currency,
+      };
+    },
+  });
+}
+
+function stillCounting(percent: number): RingfoldError {
+  return new RingfoldError('UNAVAILABLE', `the persons are still being counted (${percent} %); try again`);
+}
+
+/** Reads as the caller, so masks and the read log apply. Persons that were removed or linked since the count drop out. */
+async function readRows(environment: HttpEnvironment, places: readonly Place[], context: CallContext) {
+  const slice = new TimeSlice(environment.clock, context);
+  const rows = new Map<string, ListedPerson>();
+  let [readCount, sizeBytes] = [0, 0];
+  while (readCount < places.length && sizeBytes < environment.limits.pageBytesMax) {
+    const wave = places.slice(readCount, readCount + READS_AT_ONCE);
+    for (const row of await Promise.all(wave.map(({ id }) => readRow(environment, id, context)))) {
+      if (row === undefined) continue;
+      rows.set(row.id, row);
+      sizeBytes += JSON.stringify(row).length;
+    }
+    readCount += wave.length;
+    if (slice.isOver) await slice.next();
+  }
+  return { persons: [...rows.values()], readCount };
+}
+
+/** It names a place and not a count, so any node can continue from it. */
+function tokenOf({ sort, descending, currency }: Order, { value, id }: Place): string {
+  return Buffer.from(JSON.stringify([sort, descending, currency, value, id])).toString('base64url');
+}
+
+function readToken(token: string, asked: Partial<Order>): { currency: string | undefined; place: Place } {
+  const [sort, descending, currency, value, id = ''] = PageToken.safeParse(jsonIn(token)).data ?? [];
+  if (sort !== asked.sort || descending !== asked.descending || (asked.currency ?? currency) !== currency)
+    throw invalid('the pageToken is not from a list with this order; begin with the first page');
+  return { currency: currency ?? undefined, place: { value: value ?? undefined, id } };
+}
+
+function jsonIn(token: string): unknown {
+  try {
+    return JSON.parse(Buffer.from(token, 'base64url').toString());
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,90 @@
+import type { Calls } from '../../../api/calls.js';
+import type { CallContext } from '../../../core/customer-store.js';
+import { RingfoldError } from '../../../core/errors.js';
+import { FEATURE_LEVELS } from '../../../core/feature-levels.js';
+import { isBuiltIn } from '../../../core/model/built-in-versions.js';
+import type { CustomerState } from '../../../core/model/customer-state.js';
+import type { Person } from '../../../core/people.js';
+import { NO_BYTES, utf8Text } from '../../../lib/bytes.js';
+import { momentText } from '../../../lib/moment.js';
+import type { HttpEnvironment } from '../environment.js';
+import type { ListedPerson } from './schemas.js';
+
+/** A model's own customer may have any amount of text in these fields. */
+const CONTACT_LENGTH_MAX = 320;
+
+/**
+ * Reads the person of a customer, as a row of the list. Returns undefined if the customer has no events any more. A person
+ * whose state cannot be computed is still listed, so that somebody can open it.
+ */
+export async function readRow(
+  { calls, engine }: { calls: Pick<Calls, 'get' | 'getPerson'> } & Pick<HttpEnvironment, 'engine'>,
+  customerId: string,
+  context: CallContext,
+): Promise<ListedPerson | undefined> {
+  const hasLinks = engine === undefined || engine.catalog.featureLevel >= FEATURE_LEVELS.reservedAggregates;
+  try {
+    const person = hasLinks
+      ? await calls.getPerson({ who: customerId, aggregateType: 'customer' }, context)
+      : await readAlone(calls, customerId, context);
+    return person.personId === '' ? undefined : rowOf(person);
+  } catch (thrown) {
+    const { code } = RingfoldError.from(thrown);
+    if (code !== 'FOLD_FAILED' && code !== 'REQUEST_TOO_LARGE' && code !== 'MODEL_OUTDATED') throw thrown;
+    return { id: customerId, customerIds: [customerId], unreadable: true };
+  }
+}
+
+type ReadPerson = Pick<Person, 'personId' | 'customers' | 'state' | 'stateVersion'>;
+
+/** Before the upgrade there are no links, and the cluster refuses calls about persons. */
+async function readAlone(
+  calls: Pick<Calls, 'get'>,
+  customerId: string,
+  context: CallContext,
+): Promise<ReadPerson> {
+  const found = await calls.get(
+    { customerId, aggregateType: 'customer', consistency: 'linearizable', sessionToken: '' },
+    context,
+  );
+  return {
+    personId: found.status === 'removed' ? '' : customerId,
+    customers: [{ customerId, kind: 'account', identifiers: [], state: NO_BYTES }],
+    state: found.status === 'found' ? found.state : NO_BYTES,
+    stateVersion: found.status === 'found' ? found.stateVersion : 0,
+  };
+}
+
+function rowOf(person: ReadPerson): ListedPerson {
+  const { personId, customers } = person;
+  // An aggregate that is not merged has a state for each customer.
+  const stored = [person, ...customers].find(({ state }) => state.length > 0)?.state;
+  const state = Object(stored && JSON.parse(utf8Text(stored)));
+  const identifiers = customers.flatMap((customer) => customer.identifiers);
+  const contact = (field: string) => {
+    const text =
+      Object(state.profile)[field] ?? state[field] ?? identifiers.find(({ kind }) => kind === field)?.value;
+    return typeof text === 'string' && text !== '' ? text.slice(0, CONTACT_LENGTH_MAX) : undefined;
+  };
+  const row: ListedPerson = {
+    id: personId,
+    customerIds: customers.map(({ customerId }) => customerId),
+    anonymous: customers.every(({ kind }) => kind === 'anonymous') || undefined,
+    name: contact('name'),
+    email: contact('email'),
+    phone: contact('phone'),
+  };
+  return stored !== undefined && isBuiltIn(person) ? Object.assign(row, figuresOf(state)) : row;
+}
+
+function figuresOf({ orders, spend }: CustomerState): Pick<ListedPerson, 'orders' | 'lastOrderAt' | 'spend'> {
+  return {
+    orders: orders.placed,
+    lastOrderAt: orders.lastAtMs === null ? undefined : momentText(orders.lastAtMs),
+    spend: Object.entries(spend).map(([currency, sums]) => ({
+      currency,
+      orderedMinor: sums.placedMinor - sums.cancelledMinor,
+      paidMinor: sums.paidMinor - sums.refundedMinor,
+    })),
+  };
+}
