@@ -12,6 +12,7 @@ import { findCodec, readProjectionCodec } from '../codec/wire/find.js';
 import { getCodec } from '../codec/wire/get.js';
 import { exportCodec, restoreCodec } from '../codec/wire/history.js';
 import { readCodec } from '../codec/wire/read.js';
+import { getReadableModelCodec } from '../codec/wire/readable-model.js';
 import { redactCodec } from '../codec/wire/redact.js';
 import { removeCodec } from '../codec/wire/remove.js';
 import { watchRoutesCodec } from '../codec/wire/routes.js';
@@ -22,6 +23,8 @@ import { CUSTOMER } from '../core/access/caller.js';
 import type { SearchContext } from '../core/access/gate.js';
 import type { CallContext } from '../core/customer-store.js';
 import { LIMITS } from '../core/limits.js';
+import { readableModel } from '../core/readable-model.js';
+import { IDENTITY_AGGREGATE } from '../core/reserved.js';
 import { call, type LoggedRead, type OwnerRoute, table } from './call.js';
 import { filterDeliveries, filterOutcomes, filterViews, needToTake } from './consumer-rights.js';
 import { hideFoldFailures, maskBatches, maskExplanation, maskState, maskSteps } from './masks.js';
@@ -150,7 +153,12 @@ export const DATA_CALLS = table(CUSTOMER_STORE_SERVICE_NAME, {
     kind: 'subscription',
     codec: subscribeCodec,
     route: 'any_node',
-    right: (caller, { aggregateTypes }) => caller.needEach('read', aggregateTypes),
+    // A reader of `customer` can look up every person, so it may follow links too. Masks hide these events' data.
+    right: (caller, { aggregateTypes }) =>
+      caller.needEach(
+        'read',
+        aggregateTypes.filter((type) => type !== IDENTITY_AGGREGATE || !caller.has('read', CUSTOMER)),
+      ),
     narrow: (caller, request) => ({
       ...request,
       aggregateTypes: caller.narrow('read', request.aggregateTypes),
@@ -158,6 +166,18 @@ export const DATA_CALLS = table(CUSTOMER_STORE_SERVICE_NAME, {
     logAs: ({ aggregateTypes }) => ['subscribe', { aggregates: aggregateTypes }],
     mask: maskSteps,
     metric: { name: 'subscriptions', eventCount: ({ events }) => events.length },
+  }),
+
+  getReadableModel: call({
+    kind: 'report',
+    codec: getReadableModelCodec,
+    route: 'any_node',
+    right: (caller) => caller.needAny('read'),
+    filter: (getAll, access) => async (request, context) => {
+      const caller = access.callerOf(context.principal);
+      const all = await getAll(request, context);
+      return caller === undefined ? all : readableModel(access.model, caller);
+    },
   }),
 
   export: call({

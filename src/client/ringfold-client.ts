@@ -10,7 +10,7 @@ import type { AggregateClient } from './aggregate-types.js';
 import { appendMany } from './calls/append-many.js';
 import { appendRequest } from './calls/append-request.js';
 import { awaitErasure } from './calls/await-erasure.js';
-import { askClusterId, askFeatureLevel } from './calls/cluster-facts.js';
+import { askClusterId, askFeatureLevel, askReadableModel } from './calls/cluster-facts.js';
 import { QueryClient } from './calls/customer-queries.js';
 import { CustomerValues } from './calls/customer-values.js';
 import { explain } from './calls/explain.js';
@@ -78,6 +78,7 @@ import type {
   LookupOutcome,
   NearCacheStatistics,
   NewEvent,
+  ReadableModel,
   ReadOptions,
   RedactionItem,
   RedactResult,
@@ -361,6 +362,10 @@ export class RingfoldClient implements Client {
 
   async featureLevel(options: CallOptions = {}): Promise<number> {
     return askFeatureLevel(this.nodes, this.boundsOf(options, CALL_OPTIONS));
+  }
+
+  async readableModel(options: CallOptions = {}): Promise<ReadableModel> {
+    return askReadableModel(this.nodes, this.boundsOf(options, CALL_OPTIONS));
   }
 
   async close(): Promise<void> {

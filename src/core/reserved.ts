@@ -6,6 +6,9 @@ export function isReserved(aggregateType: string): boolean {
   return aggregateType.charCodeAt(0) === 0x24;
 }
 
+/** The reserved aggregate that holds a customer's identifiers and links. */
+export const IDENTITY_AGGREGATE = '$identity';
+
 /** Begins the ids of hidden customers, in which Ringfold keeps data of its own. */
 export const HIDDEN_ID_PREFIX = '$ringfold/';
 

@@ -6,6 +6,8 @@ import type { BackupRestores } from '../core/backup-restore.js';
 import type { ClusterAdmin } from '../core/cluster-admin.js';
 import type { EventConsumers } from '../core/consumers.js';
 import type { CustomerQueries } from '../core/customer-queries.js';
+import type { Model } from '../core/model/model.js';
+import { readableModel } from '../core/readable-model.js';
 import { checkOrdinary, checkOrdinaryWrite } from '../core/reserved.js';
 import type { WriteKeyAdmin } from '../core/write-keys.js';
 import { forgettingRemoval } from '../features/identity/forgetting-removal.js';
@@ -20,6 +22,7 @@ export interface Services {
   readonly store: NodeCustomerStore;
   /** Streams that cover many partitions. They replace the store's methods, which serve only this node's partitions. */
   readonly streams: Pick<Calls, 'subscribe' | 'export' | 'watchRoutes'>;
+  readonly model: Model;
   readonly queries: CustomerQueries;
   readonly consumers: EventConsumers;
   readonly people: NodePeople;
@@ -34,6 +37,7 @@ export interface Services {
 export function handlersOf({
   store,
   streams,
+  model,
   queries,
   consumers,
   people,
@@ -46,6 +50,7 @@ export function handlersOf({
   return {
     ...methodsOf(store),
     ...streams,
+    getReadableModel: async () => readableModel(model, undefined),
     find: (request, context) => queries.find(request, context),
     readProjection: (request, context) => queries.readProjection(request, context),
     takeEvents: (request, context) => consumers.takeEvents(request, context),

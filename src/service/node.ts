@@ -248,6 +248,7 @@ export class RingfoldNode {
         export: routedExport(engine, this.router, this.localStore),
         watchRoutes: (_, context) => routeUpdates(this.admin.watchTopology(context), clock, engine),
       },
+      model: parts.model,
       queries: this.queries,
       consumers: this.consumers,
       people: this.people,

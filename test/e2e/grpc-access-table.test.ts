@@ -56,6 +56,8 @@ const DATA: Record<string, Row<Client>> = {
     'GET /v1/feed?aggregate=customer',
   ],
   'subscribe to all': [[...READERS, 'other'], (client) => first(client.subscribe()), 'GET /v1/feed'],
+  'subscribe to links': [READERS, (client) => first(client.subscribe({ aggregates: ['$identity'] }))],
+  readableModel: [[...READERS, 'other'], (client) => client.readableModel()],
   append: [
     ['writer'],
     (client) => client.append('ana', TAGGED),

@@ -1,8 +1,10 @@
 import { CUSTOMER_STORE_SERVICE } from '../../api/customer-store-service.js';
 import { RingfoldError } from '../../core/errors.js';
+import type { ReadableModel } from '../../core/readable-model.js';
 import type { RouteUpdate } from '../../core/routes.js';
 import type { CallBounds } from '../transport/call-bounds.js';
 import type { ClusterConnections } from '../transport/cluster-connections.js';
+import { callAt } from '../transport/owner-calls.js';
 import { withRetries } from '../transport/retry.js';
 
 export function askClusterId(nodes: ClusterConnections, bounds: CallBounds): Promise<string> {
@@ -14,6 +16,12 @@ export function askFeatureLevel(nodes: ClusterConnections, bounds: CallBounds): 
   return askRoutes(nodes, bounds, ({ isComplete, featureLevel = 0 }) =>
     isComplete ? featureLevel : undefined,
   );
+}
+
+export function askReadableModel(nodes: ClusterConnections, bounds: CallBounds): Promise<ReadableModel> {
+  const { getReadableModel } = CUSTOMER_STORE_SERVICE;
+  const request = getReadableModel.requestSerialize({});
+  return withRetries(nodes, bounds, () => callAt(nodes, nodes.any(), getReadableModel, request, bounds));
 }
 
 /** Routes carry these facts, and every account may watch them. */

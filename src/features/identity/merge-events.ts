@@ -1,7 +1,7 @@
 /** How the streams of a person's customers become one history. docs/reference/people.md states the rules. */
 import type { Aggregate, FoldedEvent } from '../../core/model/aggregate.js';
+import { findCopies } from '../../core/order-copies.js';
 import { UNDATED_AT_MS } from '../../lib/undated.js';
-import { findCopies } from './copies.js';
 
 interface Occurrence {
   readonly customerId: string;

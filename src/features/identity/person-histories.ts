@@ -13,10 +13,10 @@ import type { Aggregate } from '../../core/model/aggregate.js';
 import { eventsBehind } from '../../core/model/events-behind.js';
 import { foldedEvent } from '../../core/model/folded-event.js';
 import { PartialFold } from '../../core/model/partial-fold.js';
+import { findCopies } from '../../core/order-copies.js';
 import { NO_BYTES, utf8Bytes, utf8Text } from '../../lib/bytes.js';
 import { Semaphore } from '../../lib/semaphore.js';
 import { TimeSlice } from '../../ports/time-slice.js';
-import { findCopies } from './copies.js';
 import { IDENTITY_LIMITS } from './limits.js';
 import type { Member } from './members.js';
 import {

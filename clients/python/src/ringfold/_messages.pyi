@@ -26,6 +26,21 @@ class WatchRoutesResponse(_Message):
     feature_level: int
     def __init__(self, *, version: int | None = ..., is_complete: bool | None = ..., nodes: Sequence[RouteNode] | None = ..., partitions: Sequence[RoutePartition] | None = ..., cluster_id: str | None = ..., feature_level: int | None = ...) -> None: ...
 
+class GetReadableModelRequest(_Message):
+    def __init__(self) -> None: ...
+
+class GetReadableModelResponse(_Message):
+    account: str
+    aggregates: Sequence[ReadableAggregate]
+    def __init__(self, *, account: str | None = ..., aggregates: Sequence[ReadableAggregate] | None = ...) -> None: ...
+
+class ReadableAggregate(_Message):
+    type: str
+    fingerprint: str
+    max_count: int
+    max_age_ms: float
+    def __init__(self, *, type: str | None = ..., fingerprint: str | None = ..., max_count: int | None = ..., max_age_ms: float | None = ...) -> None: ...
+
 class RouteNode(_Message):
     node_id: str
     address: str

@@ -1,9 +1,10 @@
 /** Finds the orders, payments and refunds that several customers of a person have, as after imports under two ids. */
-import type { FoldedEvent } from '../../core/model/aggregate.js';
-import type { Money } from '../../core/model/customer-events.js';
-import { isSameOrder, orderKey } from '../../core/same-order.js';
-import { TRACKING_SOURCE } from '../../core/write-keys.js';
-import { groupBy } from '../../lib/group-by.js';
+
+import { groupBy } from '../lib/group-by.js';
+import type { FoldedEvent } from './model/aggregate.js';
+import type { Money } from './model/customer-events.js';
+import { isSameOrder, orderKey } from './same-order.js';
+import { TRACKING_SOURCE } from './write-keys.js';
 
 /** The events of each group add up to one fact about an order. */
 const FACTS: ReadonlyMap<string, string> = new Map([

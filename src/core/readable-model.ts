@@ -1,0 +1,36 @@
+import type { Caller } from './access/caller.js';
+import type { Aggregate, Retain } from './model/aggregate.js';
+import { fingerprintOf } from './model/fingerprint.js';
+import type { Model } from './model/model.js';
+
+/** What a program that keeps a copy of the data must know to tell whether its copy is still valid. */
+export interface ReadableModel {
+  /** The caller's account. Empty if access control is off. */
+  readonly account: string;
+  /** The aggregates that the caller may read. */
+  readonly aggregates: readonly ReadableAggregate[];
+}
+
+export interface ReadableAggregate {
+  readonly type: string;
+  /** Changes with the versions of the state and the events, and with the masks that apply to the caller. */
+  readonly fingerprint: string;
+  /** Absent if all events are kept. */
+  readonly retain?: Retain;
+}
+
+/** @param caller undefined if access control is off */
+export function readableModel(model: Model, caller: Caller | undefined): ReadableModel {
+  const aggregates = model.aggregates.filter(({ type }) => caller?.has('read', type) ?? true);
+  return {
+    account: caller?.name ?? '',
+    aggregates: aggregates.map((aggregate) => readable(aggregate, caller?.rights.masked ?? false)),
+  };
+}
+
+function readable(aggregate: Aggregate, isMasked: boolean): ReadableAggregate {
+  const { type, stateVersion, eventVersions, masks, retain } = aggregate;
+  const hidden = isMasked && masks !== undefined ? [masks.state, [...masks.events]] : [];
+  const fingerprint = fingerprintOf(stateVersion, [...eventVersions], hidden);
+  return { type, fingerprint, ...(retain && { retain }) };
+}
