@@ -7,6 +7,7 @@ import { httpOverviewRegions, httpRouteRegions } from './http.js';
 import { limitRegions } from './limits.js';
 import { fillRegions, type Regions } from './markdown.js';
 import { metricRegions } from './metrics.js';
+import { sqlRegions } from './sql.js';
 
 const PAGES: Readonly<Record<string, () => Regions>> = {
   'docs/reference/commands.md': commandRegions,
@@ -17,6 +18,7 @@ const PAGES: Readonly<Record<string, () => Regions>> = {
   'docs/reference/http-routes.md': httpRouteRegions,
   'docs/reference/limits.md': limitRegions,
   'docs/reference/metrics.md': metricRegions,
+  'docs/reference/sql.md': sqlRegions,
 };
 
 /** Returns false if `isCheck` is set and a page is stale. */

@@ -65,7 +65,7 @@ export function hintOf(
   if (code === 'UNAVAILABLE' && message.includes(' --c')) return '';
   if (code === 'INVALID_CHECKPOINT' && details.reason !== undefined) return checkpointHint(details);
   // The usual hints are about appends. These messages already say what to do.
-  if (code === 'REQUEST_TOO_LARGE' && command === 'why') return '';
+  if (code === 'REQUEST_TOO_LARGE' && (command === 'why' || command === 'sql')) return '';
   if (code === 'REVISION_CONFLICT' && command === 'values') return '';
   // The error concerns a backup, not a node, and its message says what to do.
   if (details.backup !== undefined) return '';

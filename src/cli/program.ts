@@ -25,6 +25,7 @@ import { addRehearseCommand } from './commands/rehearse.js';
 import { addRemovalsCommand } from './commands/removals.js';
 import { addRemoveCommand } from './commands/remove.js';
 import { addRestoreCommand } from './commands/restore.js';
+import { addSqlCommand } from './commands/sql.js';
 import { addStartCommand } from './commands/start.js';
 import { addStatusCommand } from './commands/status.js';
 import { addTailCommand } from './commands/tail.js';
@@ -84,6 +85,7 @@ export function createProgram(parts: ProgramParts): Command {
   addFindCommand(program, parts);
   addCustomersCommand(program, parts);
   addProjectionCommand(program, parts);
+  addSqlCommand(program, parts);
   addWhyCommand(program, parts);
   addPersonCommand(program, parts);
   addIdentifyCommand(program, parts);

@@ -176,6 +176,7 @@ describe('the command line', () => {
     ],
     [['get', 'alice', '--deadline'], 'error: --deadline needs a value'],
     [['recover'], 'error: --data-dir is missing'],
+    [['sql', 'select 1', '--csv', '--output', 'x.parquet'], 'cannot be used with --csv'],
     [['transfer-leader', 'x', 'y'], "error: partition 'x' is invalid. A partition is"],
     [['events', 'alice', '--limit', '0'], 'It must be a whole number of at least 1.'],
     [['append', 'alice', 'tagged', '--expected', 'nothing'], 'It must be any, no_stream, stream_exists, or'],
@@ -203,7 +204,7 @@ describe('the command line', () => {
     }
     const commands = [...stdout.matchAll(/^ {2}([a-z-]+) {2,}[A-Z]/gm)].map((match) => match[1]!);
     const names =
-      'start cluster append get events find customers projection why person identify link unlink identifiers tail consumers values remove redact import export backup restore removals generate rehearse status access write-key drain undrain transfer-leader partitions upgrade recover postgres help';
+      'start cluster append get events find customers projection sql why person identify link unlink identifiers tail consumers values remove redact import export backup restore removals generate rehearse status access write-key drain undrain transfer-leader partitions upgrade recover postgres help';
     expect(commands.join(' ')).toBe(names);
     expect(linesTooLong(stdout)).toEqual([]);
     for (const command of commands.slice(0, -1)) {

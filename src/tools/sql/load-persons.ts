@@ -1,0 +1,75 @@
+import type { Person } from '../../client/people-types.js';
+import type { ReadableModel } from '../../client/types.js';
+import { CUSTOMER } from '../../core/access/caller.js';
+import { RingfoldError } from '../../core/errors.js';
+import { IDENTITY_AGGREGATE } from '../../core/reserved.js';
+import { counted } from '../../lib/printable.js';
+import { jsonText, type Workspace } from './workspace.js';
+
+/** A node merges only a few histories at once, and further lookups wait. */
+const LOOKUPS_AT_ONCE_MAX = 100;
+
+const WITH_FELLOWS = `
+  insert into touched select customer_id from ringfold_sync.links where person_id in (
+    select person_id from ringfold_sync.links where customer_id in (from touched))`;
+
+/**
+ * Brings `ringfold_sync.links` up to date, which has a row for each linked customer. The temporary table `touched` then
+ * has the customers whose rows must be derived again: whole persons, both as they were and as they are.
+ */
+export async function loadPersons(work: Workspace, model: ReadableModel): Promise<void> {
+  await work.run(`
+    create or replace temp table touched as
+      select distinct customer_id from changed where aggregate in ('${CUSTOMER}', '${IDENTITY_AGGREGATE}');
+    create or replace temp table members (customer_id VARCHAR, person_id VARCHAR, consents VARCHAR);
+    ${WITH_FELLOWS}`);
+  const linked = `
+    select customer_id from changed where aggregate = '${IDENTITY_AGGREGATE}'
+    union select customer_id from ringfold_sync.links where customer_id in (from touched)`;
+  const found = new Set<string>();
+  for await (const page of work.pages<[string]>(linked)) {
+    const rows: (string | null)[][] = [];
+    for (let at = 0; at < page.length; at += LOOKUPS_AT_ONCE_MAX) {
+      const ids = page.slice(at, at + LOOKUPS_AT_ONCE_MAX).flatMap(([id]) => (found.has(id) ? [] : id));
+      for (const person of await Promise.all(ids.map((id) => lookUp(work, model, id)))) {
+        if (person === undefined || person.customers.length < 2) continue;
+        const { consents } = Object(person.state);
+        for (const { customerId } of person.customers) {
+          if (found.has(customerId)) continue;
+          found.add(customerId);
+          rows.push([customerId, person.id, consents === undefined ? null : jsonText(consents)]);
+        }
+      }
+    }
+    await work.insert('members', rows);
+    work.source.report(counted(found.size, 'linked customer'));
+  }
+  await work.run(`
+    delete from ringfold_sync.links where customer_id in (from touched union select customer_id from members);
+    insert into ringfold_sync.links from members;
+    insert into touched select customer_id from members;
+    ${WITH_FELLOWS}`);
+}
+
+/** If the person's `customer` events cannot be merged, another aggregate still gives its customers, without a state. */
+async function lookUp(
+  work: Workspace,
+  model: ReadableModel,
+  customerId: string,
+): Promise<Person | undefined> {
+  const { client } = work.source;
+  try {
+    return await client.person(customerId, work.lookupOptions);
+  } catch (thrown) {
+    const error = RingfoldError.from(thrown);
+    if (error.code !== 'REQUEST_TOO_LARGE' && error.code !== 'FOLD_FAILED') throw thrown;
+    for (const { type: aggregate } of model.aggregates.filter(({ type }) => type !== CUSTOMER)) {
+      const person = await client
+        .person(customerId, { ...work.lookupOptions, aggregate })
+        .catch(() => undefined);
+      if (person !== undefined) return { ...person, state: undefined };
+    }
+    const message = `the person of customer ${JSON.stringify(customerId)} cannot be read: ${error.message}`;
+    throw new RingfoldError(error.code, message, { cause: error });
+  }
+}

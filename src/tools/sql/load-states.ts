@@ -1,0 +1,50 @@
+import { IDENTITY_AGGREGATE } from '../../core/reserved.js';
+import { groupBy } from '../../lib/group-by.js';
+import { counted, printable } from '../../lib/printable.js';
+import { jsonText, type Workspace } from './workspace.js';
+
+/** Looks up the states of the changed streams. */
+export async function loadStates(work: Workspace): Promise<void> {
+  const { client, report } = work.source;
+  await work.run(`delete from states s using changed c
+    where s.customer_id = c.customer_id and s.aggregate = c.aggregate`);
+  const streams = `select distinct customer_id, aggregate from changed where aggregate <> '${IDENTITY_AGGREGATE}'`;
+  let count = 0;
+  await work.append('states', async (states) => {
+    for await (const page of work.pages<[string, string]>(streams)) {
+      for (const [aggregate, rows] of groupBy(page, ([, type]) => type)) {
+        const ids = rows.map(([customerId]) => customerId);
+        const lookups = await client.getMany(ids, { ...work.lookupOptions, aggregate });
+        for (const [at, lookup] of lookups.entries()) {
+          if (lookup.status === 'failed' && lookup.error.code !== 'FOLD_FAILED') throw lookup.error;
+          if (lookup.status !== 'found' && lookup.status !== 'failed') continue;
+          states.appendVarchar(ids[at]!);
+          states.appendVarchar(aggregate);
+          if (lookup.status === 'found') {
+            states.appendBigInt(lookup.revision);
+            states.appendVarchar(jsonText(lookup.state));
+          } else {
+            states.appendNull();
+            states.appendNull();
+          }
+          states.endRow();
+        }
+      }
+      count += page.length;
+      report(counted(count, 'state'));
+    }
+  });
+}
+
+/** A warning about the states that could not be computed. Empty if there are none. */
+export async function failedFoldsText(work: Workspace): Promise<string> {
+  const [first] = await work.rows<[string, string, bigint]>(
+    'select customer_id, aggregate, count(*) over () from states where revision is null limit 1',
+  );
+  if (first === undefined) return '';
+  const [customerId, aggregate, count] = first;
+  return printable(
+    `The fold fails for ${counted(Number(count), 'stream')}, such as '${aggregate}' of ${customerId}. ` +
+      'Such a state is NULL, and `ringfold get` shows why.',
+  );
+}

@@ -1,0 +1,240 @@
+import { rmSync } from 'node:fs';
+import { open, rename } from 'node:fs/promises';
+import { dirname, resolve } from 'node:path';
+import type { DuckDBConnection, DuckDBValue } from '@duckdb/node-api';
+import type { Client, ReadableModel } from '../../client/types.js';
+import { CUSTOMER } from '../../core/access/caller.js';
+import { RingfoldError } from '../../core/errors.js';
+import { syncDirectory } from '../../lib/directories.js';
+import { fileError } from '../input/text-file.js';
+import { startProgress } from '../terminal/progress.js';
+import type { Session } from '../terminal/session.js';
+import { Database, resourceError } from './database.js';
+import { failedFoldsText } from './load-states.js';
+import { LocalCopy } from './local-copy.js';
+import { MIRROR, MirrorFile } from './mirror-file.js';
+import { type ResultColumn, resultColumn } from './result-values.js';
+import { quoted, splitStatements, tablesNamedIn, tablesToLoadFor } from './statements.js';
+import { CUSTOMER_TABLES, createTablesSql, TABLE_NAMES, type TableName } from './tables.js';
+import { readsCustomers } from './update-tables.js';
+import { Workspace } from './workspace.js';
+
+export interface SqlOptions {
+  readonly mirror?: string | undefined;
+  /** The Parquet file that gets the result of the last statement. */
+  readonly output?: string | undefined;
+  /** More queries will follow, so all tables are loaded once and then kept up to date. */
+  readonly isPrompt: boolean;
+}
+
+export interface ResultPrinter {
+  rows(columns: readonly ResultColumn[], pages: AsyncIterable<DuckDBValue[][]>): Promise<void>;
+  written(file: string, rows: number): Promise<void>;
+}
+
+/** Runs the user's statements on an up-to-date copy of the cluster's data. */
+export class SqlRunner {
+  private readonly session: Session;
+  private readonly options: SqlOptions;
+  private readonly database: Database;
+  /** Updates have their own connection, so that the user's settings and temporary tables cannot affect them. */
+  private readonly updates: DuckDBConnection;
+  private readonly queries: DuckDBConnection;
+  private readonly file: MirrorFile | undefined;
+  private readonly draftPath: string | undefined;
+
+  private constructor(
+    session: Session,
+    options: SqlOptions,
+    database: Database,
+    [updates, queries]: readonly [DuckDBConnection, DuckDBConnection],
+    file: MirrorFile | undefined,
+  ) {
+    this.session = session;
+    this.options = options;
+    this.database = database;
+    this.updates = updates;
+    this.queries = queries;
+    this.file = file;
+    this.draftPath = options.output && `${resolve(options.output)}.${process.pid}.draft`;
+  }
+
+  static async use<Result>(
+    session: Session,
+    options: SqlOptions,
+    work: (runner: SqlRunner) => Promise<Result>,
+  ) {
+    const database = await Database.open();
+    // DuckDB creates the files, and they hold customer data, so only their owner may read them.
+    const umask = process.umask(0o077);
+    try {
+      const connections = [await database.connect(), await database.connect()] as const;
+      const file =
+        options.mirror === undefined ? undefined : await MirrorFile.at(options.mirror, connections[0]);
+      if (file === undefined) await connections[0].run(createTablesSql());
+      return await work(new SqlRunner(session, options, database, connections, file));
+    } finally {
+      database.close();
+      process.umask(umask);
+    }
+  }
+
+  /** @throws INVALID_ARGUMENT for a wrong statement, CANCELLED, and the errors of the client */
+  async run(client: Client, text: string, printer: ResultPrinter, signal: AbortSignal): Promise<void> {
+    const { statements } = splitStatements(text);
+    if (statements.length === 0) throw new RingfoldError('INVALID_ARGUMENT', 'the query is empty');
+    const beforeKill = () => {
+      this.deleteDraft();
+      this.file?.deleteTemporaryFiles();
+    };
+    try {
+      await this.database.interruptible(signal, beforeKill, async () => {
+        await this.check(statements).catch(throwQueryError);
+        await this.update(client, text, signal);
+        await this.execute(statements, printer, signal).catch(throwQueryError);
+      });
+    } catch (thrown) {
+      throw resourceError(thrown, this.file !== undefined);
+    } finally {
+      this.deleteDraft();
+      if (this.file !== undefined) await this.queries.run('use memory');
+      await this.file?.detach();
+    }
+  }
+
+  /** Finds typos before the load. Later statements may depend on earlier ones, so only their syntax is checked. */
+  private async check(statements: readonly string[]): Promise<void> {
+    for (const [at, statement] of statements.entries()) {
+      const extracted = await this.queries.extractStatements(statement);
+      // A mirror keeps what it loads, and may have the user's own views.
+      if (at === 0 && this.file === undefined) (await extracted.prepare(0)).destroySync();
+    }
+  }
+
+  private async update(client: Client, text: string, signal: AbortSignal): Promise<void> {
+    const { session, file } = this;
+    const tables = file !== undefined || this.options.isPrompt ? TABLE_NAMES : tablesToLoadFor(text);
+    if (tables.length === 0) return;
+    const callOptions = { ...session.callOptions, signal };
+    const model = await client.readableModel(callOptions).catch(emptyModelIfDenied);
+    const progress = startProgress(session, 'sql');
+    const report = (note: string) => progress.update(0, note);
+    const work = new Workspace(this.database.duckdb, this.updates, { client, callOptions, report });
+    try {
+      // A mirror is updated even for a refused query, so that it loses what the account may no longer read.
+      if (file === undefined) checkRights(model, tablesNamedIn(text));
+      await file?.attach('read_write');
+      await new LocalCopy(work, file).update(model, tables);
+      checkRights(model, tablesNamedIn(text));
+    } finally {
+      progress.stop();
+    }
+    const warning = await failedFoldsText(work);
+    if (warning !== '') await session.notes.prose(warning);
+    if (file === undefined) return;
+    // A statement that changed the mirror would make later answers wrong, or keep data that is erased later.
+    await file.detach();
+    await file.attach('read_only');
+    await this.queries.run(`use ${MIRROR}`);
+  }
+
+  private async execute(statements: readonly string[], printer: ResultPrinter, signal: AbortSignal) {
+    const { output } = this.options;
+    for (const [at, statement] of statements.entries()) {
+      signal.throwIfAborted();
+      if (output !== undefined && at === statements.length - 1)
+        await printer.written(output, await this.writeParquet(statement, output));
+      else await this.print(statement, printer, signal);
+    }
+  }
+
+  private async print(statement: string, printer: ResultPrinter, signal: AbortSignal): Promise<void> {
+    const { duckdb } = this.database;
+    // DuckDB turns some statements, such as PIVOT, into several.
+    const extracted = await this.queries.extractStatements(statement);
+    for (let at = 0; at < extracted.count; at++) {
+      const prepared = await extracted.prepare(at);
+      try {
+        if (
+          [duckdb.StatementType.LOAD, duckdb.StatementType.UPDATE_EXTENSIONS].includes(prepared.statementType)
+        )
+          throw new RingfoldError('INVALID_ARGUMENT', NO_EXTENSIONS);
+        const result = await prepared.stream();
+        try {
+          const names = result.deduplicatedColumnNames();
+          const columns = names.map((name, place) => resultColumn(duckdb, name, result.columnType(place)));
+          const pages = untilAborted(result.yieldRows(), signal);
+          if (result.returnType === duckdb.ResultReturnType.QUERY_RESULT) await printer.rows(columns, pages);
+          else for await (const _ of pages);
+        } finally {
+          result.closeSync();
+        }
+      } finally {
+        prepared.destroySync();
+      }
+    }
+  }
+
+  /** The file appears only when it is complete. Returns the number of rows. */
+  private async writeParquet(query: string, path: string): Promise<number> {
+    const draftPath = this.draftPath!;
+    // Parquet has no 128-bit integers, and DuckDB would write the sum of a BIGINT column as floating point.
+    const described = (await this.queries.runAndReadAll(`describe (${query}\n)`)).getRows();
+    const columns = described.map(([name, type], at) => {
+      const cast = /^U?HUGEINT$/.test(String(type)) ? '::DECIMAL(38,0)' : '';
+      return `#${at + 1}${cast} as "${String(name).replaceAll('"', '""')}"`;
+    });
+    await this.queries.run(
+      `copy (select ${columns.join(', ')} from (${query}\n)) to ${quoted(draftPath)} (format parquet)`,
+    );
+    const counted = await this.queries.runAndReadAll(
+      `select num_rows from parquet_file_metadata(${quoted(draftPath)})`,
+    );
+    try {
+      const handle = await open(draftPath, 'r+');
+      await handle.sync().finally(() => handle.close());
+      await rename(draftPath, path);
+      await syncDirectory(dirname(path));
+    } catch (thrown) {
+      throw fileError(path, thrown);
+    }
+    return Number(counted.value(0, 0));
+  }
+
+  private deleteDraft(): void {
+    if (this.draftPath !== undefined) rmSync(this.draftPath, { force: true });
+  }
+}
+
+const NO_EXTENSIONS =
+  '`ringfold sql` installs and loads no extensions. To use one, open a --mirror in your own DuckDB';
+
+/** An interrupted stream may end as if it were complete. */
+async function* untilAborted<Page>(pages: AsyncIterable<Page>, signal: AbortSignal): AsyncGenerator<Page> {
+  for await (const page of pages) {
+    signal.throwIfAborted();
+    yield page;
+  }
+  signal.throwIfAborted();
+}
+
+function emptyModelIfDenied(thrown: unknown): ReadableModel {
+  const { code, details } = RingfoldError.from(thrown);
+  if (code !== 'PERMISSION_DENIED') throw thrown;
+  return { account: String(details.account), aggregates: [] };
+}
+
+function checkRights(model: ReadableModel, named: readonly TableName[]): void {
+  const needsCustomers = named.some((name) => CUSTOMER_TABLES.includes(name));
+  if (needsCustomers ? readsCustomers(model) : model.aggregates.length > 0) return;
+  const [{ account }, right] = [model, `--read ${CUSTOMER}`];
+  const message = `account '${account}' lacks the right ${right}`;
+  throw new RingfoldError('PERMISSION_DENIED', message, { details: { account, right } });
+}
+
+/** DuckDB's messages show the place and the nearest name. */
+function throwQueryError(cause: unknown): never {
+  if (cause instanceof RingfoldError || !(cause instanceof Error)) throw cause;
+  const message = cause.message.replace(/^Failed to extract statements: /, '').replaceAll('\n\n', '\n');
+  throw new RingfoldError('INVALID_ARGUMENT', message.trimEnd(), { cause });
+}

@@ -1,0 +1,45 @@
+import { TABLE_NAMES, type TableName } from './tables.js';
+
+/** Comments, quoted texts and names, words, and single characters. An unfinished one extends to the end. */
+const TOKEN =
+  /--[^\n]*|\/\*[\s\S]*?(?:\*\/|$)|[eE]'(?:[^'\\]|\\[\s\S]|'')*'?|'[^']*'?|"[^"]*"?|\$([a-zA-Z_]\w*|)\$[\s\S]*?(?:\$\1\$|$)|\w[\w$]*|\S/g;
+
+export interface Script {
+  /** Without their semicolons. */
+  readonly statements: readonly string[];
+  /** The last statement has its semicolon. */
+  readonly isTerminated: boolean;
+}
+
+export function splitStatements(text: string): Script {
+  const statements: string[] = [];
+  let start: number | undefined;
+  for (const { 0: token, index } of text.matchAll(TOKEN)) {
+    if (token.startsWith('--') || token.startsWith('/*')) continue;
+    if (token !== ';') start ??= index;
+    else if (start !== undefined) {
+      statements.push(text.slice(start, index));
+      start = undefined;
+    }
+  }
+  if (start !== undefined) statements.push(text.slice(start));
+  return { statements, isTerminated: start === undefined };
+}
+
+/** These functions take the name of a table from an expression. */
+const COMPUTED_NAMES = /\b(query|query_table|json_execute_serialized_sql)\b"?\s*\(/i;
+
+/** The tables whose names occur in the text, also as a column's name or in a comment. */
+export function tablesNamedIn(text: string): TableName[] {
+  const words = new Set(text.toLowerCase().match(/\w+/g));
+  return TABLE_NAMES.filter((name) => words.has(name));
+}
+
+/** Errs towards too many, because a table that is not loaded would look empty. DuckDB's own list omits tables of some joins. */
+export function tablesToLoadFor(text: string): readonly TableName[] {
+  return COMPUTED_NAMES.test(text) ? TABLE_NAMES : tablesNamedIn(text);
+}
+
+export function quoted(text: string): string {
+  return `'${text.replaceAll("'", "''")}'`;
+}

@@ -1,0 +1,131 @@
+/** The tables of `ringfold sql`. Their definitions, `--tables` and docs/reference/sql.md come from here. */
+
+export interface Table {
+  /** What one row is. */
+  readonly row: string;
+  readonly columns: readonly (readonly [name: string, type: string, meaning: string])[];
+}
+
+/** No currency has more than four decimals. */
+export const MONEY = 'DECIMAL(24,4)';
+/** The price of an item may be a fraction of a minor unit. */
+export const ITEM_MONEY = 'DECIMAL(30,8)';
+export const QUANTITY = 'DECIMAL(16,6)';
+
+const CUSTOMER_ID = ['customer_id', 'VARCHAR', ''] as const;
+const PERSON_ID = ['person_id', 'VARCHAR', 'the same for all linked customers'] as const;
+const CURRENCY = ['currency', 'VARCHAR', 'such as EUR'] as const;
+
+export const TABLES = {
+  customers: {
+    row: 'a customer that has `customer` events or is linked',
+    columns: [
+      CUSTOMER_ID,
+      PERSON_ID,
+      ['name', 'VARCHAR', ''],
+      ['email', 'VARCHAR', ''],
+      ['phone', 'VARCHAR', ''],
+      ['city', 'VARCHAR', ''],
+      ['postal_code', 'VARCHAR', ''],
+      ['country', 'VARCHAR', 'such as FR'],
+      ['registered_at', 'TIMESTAMPTZ', ''],
+      ['closed_at', 'TIMESTAMPTZ', ''],
+      ['consents', 'VARCHAR[]', 'the purposes in force for the whole person'],
+      ['tags', 'VARCHAR[]', ''],
+      ['points', 'BIGINT', 'loyalty points'],
+    ],
+  },
+  orders: {
+    row: 'an order, once even if linked customers both have it',
+    columns: [
+      CUSTOMER_ID,
+      PERSON_ID,
+      ['order_id', 'VARCHAR', ''],
+      ['placed_at', 'TIMESTAMPTZ', 'NULL if only a cancellation or correction is known'],
+      ['cancelled_at', 'TIMESTAMPTZ', ''],
+      ['item_count', 'BIGINT', 'with corrections'],
+      CURRENCY,
+      ['total', MONEY, 'with corrections'],
+      ['cancelled', MONEY, 'the cancelled amount'],
+      ['net', MONEY, 'total - cancelled; refunds are in `payments`'],
+      ['total_minor', 'BIGINT', 'in minor units, such as cents'],
+      ['cancelled_minor', 'BIGINT', ''],
+      ['net_minor', 'BIGINT', ''],
+    ],
+  },
+  order_items: {
+    row: 'an item of an order, as last itemized',
+    columns: [
+      CUSTOMER_ID,
+      PERSON_ID,
+      ['order_id', 'VARCHAR', ''],
+      ['placed_at', 'TIMESTAMPTZ', 'from the order'],
+      ['cancelled_at', 'TIMESTAMPTZ', 'from the order'],
+      ['line', 'INTEGER', 'from 1'],
+      ['sku', 'VARCHAR', ''],
+      ['name', 'VARCHAR', ''],
+      ['quantity', QUANTITY, ''],
+      CURRENCY,
+      ['price', ITEM_MONEY, 'for one unit'],
+      ['amount', ITEM_MONEY, 'quantity * price'],
+    ],
+  },
+  payments: {
+    row: 'a payment, a refund or a correction of one, without copies',
+    columns: [
+      CUSTOMER_ID,
+      PERSON_ID,
+      ['order_id', 'VARCHAR', ''],
+      ['occurred_at', 'TIMESTAMPTZ', ''],
+      ['type', 'VARCHAR', 'the event type, such as payment-refunded'],
+      ['method', 'VARCHAR', ''],
+      CURRENCY,
+      ['amount', MONEY, 'negative for a refund'],
+      ['amount_minor', 'BIGINT', 'in minor units, such as cents'],
+    ],
+  },
+  events: {
+    row: 'an event of any aggregate, in its newest version',
+    columns: [
+      CUSTOMER_ID,
+      ['aggregate', 'VARCHAR', ''],
+      ['revision', 'BIGINT', ''],
+      ['type', 'VARCHAR', ''],
+      ['data', 'JSON', ''],
+      ['metadata', 'JSON', ''],
+      ['occurred_at', 'TIMESTAMPTZ', ''],
+      ['recorded_at', 'TIMESTAMPTZ', ''],
+      ['actor', 'VARCHAR', 'the account that appended it'],
+      ['imported', 'BOOLEAN', ''],
+    ],
+  },
+  states: {
+    row: "a customer's state of one aggregate, your own included",
+    columns: [
+      CUSTOMER_ID,
+      ['aggregate', 'VARCHAR', ''],
+      ['revision', 'BIGINT', 'of the last event'],
+      ['state', 'JSON', 'NULL if the fold fails'],
+    ],
+  },
+} as const satisfies Record<string, Table>;
+
+export type TableName = keyof typeof TABLES;
+export const TABLE_NAMES = Object.keys(TABLES) as readonly TableName[];
+
+export const SALES_TABLES: readonly TableName[] = ['orders', 'order_items', 'payments'];
+
+/** Tables that are made from the aggregate `customer`, and need the right to read it. */
+export const CUSTOMER_TABLES: readonly TableName[] = ['customers', ...SALES_TABLES];
+
+/** Statements that create all tables empty, replacing existing ones. The schema `ringfold_sync` is bookkeeping. */
+export function createTablesSql(): string {
+  const tables = Object.entries(TABLES).map(([name, { columns }]) => {
+    const definitions = columns.map(([column, type]) => `"${column}" ${type}`);
+    return `create or replace table ${name} (${definitions.join(', ')});`;
+  });
+  return `${tables.join('\n')}
+    create schema if not exists ringfold_sync;
+    create or replace table ringfold_sync.links (customer_id VARCHAR, person_id VARCHAR, consents JSON);
+    create or replace table ringfold_sync.position (position JSON);`;
+}

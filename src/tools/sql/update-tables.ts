@@ -1,0 +1,78 @@
+/** One update of the tables from the cluster. docs/internals/decisions/0048-sql-runs-in-the-command.md explains it. */
+import type { ReadableModel, SubscribeOptions } from '../../client/types.js';
+import { CUSTOMER } from '../../core/access/caller.js';
+import { IDENTITY_AGGREGATE } from '../../core/reserved.js';
+import { deriveCustomers } from './derive-customers.js';
+import { deriveSales, SALE_EVENTS } from './derive-sales.js';
+import { applyRedactions, applyRemovals, applyRetention, followEvents, LINK_EVENTS } from './load-events.js';
+import { loadPersons } from './load-persons.js';
+import { loadStates } from './load-states.js';
+import { CUSTOMER_TABLES, SALES_TABLES, type TableName } from './tables.js';
+import type { Workspace } from './workspace.js';
+
+const LISTED_ROWS_MAX = 10_000;
+
+export interface Update {
+  readonly model: ReadableModel;
+  /** The tables to fill. Others stay empty or incomplete, so only an update of all tables can be continued. */
+  readonly tables: readonly TableName[];
+  /** Undefined: the tables are empty. */
+  readonly checkpoint: string | undefined;
+}
+
+export interface Updated {
+  readonly checkpoint: string;
+  /** The tables held data that the cluster has erased. */
+  readonly hasErased: boolean;
+}
+
+/** Runs in the caller's transaction. */
+export async function updateTables(work: Workspace, update: Update): Promise<Updated> {
+  const { model, tables } = update;
+  const isWanted = (...names: readonly TableName[]) => names.some((name) => tables.includes(name));
+  // A failed fold is tried again, because the model may have been corrected.
+  await work.run(`
+    create or replace temp table changed as select customer_id, aggregate from states where revision is null;
+    create or replace temp table removals (digest VARCHAR, aggregate VARCHAR, last_revision VARCHAR);
+    create or replace temp table redactions (customer_id VARCHAR, aggregate VARCHAR, revision VARCHAR)`);
+  const filter = filterOf(update);
+  const { checkpoint, notices } = await followEvents(work, filter);
+  let erased = notices === 0 ? 0 : (await applyRemovals(work)) + (await applyRedactions(work));
+  if (update.checkpoint !== undefined) erased += await applyRetention(work, model);
+  if (filter.eventTypes !== undefined && isWanted('customers')) await listCustomers(work);
+
+  if ((await work.rows('from changed limit 1')).length > 0) {
+    if (isWanted('states', 'customers')) await loadStates(work);
+    if (isWanted(...CUSTOMER_TABLES) && readsCustomers(model)) {
+      await loadPersons(work, model);
+      work.source.report('building the tables');
+      if (isWanted('customers')) await deriveCustomers(work);
+      if (isWanted(...SALES_TABLES)) await deriveSales(work, tables);
+    }
+  }
+  for (const [name] of await work.rows<[string]>('select table_name from duckdb_tables() where temporary'))
+    await work.run(`drop table temp.${name}`);
+  // A state may be newer than the events, so it can hold erased data although no event had to change.
+  return { checkpoint, hasErased: erased > 0 || (notices > 0 && update.checkpoint !== undefined) };
+}
+
+export function readsCustomers({ aggregates }: ReadableModel): boolean {
+  return aggregates.some(({ type }) => type === CUSTOMER);
+}
+
+function filterOf({ model, tables, checkpoint }: Update): SubscribeOptions {
+  const from = checkpoint === undefined ? 'beginning' : { checkpoint };
+  const links = readsCustomers(model) ? [IDENTITY_AGGREGATE] : [];
+  if (tables.includes('events') || tables.includes('states'))
+    return { from, aggregates: [...model.aggregates.map(({ type }) => type), ...links] };
+  const sales = tables.some((name) => SALES_TABLES.includes(name)) ? SALE_EVENTS : [];
+  return { from, aggregates: [CUSTOMER, ...links], eventTypes: [...sales, ...LINK_EVENTS] };
+}
+
+/** Listing customers is faster than reading all events for their ids. */
+async function listCustomers(work: Workspace): Promise<void> {
+  const rows: string[][] = [];
+  for await (const { customerId } of work.source.client.list(work.source.callOptions))
+    if (rows.push([customerId, CUSTOMER]) === LISTED_ROWS_MAX) await work.insert('changed', rows.splice(0));
+  await work.insert('changed', rows);
+}
