@@ -29,6 +29,7 @@ import { call, type LoggedRead, type OwnerRoute, table } from './call.js';
 import { filterDeliveries, filterOutcomes, filterViews, needToTake } from './consumer-rights.js';
 import { hideFoldFailures, maskBatches, maskExplanation, maskState, maskSteps } from './masks.js';
 import { PEOPLE_CALLS } from './people-calls.js';
+import { SEGMENT_CALLS } from './segment-calls.js';
 
 export const CUSTOMER_STORE_SERVICE_NAME = 'ringfold.v1.CustomerStore';
 
@@ -274,6 +275,7 @@ export const DATA_CALLS = table(CUSTOMER_STORE_SERVICE_NAME, {
   }),
 
   ...PEOPLE_CALLS,
+  ...SEGMENT_CALLS,
 
   watchRoutes: call({ kind: 'stream', codec: watchRoutesCodec, route: 'any_node', right: 'any_caller' }),
 });

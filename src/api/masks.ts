@@ -118,7 +118,7 @@ export function maskedEvent(event: RecordedEvent, model: Model): RecordedEvent {
 }
 
 /** An error from a function of the model may quote the data that it was given. */
-async function withoutFoldDetails<Result>(read: () => Result | Promise<Result>): Promise<Result> {
+export async function withoutFoldDetails<Result>(read: () => Result | Promise<Result>): Promise<Result> {
   try {
     return await read();
   } catch (thrown) {

@@ -25,6 +25,7 @@ import { addRehearseCommand } from './commands/rehearse.js';
 import { addRemovalsCommand } from './commands/removals.js';
 import { addRemoveCommand } from './commands/remove.js';
 import { addRestoreCommand } from './commands/restore.js';
+import { addSegmentsCommand } from './commands/segments.js';
 import { addSqlCommand } from './commands/sql.js';
 import { addStartCommand } from './commands/start.js';
 import { addStatusCommand } from './commands/status.js';
@@ -91,6 +92,7 @@ export function createProgram(parts: ProgramParts): Command {
   addIdentifyCommand(program, parts);
   addLinkCommands(program, parts);
   addIdentifiersCommand(program, parts);
+  addSegmentsCommand(program, parts);
   addTailCommand(program, parts);
   addConsumersCommand(program, parts);
   addValuesCommand(program, parts);

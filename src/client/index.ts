@@ -12,6 +12,7 @@ export {
   type Key,
   type Model,
 } from '../core/model/index.js';
+export { segmentEvents } from '../core/model/segment-events.js';
 export type * from './access-types.js';
 export type * from './admin-types.js';
 export type * from './aggregate-types.js';
@@ -21,6 +22,7 @@ export { customerDigest } from './customer-digest.js';
 export { newAppendId } from './new-append-id.js';
 export type * from './people-types.js';
 export type * from './query-types.js';
+export type * from './segment-types.js';
 export type * from './types.js';
 export type * from './value-types.js';
 export type * from './write-key-types.js';

@@ -24,6 +24,7 @@ import { StreamReading } from './calls/read-events.js';
 import { redact } from './calls/redact.js';
 import { callRemoval, removeRequest } from './calls/removal.js';
 import { appendResult, lookup } from './calls/results.js';
+import { SegmentClient } from './calls/segments.js';
 import { ClientSession } from './calls/session.js';
 import { GrpcSubscription, subscribeRequest } from './calls/subscription.js';
 import { UPDATE_RETRIES_DEFAULT, update } from './calls/update.js';
@@ -123,6 +124,7 @@ export class RingfoldClient implements Client {
   readonly consumers: ConsumerControl;
   readonly persons: Persons;
   readonly identifiers: IdentifierControl;
+  readonly segments: SegmentClient;
   private readonly people: PeopleClient;
   private readonly queries: QueryClient;
   private readonly locks: KeyedLock;
@@ -136,6 +138,7 @@ export class RingfoldClient implements Client {
     this.people = new PeopleClient(nodes, deadlineMs, (customerId) => this.forget(customerId));
     this.persons = this.people;
     this.identifiers = this.people;
+    this.segments = new SegmentClient(nodes, deadlineMs);
     this.locks = new KeyedLock(nodes);
   }
 
@@ -266,6 +269,10 @@ export class RingfoldClient implements Client {
     options?: PersonOptions,
   ): Promise<Person<State> | undefined> {
     return this.people.person(who, options);
+  }
+
+  segmentsOf(customerId: string, options?: CallOptions): Promise<readonly string[]> {
+    return this.segments.of(customerId, options);
   }
 
   session(): Session {

@@ -4,7 +4,7 @@
  * Nearly all entries are appends, so they are written and read field by field, without a copy as messages in between.
  * test/property/written-fields.test.ts compares both directions with the generated code.
  */
-import type { ExpectedRevision } from '../core/customer-store.js';
+import type { ExpectedRevision, StreamGuard } from '../core/customer-store.js';
 import { RingfoldError } from '../core/errors.js';
 import type { AppendEntry, EntryEvent, StreamAppend, ValueWrite } from '../core/stream/log-entry.js';
 import { ringfold } from './generated/messages.js';
@@ -14,7 +14,14 @@ import { Reader } from './protobuf-runtime.js';
 const { ExpectedKind, WriteCommand } = ringfold.internal;
 
 /** The fields of `CustomerCommand` that hold an append. The last two wrap it in a `WriteCommand`. */
-const FORMS = { append: 16, stampedAppend: 21, importedAppend: 26, write: 23, restoredWrite: 31 } as const;
+const FORMS = {
+  append: 16,
+  stampedAppend: 21,
+  importedAppend: 26,
+  guardedAppend: 33,
+  write: 23,
+  restoredWrite: 31,
+} as const;
 
 const EXPECTED_KINDS = {
   any: ExpectedKind.EXPECTED_KIND_ANY,
@@ -44,6 +51,7 @@ function formOf(entry: AppendEntry): number {
   if (entry.restoredVersion) return FORMS.restoredWrite;
   if (entry.values.length > 0 || entry.streams.length !== 1) return FORMS.write;
   if (entry.isImported) return FORMS.importedAppend;
+  if (entry.guards !== undefined) return FORMS.guardedAppend;
   return entry.isStamped ? FORMS.stampedAppend : FORMS.append;
 }
 
@@ -64,12 +72,9 @@ function writeWithValues(writer: MessageWriter, entry: AppendEntry): void {
 function writeAppend(writer: MessageWriter, entry: AppendEntry): void {
   writer.lengthField(1).bytes(entry.appendId);
   writer.lengthField(2).bytes(entry.requestDigest);
-  for (const { aggregateType, expected, events } of entry.streams) {
-    writer.lengthField(3).fork();
-    writer.lengthField(1).string(aggregateType);
-    writer.varintField(2).uint32(EXPECTED_KINDS[expected.kind]);
-    if (expected.kind === 'exact') writer.varintField(3).uint64(expected.revision);
-    for (const event of events) {
+  for (const stream of entry.streams) {
+    writeExpectation(writer.lengthField(3).fork(), stream);
+    for (const event of stream.events) {
       writer.lengthField(4).fork();
       writer.lengthField(1).string(event.type);
       writer.varintField(2).uint32(event.version);
@@ -80,6 +85,16 @@ function writeAppend(writer: MessageWriter, entry: AppendEntry): void {
     }
     writer.ldelim();
   }
+  for (const guard of entry.guards ?? NONE) {
+    writeExpectation(writer.lengthField(4).fork(), guard);
+    writer.ldelim();
+  }
+}
+
+function writeExpectation(writer: MessageWriter, { aggregateType, expected }: StreamGuard): void {
+  writer.lengthField(1).string(aggregateType);
+  writer.varintField(2).uint32(EXPECTED_KINDS[expected.kind]);
+  if (expected.kind === 'exact') writer.varintField(3).uint64(expected.revision);
 }
 
 /** Returns undefined for an entry of another kind. @throws as `decodeLogEntry` */
@@ -118,6 +133,7 @@ function readForm(reader: Reader, field: number, entry: AppendEntry): boolean {
     case FORMS.append:
     case FORMS.stampedAppend:
     case FORMS.importedAppend:
+    case FORMS.guardedAppend:
       readAppend(reader, entry);
       return true;
     case FORMS.write:
@@ -153,6 +169,7 @@ function readAppend(reader: Reader, entry: AppendEntry): void {
     if (field === 1) entry.appendId = reader.bytes();
     else if (field === 2) entry.requestDigest = reader.bytes();
     else if (field === 3) streams = added(streams, readStream(reader));
+    else if (field === 4) entry.guards = [...(entry.guards ?? NONE), readStream(reader)];
     else reader.skipField();
   }
   entry.streams = streams ?? NONE;

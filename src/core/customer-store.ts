@@ -97,7 +97,12 @@ export interface AppendRequest extends StreamEvents {
   appendId: Uint8Array;
   /** Marks the events as imported, from feature level 7 on. The mark is not part of the request's digest. */
   isImported?: boolean;
+  /** Only for Ringfold's own appends to reserved aggregates. The append fails like one with a wrong revision. */
+  guards?: readonly StreamGuard[];
 }
+
+/** Another stream of the customer, which must be as expected. */
+export type StreamGuard = Pick<StreamEvents, 'aggregateType' | 'expected'>;
 
 export interface AppendResult {
   firstRevision: number;

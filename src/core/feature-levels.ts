@@ -47,6 +47,8 @@ export const FEATURE_LEVELS = {
   redactions: 7,
   /** Reserved aggregates hold identifiers, links and write keys. Older software would show them to callers. */
   reservedAggregates: 7,
+  /** Segments are kept in reserved aggregates, and an append can depend on the customer's other streams. */
+  segments: 7,
 } as const;
 
 /** The highest level that this software knows. New clusters and their data directories start at it. */

@@ -1,4 +1,4 @@
-import type { WriteRequest } from './customer-store.js';
+import type { AppendRequest, WriteRequest } from './customer-store.js';
 import { RingfoldError } from './errors.js';
 
 /** Ringfold's own aggregates begin with `$`. Lists and feeds omit them unless asked, and only Ringfold appends to them. */
@@ -25,6 +25,18 @@ export function checkOrdinary(customerId: string, aggregateType?: string): void 
     const message = `customer ids that begin with ${HIDDEN_ID_PREFIX} are reserved for Ringfold: choose another id`;
     throw new RingfoldError('INVALID_ARGUMENT', message);
   }
+}
+
+export function checkOrdinaryAppend({ customerId, aggregateType, guards }: AppendRequest): void {
+  checkOrdinary(customerId, aggregateType);
+  if (guards !== undefined)
+    throw new RingfoldError('INVALID_ARGUMENT', 'only Ringfold can append with guards: leave them out');
+}
+
+/** Rights do not reach into the reserved indexes. @throws INVALID_ARGUMENT */
+export function checkOrdinaryIndex(name: string | undefined): void {
+  if (typeof name === 'string' && isReserved(name))
+    throw new RingfoldError('INVALID_ARGUMENT', 'an index whose name begins with $ is reserved for Ringfold');
 }
 
 export function checkOrdinaryWrite({ customerId, streams }: WriteRequest): void {

@@ -1,5 +1,11 @@
 import type { Calls } from '../api/calls.js';
-import type { CallContext, ExpectedRevision, GetResult } from '../core/customer-store.js';
+import type {
+  CallContext,
+  ExpectedRevision,
+  GetRequest,
+  GetResult,
+  StreamGuard,
+} from '../core/customer-store.js';
 import { RingfoldError } from '../core/errors.js';
 import type { Aggregate } from '../core/model/aggregate.js';
 import type { EventOf, StateOf } from '../core/model/definition.js';
@@ -9,7 +15,7 @@ import type { Random } from '../ports/random.js';
 /** The calls that features are written against. They are routed to the owner, and check no rights. */
 export type FeatureCalls = Pick<
   Calls,
-  'get' | 'append' | 'remove' | 'redact' | 'read' | 'explain' | 'subscribe'
+  'get' | 'append' | 'remove' | 'redact' | 'read' | 'explain' | 'subscribe' | 'find'
 >;
 
 /** A state, and the revision that a change of it must expect. */
@@ -46,28 +52,38 @@ export class OwnStreams {
     return { state: state as StateOf<Defined>, revision: found.revision };
   }
 
-  lookUp(customerId: string, aggregateType: string, context: CallContext): GetResult | Promise<GetResult> {
+  lookUp(
+    customerId: string,
+    aggregateType: string,
+    context: CallContext,
+    asOf?: GetRequest['asOf'],
+  ): GetResult | Promise<GetResult> {
     return this.calls.get(
-      { customerId, aggregateType, consistency: 'linearizable', sessionToken: '' },
+      { customerId, aggregateType, asOf, consistency: 'linearizable', sessionToken: '' },
       context,
     );
   }
 
-  /** Returns the stream's new revision, or undefined if the stream is not as expected. */
+  /** Returns the stream's new revision, or undefined if the stream or a guard is not as expected. */
   async append<Defined extends Aggregate>(
     customerId: string,
     { type: aggregateType }: Defined,
-    change: { events: readonly EventOf<Defined>[]; expected: ExpectedRevision; appendId?: Uint8Array },
+    change: {
+      events: readonly EventOf<Defined>[];
+      expected: ExpectedRevision;
+      appendId?: Uint8Array;
+      guards?: readonly StreamGuard[];
+    },
     context: CallContext,
   ): Promise<number | undefined> {
-    const { expected, appendId = this.random.uuid() } = change;
+    const { expected, guards, appendId = this.random.uuid() } = change;
     const events = (change.events as readonly { type: string; data: unknown }[]).map(({ type, data }) => ({
       type,
       data: utf8Bytes(JSON.stringify(data)),
       metadata: NO_BYTES,
     }));
     try {
-      const request = { customerId, aggregateType, expected, events, appendId };
+      const request = { customerId, aggregateType, expected, events, appendId, guards };
       return (await this.calls.append(request, context)).lastRevision;
     } catch (thrown) {
       return unlessConflict(thrown);

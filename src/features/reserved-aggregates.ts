@@ -1,12 +1,26 @@
 import type { Aggregate } from '../core/model/aggregate.js';
 import type { Model } from '../core/model/model.js';
+import { segmentEvents } from '../core/model/segment-events.js';
 import { claim, digestKeys, identity, rule } from './identity/aggregates.js';
+import { linksIndex, membersIndex, segmentDefinitions } from './segments/aggregates.js';
 import { writeKeysAggregate } from './tracking/write-keys-aggregate.js';
 
-const RESERVED: readonly Aggregate[] = [identity, claim, rule, digestKeys, writeKeysAggregate];
+const RESERVED: readonly Aggregate[] = [
+  identity,
+  claim,
+  rule,
+  digestKeys,
+  writeKeysAggregate,
+  segmentDefinitions,
+  segmentEvents,
+];
 
-/** Returns a model that can also look up the reserved aggregates. It does not list them. */
+/** Returns a model that has the reserved indexes, and can look up the reserved aggregates. It does not list those. */
 export function withReservedAggregates(model: Model): Model {
   const byType = new Map([...model.aggregates, ...RESERVED].map((aggregate) => [aggregate.type, aggregate]));
-  return { ...model, aggregate: (type) => byType.get(type) ?? model.aggregate(type) };
+  return {
+    ...model,
+    indexes: [...model.indexes, membersIndex, linksIndex],
+    aggregate: (type) => byType.get(type) ?? model.aggregate(type),
+  };
 }

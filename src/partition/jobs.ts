@@ -17,6 +17,7 @@ export const JOBS = {
   views: 'indexes and projections do not go on',
   postingFilters: 'the keys of an index could not be read into memory',
   expirySweep: 'expired totals could not be deleted yet',
+  segments: 'the members of segments are not brought up to date',
   consumer: "a partition's events are not handed out",
 } as const;
 

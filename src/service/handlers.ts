@@ -8,7 +8,13 @@ import type { EventConsumers } from '../core/consumers.js';
 import type { CustomerQueries } from '../core/customer-queries.js';
 import type { Model } from '../core/model/model.js';
 import { readableModel } from '../core/readable-model.js';
-import { checkOrdinary, checkOrdinaryWrite } from '../core/reserved.js';
+import {
+  checkOrdinary,
+  checkOrdinaryAppend,
+  checkOrdinaryIndex,
+  checkOrdinaryWrite,
+} from '../core/reserved.js';
+import type { Segments } from '../core/segments.js';
 import type { WriteKeyAdmin } from '../core/write-keys.js';
 import { forgettingRemoval } from '../features/identity/forgetting-removal.js';
 import type { NodePeople } from '../features/identity/node-people.js';
@@ -26,6 +32,7 @@ export interface Services {
   readonly queries: CustomerQueries;
   readonly consumers: EventConsumers;
   readonly people: NodePeople;
+  readonly segments: Segments;
   readonly restores: BackupRestores;
   readonly erasure: Pick<ErasureReports, 'awaitErasure'>;
   readonly admin: ClusterAdmin;
@@ -41,6 +48,7 @@ export function handlersOf({
   queries,
   consumers,
   people,
+  segments,
   restores,
   erasure,
   admin,
@@ -67,6 +75,13 @@ export function handlersOf({
     changeIdentifier: (change, context) => people.changeIdentifier(change, context),
     listRefusals: (request, context) => people.listRefusals(request, context),
     removePerson: (request, context) => people.removePerson(request, context),
+    defineSegment: (request, context) => segments.defineSegment(request, context),
+    deleteSegment: (request, context) => segments.deleteSegment(request, context),
+    listSegments: (request, context) => segments.listSegments(request, context),
+    listSegmentMembers: (request, context) => segments.listSegmentMembers(request, context),
+    getPersonSegments: (request, context) => segments.getPersonSegments(request, context),
+    explainSegment: (request, context) => segments.explainSegment(request, context),
+    previewSegment: (request, context) => segments.previewSegment(request, context),
     restoreBackup: (step, context) => restores.restoreBackup(step, context),
     awaitErasure: (request, context) => erasure.awaitErasure(request, context),
     listAccounts: (_, context) => accounts.listAccounts(context),
@@ -80,12 +95,14 @@ export function handlersOf({
 }
 
 /** The handlers for callers. Forwarded calls have passed them on the node that admitted the caller. */
-export function withoutReservedWrites(handlers: ReturnType<typeof handlersOf>): Handlers {
+export function withoutReserved(handlers: ReturnType<typeof handlersOf>): Handlers {
   return {
     ...handlers,
-    append: checked(handlers.append, ({ customerId, aggregateType }) =>
-      checkOrdinary(customerId, aggregateType),
-    ),
+    append: checked(handlers.append, checkOrdinaryAppend),
+    find(request, context) {
+      checkOrdinaryIndex(request.index);
+      return handlers.find(request, context);
+    },
     write: checked(handlers.write, checkOrdinaryWrite),
     redact(request, context) {
       checkOrdinary(request.customerId, request.aggregateType);

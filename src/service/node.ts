@@ -35,7 +35,7 @@ import { NodeBackups } from './backup/node-backups.js';
 import { Consumers } from './consumers/consumers.js';
 import { Dispatcher, type Handlers, type Steps } from './dispatch.js';
 import { ErasureReports } from './erasure/erasure-reports.js';
-import { handlersOf, withoutReservedWrites } from './handlers.js';
+import { handlersOf, withoutReserved } from './handlers.js';
 import { NodeAdmin } from './node-admin.js';
 import { NodeCustomerStore } from './node-customer-store.js';
 import { ClashCount } from './queries/clash-count.js';
@@ -51,6 +51,7 @@ import { routeUpdates } from './routing/route-updates.js';
 import { routedExport } from './routing/routed-export.js';
 import { Router } from './routing/router.js';
 import { Routes } from './routing/routes.js';
+import { SegmentService } from './segments/segment-service.js';
 import { routedSubscribe } from './subscribe/routed-subscription.js';
 import { NodeStateWatches } from './watches/state-watches.js';
 
@@ -214,8 +215,10 @@ export class RingfoldNode {
       read: (request, context) => this.ownCalls.read(request, context),
       explain: (request, context) => this.ownCalls.explain(request, context),
       subscribe: (request, context) => this.ownCalls.subscribe(request, context),
+      find: (request, context) => this.ownCalls.find(request, context),
     };
     this.people = new NodePeople({ calls, model: parts.model, clock, random }, catalog);
+    const segments = new SegmentService(engine, local, this.people);
 
     // ---- the operator's calls
 
@@ -252,13 +255,14 @@ export class RingfoldNode {
       queries: this.queries,
       consumers: this.consumers,
       people: this.people,
+      segments: segments.calls,
       restores: this.restores,
       erasure: new ErasureReports({ engine, partitions: local, clock, stopping }),
       admin: this.admin,
       accounts: this.accounts,
       writeKeys: this.writeKeys,
     });
-    this.handlers = withoutReservedWrites(ownHandlers);
+    this.handlers = withoutReserved(ownHandlers);
     const unrouted = new Dispatcher(ownHandlers, {
       access: undefined,
       meters: undefined,
@@ -276,6 +280,7 @@ export class RingfoldNode {
       new Ticker(clock, WATCH_INTERVAL_MS, () => {
         this.restores.openFinished();
         this.gate.tick();
+        segments.poll();
       }),
       new Ticker(clock, CONSUMERS_INTERVAL_MS, () => this.consumers.poll()),
     ];

@@ -31,6 +31,7 @@ type Name = keyof typeof ACCOUNTS;
 const EVERYBODY = Object.keys(ACCOUNTS) as Name[];
 const UNMASKED: Name[] = ['reader', 'auditor', 'worker'];
 const READERS: Name[] = [...UNMASKED, 'masked'];
+const VIP = { state: 'tags', contains: 'vip' };
 const TAGGED = { type: 'tagged', data: { tag: 'vip' } };
 const EMAIL = { email: 'ana@example.com' };
 const HISTORY = {
@@ -126,6 +127,22 @@ const DATA: Record<string, Row<Client>> = {
   ],
   'remove a person': [['eraser'], (client) => client.persons.remove({ id: '$ringfold/x', customers: [] })],
   'read and remove a person': [[], undefined, 'DELETE /v1/persons/{id}?version=0'],
+  listSegments: [READERS, (client) => client.segments.list(), 'GET /v1/segments'],
+  getSegment: [READERS, (client) => client.segments.get('x'), 'GET /v1/segments/{name}'],
+  defineSegment: [
+    [],
+    (client) => client.segments.define('x', VIP),
+    'PUT /v1/segments/{name} {"condition":{}}',
+  ],
+  deleteSegment: [[], (client) => client.segments.delete('x'), 'DELETE /v1/segments/{name}'],
+  members: [READERS, (client) => collect(client.segments.members('x')), 'GET /v1/segments/{name}/members'],
+  explainSegment: [READERS, (client) => client.segments.why('x', 'ana'), 'GET /v1/segments/{name}/why/{id}'],
+  segmentsOf: [READERS, (client) => client.segmentsOf('ana'), 'GET /v1/customers/{id}/segments'],
+  previewSegment: [
+    READERS,
+    (client) => client.segments.preview(VIP),
+    'POST /v1/segment-previews {"condition":{}}',
+  ],
   review: [UNMASKED, (client) => collect(client.identifiers.review()), 'GET /v1/refusals'],
   release: [[], (client) => client.identifiers.release(EMAIL), 'DELETE /v1/identifiers/{kind}/{value}'],
   block: [[], (client) => client.identifiers.block(EMAIL), 'PUT /v1/blocked-identifiers/{kind}/{value}'],

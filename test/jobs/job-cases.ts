@@ -1,10 +1,13 @@
+import { expect } from 'vitest';
 import { z } from 'zod';
 import { customerHash } from '../../src/core/hash.js';
 import { createModel, customer, defineAggregate } from '../../src/core/model/index.js';
 import { groupOf } from '../../src/engines/raft/groups.js';
+import { DEFINITIONS_ID, segmentDefinitions } from '../../src/features/segments/aggregates.js';
 import type { JobName } from '../../src/partition/jobs.js';
 import { LEAVING, placeOrders, STAYING, tracesOf } from '../scenarios/support/customers.js';
 import { anyCall } from '../support/open-node.js';
+import { segmentsOf } from '../support/segments.js';
 import { anAppend, anEvent, aWrite, eventsOf, stateOf, valuesOf } from '../support/store-requests.js';
 import { CONSUMING } from './consumer-case.js';
 import type { JobCase, Trial } from './trial.js';
@@ -114,6 +117,24 @@ export const JOB_CASES: Partial<Record<JobName, readonly JobCase[]>> = {
   views: [BUILDING_VIEWS],
   expirySweep: [SWEEPING_TOTALS],
   consumer: [CONSUMING],
+  segments: [
+    {
+      work: 'builds a segment',
+      async prepare(trial) {
+        await forEach(trial, (id) => placeOrders(trial.node, id, 'order'));
+        // The call that defines a segment would wait for the job's report.
+        const defined = anEvent('defined', { name: 'buyers', condition: '{"did":"order-placed"}' });
+        const definitions = anAppend(DEFINITIONS_ID, [defined], { aggregateType: segmentDefinitions.type });
+        await trial.node.node.ownCalls.append(definitions, anyCall);
+      },
+      isDone: (trial) =>
+        forAll(trial, async (id) => {
+          const changes = await segmentsOf(() => trial.node.node.store).changes(id);
+          expect(changes.length, `the changes of ${id}`).toBeLessThan(2);
+          return changes[0] === 'backfill-entered buyers: definition';
+        }),
+    },
+  ],
 };
 
 async function forEach({ customers }: Trial, act: (customerId: string) => Promise<unknown>): Promise<void> {

@@ -2,7 +2,6 @@ import { rm } from 'node:fs/promises';
 import { type Command, Option } from 'commander';
 import type { Client } from '../../client/types.js';
 import { RingfoldError } from '../../core/errors.js';
-import { isReserved } from '../../core/reserved.js';
 import { counted, printable } from '../../lib/printable.js';
 import type { Backup } from '../../tools/backup/format/manifest.js';
 import type { RestoredTotals } from '../../tools/backup/restore/history-writer.js';
@@ -134,7 +133,7 @@ async function reclaimIdentifiers(
 ): Promise<void> {
   let hasIdentity = false;
   for await (const { events } of client.histories({ ...callOptions, customerId }))
-    hasIdentity ||= events.some(({ aggregateType }) => isReserved(aggregateType));
+    hasIdentity ||= events.some(({ aggregateType }) => aggregateType === '$identity');
   if (!hasIdentity) return;
   try {
     await client.identify({ customerId }, callOptions);

@@ -23,6 +23,11 @@ function appendRequestFromWire(message: ringfold.v1.AppendRequest): AppendReques
     events: message.events.map(proposedEventFromWire),
   };
   if (message.isImported) request.isImported = true;
+  if (message.guards.length > 0)
+    request.guards = message.guards.map(({ aggregateType, expectedRevision }) => ({
+      aggregateType: aggregateType ?? '',
+      expected: expectedRevisionFromWire(expectedRevision),
+    }));
   return request;
 }
 
@@ -34,6 +39,10 @@ function appendRequestToWire(request: AppendRequest): ringfold.v1.IAppendRequest
     expectedRevision: expectedRevisionToWire(request.expected),
     events: request.events.map(proposedEventToWire),
     isImported: request.isImported || undefined,
+    guards: request.guards?.map(({ aggregateType, expected }) => ({
+      aggregateType,
+      expectedRevision: expectedRevisionToWire(expected),
+    })),
   };
 }
 

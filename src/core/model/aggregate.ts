@@ -1,3 +1,4 @@
+import type { ZodType } from 'zod';
 import type { Masks } from './mask.js';
 
 /** An aggregate as the node uses it: what `defineAggregate` makes, with the user's types erased. */
@@ -25,6 +26,8 @@ export interface Aggregate {
   readonly eventTypes: readonly string[];
   /** The current version of each listed event. */
   readonly eventVersions: ReadonlyMap<string, number>;
+  /** The schema of an event's newest version. An aggregate that an earlier release has defined lacks this function. */
+  readonly schemaOf?: (type: string) => ZodType | undefined;
   /**
    * Checks an event before it is appended. Data of an older version is upcast first. Returns the current version and
    * the schema's output.

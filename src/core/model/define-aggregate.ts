@@ -11,7 +11,7 @@ import { foldEvent } from './fold-event.js';
 import { FoldGuard } from './fold-guard.js';
 import { NotJsonError, toJson } from './json.js';
 import type { KnownEvents } from './known-events.js';
-import { isNewest, newestShape } from './known-events.js';
+import { isNewest, knownEvent, newestShape } from './known-events.js';
 
 /**
  * Defines a kind of aggregate: which events it has, and how they fold into its state. The types of states
@@ -77,6 +77,7 @@ function define<const Type extends string, State, Schemas extends Record<string,
     initial: initial as State,
     eventTypes: [...events.byType.keys()],
     eventVersions: new Map([...events.byType].map(([type, { version }]) => [type, version])),
+    schemaOf: (type) => knownEvent(events, type)?.schema,
     check: (type, version, data) => checkEvent(events, type, version, data),
     fold: (state, event) => foldEvent(events, state, event),
     isNewest: (type, version) => isNewest(events, type, version),

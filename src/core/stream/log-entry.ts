@@ -1,4 +1,10 @@
-import type { ExpectedRevision, KnownAppend, RemovalAudit, RemovedAppend } from '../customer-store.js';
+import type {
+  ExpectedRevision,
+  KnownAppend,
+  RemovalAudit,
+  RemovedAppend,
+  StreamGuard,
+} from '../customer-store.js';
 import type { Redaction } from '../redaction.js';
 import type { Commit, FoldedState } from './records.js';
 
@@ -42,6 +48,8 @@ export interface AppendEntry extends EntryBase {
   isStamped: boolean;
   /** Only for a stamped append to one stream without values, from feature level 7 on. */
   isImported?: boolean;
+  /** Likewise, and not for an imported one. */
+  guards?: readonly StreamGuard[];
   /** The version that its values had in the source, and keep. From feature level 7 on. */
   restoredVersion?: number;
 }

@@ -44,9 +44,9 @@ const EVENT_BYTES = 400;
 
 /** The calls about people. Any node can answer them, because they only use other calls. */
 export class NodePeople implements People {
-  private readonly parts: IdentityParts;
+  readonly parts: IdentityParts;
+  readonly histories: PersonHistories;
   private readonly catalog: Pick<Catalog, 'featureLevel' | 'requireLevel'>;
-  private readonly histories: PersonHistories;
 
   constructor(environment: IdentityEnvironment, catalog: NodePeople['catalog']) {
     this.parts = identityParts(environment);

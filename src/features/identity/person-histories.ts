@@ -71,11 +71,16 @@ export class PersonHistories {
     this.parts = parts;
   }
 
-  async state(members: readonly Member[], aggregate: Aggregate, context: CallContext): Promise<PersonState> {
+  async state(
+    members: readonly Member[],
+    aggregate: Aggregate,
+    context: CallContext,
+    asOf?: GetRequest['asOf'],
+  ): Promise<PersonState> {
     const key = `${aggregate.type}\0${members[0]!.customerId}`;
-    const cached = members.length > 1 ? this.cache.get(key) : undefined;
+    const cached = members.length > 1 && asOf === undefined ? this.cache.get(key) : undefined;
     if (cached !== undefined && (await this.isCurrent(cached, members, aggregate, context))) return cached;
-    const found = await this.lookUp(members, aggregate, context);
+    const found = await this.lookUp(members, aggregate, context, asOf);
     const [first] = found.values();
     if (first === undefined) return { state: NO_BYTES, stateVersion: aggregate.stateVersion };
     if (members.length === 1 || (isMerged(aggregate) && isOneHistory(members, found))) return first;
@@ -85,8 +90,22 @@ export class PersonHistories {
     if (state === undefined) return unmerged(found);
     const versions = new Map(members.map(({ customerId }) => [customerId, versionOf(found.get(customerId))]));
     const folded = { state, stateVersion: aggregate.stateVersion, versions };
-    this.cache.set(key, folded);
+    if (asOf === undefined) this.cache.set(key, folded);
     return folded;
+  }
+
+  /** The events that the person's state is folded from. Undefined if the streams are not merged, or only one has events. */
+  async counted(
+    members: readonly Member[],
+    aggregate: Aggregate,
+    context: CallContext,
+    asOf?: GetRequest['asOf'],
+  ) {
+    const found = await this.lookUp(members, aggregate, context, asOf);
+    if (found.size < 2 || !isMerged(aggregate)) return undefined;
+    const slices = new TimeSlice(this.parts.clock, context);
+    const history = await this.permits.run(() => this.history(members, found, aggregate, slices, context));
+    return history?.map(({ recorded }) => recorded);
   }
 
   /** All events in order of occurrence, copies included. */
@@ -168,10 +187,15 @@ export class PersonHistories {
   }
 
   /** The states of the customers that have events. */
-  private async lookUp(members: readonly Member[], { type }: Aggregate, context: CallContext) {
+  private async lookUp(
+    members: readonly Member[],
+    { type }: Aggregate,
+    context: CallContext,
+    asOf?: GetRequest['asOf'],
+  ) {
     const { streams } = this.parts;
     const lookups = await Promise.all(
-      members.map(async ({ customerId }) => streams.lookUp(customerId, type, context)),
+      members.map(async ({ customerId }) => streams.lookUp(customerId, type, context, asOf)),
     );
     const found = new Map<string, Found>();
     for (const [at, lookup] of lookups.entries())

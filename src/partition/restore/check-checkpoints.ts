@@ -17,7 +17,7 @@ import { compareBytes, latin1Text } from '../../lib/bytes.js';
 import { checkpointIdOf, consumerOf, settingsOf } from '../consumers/consumer-checkpoints.js';
 import { decodeRuns } from '../views/total-runs.js';
 
-const VIEW_ID = /^(index|projection)\/[\w-]{1,64}\/\d{1,16}$/;
+const VIEW_ID = /^(index|projection)\/\$?[\w-]{1,64}\/\d{1,16}$/;
 
 /** @throws INVALID_ARGUMENT */
 export function checkedCheckpointsChunk(content: Uint8Array): CheckpointsChunk {

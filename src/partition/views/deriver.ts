@@ -84,6 +84,11 @@ export class Deriver {
     return record !== undefined && track!.countedIndex >= index && this.isStored(record) ? record : undefined;
   }
 
+  /** Whether the view may still have rows of customers that a split has moved away. */
+  mayHaveMoved(view: Derived): boolean {
+    return this.trackOf(view)?.mayHaveMoved !== false;
+  }
+
   /**
    * Counts until the view has passed all events up to `index`, which must be applied here.
    * @param untilMs on the monotonic clock

@@ -10,7 +10,8 @@ import {
   PAGE_BYTES_MAX,
   rowSizeBytes,
 } from '../../core/key-pages.js';
-import { decodeKey } from '../../core/model/ordered-key.js';
+import type { Key } from '../../core/model/derived.js';
+import { decodeKey, encodeKey, selectKeys } from '../../core/model/ordered-key.js';
 import { HIDDEN_ID_PREFIX, isReserved } from '../../core/reserved.js';
 import type { CheckpointRecord } from '../../core/stream/checkpoints.js';
 import { asBuffer, NO_BYTES } from '../../lib/bytes.js';
@@ -66,6 +67,29 @@ export async function readPostings(
   // After a split, the rows of moved customers remain for a while.
   const isHere = ({ who }: KeyRow) => scope.keys.has(asBuffer(who).readUInt32BE());
   return await collect(postings(scope, checkpoint, query), query, isHere);
+}
+
+/** The number of a key's customers, with any that a split has just moved away. */
+export async function countByRow(scope: PartitionScope, checkpoint: number, key: Key): Promise<number> {
+  const row = await withRows(scope, () =>
+    scope.get(scope.keys.ofCheckpoint('posting', checkpoint, encodeKey(key))),
+  );
+  const { customerId = '', more = 0 } = row === undefined ? {} : decodePosting(row);
+  return more + (customerId === '' ? 0 : 1);
+}
+
+/** As `countByRow`, without moved customers. It reads a row for each customer. */
+export async function countByScan(scope: PartitionScope, checkpoint: number, key: Key): Promise<number> {
+  const query = {
+    range: selectKeys({ equals: key }),
+    after: undefined,
+    limit: PAGE_ROWS,
+    isDescending: false,
+  };
+  let count = 0;
+  for await (const { who } of postings(scope, checkpoint, query))
+    if (scope.keys.has(asBuffer(who).readUInt32BE())) count++;
+  return count;
 }
 
 /** A page of a projection's totals. */

@@ -3,7 +3,7 @@ import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import type { KeyPage, KeyQuery } from '../../core/key-pages.js';
 import { BUILT_IN_STATE_VERSIONS_FROM } from '../../core/model/built-in-versions.js';
-import type { Projection } from '../../core/model/derived.js';
+import type { Index, Key, Projection } from '../../core/model/derived.js';
 import { WakeUp } from '../../lib/wake-up.js';
 import type { PartitionCopy } from '../copy.js';
 import type { Job } from '../jobs.js';
@@ -12,7 +12,7 @@ import { PartitionScope } from '../scope.js';
 import { type Derived, idOf, type ViewEnvironment } from './derive-step.js';
 import { Deriver } from './deriver.js';
 import { PostingFiltersJob } from './posting-filters-job.js';
-import { findOne, listCustomers, readPostings, readTotals } from './read-keys.js';
+import { countByRow, countByScan, findOne, listCustomers, readPostings, readTotals } from './read-keys.js';
 import type { KeyLifetime } from './stale-rows.js';
 
 export interface ViewQuery extends KeyQuery {
@@ -82,6 +82,17 @@ export class ViewsJob implements Job {
       if (found instanceof Promise)
         return found.then((late) => late ?? this.readPage(scope, query, oneKey, context, index));
       return found ?? this.readPage(scope, query, oneKey, context, index);
+    });
+  }
+
+  /** The number of customers with each key. @throws as `read` */
+  async countCustomers(index: Index, keys: readonly Key[], { deadlineMs }: CallContext): Promise<number[]> {
+    const scope = new PartitionScope(this.copy);
+    return await scope.read(async () => {
+      const untilMs = Math.min(deadlineMs, scope.clock.monotonicMs() + COUNT_PATIENCE_MS);
+      const { number } = await this.deriver.reach(index, await scope.readIndex(), untilMs);
+      const count = this.deriver.mayHaveMoved(index) ? countByScan : countByRow;
+      return await Promise.all(keys.map((key) => count(scope, number, key)));
     });
   }
 

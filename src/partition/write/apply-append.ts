@@ -225,7 +225,8 @@ function firstRefusal(
   customer: CustomerRecord | undefined,
   address: CustomerAddress,
 ): RingfoldError | undefined {
-  for (const { aggregateType, expected } of entry.streams) {
+  const expecting = entry.guards === undefined ? entry.streams : [...entry.streams, ...entry.guards];
+  for (const { aggregateType, expected } of expecting) {
     const head = headOf(customer, aggregateType);
     const stream = { aggregateType, customerId: address.customerId };
     const failure = expectationFailure(expected, head?.lastRevision, stream);

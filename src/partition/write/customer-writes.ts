@@ -68,6 +68,7 @@ export class CustomerWrites {
     this.copy.checkServing();
     const entry = prepareAppend(call.request, this.prepareOptions(call.context));
     if (call.request.isImported) this.markAsImported(entry);
+    if (call.request.guards !== undefined) entry.guards = call.request.guards;
     this.proposeAppend(entry, call, this.answerAppend);
   }
 

@@ -32,6 +32,7 @@ import {
   withFirstItem,
 } from '../../core/model/ordered-key.js';
 import type { PartitionMap } from '../../core/partition-map.js';
+import { isReserved } from '../../core/reserved.js';
 import { asBuffer, compareBytes, NO_BYTES } from '../../lib/bytes.js';
 import { groupBy } from '../../lib/group-by.js';
 import { similarName } from '../../lib/similar-name.js';
@@ -220,7 +221,7 @@ export class KeyQueries implements CustomerQueries {
       .filter((one) => one.name === name && isInUse(one, engine.catalog.featureLevel))
       .sort((a, b) => b.version - a.version);
     if (versions.length > 0) return versions;
-    const names = [...new Set(all.map((one) => one.name))];
+    const names = [...new Set(all.map((one) => one.name))].filter((one) => !isReserved(one));
     const meant = similarName(name, names);
     const known = names.length === 0 ? 'It has none' : `It has: ${names.join(', ')}`;
     const advice = meant === undefined ? known : `Did you mean '${meant}'?`;

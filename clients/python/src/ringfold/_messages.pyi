@@ -177,7 +177,13 @@ class AppendRequest(_Message):
     events: Sequence[ProposedEvent]
     space: str
     is_imported: bool
-    def __init__(self, *, customer_id: str | None = ..., aggregate_type: str | None = ..., append_id: bytes | None = ..., expected_revision: ExpectedRevision | None = ..., events: Sequence[ProposedEvent] | None = ..., space: str | None = ..., is_imported: bool | None = ...) -> None: ...
+    guards: Sequence[StreamGuard]
+    def __init__(self, *, customer_id: str | None = ..., aggregate_type: str | None = ..., append_id: bytes | None = ..., expected_revision: ExpectedRevision | None = ..., events: Sequence[ProposedEvent] | None = ..., space: str | None = ..., is_imported: bool | None = ..., guards: Sequence[StreamGuard] | None = ...) -> None: ...
+
+class StreamGuard(_Message):
+    aggregate_type: str
+    expected_revision: ExpectedRevision
+    def __init__(self, *, aggregate_type: str | None = ..., expected_revision: ExpectedRevision | None = ...) -> None: ...
 
 class AppendResponse(_Message):
     first_revision: int
@@ -811,3 +817,98 @@ class RemovePersonResponse(_Message):
     removed_streams: int
     removed_values: int
     def __init__(self, *, customer_ids: Sequence[str] | None = ..., other_ids: Sequence[str] | None = ..., removed_streams: int | None = ..., removed_values: int | None = ...) -> None: ...
+
+class DefineSegmentRequest(_Message):
+    name: str
+    condition: str
+    def __init__(self, *, name: str | None = ..., condition: str | None = ...) -> None: ...
+
+class Segment(_Message):
+    STATUS_UNSPECIFIED: int
+    STATUS_BUILDING: int
+    STATUS_LIVE: int
+    STATUS_FAILED: int
+    name: str
+    version: int
+    condition: str
+    defined_at_ms: int
+    status: int
+    built_percent: int
+    count: int
+    as_of_ms: int
+    problem: str
+    def __init__(self, *, name: str | None = ..., version: int | None = ..., condition: str | None = ..., defined_at_ms: int | None = ..., status: int | None = ..., built_percent: int | None = ..., count: int | None = ..., as_of_ms: int | None = ..., problem: str | None = ...) -> None: ...
+
+class SegmentName(_Message):
+    name: str
+    def __init__(self, *, name: str | None = ...) -> None: ...
+
+class DeleteSegmentResponse(_Message):
+    is_changed: bool
+    def __init__(self, *, is_changed: bool | None = ...) -> None: ...
+
+class ListSegmentsResponse(_Message):
+    segments: Sequence[Segment]
+    def __init__(self, *, segments: Sequence[Segment] | None = ...) -> None: ...
+
+class ListSegmentMembersRequest(_Message):
+    name: str
+    limit: int
+    page_token: str
+    def __init__(self, *, name: str | None = ..., limit: int | None = ..., page_token: str | None = ...) -> None: ...
+
+class ListSegmentMembersResponse(_Message):
+    class Member(_Message):
+        person_id: str
+        customer_ids: Sequence[str]
+        name: str
+        email: str
+        def __init__(self, *, person_id: str | None = ..., customer_ids: Sequence[str] | None = ..., name: str | None = ..., email: str | None = ...) -> None: ...
+    members: Sequence[ListSegmentMembersResponse.Member]
+    next_page_token: str
+    def __init__(self, *, members: Sequence[ListSegmentMembersResponse.Member] | None = ..., next_page_token: str | None = ...) -> None: ...
+
+class GetPersonSegmentsRequest(_Message):
+    customer_id: str
+    def __init__(self, *, customer_id: str | None = ...) -> None: ...
+
+class GetPersonSegmentsResponse(_Message):
+    names: Sequence[str]
+    def __init__(self, *, names: Sequence[str] | None = ...) -> None: ...
+
+class ExplainSegmentRequest(_Message):
+    name: str
+    customer_id: str
+    def __init__(self, *, name: str | None = ..., customer_id: str | None = ...) -> None: ...
+
+class ExplainSegmentResponse(_Message):
+    class Event(_Message):
+        customer_id: str
+        aggregate_type: str
+        revision: int
+        type: str
+        occurred_at_ms: int
+        def __init__(self, *, customer_id: str | None = ..., aggregate_type: str | None = ..., revision: int | None = ..., type: str | None = ..., occurred_at_ms: int | None = ...) -> None: ...
+    class Reason(_Message):
+        kind: str
+        text: str
+        holds: bool
+        value: str
+        events: Sequence[ExplainSegmentResponse.Event]
+        parts: Sequence[ExplainSegmentResponse.Reason]
+        def __init__(self, *, kind: str | None = ..., text: str | None = ..., holds: bool | None = ..., value: str | None = ..., events: Sequence[ExplainSegmentResponse.Event] | None = ..., parts: Sequence[ExplainSegmentResponse.Reason] | None = ...) -> None: ...
+    person_id: str
+    reason: ExplainSegmentResponse.Reason
+    def __init__(self, *, person_id: str | None = ..., reason: ExplainSegmentResponse.Reason | None = ...) -> None: ...
+
+class PreviewSegmentRequest(_Message):
+    condition: str
+    def __init__(self, *, condition: str | None = ...) -> None: ...
+
+class PreviewSegmentResponse(_Message):
+    sampled: int
+    matching: int
+    customers: int
+    estimate: int
+    is_exact: bool
+    def __init__(self, *, sampled: int | None = ..., matching: int | None = ..., customers: int | None = ..., estimate: int | None = ..., is_exact: bool | None = ...) -> None: ...

@@ -1,0 +1,156 @@
+import { setTimeout as sleep } from 'node:timers/promises';
+import { CUSTOMER_STORE_SERVICE as CALLS } from '../../api/customer-store-service.js';
+import type { Method } from '../../codec/method.js';
+import { RingfoldError } from '../../core/errors.js';
+import { checkCustomerId } from '../../core/names.js';
+import type * as domain from '../../core/segments.js';
+import { checkText, invalid } from '../check-arguments.js';
+import type {
+  Segment,
+  SegmentControl,
+  SegmentExplanation,
+  SegmentMember,
+  SegmentReason,
+} from '../segment-types.js';
+import type { ClusterConnections } from '../transport/cluster-connections.js';
+import { callAt } from '../transport/owner-calls.js';
+import { withRetries } from '../transport/retry.js';
+import type { CallOptions } from '../types.js';
+import { CALL_OPTIONS, checkRequest } from './prepared-call.js';
+
+/** A member is checked when its page is fetched, so pages are small. */
+const PAGE_MEMBERS = 250;
+const BUILD_POLL_MS = 250;
+
+/** Implements `SegmentCalls`. Any node answers these calls, and the owner of a named customer is fastest. */
+export class SegmentClient implements SegmentControl {
+  private readonly nodes: ClusterConnections;
+  private readonly deadlineMs: number;
+
+  constructor(nodes: ClusterConnections, deadlineMs: number) {
+    this.nodes = nodes;
+    this.deadlineMs = deadlineMs;
+  }
+
+  async define(name: string, condition: domain.Condition, options: CallOptions = {}): Promise<Segment> {
+    const request = () => ({ name: checkedName(name), condition: conditionText(condition) });
+    return publicSegment(await this.ask(CALLS.defineSegment, request, options));
+  }
+
+  async get(name: string, options: CallOptions = {}): Promise<Segment> {
+    const [segment] = await this.ask(CALLS.listSegments, () => ({ name: checkedName(name) }), options);
+    return publicSegment(segment!);
+  }
+
+  async list(options: CallOptions = {}): Promise<Segment[]> {
+    return (await this.ask(CALLS.listSegments, () => ({ name: '' }), options)).map(publicSegment);
+  }
+
+  async delete(name: string, options: CallOptions = {}): Promise<boolean> {
+    return (await this.ask(CALLS.deleteSegment, () => ({ name: checkedName(name) }), options)).isChanged;
+  }
+
+  async *members(name: string, options: CallOptions = {}): AsyncIterable<SegmentMember> {
+    while ((await this.get(name, options)).status === 'building') await sleep(BUILD_POLL_MS);
+    let pageToken = '';
+    do {
+      const page = await this.ask(
+        CALLS.listSegmentMembers,
+        () => ({ name, limit: PAGE_MEMBERS, pageToken }),
+        options,
+      );
+      for (const { name, email, ...ids } of page.members)
+        yield { ...ids, ...(name && { name }), ...(email && { email }) };
+      pageToken = page.nextPageToken;
+    } while (pageToken !== '');
+  }
+
+  async why(
+    name: string,
+    customerId: string,
+    options: CallOptions = {},
+  ): Promise<SegmentExplanation | undefined> {
+    const request = () => ({ name: checkedName(name), customerId: checkedId(customerId) });
+    const { personId, reason } = await this.ask(CALLS.explainSegment, request, options, customerId);
+    return reason && { segment: name, personId, isMember: reason.holds, reason: publicReason(reason) };
+  }
+
+  preview(condition: domain.Condition, options: CallOptions = {}): Promise<domain.SegmentPreview> {
+    return this.ask(CALLS.previewSegment, () => ({ condition: conditionText(condition) }), options);
+  }
+
+  of(customerId: string, options: CallOptions = {}): Promise<readonly string[]> {
+    return this.ask(
+      CALLS.getPersonSegments,
+      () => ({ customerId: checkedId(customerId) }),
+      options,
+      customerId,
+    );
+  }
+
+  private async ask<Request, Response>(
+    method: Method<Request, Request, Response>,
+    requestOf: () => NoInfer<Request>,
+    options: CallOptions,
+    customerId?: string,
+  ): Promise<Response> {
+    const { nodes } = this;
+    const { request, bounds } = checkRequest(options, CALL_OPTIONS, this.deadlineMs, () =>
+      method.requestSerialize(requestOf()),
+    );
+    const connection = () => (customerId === undefined ? nodes.any() : nodes.routeTo(customerId).connection);
+    return await withRetries(nodes, bounds, () => callAt(nodes, connection(), method, request, bounds));
+  }
+}
+
+function checkedName(name: string): string {
+  checkText(name, "the segment's name");
+  if (name === '') throw invalid("the segment's name is empty");
+  return name;
+}
+
+function checkedId(customerId: string): string {
+  checkText(customerId, 'the customer id');
+  checkCustomerId(customerId);
+  return customerId;
+}
+
+/** JSON would drop an undefined operand, and the condition would then match more than was meant. */
+function conditionText(condition: unknown): string {
+  try {
+    return JSON.stringify(condition, (field, value) => {
+      const isOptional = ['aggregate', 'within', 'where', 'sum'].includes(field);
+      if (value === undefined && !isOptional)
+        throw new Error(`${field === '' ? 'it' : `'${field}'`} is undefined`);
+      return value;
+    });
+  } catch (thrown) {
+    throw new RingfoldError('INVALID_ARGUMENT', `the condition is not JSON: ${(thrown as Error).message}`);
+  }
+}
+
+function publicSegment({
+  name,
+  version,
+  condition,
+  definedAtMs,
+  asOfMs,
+  problem,
+  ...progress
+}: domain.Segment): Segment {
+  return {
+    ...{ name, version, condition: JSON.parse(condition), definedAt: new Date(definedAtMs) },
+    ...{ ...progress, asOf: new Date(asOfMs), ...(problem && { problem }) },
+  };
+}
+
+function publicReason({ value, events, parts, ...found }: domain.Reason): SegmentReason {
+  return {
+    ...found,
+    ...(value !== undefined && { value }),
+    events: events.map(({ customerId, aggregateType: aggregate, revision, type, occurredAtMs }) => ({
+      ...{ customerId, aggregate, revision, type, occurredAt: new Date(occurredAtMs) },
+    })),
+    parts: parts.map(publicReason),
+  };
+}

@@ -1,0 +1,83 @@
+import type { Condition, Reason as FoundReason, SegmentPreview, SegmentStatus } from '../core/segments.js';
+import type { CallOptions } from './call-types.js';
+
+export type {
+  Comparison,
+  Condition,
+  EventCondition,
+  SegmentPreview,
+  SegmentStatus,
+  StateCondition,
+} from '../core/segments.js';
+
+export interface Segment {
+  name: string;
+  /** From 1. Each new condition raises it. */
+  version: number;
+  condition: Condition;
+  definedAt: Date;
+  /** While it is `building`, the count is too low. It has `failed` if the condition no longer fits the model. */
+  status: SegmentStatus;
+  builtPercent: number;
+  /** Persons, not customers. */
+  count: number;
+  /** The count and the list of members have every change up to this time. */
+  asOf: Date;
+  /** Why the segment has failed, or which persons could not be evaluated. */
+  problem?: string;
+}
+
+export interface SegmentMember {
+  personId: string;
+  customerIds: readonly string[];
+  /** From the profile. A masked account gets neither. */
+  name?: string;
+  email?: string;
+}
+
+/** One condition, and what it has found. */
+export interface SegmentReason {
+  kind: FoundReason['kind'];
+  /** The condition in words. */
+  text: string;
+  holds: boolean;
+  /** The state's value, or the count or sum of the events. */
+  value?: unknown;
+  /** The latest events behind the value, newest first. */
+  events: { customerId: string; aggregate: string; revision: number; type: string; occurredAt: Date }[];
+  /** The conditions of `all`, `any` and `not`. */
+  parts: SegmentReason[];
+}
+
+export interface SegmentExplanation {
+  segment: string;
+  personId: string;
+  isMember: boolean;
+  reason: SegmentReason;
+}
+
+/** An unknown segment, or a condition that does not fit the model, fails with INVALID_ARGUMENT. */
+export interface SegmentControl {
+  /** Creates a segment, or changes its condition. The nodes build its list in the background. */
+  define(name: string, condition: Condition, options?: CallOptions): Promise<Segment>;
+  get(name: string, options?: CallOptions): Promise<Segment>;
+  /** The segments that the account may use, by name. */
+  list(options?: CallOptions): Promise<Segment[]>;
+  /** Returns false if there was no such segment. Nobody leaves it by an event. */
+  delete(name: string, options?: CallOptions): Promise<boolean>;
+  /**
+   * One item for each person, checked again when its page is fetched. It waits until the segment is built.
+   * @param options `deadlineMs` applies to each page, and not to that wait
+   */
+  members(name: string, options?: CallOptions): AsyncIterable<SegmentMember>;
+  /** Each condition with its value and events. Undefined if the customer's person has no events. */
+  why(name: string, customerId: string, options?: CallOptions): Promise<SegmentExplanation | undefined>;
+  /** Counts an unsaved condition on a sample of the customers. */
+  preview(condition: Condition, options?: CallOptions): Promise<SegmentPreview>;
+}
+
+export interface SegmentCalls {
+  readonly segments: SegmentControl;
+  /** The names of the segments that the customer's person is in now. It sees every acknowledged write. */
+  segmentsOf(customerId: string, options?: CallOptions): Promise<readonly string[]>;
+}

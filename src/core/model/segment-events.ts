@@ -1,0 +1,62 @@
+import { z } from 'zod';
+import { ownField } from './by-label.js';
+import { defineReserved } from './define-aggregate.js';
+
+/** Why a change is a backfill: the person has done nothing to cause it. */
+export const BACKFILL_CAUSES = ['definition', 'import', 'restore', 'link', 'removal'] as const;
+export type BackfillCause = (typeof BACKFILL_CAUSES)[number];
+
+/** What the lists of members know of a customer. Ask `segmentsOf` for a person's segments. */
+export interface MembershipState {
+  /** The segments that its person has entered in this stream. */
+  readonly own: readonly string[];
+  /** The segments that its person has entered in another customer's stream. */
+  readonly shared: readonly string[];
+  /** The segments for which its person could not be evaluated. */
+  readonly failed: readonly string[];
+  /** The person is evaluated again at this time, because an event may leave a window. 0: never. */
+  readonly dueAtMs: number;
+  /** By segment: when this stream last had a change. */
+  readonly changedAtMs: Readonly<Record<string, number>>;
+}
+
+const change = z.strictObject({ segment: z.string() });
+const backfill = z.strictObject({ segment: z.string(), cause: z.enum(BACKFILL_CAUSES) });
+const names = z.array(z.string());
+
+function changed(isIn: boolean) {
+  return (state: MembershipState, event: { data: { segment: string }; recordedAtMs: number }) => {
+    const { segment } = event.data;
+    const others = state.own.filter((name) => name !== segment);
+    const changedAtMs = { ...state.changedAtMs, [segment]: event.recordedAtMs };
+    return { ...state, own: isIn ? [...others, segment] : others, changedAtMs };
+  };
+}
+
+/** The reserved aggregate `$segments`: a person's entering and leaving. Consume it with `client.for(segmentEvents)`. */
+export const segmentEvents = defineReserved({
+  type: 'segments',
+  stateVersion: 1,
+  initial: { own: [], shared: [], failed: [], dueAtMs: 0, changedAtMs: {} } as MembershipState,
+  events: {
+    entered: { schema: change, fold: changed(true) },
+    left: { schema: change, fold: changed(false) },
+    'backfill-entered': { schema: backfill, fold: changed(true) },
+    'backfill-left': { schema: backfill, fold: changed(false) },
+    /** Ringfold's bookkeeping. */
+    checked: {
+      schema: z.strictObject({ shared: names, failed: names, dueAtMs: z.number(), deleted: names }),
+      fold: ({ own, changedAtMs }, { data: { deleted, ...checked } }) => ({
+        ...checked,
+        own: own.filter((name) => !deleted.includes(name)),
+        changedAtMs: Object.fromEntries(
+          Object.entries(changedAtMs).filter(([name]) => !deleted.includes(name)),
+        ),
+      }),
+    },
+  },
+});
+
+export function lastChangeMs({ changedAtMs }: MembershipState, segment: string): number {
+  return ownField(changedAtMs, segment) ?? Number.NEGATIVE_INFINITY;
+}

@@ -1,0 +1,182 @@
+/** Segments in domain types. docs/reference/segments.md has the rules. */
+import type { Caller } from './access/caller.js';
+import type { CallContext } from './customer-store.js';
+
+export type Scalar = string | number | boolean;
+
+/** All given comparisons must hold. */
+export interface Comparison {
+  readonly eq?: Scalar;
+  readonly ne?: Scalar;
+  readonly gt?: number | string;
+  readonly gte?: number | string;
+  readonly lt?: number | string;
+  readonly lte?: number | string;
+  readonly in?: readonly Scalar[];
+  /** A part of a text, or an item of a list. Case is ignored. */
+  readonly contains?: Scalar;
+  readonly exists?: boolean;
+}
+
+/** Compares a value of the person's state. */
+export interface StateCondition extends Comparison {
+  /** A path, such as `spend.EUR.paidMinor`. */
+  readonly state: string;
+  /** Default `customer`. */
+  readonly aggregate?: string;
+}
+
+/** Compares the number of the person's events, or their sum. Without a comparison, one event is enough. */
+export interface EventCondition extends Comparison {
+  /** The type of the events. */
+  readonly did: string;
+  /** Default `customer`. */
+  readonly aggregate?: string;
+  /** A duration, such as `90d`. Default: all time. */
+  readonly within?: string;
+  /** By a path in the event's data: a value, or a comparison. */
+  readonly where?: Readonly<Record<string, Scalar | Comparison>>;
+  /** The path of the number to add up. Default: the events are counted. */
+  readonly sum?: string;
+}
+
+export type Condition =
+  | { readonly all: readonly Condition[] }
+  | { readonly any: readonly Condition[] }
+  | { readonly not: Condition }
+  | { readonly consent: string }
+  | StateCondition
+  | EventCondition;
+
+export const SEGMENT_STATUSES = ['building', 'live', 'failed'] as const;
+export type SegmentStatus = (typeof SEGMENT_STATUSES)[number];
+
+export interface Segment {
+  readonly name: string;
+  /** From 1. Each new condition raises it. */
+  readonly version: number;
+  /** JSON. */
+  readonly condition: string;
+  readonly definedAtMs: number;
+  readonly status: SegmentStatus;
+  readonly builtPercent: number;
+  readonly count: number;
+  /** The count and the list of members have every change up to this time. */
+  readonly asOfMs: number;
+  /** Why the segment has failed, or which persons could not be evaluated. Empty if all is well. */
+  readonly problem: string;
+}
+
+export interface SegmentMember {
+  readonly personId: string;
+  readonly customerIds: readonly string[];
+  /** Empty if the profile has none, or the caller may not see it. */
+  readonly name: string;
+  readonly email: string;
+}
+
+export const REASON_KINDS = ['all', 'any', 'not', 'state', 'consent', 'did'] as const;
+
+/** One condition, and what it has found. */
+export interface Reason {
+  readonly kind: (typeof REASON_KINDS)[number];
+  /** The condition in words. */
+  readonly text: string;
+  readonly holds: boolean;
+  /** The state's value, or the count or sum of the events. Undefined if there is none. */
+  readonly value: unknown;
+  /** The latest events behind the value, newest first. */
+  readonly events: readonly EventReference[];
+  readonly parts: readonly Reason[];
+}
+
+export interface EventReference {
+  readonly customerId: string;
+  readonly aggregateType: string;
+  readonly revision: number;
+  readonly type: string;
+  readonly occurredAtMs: number;
+}
+
+export interface SegmentExplanation {
+  readonly personId: string;
+  /** Undefined if the person has no events. Such a person is in no segment. */
+  readonly reason: Reason | undefined;
+}
+
+export interface SegmentPreview {
+  /** The customers in the sample. */
+  readonly sampled: number;
+  /** The matching persons in the sample. */
+  readonly matching: number;
+  /** All customers. It is an estimate unless the sample has them all. */
+  readonly customers: number;
+  readonly estimate: number;
+  readonly isExact: boolean;
+}
+
+/** What a caller may ask depends on a segment's condition, so the check of rights adds the caller to the request. */
+export interface Viewed {
+  /** Absent: access control is off. It is never sent. */
+  readonly viewer?: Caller;
+}
+
+export interface SegmentName extends Viewed {
+  readonly name: string;
+}
+
+export interface ConditionRequest extends Viewed {
+  /** JSON. */
+  readonly condition: string;
+}
+
+export interface PersonSegmentsRequest extends Viewed {
+  readonly customerId: string;
+}
+
+export interface MembersRequest extends SegmentName {
+  readonly limit: number;
+  /** Empty for the first page. */
+  readonly pageToken: string;
+}
+
+export interface MembersPage {
+  /** A page may be short, or empty, even if it is not the last. */
+  readonly members: readonly SegmentMember[];
+  /** Empty on the last page. */
+  readonly nextPageToken: string;
+}
+
+/** All methods fail with RingfoldError, and each can be repeated. An unknown segment is INVALID_ARGUMENT. */
+export interface Segments {
+  defineSegment(request: SegmentName & ConditionRequest, context: CallContext): Promise<Segment>;
+  deleteSegment(request: SegmentName, context: CallContext): Promise<{ isChanged: boolean }>;
+  /** With an empty name, it lists all segments that the caller may use. */
+  listSegments(request: SegmentName, context: CallContext): Promise<readonly Segment[]>;
+  /** @throws UNAVAILABLE with `isBeingBuilt` while the list would be incomplete */
+  listSegmentMembers(request: MembersRequest, context: CallContext): Promise<MembersPage>;
+  getPersonSegments(request: PersonSegmentsRequest, context: CallContext): Promise<readonly string[]>;
+  explainSegment(
+    request: SegmentName & PersonSegmentsRequest,
+    context: CallContext,
+  ): Promise<SegmentExplanation>;
+  previewSegment(request: ConditionRequest, context: CallContext): Promise<SegmentPreview>;
+}
+
+/** How far some partitions have come with the segments. */
+export interface SegmentProgress {
+  readonly parts: readonly PartProgress[];
+  /** For each segment that was asked about: its members, and the persons that could not be evaluated. */
+  readonly counts: readonly { readonly members: number; readonly failed: number }[];
+}
+
+export interface PartProgress {
+  /** The partition's range of hashes. */
+  readonly start: number;
+  readonly end: number;
+  /** The segments that were defined up to this revision of the definitions are built. -1: none is. */
+  readonly builtRevision: number;
+  /** The share of the range that the build of later segments has passed, from 0 to 1. */
+  readonly builtShare: number;
+  readonly asOfMs: number;
+}

@@ -1,0 +1,70 @@
+/** The reserved stream of definitions, and the reserved indexes. docs/internals/decisions/0047-segments.md explains them. */
+import { z } from 'zod';
+import { customerHash } from '../../core/hash.js';
+import { defineReserved } from '../../core/model/define-aggregate.js';
+import { defineBuiltInIndex } from '../../core/model/define-index.js';
+import type { Index } from '../../core/model/derived.js';
+import { segmentEvents } from '../../core/model/segment-events.js';
+import { HIDDEN_ID_PREFIX } from '../../core/reserved.js';
+import { identity } from '../identity/aggregates.js';
+
+/** The hidden customer that has the definitions. */
+export const DEFINITIONS_ID = `${HIDDEN_ID_PREFIX}segments`;
+
+export interface StoredDefinition {
+  readonly name: string;
+  readonly version: number;
+  /** JSON. */
+  readonly condition: string;
+  /** The revision and time of the event that has set this condition. */
+  readonly revision: number;
+  readonly definedAtMs: number;
+}
+
+export const segmentDefinitions = defineReserved({
+  type: 'segment-definitions',
+  stateVersion: 1,
+  initial: { segments: [] as readonly StoredDefinition[] },
+  events: {
+    defined: {
+      schema: z.strictObject({ name: z.string(), condition: z.string() }),
+      fold: ({ segments }, { data, revision, recordedAtMs: definedAtMs }) => {
+        const version = (segments.find(({ name }) => name === data.name)?.version ?? 0) + 1;
+        const others = segments.filter(({ name }) => name !== data.name);
+        return { segments: [...others, { ...data, version, revision, definedAtMs }] };
+      },
+    },
+    deleted: {
+      schema: z.strictObject({ name: z.string() }),
+      fold: ({ segments }, { data }) => ({ segments: segments.filter(({ name }) => name !== data.name) }),
+    },
+  },
+});
+
+export const memberKey = (segment: string) => `in/${segment}`;
+export const failureKey = (segment: string) => `failed/${segment}`;
+
+/** Its texts list the members of each segment. Its numbers are the times at which persons are evaluated again. */
+export const membersIndex = reserved(
+  defineBuiltInIndex({
+    ...{ name: 'members', version: 1, of: segmentEvents },
+    keys: ({ own, failed, dueAtMs }) => [
+      ...own.map(memberKey),
+      ...failed.map(failureKey),
+      dueAtMs || undefined,
+    ],
+  }),
+);
+
+/** Finds the customers that were linked to a removed one, of which only the hash is left. */
+export const linksIndex = reserved(
+  defineBuiltInIndex({
+    ...{ name: 'links', version: 1, of: identity },
+    eventKeys: (event) => (event.type === 'linked' ? [customerHash('', event.data.customerId)] : []),
+    events: ['linked'],
+  }),
+);
+
+function reserved(index: Index): Index {
+  return { ...index, name: `$${index.name}` };
+}

@@ -1,0 +1,94 @@
+/** Decides whether a change of membership is a backfill. docs/internals/decisions/0047-segments.md has the reasons. */
+import type { RecordedEvent } from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
+import type { BackfillCause } from '../../core/model/segment-events.js';
+import type { Definition } from './definitions.js';
+import { evaluate } from './evaluate.js';
+import type { PersonFacts } from './person-facts.js';
+import { leavesOf, type Rule } from './rule.js';
+
+/** What was already true at `untilMs` has this cause. */
+export interface Backfill {
+  readonly cause: BackfillCause;
+  readonly untilMs: number;
+}
+
+/** Why a person is evaluated. */
+export interface Trigger {
+  /** The events from this time on may not have been evaluated yet. */
+  readonly sinceMs: number;
+  readonly backfill: Backfill | undefined;
+  /** Returns the backfill of a segment that is still being built in the customer's partition. */
+  buildOf(segment: Definition): Backfill | undefined;
+}
+
+/** One evaluation for two triggers. */
+export function joinTriggers(earlier: Trigger, later: Trigger): Trigger {
+  const sinceMs = Math.min(earlier.sinceMs, later.sinceMs);
+  return { sinceMs, backfill: later.backfill ?? earlier.backfill, buildOf: earlier.buildOf };
+}
+
+export interface Change {
+  readonly segment: Definition;
+  readonly rule: Rule;
+  readonly isIn: boolean;
+  /** When the person last entered or left the segment. */
+  readonly lastChangeMs: number;
+}
+
+/** The latest events of each stream that are searched for imported ones. */
+const RECENT_EVENTS_MAX = 1000;
+
+/**
+ * Undefined if the person, or the passing of time, has caused the change. An evaluation sees newer events than its
+ * trigger, so the trigger alone cannot say. The condition is evaluated at earlier moments instead.
+ */
+export async function causeOf(
+  change: Change,
+  trigger: Trigger,
+  facts: PersonFacts,
+): Promise<BackfillCause | undefined> {
+  const { segment, rule, isIn, lastChangeMs } = change;
+  const wasDoneAt = async (timeMs: number) => (await heldAt(rule, facts.at(timeMs))) !== !isIn;
+  const build = trigger.buildOf(segment);
+  const isFirst = build !== undefined && lastChangeMs <= build.untilMs;
+  for (const backfill of [isFirst ? build : undefined, trigger.backfill])
+    if (backfill !== undefined && (await wasDoneAt(backfill.untilMs))) return backfill.cause;
+
+  const recent = await recentEvents(
+    rule,
+    facts,
+    Math.min(trigger.sinceMs, build?.untilMs ?? trigger.sinceMs),
+  );
+  const importedAtMs = recent.filter(({ isImported }) => isImported).map(({ recordedAtMs }) => recordedAtMs);
+  if (importedAtMs.length === 0 || !(await wasDoneAt(importedAtMs.at(-1)!))) return undefined;
+  const followsOthers = recent[0]!.recordedAtMs < importedAtMs[0]!;
+  return followsOthers && (await wasDoneAt(importedAtMs[0]! - 1)) ? undefined : 'import';
+}
+
+/** Undefined if that cannot be known, for example because the events were not retained. */
+async function heldAt(rule: Rule, facts: PersonFacts): Promise<boolean | undefined> {
+  try {
+    return (await facts.firstStream()) !== undefined && (await evaluate(rule, facts)).holds;
+  } catch (thrown) {
+    if (RingfoldError.from(thrown).retryable) throw thrown;
+    return undefined;
+  }
+}
+
+/** Oldest first. The first stream counts too, because its first event may be all that the person needed. */
+async function recentEvents(rule: Rule, facts: PersonFacts, sinceMs: number): Promise<RecordedEvent[]> {
+  const types = new Set(leavesOf(rule).map(({ aggregate }) => aggregate.type));
+  const first = await facts.firstStream();
+  if (first !== undefined) types.add(first.aggregateType);
+  const all: RecordedEvent[][] = [];
+  for (const { customerId } of facts.members)
+    for (const type of types) {
+      const recent: RecordedEvent[] = [];
+      for await (const events of facts.recordedAfter(customerId, type, sinceMs - 1))
+        if (recent.push(...events.filter(({ recordedAtMs }) => recordedAtMs >= sinceMs)) >= RECENT_EVENTS_MAX)
+          break;
+      all.push(recent);
+    }
+  return all.flat().sort((one, other) => one.recordedAtMs - other.recordedAtMs);
+}

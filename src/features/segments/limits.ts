@@ -1,0 +1,23 @@
+export const SEGMENT_LIMITS = {
+  /** @limit segments Segments in a cluster. `INVALID_ARGUMENT`. Delete one. */
+  segmentsMax: 100,
+  /** @limit segments Length of a segment's name. `INVALID_ARGUMENT`. */
+  nameLengthMax: 64,
+  /** @limit segments Size of a condition as JSON. `REQUEST_TOO_LARGE`. Tag the customers instead of listing values. */
+  conditionBytesMax: 16 * 1024,
+  /** @limit segments Levels of `all`, `any` and `not` in a condition. `INVALID_ARGUMENT`. */
+  depthMax: 16,
+  /** @limit segments Conditions in one segment, with `all`, `any` and `not`. `INVALID_ARGUMENT`. */
+  conditionsMax: 100,
+  /**
+   * @limit segments Events of a person that one `did` condition reads. `REQUEST_TOO_LARGE` for that person, and
+   * `ringfold segments list` reports it. Use a shorter window, or a value of the state.
+   */
+  readEventsMax: 200_000,
+  /** @limit segments Events that `why` lists for a condition. It lists the latest ones. */
+  listedEventsMax: 20,
+  /** @limit segments Customers in the sample of a preview. The count is then an estimate. */
+  sampledCustomersMax: 2000,
+  /** @limit segments Time for the sample of a preview. The sample is smaller. */
+  previewMsMax: 2000,
+} as const;

@@ -1,0 +1,259 @@
+import { withoutFoldDetails } from '../../api/masks.js';
+import { CUSTOMER } from '../../core/access/caller.js';
+import type { CallContext } from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
+import { FEATURE_LEVELS } from '../../core/feature-levels.js';
+import { HASH_SPACE_SIZE } from '../../core/hash.js';
+import { valueAt } from '../../core/model/json-value.js';
+import { segmentEvents } from '../../core/model/segment-events.js';
+import type {
+  ConditionRequest,
+  MembersPage,
+  MembersRequest,
+  PersonSegmentsRequest,
+  Segment,
+  SegmentExplanation,
+  SegmentMember,
+  SegmentName,
+  SegmentPreview,
+  SegmentProgress,
+  Segments,
+  Viewed,
+} from '../../core/segments.js';
+import { shorten } from '../../lib/shorten.js';
+import type { Catalog } from '../../ports/engine.js';
+import { InnerContext } from '../own-streams.js';
+import { failureKey, memberKey, membersIndex } from './aggregates.js';
+import type { Definition } from './definitions.js';
+import { evaluate } from './evaluate.js';
+import { isDataFailure, membersOf, PersonFacts } from './person-facts.js';
+import type { ReconcileParts } from './reconcile.js';
+import { refusalOf } from './rights.js';
+import { leavesOf, nearest, parseRule, type Rule } from './rule.js';
+import { inTurns, preview, sampledStates } from './sample.js';
+import { checkEventRule, checkStateRule } from './shapes.js';
+
+export interface SegmentsParts extends ReconcileParts {
+  readonly catalog: Pick<Catalog, 'featureLevel' | 'requireLevel'>;
+  /** Asks all partitions. It also makes their leaders begin, if these are the first segments. */
+  progress(names: readonly string[], context: CallContext): Promise<SegmentProgress>;
+}
+
+const RETRY_BUILDING_MS = 500;
+
+/** The calls about segments. Any node can answer them. */
+export class NodeSegments implements Segments {
+  private readonly parts: SegmentsParts;
+
+  constructor(parts: SegmentsParts) {
+    this.parts = parts;
+  }
+
+  async defineSegment(request: SegmentName & ConditionRequest, caller: CallContext): Promise<Segment> {
+    const { name, viewer } = request;
+    const context = await this.contextOf(caller);
+    await this.checkedRule(request, context);
+    const condition = JSON.stringify(JSON.parse(request.condition));
+    await this.parts.definitions.change(name, condition, ({ rule }) => allow({ viewer }, rule), context);
+    return (await this.listSegments({ name, viewer }, caller))[0]!;
+  }
+
+  async deleteSegment(request: SegmentName, caller: CallContext): Promise<{ isChanged: boolean }> {
+    const context = await this.contextOf(caller);
+    const check = ({ rule }: Definition) => allow(request, rule);
+    return { isChanged: await this.parts.definitions.change(request.name, undefined, check, context) };
+  }
+
+  async listSegments(request: SegmentName, caller: CallContext): Promise<readonly Segment[]> {
+    const segments = request.name === '' ? await this.usable(request) : [await this.named(request)];
+    if (segments.length === 0) return [];
+    const context = new InnerContext(caller);
+    const { parts, counts } = await this.parts.progress(
+      segments.map(({ name }) => name),
+      context,
+    );
+    const asOfMs = Math.min(...parts.map((part) => part.asOfMs));
+    const listed = segments.map(async ({ revision, rule, ...definition }, at): Promise<Segment> => {
+      const { members, failed } = counts[at]!;
+      const unbuilt = parts.filter(({ builtRevision }) => builtRevision < revision);
+      const hashesLeft = unbuilt.reduce(
+        (sum, { start, end, builtShare }) => sum + (end - start) * (1 - builtShare),
+        0,
+      );
+      const isFailed = rule instanceof RingfoldError;
+      return {
+        ...{ ...definition, count: members, asOfMs },
+        status: isFailed ? 'failed' : unbuilt.length > 0 ? 'building' : 'live',
+        builtPercent:
+          unbuilt.length === 0 ? 100 : Math.min(99, Math.floor(100 - (100 * hashesLeft) / HASH_SPACE_SIZE)),
+        problem: isFailed ? rule.message : await this.failureText(definition.name, failed, context),
+      };
+    });
+    return await Promise.all(listed);
+  }
+
+  async listSegmentMembers(request: MembersRequest, caller: CallContext): Promise<MembersPage> {
+    const { name, limit, pageToken } = request;
+    const rule = ruleOf(await this.named(request));
+    const context = new InnerContext(caller);
+    if (pageToken === '') {
+      const [{ status, builtPercent }] = (await this.listSegments(request, caller)) as [Segment];
+      if (status === 'building') {
+        const message = `the segment '${name}' is still being built (${builtPercent} %); try again`;
+        throw new RingfoldError('UNAVAILABLE', message, {
+          retryAfterMs: RETRY_BUILDING_MS,
+          details: { isBeingBuilt: true },
+        });
+      }
+    }
+    const { customers, nextPageToken } = await this.find(memberKey(name), { limit, pageToken }, context);
+    const check = ({ customerId }: { customerId: string }) => this.member(customerId, request, rule, context);
+    const members = await inTurns(this.parts, customers, check, context);
+    return { members: members.filter((member) => member !== undefined), nextPageToken };
+  }
+
+  async getPersonSegments(request: PersonSegmentsRequest, caller: CallContext): Promise<readonly string[]> {
+    const segments = await this.usable(request);
+    if (segments.length === 0) return [];
+    const facts = await this.factsOf(request.customerId, new InnerContext(caller));
+    if ((await facts.firstStream()) === undefined) return [];
+    const names: string[] = [];
+    for (const segment of segments)
+      if ((await withoutDetails(request, () => evaluate(ruleOf(segment), facts))).holds)
+        names.push(segment.name);
+    return names;
+  }
+
+  async explainSegment(
+    request: SegmentName & PersonSegmentsRequest,
+    caller: CallContext,
+  ): Promise<SegmentExplanation> {
+    const rule = ruleOf(await this.named(request));
+    const facts = await this.factsOf(request.customerId, new InnerContext(caller));
+    const personId = facts.members[0]!.customerId;
+    if ((await facts.firstStream()) === undefined) return { personId, reason: undefined };
+    return { personId, reason: await withoutDetails(request, () => evaluate(rule, facts.explained())) };
+  }
+
+  async previewSegment(request: ConditionRequest, caller: CallContext): Promise<SegmentPreview> {
+    const context = await this.contextOf(caller);
+    return await preview(this.parts, await this.checkedRule(request, context), context);
+  }
+
+  private async contextOf(caller: CallContext): Promise<CallContext> {
+    const { catalog } = this.parts;
+    if (catalog.featureLevel < FEATURE_LEVELS.segments)
+      await catalog.requireLevel(FEATURE_LEVELS.segments, 'keep segments');
+    return new InnerContext(caller);
+  }
+
+  private async checkedRule(request: ConditionRequest, context: CallContext): Promise<Rule> {
+    const rule = parseRule(request.condition, this.parts.parts.model);
+    allow(request, rule);
+    for (const leaf of leavesOf(rule)) {
+      if (leaf.kind === 'did') checkEventRule(leaf);
+      else if (leaf.kind === 'state')
+        await checkStateRule(leaf, (aggregate) => sampledStates(this.parts, aggregate, context));
+    }
+    return rule;
+  }
+
+  private async all(): Promise<readonly Definition[]> {
+    const { catalog, definitions } = this.parts;
+    try {
+      return (await definitions.current()).segments;
+    } catch (thrown) {
+      // Before the upgrade there are no segments, and the stream's owner may not know their aggregate.
+      const isOlder = catalog.featureLevel < FEATURE_LEVELS.segments;
+      if (isOlder && RingfoldError.from(thrown).code === 'UNKNOWN_AGGREGATE') return [];
+      throw thrown;
+    }
+  }
+
+  private async usable({ viewer }: Viewed): Promise<Definition[]> {
+    return (await this.all()).filter(({ rule }) => refusalOf(viewer, rule) === undefined);
+  }
+
+  private async named(request: SegmentName): Promise<Definition> {
+    const segment = (await this.all()).find(({ name }) => name === request.name);
+    if (segment !== undefined) {
+      allow(request, segment.rule);
+      return segment;
+    }
+    const name = shorten(request.name, 100);
+    const known = (await this.usable(request)).map((one) => one.name);
+    throw new RingfoldError('INVALID_ARGUMENT', `there is no segment '${name}'${nearest(name, known)}`, {
+      details: { unknownSegment: name },
+    });
+  }
+
+  private async factsOf(customerId: string, context: CallContext): Promise<PersonFacts> {
+    return new PersonFacts(this.parts, await membersOf(this.parts, customerId, context), context);
+  }
+
+  private find(key: string, page: { limit: number; pageToken: string }, context: CallContext) {
+    const request = { index: membersIndex.name, keys: { equals: key }, isDescending: false, ...page };
+    return this.parts.parts.streams.calls.find(request, context);
+  }
+
+  /** Undefined if the listed customer's person is no member by now, or if another of its customers is listed too. */
+  private async member(customerId: string, { name, viewer }: SegmentName, rule: Rule, context: CallContext) {
+    const { streams, model } = this.parts.parts;
+    const facts = await this.factsOf(customerId, context);
+    const customerIds = facts.members.map((member) => member.customerId);
+    for (const earlierId of customerIds.slice(0, customerIds.indexOf(customerId)))
+      if ((await streams.get(earlierId, segmentEvents, context))?.state.own.includes(name)) return undefined;
+    try {
+      if ((await facts.firstStream()) === undefined || !(await evaluate(rule, facts)).holds) return undefined;
+    } catch (thrown) {
+      // The segment's `problem` reports such persons.
+      if (isDataFailure(thrown)) return undefined;
+      throw thrown;
+    }
+    const aggregate = model.aggregates.find(({ type }) => type === CUSTOMER);
+    const [state] =
+      aggregate && viewer?.seesAllOf(CUSTOMER) !== false ? await facts.states(aggregate).catch(noState) : [];
+    const textAt = (field: string) => {
+      const value = valueAt(state, ['profile', field]);
+      return typeof value === 'string' ? value : '';
+    };
+    return {
+      personId: customerIds[0]!,
+      customerIds,
+      name: textAt('name'),
+      email: textAt('email'),
+    } satisfies SegmentMember;
+  }
+
+  private async failureText(name: string, count: number, context: CallContext): Promise<string> {
+    const { customers } =
+      count === 0
+        ? { customers: [] }
+        : await this.find(failureKey(name), { limit: 1, pageToken: '' }, context);
+    if (customers.length === 0) return '';
+    return (
+      `${count === 1 ? '1 person' : `${count} persons`} could not be evaluated, and ${count === 1 ? 'is' : 'are'} left out of exports. ` +
+      `For the reason, run: ringfold segments why ${name} ${JSON.stringify(customers[0]!.customerId)}`
+    );
+  }
+}
+
+function noState(thrown: unknown): never[] {
+  if (isDataFailure(thrown)) return [];
+  throw thrown;
+}
+
+function allow({ viewer }: Viewed, rule: Definition['rule']): void {
+  const refusal = refusalOf(viewer, rule);
+  if (refusal !== undefined) throw refusal;
+}
+
+function ruleOf({ rule }: Definition): Rule {
+  if (rule instanceof RingfoldError) throw rule;
+  return rule;
+}
+
+/** An error from a function of the model may quote masked data. */
+async function withoutDetails<Result>({ viewer }: Viewed, run: () => Promise<Result>): Promise<Result> {
+  return viewer?.rights.masked ? await withoutFoldDetails(run) : await run();
+}

@@ -1,0 +1,195 @@
+import type { CallContext, GetRequest, RecordedEvent } from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
+import type { Aggregate } from '../../core/model/aggregate.js';
+import type { ValuePath } from '../../core/model/json-value.js';
+import { utf8Text } from '../../lib/bytes.js';
+import type { Member } from '../identity/members.js';
+import type { IdentityParts } from '../identity/parts.js';
+import { inOrder } from '../identity/person-graph.js';
+import type { PersonHistories } from '../identity/person-histories.js';
+import type { FactEvent, Facts } from './evaluate.js';
+
+export interface FactSources {
+  readonly parts: IdentityParts;
+  readonly histories: PersonHistories;
+}
+
+/** The latest events of a stream are read once for all conditions. Most streams have no more. */
+const KEPT_EVENTS_MAX = 64;
+const ALL_EVENTS = Number.POSITIVE_INFINITY;
+
+/** Errors that belong to one person's data. Trying again at once does not help. */
+export function isDataFailure(thrown: unknown): boolean {
+  return ['REQUEST_TOO_LARGE', 'FOLD_FAILED', 'MODEL_OUTDATED'].includes(RingfoldError.from(thrown).code);
+}
+
+/** The customers of a person, the one with the person's id first. */
+export async function membersOf(
+  { parts }: FactSources,
+  customerId: string,
+  context: CallContext,
+): Promise<Member[]> {
+  const start = await parts.members.read(customerId, context);
+  return start.links.length === 0 ? [start] : inOrder(await parts.members.walk(start, context));
+}
+
+/** Reads a person's states and events when a condition asks for them, and only once. */
+export class PersonFacts implements Facts {
+  readonly members: readonly Member[];
+  readonly nowMs: number;
+  /** The cost of the evaluations so far. */
+  readEvents = 0;
+  private readonly sources: FactSources;
+  private readonly context: CallContext;
+  private readonly asOf: GetRequest['asOf'];
+  private readonly loaded = new Map<string, unknown>();
+
+  /** @param pastMs gives the facts of an earlier time, from the events that were recorded by then */
+  constructor(sources: FactSources, members: readonly Member[], context: CallContext, pastMs?: number) {
+    this.sources = sources;
+    this.members = members;
+    this.context = context;
+    this.nowMs = pastMs ?? sources.parts.clock.nowMs();
+    this.asOf = pastMs === undefined ? undefined : { kind: 'time', timeMs: pastMs };
+  }
+
+  at(pastMs: number): PersonFacts {
+    return this.once(`at ${pastMs}`, () => new PersonFacts(this.sources, this.members, this.context, pastMs));
+  }
+
+  /** The same facts, for a verdict with all its reasons. */
+  explained(): Facts {
+    return {
+      nowMs: this.nowMs,
+      states: (aggregate) => this.states(aggregate),
+      events: (aggregate, afterMs) => this.events(aggregate, afterMs),
+      eventsBehind: (aggregate, path) => this.explain(aggregate, path),
+    };
+  }
+
+  /** The first stream of the first customer that has events. A person without one is in no segment. */
+  async firstStream(): Promise<{ customerId: string; aggregateType: string } | undefined> {
+    for (const { customerId } of this.members)
+      for (const { type: aggregateType } of this.sources.parts.model.aggregates)
+        if (await this.hasStream(customerId, aggregateType)) return { customerId, aggregateType };
+    return undefined;
+  }
+
+  states(aggregate: Aggregate): Promise<readonly unknown[]> {
+    return this.once(`state ${aggregate.type}`, async () => {
+      const states = (await this.encodedStates(aggregate)).filter(({ length }) => length > 0);
+      return states.length === 0 ? [aggregate.initial] : states.map((state) => JSON.parse(utf8Text(state)));
+    });
+  }
+
+  async *events(aggregate: Aggregate, afterMs: number): AsyncIterable<readonly FactEvent[]> {
+    const merged =
+      aggregate.type === 'customer' && this.members.length > 1 && (await this.counted(aggregate));
+    if (merged) return yield merged;
+    for (const { customerId } of this.members)
+      for await (const events of this.recordedAfter(customerId, aggregate.type, afterMs))
+        yield events.map(factEvent);
+  }
+
+  /** A stream's events, newest first. The last batch may have some from before `afterMs`. */
+  async *recordedAfter(
+    customerId: string,
+    aggregateType: string,
+    afterMs: number,
+  ): AsyncIterable<readonly RecordedEvent[]> {
+    const latest = await this.once(`events ${aggregateType} ${customerId}`, async () => {
+      const events: RecordedEvent[] = [];
+      for await (const batch of this.read(customerId, aggregateType, KEPT_EVENTS_MAX)) events.push(...batch);
+      return events;
+    });
+    const isKnown = ({ recordedAtMs }: RecordedEvent) =>
+      this.asOf === undefined || recordedAtMs <= this.nowMs;
+    const isEnd = (oldest: RecordedEvent) => oldest.recordedAtMs <= afterMs || oldest.revision === 0;
+    yield latest.filter(isKnown);
+    if (latest.length < KEPT_EVENTS_MAX || isEnd(latest.at(-1)!)) return;
+    for await (const events of this.read(
+      customerId,
+      aggregateType,
+      ALL_EVENTS,
+      latest.at(-1)!.revision - 1,
+    )) {
+      yield events.filter(isKnown);
+      if (events.length === 0 || isEnd(events.at(-1)!)) return;
+    }
+  }
+
+  private async *read(customerId: string, aggregateType: string, limit: number, fromRevision?: number) {
+    const request = { customerId, aggregateType, limit, fromRevision, direction: 'backwards' } as const;
+    const { calls } = this.sources.parts.streams;
+    for await (const { events } of calls.read(
+      { ...request, consistency: 'linearizable', sessionToken: '' },
+      this.context,
+    )) {
+      this.readEvents += events.length;
+      yield events;
+    }
+  }
+
+  /** The events without the copies of orders and payments. Undefined if there can be none. */
+  private counted(aggregate: Aggregate): Promise<readonly FactEvent[] | undefined> {
+    return this.once('counted', async () => {
+      const history = await this.sources.histories.counted(this.members, aggregate, this.context, this.asOf);
+      this.readEvents += history?.length ?? 0;
+      return history?.map(factEvent);
+    });
+  }
+
+  private async encodedStates(aggregate: Aggregate): Promise<Uint8Array[]> {
+    const { members, context, asOf } = this;
+    if (members.length > 1) {
+      const { state, ownStates } = await this.sources.histories.state(members, aggregate, context, asOf);
+      return [state, ...(ownStates?.values() ?? [])];
+    }
+    const found = await this.lookUp(members[0]!.customerId, aggregate.type);
+    return found.status === 'found' ? [found.state] : [];
+  }
+
+  private async hasStream(customerId: string, aggregateType: string): Promise<boolean> {
+    try {
+      return (await this.lookUp(customerId, aggregateType)).status === 'found';
+    } catch (thrown) {
+      if (isDataFailure(thrown)) return true;
+      throw thrown;
+    }
+  }
+
+  private lookUp(customerId: string, aggregateType: string) {
+    return this.once(`get ${aggregateType} ${customerId}`, async () =>
+      this.sources.parts.streams.lookUp(customerId, aggregateType, this.context, this.asOf),
+    );
+  }
+
+  /** Empty if they are too many, or if the person has no single state. The value is still worth showing. */
+  private async explain({ type: aggregateType }: Aggregate, path: ValuePath) {
+    const request = { customerId: this.members[0]!.customerId, aggregateType, path };
+    try {
+      return (await this.sources.histories.explain(this.members, request, this.context)).events;
+    } catch (thrown) {
+      if (RingfoldError.from(thrown).retryable) throw thrown;
+      return [];
+    }
+  }
+
+  private once<Value>(key: string, load: () => Value): Value {
+    if (!this.loaded.has(key)) this.loaded.set(key, load());
+    return this.loaded.get(key) as Value;
+  }
+}
+
+function factEvent({
+  customerId,
+  aggregateType,
+  revision,
+  type,
+  occurredAtMs,
+  recordedAtMs,
+  data,
+}: RecordedEvent): FactEvent {
+  const parsedData = () => JSON.parse(utf8Text(data));
+  return { customerId, aggregateType, revision, type, occurredAtMs, recordedAtMs, parsedData };
+}

@@ -1,0 +1,187 @@
+import type { CallContext, StreamGuard } from '../../core/customer-store.js';
+import { RingfoldError } from '../../core/errors.js';
+import type { EventOf } from '../../core/model/definition.js';
+import {
+  type BackfillCause,
+  lastChangeMs,
+  type MembershipState,
+  segmentEvents,
+} from '../../core/model/segment-events.js';
+import { identity } from '../identity/aggregates.js';
+import { STREAM_EXISTS, unchanged, untilDecided } from '../own-streams.js';
+import { causeOf, type Trigger } from './causes.js';
+import type { Definition, DefinitionStore } from './definitions.js';
+import { evaluate } from './evaluate.js';
+import { type FactSources, isDataFailure, membersOf, PersonFacts } from './person-facts.js';
+import type { Rule } from './rule.js';
+
+/** A person that could not be evaluated is tried again after this time, or with its next event. */
+const RETRY_FAILED_MS = 600_000;
+
+type SegmentEvent = EventOf<typeof segmentEvents>;
+
+/** One customer's `$segments` stream, and what it must become. */
+interface Stream {
+  readonly customerId: string;
+  readonly guards: StreamGuard[];
+  revision: number | undefined;
+  state: MembershipState;
+  readonly changes: SegmentEvent[];
+  readonly wanted: { shared: string[]; failed: string[]; dueAtMs: number };
+}
+
+export interface ReconcileParts extends FactSources {
+  readonly definitions: DefinitionStore;
+}
+
+/**
+ * Evaluates all segments for a customer's person, and appends what has changed. It can be repeated, and can run on
+ * several nodes at once. Returns the number of events that it has read.
+ */
+export function reconcile(parts: ReconcileParts, customerId: string, trigger: Trigger, context: CallContext) {
+  return untilDecided('the segments of a person', async () => {
+    const facts = new PersonFacts(parts, await membersOf(parts, customerId, context), context);
+    return (await new Reconciliation(parts, facts, trigger, context).run()) ? facts.readEvents : undefined;
+  });
+}
+
+class Reconciliation {
+  private readonly parts: ReconcileParts;
+  private readonly facts: PersonFacts;
+  private readonly trigger: Trigger;
+  private readonly context: CallContext;
+  /** The person's own customer comes first. */
+  private streams: Stream[] = [];
+  private segments: readonly Definition[] = [];
+
+  constructor(parts: ReconcileParts, facts: PersonFacts, trigger: Trigger, context: CallContext) {
+    this.parts = parts;
+    this.facts = facts;
+    this.trigger = trigger;
+    this.context = context;
+  }
+
+  /** Returns false if something that it has read has changed meanwhile. */
+  async run(): Promise<boolean> {
+    const { facts, parts } = this;
+    // The streams are read before the facts. An evaluation of newer facts then makes the appends of this one fail.
+    this.streams = await this.readStreams();
+    const { revision, segments } = parts.definitions.latest;
+    this.segments = segments;
+    const first = await facts.firstStream();
+    // A linked customer has an identity. Any other one must not come back if it is being removed.
+    if (first !== undefined && this.streams.length === 1)
+      this.streams[0]!.guards.push({ aggregateType: first.aggregateType, expected: STREAM_EXISTS });
+    for (const segment of segments) await this.plan(segment, first !== undefined);
+    if (this.streams.every((stream) => this.eventsOf(stream).length === 0)) return true;
+    return (await parts.definitions.current()).revision === revision && (await this.write());
+  }
+
+  private readStreams(): Promise<Stream[]> {
+    return Promise.all(
+      this.facts.members.map(async (member) => {
+        const { customerId } = member;
+        const found = await this.parts.parts.streams.get(customerId, segmentEvents, this.context);
+        return {
+          customerId,
+          guards: [{ aggregateType: identity.type, expected: unchanged(member) }],
+          revision: found?.revision,
+          state: found?.state ?? segmentEvents.initial,
+          changes: [],
+          wanted: { shared: [], failed: [], dueAtMs: 0 },
+        };
+      }),
+    );
+  }
+
+  private async plan(segment: Definition, hasEvents: boolean): Promise<void> {
+    const { name, rule } = segment;
+    if (rule instanceof RingfoldError) return this.keep(name);
+    try {
+      const verdict = hasEvents ? await evaluate(rule, this.facts) : undefined;
+      await this.planChanges(segment, rule, verdict?.holds ?? false);
+      if (verdict !== undefined) this.checkAgainAt(verdict.untilMs);
+    } catch (thrown) {
+      if (!isDataFailure(thrown)) throw thrown;
+      this.keep(name);
+      this.streams[0]!.wanted.failed.push(name);
+      this.checkAgainAt(this.facts.nowMs + RETRY_FAILED_MS);
+    }
+  }
+
+  /** A person is in a segment once: one stream has `entered`, and the others say that they share it. */
+  private async planChanges(segment: Definition, rule: Rule, isIn: boolean): Promise<void> {
+    const { streams } = this;
+    const { name } = segment;
+    const [holder, ...surplus] = streams.filter(({ state }) => state.own.includes(name));
+    const target = holder ?? streams[0]!;
+    if (isIn !== (holder !== undefined)) {
+      const wasShared = isIn && streams.some(({ state }) => state.shared.includes(name));
+      const changedMs = Math.max(...streams.map(({ state }) => lastChangeMs(state, name)));
+      const change = { segment, rule, isIn, lastChangeMs: changedMs };
+      const cause = wasShared ? 'link' : await causeOf(change, this.trigger, this.facts);
+      target.changes.push(changeEvent(name, isIn, cause));
+    }
+    for (const stream of surplus) stream.changes.push(changeEvent(name, false, 'link'));
+    if (isIn) for (const stream of streams) if (stream !== target) stream.wanted.shared.push(name);
+  }
+
+  private keep(name: string): void {
+    for (const { state, wanted } of this.streams) if (state.shared.includes(name)) wanted.shared.push(name);
+  }
+
+  private checkAgainAt(timeMs: number): void {
+    const { wanted } = this.streams[0]!;
+    if (Number.isFinite(timeMs)) wanted.dueAtMs = Math.min(wanted.dueAtMs || timeMs, timeMs);
+  }
+
+  /** A stream may share a segment only while the person is in it, or a later `entered` would pass for a backfill. */
+  private async write(): Promise<boolean> {
+    const changing = this.streams.filter(({ changes }) => changes.length > 0);
+    const others = this.streams.filter(({ changes }) => changes.length === 0);
+    const stopSharing = (stream: Stream) => {
+      const shared = stream.wanted.shared.filter((name) => stream.state.shared.includes(name));
+      const wanted = { ...stream.wanted, shared };
+      const hasLeft = changing.length > 0 && shared.length < stream.state.shared.length;
+      return this.append(stream, hasLeft ? this.eventsOf({ ...stream, wanted }) : []);
+    };
+    const finish = (stream: Stream) => this.append(stream, this.eventsOf(stream));
+    for (const [streams, step] of [
+      [others, stopSharing],
+      [changing, finish],
+      [others, finish],
+    ] as const)
+      for (const stream of streams) if (!(await step(stream))) return false;
+    return true;
+  }
+
+  private eventsOf({ state, changes, wanted }: Stream): SegmentEvent[] {
+    const deleted = Object.keys(state.changedAtMs).filter(
+      (name) => !this.segments.some((one) => one.name === name),
+    );
+    // An earlier time may stay. Otherwise every new event of a window would cost an append.
+    const isDueInTime =
+      state.dueAtMs > this.facts.nowMs && (wanted.dueAtMs === 0 || state.dueAtMs <= wanted.dueAtMs);
+    const isSame =
+      deleted.length === 0 &&
+      (isDueInTime || state.dueAtMs === wanted.dueAtMs) &&
+      String(state.shared) === String(wanted.shared) &&
+      String(state.failed) === String(wanted.failed);
+    return isSame ? changes : [...changes, { type: 'checked', data: { ...wanted, deleted } }];
+  }
+
+  private async append(stream: Stream, events: readonly SegmentEvent[]): Promise<boolean> {
+    if (events.length === 0) return true;
+    const { customerId, guards } = stream;
+    const change = { events, expected: unchanged(stream), guards };
+    stream.revision = await this.parts.parts.streams.append(customerId, segmentEvents, change, this.context);
+    const last = events.at(-1)!;
+    if (last.type === 'checked') stream.state = { ...stream.state, ...last.data };
+    return stream.revision !== undefined;
+  }
+}
+
+function changeEvent(segment: string, isIn: boolean, cause: BackfillCause | undefined): SegmentEvent {
+  if (cause === undefined) return { type: isIn ? 'entered' : 'left', data: { segment } };
+  return { type: isIn ? 'backfill-entered' : 'backfill-left', data: { segment, cause } };
+}

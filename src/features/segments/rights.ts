@@ -1,0 +1,48 @@
+/** A condition reveals whatever it compares, so a caller may use only conditions on data that it may read. */
+import { ALL } from '../../core/access/account.js';
+import type { Caller } from '../../core/access/caller.js';
+import { RingfoldError } from '../../core/errors.js';
+import type { ValuePath } from '../../core/model/json-value.js';
+import { type MaskPath, pathsWithin } from '../../core/model/mask.js';
+import { pathText } from '../../core/model/path-text.js';
+import { type EventRule, leavesOf, type Rule, type StateRule } from './rule.js';
+
+/**
+ * Returns the error for a caller who may not use the rule.
+ * @param rule an error if this node's model cannot read the condition, which may then name anything
+ */
+export function refusalOf(viewer: Caller | undefined, rule: Rule | RingfoldError): RingfoldError | undefined {
+  if (viewer === undefined || viewer.seesAllOf(ALL)) return undefined;
+  if (rule instanceof RingfoldError) return viewer.lacks("--read '*' --unmasked");
+  for (const leaf of leavesOf(rule)) {
+    const { type } = leaf.aggregate;
+    if (!viewer.has('read', type)) return viewer.lacks(`--read ${type}`);
+    const path = viewer.rights.masked ? maskedPathOf(leaf) : undefined;
+    if (path === undefined) continue;
+    const message = `the condition compares ${pathText(path)}, which is masked for account '${viewer.name}'`;
+    return new RingfoldError('PERMISSION_DENIED', message, {
+      details: { account: viewer.name, right: '--unmasked' },
+    });
+  }
+  return undefined;
+}
+
+function maskedPathOf(leaf: StateRule | EventRule): ValuePath | undefined {
+  const { masks } = leaf.aggregate;
+  if (masks === undefined) return undefined;
+  if (leaf.kind !== 'did') return touches(leaf.path, masks.state) ? leaf.path : undefined;
+  // The data of an event without a mask is hidden entirely.
+  const hidden = masks.events.get(leaf.type) ?? [[]];
+  const paths = [...leaf.where.map(({ path }) => path), ...(leaf.sum ? [leaf.sum] : [])];
+  return paths.find((path) => touches(path, hidden));
+}
+
+/** Whether the value at the path is masked, or has a masked part. */
+function touches(path: ValuePath, masks: readonly MaskPath[]): boolean {
+  // A path passes through lists without naming an index, which a `*` of a mask may stand for.
+  const inItems = (paths: readonly MaskPath[]) => [
+    ...paths,
+    ...paths.filter(([first]) => first === '*').map((one) => one.slice(1)),
+  ];
+  return path.reduce((paths, field) => pathsWithin(inItems(paths), field), masks).length > 0;
+}

@@ -1,0 +1,287 @@
+/** Turns the JSON of a condition into a rule, which names the model's aggregates and has its paths parsed. */
+import { RingfoldError } from '../../core/errors.js';
+import type { Aggregate } from '../../core/model/aggregate.js';
+import { isBuiltIn } from '../../core/model/built-in-versions.js';
+import { checkEventsKnown } from '../../core/model/chosen-events.js';
+import { isJsonObject, type JsonObject, type ValuePath } from '../../core/model/json-value.js';
+import type { Model } from '../../core/model/model.js';
+import { parsePath, pathText } from '../../core/model/path-text.js';
+import { isReserved } from '../../core/reserved.js';
+import { type Comparison, REASON_KINDS } from '../../core/segments.js';
+import { ageText, parseDurationMs } from '../../lib/duration.js';
+import { shorten } from '../../lib/shorten.js';
+import { similarName } from '../../lib/similar-name.js';
+import { comparisonText, type Filter, OPERATORS } from './comparison.js';
+import { SEGMENT_LIMITS } from './limits.js';
+
+interface RuleBase {
+  /** Where it stands in the condition, such as `condition.all[1]`. */
+  readonly place: string;
+  readonly text: string;
+}
+
+export interface GroupRule extends RuleBase {
+  readonly kind: 'all' | 'any' | 'not';
+  readonly parts: readonly Rule[];
+}
+
+export interface StateRule extends RuleBase, Filter {
+  readonly kind: 'state' | 'consent';
+  readonly aggregate: Aggregate;
+}
+
+export interface EventRule extends RuleBase {
+  readonly kind: 'did';
+  readonly aggregate: Aggregate;
+  readonly type: string;
+  /** Infinite without a window. */
+  readonly withinMs: number;
+  readonly where: readonly Filter[];
+  readonly sum: ValuePath | undefined;
+  readonly comparison: Comparison;
+}
+
+export type Rule = GroupRule | StateRule | EventRule;
+
+const OPERATOR_NAMES = Object.keys(OPERATORS);
+const FIELDS: Record<Rule['kind'], readonly string[]> = {
+  ...{ all: [], any: [], not: [], consent: [] },
+  state: ['aggregate', ...OPERATOR_NAMES],
+  did: ['aggregate', 'within', 'where', 'sum', ...OPERATOR_NAMES],
+};
+const GROUP_TEXTS = { all: 'all of', any: 'any of', not: 'not' };
+
+/** @throws INVALID_ARGUMENT naming the place, REQUEST_TOO_LARGE */
+export function parseRule(json: string, model: Model): Rule {
+  const { conditionBytesMax, conditionsMax } = SEGMENT_LIMITS;
+  const sizeBytes = Buffer.byteLength(json);
+  if (sizeBytes > conditionBytesMax) {
+    const message = `the condition has ${sizeBytes} bytes, at most ${conditionBytesMax} are allowed`;
+    throw new RingfoldError('REQUEST_TOO_LARGE', message);
+  }
+  const rule = ruleOf(
+    at('the condition is not JSON', () => JSON.parse(json)),
+    { place: 'condition', depth: 0, model },
+  );
+  const count = allOf(rule).length;
+  if (count > conditionsMax)
+    throw invalid('condition', `it has ${count} parts, at most ${conditionsMax} are allowed`);
+  return rule;
+}
+
+/** The rules that read a state or events. */
+export function leavesOf(rule: Rule): (StateRule | EventRule)[] {
+  return 'parts' in rule ? rule.parts.flatMap(leavesOf) : [rule];
+}
+
+function allOf(rule: Rule): Rule[] {
+  return 'parts' in rule ? [rule, ...rule.parts.flatMap(allOf)] : [rule];
+}
+
+export function invalid(place: string, problem: string): RingfoldError {
+  return new RingfoldError('INVALID_ARGUMENT', `${place}: ${problem}`);
+}
+
+/** Ends a message about an unknown name. */
+export function nearest(name: string, known: readonly string[]): string {
+  const meant = similarName(name, known);
+  if (meant !== undefined) return `. Did you mean '${meant}'?`;
+  return known.length === 0 ? '' : `. Use one of: ${shorten(known.join(', '), 400)}`;
+}
+
+interface Position {
+  readonly place: string;
+  readonly depth: number;
+  readonly model: Model;
+}
+
+function ruleOf(condition: unknown, position: Position): Rule {
+  const { place, model } = position;
+  if (!isJsonObject(condition))
+    throw invalid(place, 'a condition is an object, such as { "consent": "newsletter" }');
+  const [kind, other] = REASON_KINDS.filter((name) => Object.hasOwn(condition, name));
+  if (other !== undefined)
+    throw invalid(
+      place,
+      `it has both '${kind}' and '${other}': make two conditions, and join them with 'all'`,
+    );
+  if (kind === undefined) {
+    const meant = Object.keys(condition).find((field) => similarName(field, REASON_KINDS));
+    throw invalid(place, `it does not say what kind of condition it is${nearest(meant ?? '', REASON_KINDS)}`);
+  }
+  checkFields(condition, [kind, ...FIELDS[kind]], place);
+  if (kind === 'consent') return consentRule(textOf(condition, kind, place), place, model);
+  if (kind === 'state') return stateRule(condition, place, model);
+  if (kind === 'did') return eventRule(condition, place, model);
+  return { kind, place, text: GROUP_TEXTS[kind], parts: partsOf(kind, condition[kind], position) };
+}
+
+function partsOf(kind: GroupRule['kind'], parts: unknown, { place, depth, model }: Position): Rule[] {
+  const { depthMax } = SEGMENT_LIMITS;
+  if (depth === depthMax)
+    throw invalid(
+      'condition',
+      `it is nested more than ${depthMax} levels deep: put conditions side by side in one list`,
+    );
+  const inner = (part: unknown, name: string) =>
+    ruleOf(part, { place: `${place}.${name}`, depth: depth + 1, model });
+  if (kind === 'not') return [inner(parts, kind)];
+  if (!Array.isArray(parts) || parts.length === 0)
+    throw invalid(place, `'${kind}' needs a list of conditions`);
+  return parts.map((part, index) => inner(part, `${kind}[${index}]`));
+}
+
+function consentRule(purpose: string, place: string, model: Model): StateRule {
+  const aggregate = at(place, () => model.aggregate('customer'));
+  if (!isBuiltIn(aggregate))
+    throw invalid(place, "'consent' needs the built-in customer, which this model replaces: use 'state'");
+  if (purpose !== purpose.toLowerCase() || /\s/.test(purpose))
+    throw invalid(
+      place,
+      `a purpose has neither capitals nor spaces, so nobody has consented to '${shorten(purpose, 64)}'`,
+    );
+  const path = ['consents', purpose];
+  return { kind: 'consent', place, text: `consents to ${purpose}`, aggregate, path, comparison: {} };
+}
+
+function stateRule(condition: JsonObject, place: string, model: Model): StateRule {
+  const aggregate = aggregateOf(condition, place, model);
+  const path = pathOf(textOf(condition, 'state', place), place);
+  const comparison = comparisonOf(condition, place);
+  if (comparison === undefined) throw invalid(place, `it needs a comparison: ${OPERATOR_NAMES.join(', ')}`);
+  const text = `${pathText(path)}${ofAggregate(aggregate)} ${comparisonText(comparison)}`;
+  return { kind: 'state', place, text, aggregate, path, comparison };
+}
+
+function eventRule(condition: JsonObject, place: string, model: Model): EventRule {
+  const aggregate = aggregateOf(condition, place, model);
+  const type = textOf(condition, 'did', place);
+  checkType(aggregate, type, place, model);
+  const within = condition.within === undefined ? undefined : textOf(condition, 'within', place);
+  const withinMs = within === undefined ? Number.POSITIVE_INFINITY : windowMs(within, place);
+  checkRetained(aggregate, withinMs, place);
+  const where = filtersOf(condition.where ?? {}, `${place}.where`);
+  const sum = condition.sum === undefined ? undefined : pathOf(textOf(condition, 'sum', place), place);
+  const given = comparisonOf(condition, place);
+  if (sum !== undefined && given === undefined)
+    throw invalid(place, '\'sum\' needs a comparison, such as "gte": 100');
+  const comparison = given ?? { gte: 1 };
+  const operands = Object.values(comparison).flat();
+  if (comparison.contains !== undefined || operands.some((operand) => typeof operand !== 'number'))
+    throw invalid(
+      place,
+      "a count or sum is compared with numbers: put comparisons of the event's data into 'where'",
+    );
+  const filters = where.map((filter) => `${pathText(filter.path)} ${comparisonText(filter.comparison)}`);
+  const events = `${type}${ofAggregate(aggregate)}${filters.length > 0 ? ` where ${filters.join(' and ')}` : ''}`;
+  const recent = within === undefined ? events : `${events} within ${within}`;
+  const measure = sum === undefined ? 'the count' : `the sum of ${pathText(sum)}`;
+  const text = given === undefined ? `did ${recent}` : `${recent}: ${measure} ${comparisonText(given)}`;
+  return { kind: 'did', place, text, aggregate, type, withinMs, where, sum, comparison };
+}
+
+function checkType(aggregate: Aggregate, type: string, place: string, model: Model): void {
+  if (aggregate.eventTypes.includes(type)) return;
+  try {
+    checkEventsKnown([aggregate], [type]);
+  } catch {
+    const problem = `the aggregate '${aggregate.type}' has no event '${shorten(type, 128)}'`;
+    if (similarName(type, aggregate.eventTypes))
+      throw invalid(place, problem + nearest(type, aggregate.eventTypes));
+    const home = model.aggregates.find(({ eventTypes }) => eventTypes.includes(type))?.type ?? 'activity';
+    throw invalid(place, `${problem}. If it belongs to another one, add "aggregate": "${home}"`);
+  }
+}
+
+function windowMs(text: string, place: string): number {
+  const withinMs = /[a-z]$/.test(text) ? parseDurationMs(text) : undefined;
+  if (withinMs !== undefined && withinMs >= 1000) return withinMs;
+  throw invalid(
+    place,
+    `'within' must be a second or more, like 90d, 12h, 30m or 45s, not '${shorten(text, 64)}'`,
+  );
+}
+
+/** Events that retention has dropped would be missing from the count. */
+function checkRetained({ type, retain }: Aggregate, withinMs: number, place: string): void {
+  if (retain === undefined || ('maxAgeMs' in retain && retain.maxAgeMs >= withinMs)) return;
+  const advice =
+    'maxAgeMs' in retain
+      ? `for ${ageText(retain.maxAgeMs)} only: set 'within' to that or less`
+      : `only its latest ${retain.maxCount}: retain them by age`;
+  throw invalid(
+    place,
+    `the aggregate '${type}' retains events, but ${advice}, or compare a value of its state`,
+  );
+}
+
+function filtersOf(where: unknown, place: string): Filter[] {
+  if (!isJsonObject(where)) throw invalid(place, 'it must be an object, such as { "total.currency": "EUR" }');
+  return Object.entries(where).map(([text, wanted]) => {
+    const own = `${place}[${JSON.stringify(shorten(text, 64))}]`;
+    const fields = isJsonObject(wanted) ? wanted : { [Array.isArray(wanted) ? 'in' : 'eq']: wanted };
+    checkFields(fields, OPERATOR_NAMES, own);
+    const comparison = comparisonOf(fields, own);
+    if (comparison === undefined) throw invalid(own, 'it needs a value or a comparison');
+    return { path: pathOf(text, own), comparison };
+  });
+}
+
+/** Undefined if the condition has no operator. */
+function comparisonOf(condition: JsonObject, place: string): Comparison | undefined {
+  const entries = Object.entries(condition).filter(([field]) => OPERATOR_NAMES.includes(field));
+  for (const [operator, operand] of entries) {
+    const need = neededOperand(operator, operand);
+    if (need !== undefined) throw invalid(place, `'${operator}' needs ${need}`);
+  }
+  return entries.length === 0 ? undefined : Object.fromEntries(entries);
+}
+
+/** Undefined if the operand fits. */
+function neededOperand(operator: string, operand: unknown): string | undefined {
+  const isOrdered = (value: unknown) => typeof value === 'string' || Number.isFinite(value);
+  const isScalar = (value: unknown) => isOrdered(value) || typeof value === 'boolean';
+  if (operator === 'exists') return typeof operand === 'boolean' ? undefined : 'true or false';
+  if (operator === 'in')
+    return Array.isArray(operand) && operand.length > 0 && operand.every(isScalar)
+      ? undefined
+      : 'a list of values';
+  if (/^[gl]t/.test(operator)) return isOrdered(operand) ? undefined : 'a number or a text';
+  return isScalar(operand) ? undefined : "a text, a number, true or false. To test for null, use 'exists'";
+}
+
+function checkFields(condition: JsonObject, known: readonly string[], place: string): void {
+  const unknown = Object.keys(condition).find((field) => !known.includes(field));
+  if (unknown !== undefined)
+    throw invalid(place, `'${shorten(unknown, 64)}' is unknown here${nearest(unknown, known)}`);
+}
+
+function aggregateOf(condition: JsonObject, place: string, model: Model): Aggregate {
+  const type = condition.aggregate === undefined ? 'customer' : textOf(condition, 'aggregate', place);
+  if (isReserved(type)) throw invalid(place, 'a condition cannot name an aggregate that begins with $');
+  return at(place, () => model.aggregate(shorten(type, 128)));
+}
+
+function pathOf(text: string, place: string): ValuePath {
+  if (text === '') throw invalid(place, 'the path is empty');
+  if (/\[\d+\]/.test(text)) throw invalid(place, 'a path covers all items of a list: leave the index out');
+  return at(place, () => parsePath(text));
+}
+
+function textOf(condition: JsonObject, field: string, place: string): string {
+  const value = condition[field];
+  if (typeof value === 'string' && value !== '') return value;
+  throw invalid(place, `'${field}' must be a text`);
+}
+
+function ofAggregate({ type }: Aggregate): string {
+  return type === 'customer' ? '' : ` (${type})`;
+}
+
+function at<Result>(place: string, read: () => Result): Result {
+  try {
+    return read();
+  } catch (thrown) {
+    throw invalid(place, (thrown as Error).message);
+  }
+}

@@ -1,0 +1,124 @@
+import { RingfoldError } from '../../core/errors.js';
+import { joinTriggers, type Trigger } from '../../features/segments/causes.js';
+import { isDataFailure } from '../../features/segments/person-facts.js';
+import { type ReconcileParts, reconcile } from '../../features/segments/reconcile.js';
+import { Queue } from '../../lib/queue.js';
+import { Semaphore } from '../../lib/semaphore.js';
+import { type Clock, sleep } from '../../ports/clock.js';
+
+/** Evaluations wait for the disk and for other nodes, so a node runs many at once. */
+const AT_ONCE_MAX = 64;
+/** About two milliseconds of work, which lookups and appends have to wait for. */
+const STARTS_PER_TURN = 8;
+const DEADLINE_MS = 30_000;
+const RETRY_MS = 200;
+/** After reading more events than this, a person rests, so that one busy customer cannot occupy the node. */
+const LIGHT_EVENTS_MAX = 2000;
+const REST_MS_PER_EVENT = 0.05;
+
+/** Shares a node's time between the evaluations of all its partitions and its other work. */
+export class EvaluationPace {
+  private readonly clock: Clock;
+  private readonly permits = new Semaphore(AT_ONCE_MAX);
+  private readonly starting = new Queue<() => void>();
+
+  constructor(clock: Clock) {
+    this.clock = clock;
+  }
+
+  run<Result>(evaluation: () => Promise<Result>): Promise<Result> {
+    return this.permits.run(async () => {
+      await new Promise<void>((start) => {
+        this.starting.push(start);
+        if (this.starting.size === 1) this.clock.defer(this.startSome);
+      });
+      return await evaluation();
+    });
+  }
+
+  private readonly startSome = (): void => {
+    for (let count = 0; count < STARTS_PER_TURN; count++) this.starting.shift()?.();
+    if (this.starting.size > 0) this.clock.defer(this.startSome);
+  };
+}
+
+export interface EvaluationParts extends ReconcileParts {
+  readonly pace: EvaluationPace;
+}
+
+/** The evaluations that one partition has asked for. A customer has one at a time, and its waiting ones are joined. */
+export class Evaluations {
+  private readonly parts: EvaluationParts;
+  private readonly signal: AbortSignal;
+  private readonly waiting = new Map<string, { trigger: Trigger; done?: Promise<void> }>();
+  /** By customer: when its next evaluation may begin. */
+  private readonly busy = new Map<string, Promise<void>>();
+
+  constructor(parts: EvaluationParts, signal: AbortSignal) {
+    this.parts = parts;
+    this.signal = signal;
+  }
+
+  get size(): number {
+    return this.busy.size;
+  }
+
+  /** Resolves after an evaluation that began after the call. It waits for partitions that do not answer. */
+  add(customerId: string, trigger: Trigger): Promise<void> {
+    const known = this.waiting.get(customerId);
+    if (known !== undefined) {
+      known.trigger = joinTriggers(known.trigger, trigger);
+      return known.done!;
+    }
+    const entry: { trigger: Trigger; done?: Promise<void> } = { trigger };
+    this.waiting.set(customerId, entry);
+    const evaluated = this.evaluate(customerId, entry, this.busy.get(customerId));
+    const free = () => {
+      if (this.busy.get(customerId) === rested) this.busy.delete(customerId);
+    };
+    const rested: Promise<void> = evaluated.then((readEvents) => this.rest(readEvents)).then(free, free);
+    this.busy.set(customerId, rested);
+    entry.done = evaluated.then(() => undefined);
+    return entry.done;
+  }
+
+  private async evaluate(
+    customerId: string,
+    entry: { trigger: Trigger },
+    earlier: Promise<void> | undefined,
+  ): Promise<number> {
+    const { parts, signal } = this;
+    const { clock } = parts.parts;
+    await earlier;
+    for (;;) {
+      try {
+        return await parts.pace.run(async () => {
+          signal.throwIfAborted();
+          if (this.waiting.get(customerId) === entry) this.waiting.delete(customerId);
+          const context = { principal: '', deadlineMs: clock.monotonicMs() + DEADLINE_MS, signal };
+          return await reconcile(parts, customerId, entry.trigger, context);
+        });
+      } catch (thrown) {
+        signal.throwIfAborted();
+        // The person's links cannot be followed. `segmentsOf` reports that, and the list leaves the person out.
+        if (isDataFailure(thrown)) return 0;
+        const { code, retryable } = RingfoldError.from(thrown);
+        if (!retryable && code !== 'CUSTOMER_REMOVED' && code !== 'DEADLINE_EXCEEDED') throw failed(thrown);
+        await sleep(clock, RETRY_MS, signal);
+      }
+    }
+  }
+
+  private rest(readEvents: number): Promise<void> | undefined {
+    if (readEvents <= LIGHT_EVENTS_MAX) return undefined;
+    return sleep(this.parts.parts.clock, readEvents * REST_MS_PER_EVENT, this.signal);
+  }
+}
+
+/** Damage may belong to another partition, which has reported it. It must not count against this one. */
+export function failed(thrown: unknown): RingfoldError {
+  const error = RingfoldError.from(thrown);
+  return error.code === 'STORAGE_DAMAGED'
+    ? new RingfoldError('UNAVAILABLE', error.message, { cause: error })
+    : error;
+}

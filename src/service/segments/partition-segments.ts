@@ -1,0 +1,378 @@
+import type { FinishedRestore } from '../../core/cluster/record.js';
+import { RingfoldError } from '../../core/errors.js';
+import type { KeyPlace } from '../../core/key-pages.js';
+import { LIMITS } from '../../core/limits.js';
+import { decodeKey, selectKeys } from '../../core/model/ordered-key.js';
+import { segmentEvents } from '../../core/model/segment-events.js';
+import type { PartProgress } from '../../core/segments.js';
+import type { Cursor } from '../../core/stream/cursor.js';
+import { identity } from '../../features/identity/aggregates.js';
+import { linksIndex, membersIndex } from '../../features/segments/aggregates.js';
+import type { Backfill, Trigger } from '../../features/segments/causes.js';
+import type { Definition, Definitions } from '../../features/segments/definitions.js';
+import { asBuffer, NO_BYTES } from '../../lib/bytes.js';
+import { Queue } from '../../lib/queue.js';
+import type { Semaphore } from '../../lib/semaphore.js';
+import { Pacer } from '../../partition/consumers/pacer.js';
+import { Feed } from '../../partition/feed/feed.js';
+import type { PartitionScope } from '../../partition/scope.js';
+import { listCustomers } from '../../partition/views/read-keys.js';
+import type { ViewsJob } from '../../partition/views/views-job.js';
+import { sleep } from '../../ports/clock.js';
+import { type EvaluationParts, Evaluations, failed } from './evaluations.js';
+import { dropCheckpoint, loadCheckpoint, type Progress, saveCheckpoint } from './segments-checkpoint.js';
+import {
+  afterRemoval,
+  type Concerned,
+  concernedBy,
+  dueAtMsOf,
+  endsLinks,
+  type StepTimes,
+} from './triggers.js';
+
+/** What the partitions of a node share. */
+export interface SegmentEnvironment extends EvaluationParts {
+  readonly catalog: {
+    readonly clusterId: string;
+    readonly record: { readonly restore?: FinishedRestore } | undefined;
+  };
+  /** Changes when the same events may give other states. */
+  readonly modelFingerprint: string;
+  readonly startedAtMs: number;
+  /** Limits the pages of builds and of due persons, so that new events do not wait long behind them. */
+  readonly pages: Semaphore;
+}
+
+/** New events gather for this time, so that a burst of one customer costs one evaluation. */
+const GATHER_MS = 50;
+const IDLE_MS = 1000;
+const SAVE_MS = 1000;
+/** The interval of saves while no event is relevant. */
+const IDLE_SAVE_MS = 60_000;
+/** The feed pauses while this many customers or steps are unfinished. */
+const UNFINISHED_MAX = 2000;
+const PAGE_CUSTOMERS = 128;
+const RETRY_MS = 500;
+const NEVER = Number.POSITIVE_INFINITY;
+
+/** A step of the feed. */
+interface Step {
+  readonly cursor: Cursor;
+  /** Set if the step has caught up with what was committed when this round began. */
+  readonly reached: { readonly round: number; readonly timeMs: number } | undefined;
+  isDone: boolean;
+}
+
+/**
+ * One run of the job on one partition. Three things make it evaluate a person: an event or removal in the feed, a due
+ * time in the index, and the build of a new definition.
+ */
+export class PartitionSegments {
+  private readonly environment: SegmentEnvironment;
+  private readonly scope: PartitionScope;
+  private readonly views: ViewsJob;
+  private readonly pacer: Pacer;
+  private readonly evaluations: Evaluations;
+  private readonly steps = new Queue<Step>();
+  private progress: Progress;
+  /** All events before it are evaluated. */
+  private position: Cursor;
+  /** When the feed had last read everything. */
+  private caughtUpAtMs: number;
+  private rounds = 0;
+  private finishedRound = 0;
+  private saved = { index: -1, atMs: Number.NEGATIVE_INFINITY };
+  private hasUnsavedWork = true;
+  private isBuilding = false;
+  private isEnded = false;
+  /** No person is due before this time, apart from those of the pass that is under way. */
+  private nextDueMs: number;
+  private duePass: { sinceMs: number } | undefined;
+
+  /** The scope must have passed a read barrier. */
+  constructor(environment: SegmentEnvironment, scope: PartitionScope, views: ViewsJob) {
+    const {
+      catalog: { clusterId },
+      modelFingerprint,
+    } = environment;
+    this.environment = environment;
+    this.scope = scope;
+    this.views = views;
+    this.pacer = new Pacer(scope);
+    this.evaluations = new Evaluations(environment, scope.signal);
+    const saved = loadCheckpoint(scope, clusterId);
+    // The build covers the events before the first position.
+    this.position = saved?.cursor ?? { fromIndex: scope.appliedIndex, sentEvents: 0 };
+    this.progress = saved?.progress ?? {
+      clusterId,
+      built: { revision: -1, modelFingerprint },
+      asOfMs: scope.clock.nowMs(),
+    };
+    this.caughtUpAtMs = this.progress.asOfMs;
+    this.nextDueMs = Math.min(this.progress.asOfMs, scope.clock.nowMs());
+  }
+
+  /** Returns when the cluster has no segments left. */
+  async run(): Promise<void> {
+    const { scope, pacer } = this;
+    const { model } = this.environment.parts;
+    const aggregateTypes = new Set([...model.aggregates, identity, segmentEvents].map(({ type }) => type));
+    const filter = {
+      aggregateTypes,
+      eventTypes: new Set<string>(),
+      removals: true,
+      redactions: true,
+      asStored: true,
+      inBulk: true,
+    };
+    const feed = new Feed(scope, model, filter, this.position, () => NO_BYTES);
+    const stopFollowing = scope.follow(pacer.wake);
+    try {
+      for (let next = await this.round(feed); next !== 'end'; next = await this.round(feed)) {
+        await (next === 'read_on' ? scope.sleep(0) : this.rest());
+        pacer.check();
+      }
+      await dropCheckpoint(scope);
+    } finally {
+      this.isEnded = true;
+      stopFollowing();
+      feed.close();
+    }
+  }
+
+  /** Waits until all that was committed before the call is evaluated, but not past `untilMs`. */
+  async settle(untilMs: number): Promise<void> {
+    const { clock, signal } = this.scope;
+    const [round, nowMs] = [this.rounds + 1, clock.nowMs()];
+    this.pacer.wake();
+    const isSettled = () =>
+      this.finishedRound >= round && this.duePass === undefined && this.nextDueMs > nowMs;
+    while (!isSettled() && !signal.aborted && clock.monotonicMs() < untilMs)
+      await sleep(clock, GATHER_MS / 5, signal);
+  }
+
+  get report(): PartProgress {
+    const { start, end } = this.scope.range;
+    const { built, building, asOfMs } = this.progress;
+    return {
+      ...{ start, end, asOfMs: Math.min(asOfMs, this.nextDueMs, this.duePass?.sinceMs ?? NEVER) },
+      builtRevision: built.modelFingerprint === this.environment.modelFingerprint ? built.revision : -1,
+      builtShare: Math.min(1, Math.max(0, ((building?.nextHash ?? 0) - start) / (end - start))),
+    };
+  }
+
+  private get hasRoom(): boolean {
+    return Math.max(this.evaluations.size, this.steps.size) < UNFINISHED_MAX;
+  }
+
+  private async rest(): Promise<void> {
+    const dueInMs = this.duePass === undefined ? this.nextDueMs - this.scope.clock.nowMs() : NEVER;
+    await this.pacer.nextRound(Math.min(IDLE_MS, dueInMs));
+    await this.scope.nextRound(GATHER_MS);
+  }
+
+  private async round(feed: Feed): Promise<'read_on' | 'rest' | 'end'> {
+    const { scope } = this;
+    const reached = { round: ++this.rounds, timeMs: scope.clock.nowMs() };
+    const index = await scope.readIndex();
+    const step = this.hasRoom && feed.isBehind ? await feed.step() : undefined;
+    // They are read after the step: a later definition begins a build, which sees the step's events.
+    const definitions = await scope.wait(this.environment.definitions.current().catch(rethrowAsOthers));
+    if (definitions.segments.length === 0) return 'end';
+
+    const times = { afterMs: this.caughtUpAtMs, nowMs: scope.clock.nowMs() };
+    const work: Promise<unknown>[] = [];
+    for (const { removal } of step?.removals ?? []) {
+      work.push(...this.evaluate(afterRemoval(removal.customerId, times)));
+      if (endsLinks(removal)) work.push(this.evaluateLinked(removal.customerHash, times));
+    }
+    for (const { event } of step?.events ?? []) {
+      work.push(...this.evaluate(concernedBy(event, definitions, times)));
+      this.nextDueMs = Math.min(this.nextDueMs, dueAtMsOf(event));
+    }
+    const { cursor } = feed;
+    const isCaughtUp = cursor.scan === undefined && cursor.fromIndex >= index;
+    if (isCaughtUp) this.caughtUpAtMs = reached.timeMs;
+    if (step !== undefined || this.hasRoom)
+      this.track({ cursor, reached: isCaughtUp ? reached : undefined, isDone: false }, work);
+
+    this.continueBuild(definitions);
+    if (this.duePass === undefined && this.nextDueMs <= times.nowMs)
+      this.evaluateDue().catch(this.pacer.fail);
+    await this.saveIfDue();
+    return isCaughtUp || !this.hasRoom ? 'rest' : 'read_on';
+  }
+
+  private evaluate(concerned: readonly Concerned[]): Promise<void>[] {
+    const { built } = this.progress;
+    const buildOf: Trigger['buildOf'] = (segment) => buildBackfill(segment, built, this.environment);
+    return concerned.map(({ customerId, ...trigger }) =>
+      this.evaluations.add(customerId, { ...trigger, buildOf }),
+    );
+  }
+
+  private track(step: Step, work: readonly Promise<unknown>[]): void {
+    this.steps.push(step);
+    const finish = () => {
+      step.isDone = true;
+      this.hasUnsavedWork ||= work.length > 0;
+      const wasFull = !this.hasRoom;
+      while (this.steps.first?.isDone) {
+        const { cursor, reached } = this.steps.shift()!;
+        this.position = cursor;
+        if (reached === undefined) continue;
+        this.finishedRound = reached.round;
+        this.progress = { ...this.progress, asOfMs: reached.timeMs };
+      }
+      if (wasFull || work.length > 0) this.pacer.wake();
+    };
+    if (work.length === 0) finish();
+    else Promise.all(work).then(finish, this.pacer.fail);
+  }
+
+  private async saveIfDue(): Promise<void> {
+    const { scope, position, saved } = this;
+    const hasMoved = position.scan !== undefined || position.fromIndex > saved.index;
+    const intervalMs = this.hasUnsavedWork ? SAVE_MS : hasMoved ? IDLE_SAVE_MS : NEVER;
+    if (scope.clock.monotonicMs() - saved.atMs < intervalMs) return;
+    this.hasUnsavedWork = false;
+    const { fromIndex } = await saveCheckpoint(scope, position, this.progress);
+    this.saved = { index: fromIndex, atMs: scope.clock.monotonicMs() };
+  }
+
+  // ---- the build
+
+  /** A definition that comes during a build makes it begin again. Each evaluation covers all segments. */
+  private continueBuild({ segments }: Definitions): void {
+    const { modelFingerprint } = this.environment;
+    const revision = Math.max(...segments.map((segment) => segment.revision));
+    const covers = (target: Progress['building' | 'built']) =>
+      target?.modelFingerprint === modelFingerprint && target.revision >= revision;
+    if (!covers(this.progress.building ?? this.progress.built))
+      this.progress = {
+        ...this.progress,
+        building: { revision, modelFingerprint, nextHash: this.scope.range.start },
+      };
+    if (this.isBuilding || this.progress.building === undefined) return;
+    this.build().catch(this.pacer.fail);
+  }
+
+  private async build(): Promise<void> {
+    this.isBuilding = true;
+    let after: KeyPlace | undefined;
+    for (let { building } = this.progress; building !== undefined; { building } = this.progress) {
+      const start = after ?? placeBefore(building.nextHash);
+      const { rows, hasMore } = await this.environment.pages.run(async () => {
+        const page = await listCustomers(this.scope, { after: start, limit: PAGE_CUSTOMERS });
+        await this.evaluateRows(page.rows);
+        return page;
+      });
+      if (this.isEnded) return;
+      const isRestarted = this.progress.building !== building;
+      after = isRestarted ? undefined : rows.at(-1);
+      if (isRestarted) continue;
+      const { nextHash: _, ...built } = building;
+      this.progress = hasMore
+        ? { ...this.progress, building: { ...built, nextHash: asBuffer(after!.who).readUInt32BE() } }
+        : { ...this.progress, built, building: undefined };
+      this.hasUnsavedWork = true;
+    }
+    this.isBuilding = false;
+    // A successor that does not know of the end would take new changes for the build's.
+    this.saved.atMs = Number.NEGATIVE_INFINITY;
+    this.pacer.wake();
+  }
+
+  private evaluateRows(rows: readonly KeyPlace[]): Promise<unknown> {
+    const sinceMs = this.progress.asOfMs;
+    const concerned = rows.map(({ who }) => ({
+      customerId: asBuffer(who).toString('utf8', 4),
+      sinceMs,
+      backfill: undefined,
+    }));
+    return Promise.all(this.evaluate(concerned));
+  }
+
+  // ---- due times and removed links
+
+  private async evaluateDue(): Promise<void> {
+    const nowMs = this.scope.clock.nowMs();
+    this.duePass = { sinceMs: this.nextDueMs };
+    this.nextDueMs = NEVER;
+    for (let after: KeyPlace | undefined; ; ) {
+      const range = selectKeys({ from: 0, to: Number.MAX_SAFE_INTEGER });
+      const query = { definition: membersIndex, range, after, limit: PAGE_CUSTOMERS, isDescending: false };
+      const { rows, hasMore } = await this.patiently(async (context) =>
+        this.views.read({ ...query, equals: undefined, patienceMs: RETRY_MS }, context),
+      );
+      const timesMs = rows.map(({ key }) => decodeKey(key).key as number);
+      const due = rows.filter((_, at) => timesMs[at]! <= nowMs);
+      if (due.length > 0) await this.environment.pages.run(() => this.evaluateRows(due));
+      this.nextDueMs = Math.min(this.nextDueMs, timesMs[due.length] ?? NEVER);
+      if (!hasMore || due.length < rows.length) break;
+      after = rows.at(-1);
+    }
+    this.duePass = undefined;
+    this.pacer.wake();
+  }
+
+  private async evaluateLinked(customerHash: number, times: StepTimes): Promise<void> {
+    const { calls } = this.environment.parts.streams;
+    const request = {
+      index: linksIndex.name,
+      keys: { equals: customerHash },
+      isDescending: false,
+      limit: LIMITS.pageItemsMax,
+    };
+    let pageToken = '';
+    do {
+      const page = await this.patiently((context) =>
+        calls.find({ ...request, pageToken }, context).catch(rethrowAsOthers),
+      );
+      await Promise.all(
+        this.evaluate(page.customers.flatMap(({ customerId }) => afterRemoval(customerId, times))),
+      );
+      pageToken = page.nextPageToken;
+    } while (pageToken !== '');
+  }
+
+  /** Waits for an index that is being built, or for a partition without a leader. */
+  private async patiently<Result>(
+    ask: (context: { principal: string; deadlineMs: number }) => Promise<Result>,
+  ): Promise<Result> {
+    for (;;) {
+      try {
+        return await this.scope.wait(ask({ principal: '', deadlineMs: NEVER }));
+      } catch (thrown) {
+        if (!RingfoldError.from(thrown).retryable) throw thrown;
+        await this.scope.sleep(RETRY_MS);
+      }
+    }
+  }
+}
+
+function rethrowAsOthers(thrown: unknown): never {
+  throw failed(thrown);
+}
+
+/** Undefined if the segment is built. Otherwise what held when the build was called for is a backfill. */
+function buildBackfill(
+  { revision, definedAtMs }: Definition,
+  built: Progress['built'],
+  environment: SegmentEnvironment,
+): Backfill | undefined {
+  const isSameModel = built.modelFingerprint === environment.modelFingerprint;
+  if (isSameModel && built.revision >= revision) return undefined;
+  const changedAtMs = isSameModel ? definedAtMs : Math.max(definedAtMs, environment.startedAtMs);
+  const restoredAtMs = environment.catalog.record?.restore?.atMs ?? 0;
+  return restoredAtMs >= changedAtMs
+    ? { cause: 'restore', untilMs: restoredAtMs }
+    : { cause: 'definition', untilMs: changedAtMs };
+}
+
+/** The place before all customers with this hash. */
+function placeBefore(hash: number): KeyPlace {
+  const who = Buffer.alloc(4);
+  who.writeUInt32BE(hash);
+  return { key: NO_BYTES, who };
+}

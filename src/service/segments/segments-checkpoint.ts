@@ -1,0 +1,67 @@
+import { decodeCursor } from '../../codec/checkpoint.js';
+import { RingfoldError } from '../../core/errors.js';
+import { segmentEvents } from '../../core/model/segment-events.js';
+import type { Cursor } from '../../core/stream/cursor.js';
+import type { PartitionScope } from '../../partition/scope.js';
+import { saveCheckpoints } from '../../partition/write/save-checkpoints.js';
+
+/** Splits, backups and recoveries treat it as the checkpoint of a view without rows. */
+const ID = 'projection/$segments/1';
+
+/** How far a partition has come. It is stored as the checkpoint's fingerprint. */
+export interface Progress {
+  /** A checkpoint that a restore has brought from another cluster does not count. */
+  readonly clusterId: string;
+  /** All persons were evaluated with this revision of the definitions, and this model. */
+  readonly built: BuildTarget;
+  /** The build that is under way. It has passed all hashes before `nextHash`. */
+  readonly building?: (BuildTarget & { readonly nextHash: number }) | undefined;
+  /** Every event after the cursor was appended after this time. */
+  readonly asOfMs: number;
+}
+
+export interface BuildTarget {
+  readonly revision: number;
+  readonly modelFingerprint: string;
+}
+
+export function hasCheckpoint(scope: PartitionScope): boolean {
+  return recordOf(scope) !== undefined;
+}
+
+export function loadCheckpoint(
+  scope: PartitionScope,
+  clusterId: string,
+): { cursor: Cursor; progress: Progress } | undefined {
+  const record = recordOf(scope);
+  const progress: Progress | undefined = record && JSON.parse(record.fingerprint);
+  return progress?.clusterId === clusterId ? { cursor: decodeCursor(record!.cursor), progress } : undefined;
+}
+
+/** Returns the saved cursor, which may have passed the entry itself. @throws UNAVAILABLE if the entry did not apply */
+export async function saveCheckpoint(
+  scope: PartitionScope,
+  cursor: Cursor,
+  progress: Progress,
+): Promise<Cursor> {
+  const change = {
+    ...{ id: ID, counter: recordOf(scope)?.counter ?? 0, fingerprint: JSON.stringify(progress) },
+    ...{ aggregateType: segmentEvents.type, isByCustomer: true, customers: [], totals: [] },
+  };
+  const changes = { keepers: [change], dropped: [], derivedAtIndex: scope.appliedIndex, isRedefining: true };
+  if (await saveCheckpoints(scope, cursor, changes)) return decodeCursor(recordOf(scope)!.cursor);
+  throw new RingfoldError('UNAVAILABLE', 'another node has gone further with the segments');
+}
+
+export async function dropCheckpoint(scope: PartitionScope): Promise<void> {
+  if (!hasCheckpoint(scope)) return;
+  await saveCheckpoints(
+    scope,
+    { fromIndex: 0, sentEvents: 0 },
+    { keepers: [], dropped: [ID], derivedAtIndex: 0 },
+  );
+}
+
+function recordOf(scope: PartitionScope) {
+  return scope.checkpoints().keepers.find(({ id }) => id === ID);
+}

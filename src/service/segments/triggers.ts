@@ -1,0 +1,64 @@
+/** Which persons must be evaluated after a step of a partition's feed. */
+import type { RecordedEvent, StreamRemoval } from '../../core/customer-store.js';
+import { segmentEvents } from '../../core/model/segment-events.js';
+import { isReserved } from '../../core/reserved.js';
+import { identity } from '../../features/identity/aggregates.js';
+import type { Backfill, Trigger } from '../../features/segments/causes.js';
+import type { Definitions } from '../../features/segments/definitions.js';
+import { utf8Text } from '../../lib/bytes.js';
+
+/** An event that is this much older than the feed's position comes from a restored history. Clocks differ by less. */
+const RESTORED_AFTER_MS = 60_000;
+const LINK_EVENTS = ['linked', 'unlinked', 'link-dropped'];
+
+export interface Concerned extends Omit<Trigger, 'buildOf'> {
+  readonly customerId: string;
+}
+
+export interface StepTimes {
+  /** The step's events were appended after this time. */
+  readonly afterMs: number;
+  readonly nowMs: number;
+}
+
+export function concernedBy(
+  event: RecordedEvent,
+  definitions: Definitions,
+  { afterMs, nowMs }: StepTimes,
+): Concerned[] {
+  const { customerId, aggregateType, type, recordedAtMs } = event;
+  const isLink = aggregateType === identity.type && LINK_EVENTS.includes(type);
+  // An append to `$segments` may rest on facts that have changed since, so its person is evaluated once more.
+  const isRelevant = isReserved(aggregateType)
+    ? isLink || aggregateType === segmentEvents.type
+    : definitions.isRelevant(event);
+  if (!isRelevant) return [];
+  let backfill: Backfill | undefined;
+  if (recordedAtMs < afterMs - RESTORED_AFTER_MS) backfill = { cause: 'restore', untilMs: nowMs };
+  else if (type === 'link-dropped' && isLink) backfill = { cause: 'removal', untilMs: recordedAtMs };
+  // The first write of an unlink ends the link for both customers, and the second may never come.
+  const otherId = isLink && type !== 'linked' ? JSON.parse(utf8Text(event.data)).customerId : undefined;
+  return [customerId, ...(otherId ? [otherId] : [])].map((id) => ({
+    customerId: id,
+    sinceMs: recordedAtMs,
+    backfill,
+  }));
+}
+
+/** After a removal or redaction. The id is empty if nothing of the customer is left. */
+export function afterRemoval(customerId: string, { afterMs, nowMs }: StepTimes): Concerned[] {
+  return customerId === ''
+    ? []
+    : [{ customerId, sinceMs: afterMs, backfill: { cause: 'removal', untilMs: nowMs } }];
+}
+
+/** Whether other customers may have lost a link. The call that removes a customer tells them, unless its node fails. */
+export function endsLinks({ aggregateType, isRedaction }: StreamRemoval): boolean {
+  return aggregateType === identity.type && !isRedaction;
+}
+
+/** When the event wants its person to be evaluated again. */
+export function dueAtMsOf({ aggregateType, type, data }: RecordedEvent): number {
+  const isCheck = aggregateType === segmentEvents.type && type === 'checked';
+  return (isCheck && JSON.parse(utf8Text(data)).dueAtMs) || Number.POSITIVE_INFINITY;
+}

@@ -1,0 +1,54 @@
+import { systemClock } from '../../src/adapters/system-clock.js';
+import type { Calls } from '../../src/api/calls.js';
+import type { Condition } from '../../src/core/segments.js';
+import { utf8Text } from '../../src/lib/bytes.js';
+import type { Clock } from '../../src/ports/clock.js';
+import { anyCall } from './open-node.js';
+import { eventsOf } from './store-requests.js';
+
+export const DAY_MS = 86_400_000;
+
+/** Real timers, and a time of day that a test can move. No two readings are equal, so events have a clear order. */
+export function movableClock(): Clock & { jump(durationMs: number): void } {
+  let [offsetMs, lastMs] = [0, 0];
+  return {
+    ...systemClock,
+    nowMs: () => (lastMs = Math.max(lastMs + 1, Date.now() + offsetMs)),
+    jump(durationMs) {
+      offsetMs += durationMs;
+      lastMs += durationMs;
+    },
+  };
+}
+
+/** The calls about segments, with short arguments. */
+export function segmentsOf(store: () => Calls) {
+  return {
+    define: async (name: string, condition: Condition | object) =>
+      store().defineSegment({ name, condition: JSON.stringify(condition) }, anyCall),
+    get: async (name: string) => (await store().listSegments({ name }, anyCall))[0]!,
+    of: async (customerId: string) => store().getPersonSegments({ customerId }, anyCall),
+    why: async (name: string, customerId: string) => store().explainSegment({ name, customerId }, anyCall),
+    preview: async (condition: Condition) =>
+      store().previewSegment({ condition: JSON.stringify(condition) }, anyCall),
+    /** Each member as its sorted customer ids, joined by `+`. */
+    async members(name: string, limit = 100) {
+      const all: string[] = [];
+      let pageToken = '';
+      do {
+        const page = await store().listSegmentMembers({ name, limit, pageToken }, anyCall);
+        all.push(...page.members.map(({ customerIds }) => customerIds.toSorted().join('+')));
+        pageToken = page.nextPageToken;
+      } while (pageToken !== '');
+      return all.sort();
+    },
+    /** A customer's entering and leaving, like `entered vip` or `backfill-left vip: import`. */
+    async changes(customerId: string) {
+      const events = await eventsOf(store(), customerId, { aggregateType: '$segments' });
+      return events.flatMap(({ type, data }) => {
+        const { segment, cause } = JSON.parse(utf8Text(data));
+        return type === 'checked' ? [] : `${type} ${segment}${cause ? `: ${cause}` : ''}`;
+      });
+    },
+  };
+}
