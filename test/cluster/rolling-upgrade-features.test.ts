@@ -42,7 +42,7 @@ it('keeps indexes, values, consumers and backups of the second release working t
       customers.push(id);
       const phone = `+49 (0)30 555 ${1000 + customers.length}`;
       const events = [
-        { type: 'registered', data: { email: `${id}@example.com`, phone } },
+        { type: 'registered', data: { name: `Ana ${id}`, email: `${id}@example.com`, phone } },
         { type: 'order-placed', data: { orderId: `A-${id}`, itemCount: 1, total: TOTAL } },
       ];
       await writer.append(id, events, PATIENTLY);
@@ -88,8 +88,11 @@ it('keeps indexes, values, consumers and backups of the second release working t
   expect(await backUp('new', 'first')).toEqual({ format: 1, isFull: true });
   await roll('new');
   await expect(orderWithItems()).rejects.toThrow('ringfold upgrade');
+  // The released nodes lack this index, so it must catch up with the customers that they store.
+  expect(await found(current, 'name', 'ana')).toEqual(customers.toSorted());
   await roll('released');
   await roll('new');
+  expect(await found(current, 'name', 'ana')).toEqual(customers.toSorted());
   const control = cluster.nodes[0]!.process.controlAddress;
   expect(await runRingfold('upgrade', '--control', control)).toMatchObject({ exitCode: 0 });
   await use();
