@@ -12,7 +12,7 @@ import { personExport } from './person-export.js';
 import { FIGURES, isByAmount, PersonTable } from './person-table.js';
 
 const PAGE_ROWS = 50;
-const POLL_MS = 500;
+const POLL_MS = 1000;
 const DEFAULT_SORT = 'last-order';
 
 /** Everybody, or the members of a segment. Linked customers are one row. */

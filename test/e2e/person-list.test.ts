@@ -119,6 +119,9 @@ describe('the list of persons', () => {
 });
 
 describe('a count', () => {
+  let skippedMs = 0;
+  const clock = { ...systemClock, monotonicMs: () => systemClock.monotonicMs() + skippedMs };
+
   /** A port whose count passes `before` ahead of each read of a person. */
   async function serve(before: (id: unknown) => unknown, limits: Partial<HttpLimits> = {}) {
     const node = await openTestNode({ model: builtInModel });
@@ -130,7 +133,7 @@ describe('a count', () => {
     };
     const server = await startHttpServer({
       ...{ gate: OPEN_GATE, calls: node.store, uncheckedCalls: { ...node.store, getPerson }, limits },
-      ...{ model: builtInModel, clock: systemClock, logger: silentLogger, ports: { client: 1, control: 2 } },
+      ...{ model: builtInModel, clock, logger: silentLogger, ports: { client: 1, control: 2 } },
       ...{ listen: '127.0.0.1:0', hosts: [], softwareVersion: '1', consoleDirectory: '' },
     });
     onTestFinished(async () => {
@@ -158,6 +161,23 @@ describe('a count', () => {
     release();
     await expect.poll(ask, WAIT).toMatchObject({ count: 40, countedAt: expect.any(String) });
     await ask('sort=orders');
+    expect(reads).toBe(40);
+  });
+
+  it('pauses when nobody asks for it, and goes on from there', async () => {
+    let release = () => {};
+    const held = new Promise<void>((resolve) => {
+      release = resolve;
+    });
+    let reads = 0;
+    const ask = await serve(() => ++reads <= 16 && held);
+    await expect.poll(() => ask('partial').then(() => reads), WAIT).toBe(16);
+    skippedMs += 6000;
+    release();
+    // A count that went on would need fewer turns than these requests take.
+    for (let times = 0; times < 50; times++) expect(await ask('sort=none')).toMatchObject({ status: 400 });
+    expect(reads).toBe(16);
+    await expect.poll(ask, WAIT).toMatchObject({ count: 40 });
     expect(reads).toBe(40);
   });
 

@@ -1,6 +1,7 @@
 import type { CallContext } from '../../../core/customer-store.js';
 import { RingfoldError } from '../../../core/errors.js';
 import { counted } from '../../../lib/printable.js';
+import { WakeUp } from '../../../lib/wake-up.js';
 import { sleep } from '../../../ports/clock.js';
 import { TimeSlice } from '../../../ports/time-slice.js';
 import type { HttpEnvironment } from '../environment.js';
@@ -12,7 +13,9 @@ const READS_AT_ONCE = 16;
 const CALL_MS_MAX = 30_000;
 const ATTEMPTS_MAX = 10;
 const RETRY_MS = 500;
-const ROWS_BETWEEN_PAUSES = 1024;
+const ROWS_BETWEEN_TURNS = 1024;
+/** The console opens with the list, and most visitors go on to search. Their visit must not cost a whole count. */
+const UNWATCHED_MS_MAX = 5000;
 
 /** Returns a page of the ids to count. An empty `nextPageToken` ends them. */
 export type IdSource = (
@@ -32,22 +35,25 @@ export class Census {
   readonly persons: Figures[] = [];
   /** Never rejects. */
   readonly ended: Promise<void>;
-  /** On the monotonic clock. Undefined while it runs. */
+  /** Undefined while it runs. `atMs` is on the monotonic clock. Both leave out the pauses, which only age a count. */
   end: { atMs: number; durationMs: number; error?: RingfoldError } | undefined;
   percent = 0;
+  private pausedMs = 0;
+  private watchedAtMs: number;
+  private readonly watched = new WakeUp();
   private readonly personsByCurrency = new Map<string, number>();
   private readonly environment: HttpEnvironment;
   private readonly stopping = new AbortController();
 
   constructor(environment: HttpEnvironment, source: IdSource) {
-    const { clock, openCalls } = environment;
+    const { clock } = environment;
     this.environment = environment;
     this.startedAtMs = clock.nowMs();
     const startMs = clock.monotonicMs();
-    const unregister = openCalls.add(() => this.stop());
+    this.watchedAtMs = startMs;
     const finish = (error?: RingfoldError) => {
-      unregister();
-      this.end = { atMs: clock.monotonicMs(), durationMs: clock.monotonicMs() - startMs, error };
+      const atMs = clock.monotonicMs() - this.pausedMs;
+      this.end = { atMs, durationMs: atMs - startMs, error };
     };
     this.ended = this.run(source).then(
       () => finish(),
@@ -62,8 +68,19 @@ export class Census {
       .map(([currency]) => currency);
   }
 
+  get hasPaused(): boolean {
+    return this.pausedMs > 0 || this.isUnwatched;
+  }
+
+  /** A count runs only while requests ask for it. */
+  watch(): void {
+    this.watchedAtMs = this.environment.clock.monotonicMs();
+    this.watched.ring();
+  }
+
   stop(): void {
     this.stopping.abort();
+    this.watched.ring();
   }
 
   /** The first places after `after`. It selects them in one pass, because sorting all would block the node. */
@@ -77,7 +94,7 @@ export class Census {
     let best: Place[] = [];
     let worst: Place | undefined;
     for (let at = 0; at < this.persons.length; at++) {
-      if (at % ROWS_BETWEEN_PAUSES === 0 && slice.isOver) await slice.next();
+      if (at % ROWS_BETWEEN_TURNS === 0 && slice.isOver) await slice.next();
       const place = placeOf(this.persons[at]!, order);
       if ((after && compare(place, after) <= 0) || (worst && compare(place, worst) > 0)) continue;
       if (best.push(place) < 2 * limit) continue;
@@ -103,7 +120,7 @@ export class Census {
           this.personsByCurrency.set(currency, (this.personsByCurrency.get(currency) ?? 0) + 1);
       }
       this.percent = Math.min(99, Math.floor((100 * (at + READS_AT_ONCE)) / ids.length));
-      if (slice.isOver) await slice.next();
+      if (slice.isOver) await this.nextTurn(slice);
     }
   }
 
@@ -119,9 +136,25 @@ export class Census {
         throw new RingfoldError('REQUEST_TOO_LARGE', message);
       }
       pageToken = page.nextPageToken;
-      await slice.next();
+      await this.nextTurn(slice);
     } while (pageToken !== '');
     return ids;
+  }
+
+  private get isUnwatched(): boolean {
+    return this.environment.clock.monotonicMs() - this.watchedAtMs > UNWATCHED_MS_MAX;
+  }
+
+  /** @throws CANCELLED after `stop` */
+  private async nextTurn(slice: TimeSlice): Promise<void> {
+    const { clock } = this.environment;
+    if (this.isUnwatched && !this.stopping.signal.aborted) {
+      const pausedAtMs = clock.monotonicMs();
+      this.watched.reset();
+      await this.watched.rung();
+      this.pausedMs += clock.monotonicMs() - pausedAtMs;
+    }
+    await slice.next();
   }
 
   /** A change of leader must not waste the work so far. */

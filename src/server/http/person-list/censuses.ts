@@ -9,10 +9,8 @@ const QUICK_MS = 200;
 const REUSE_FACTOR = 30;
 /** How long a request waits for a count, before it answers with what there is. */
 const PATIENCE_MS = 1000;
-/** A count stops if no request asks for it for this long. */
-const UNWATCHED_MS_MAX = 60_000;
 /** @limit http Time for which an unused list of persons stays in memory. The next request counts again. */
-const UNUSED_MS_MAX = 10 * 60_000;
+const UNUSED_MS_MAX = 60 * 60_000;
 
 interface List {
   /** The latest count that has ended. */
@@ -42,6 +40,11 @@ export class Censuses {
     recount: 'now' | 'if-old' | 'never',
   ): Promise<{ census: Census; running: Census | undefined }> {
     const list = this.use(key);
+    if (recount === 'now' && list.running?.hasPaused) {
+      list.running.stop();
+      list.running = undefined;
+    }
+    list.running?.watch();
     const wasQuick = recount !== 'never' && (list.done?.end?.durationMs ?? QUICK_MS) < QUICK_MS;
     // A count that began before this request may have missed the caller's latest write.
     if (wasQuick && list.running !== undefined) await this.waitFor(list.running);
@@ -72,6 +75,7 @@ export class Censuses {
     const census = new Census(this.environment, source);
     list.running = census;
     void census.ended.then(() => {
+      if (list.running !== census) return;
       list.running = undefined;
       list.done = census;
       this.makeRoom();
@@ -86,10 +90,7 @@ export class Censuses {
     this.lists.delete(key);
     this.lists.set(key, list);
     this.makeRoom();
-    let cancel = clock.schedule(UNWATCHED_MS_MAX, () => {
-      if (list.running !== undefined) this.drop(key);
-      else cancel = clock.schedule(UNUSED_MS_MAX - UNWATCHED_MS_MAX, () => this.drop(key));
-    });
+    const cancel = clock.schedule(UNUSED_MS_MAX, () => this.drop(key));
     // A timer would keep the process alive after the port has closed.
     const unregister = openCalls.add(() => this.drop(key));
     list.cancelTimer = () => {
@@ -102,8 +103,8 @@ export class Censuses {
   private makeRoom(): void {
     const { personListsMax, listedCustomersMax } = this.environment.limits;
     let personCount = 0;
-    for (const [at, [key, { done }]] of [...this.lists].reverse().entries()) {
-      personCount += done?.persons.length ?? 0;
+    for (const [at, [key, { done, running }]] of [...this.lists].reverse().entries()) {
+      personCount += (done ?? running)?.persons.length ?? 0;
       if (at >= personListsMax || personCount > listedCustomersMax) this.drop(key);
     }
   }
