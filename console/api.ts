@@ -18,6 +18,7 @@ export class ApiError extends Error {
   readonly retryable: boolean;
   /** The cluster can do this only after `ringfold upgrade`. */
   readonly needsUpgrade: boolean;
+  readonly isBeingBuilt: boolean;
 
   constructor({
     detail,
@@ -29,6 +30,7 @@ export class ApiError extends Error {
     this.status = status;
     this.retryable = retryable;
     this.needsUpgrade = !retryable && details?.neededFeatureLevel !== undefined;
+    this.isBeingBuilt = details?.isBeingBuilt !== undefined;
   }
 }
 

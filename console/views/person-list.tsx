@@ -54,6 +54,10 @@ export function PersonList({ query }: { query: URLSearchParams }) {
   const order = { sort, descending, currency: currency ?? value?.currency };
   const currencies = [...new Set([...(value?.currencies ?? []), ...(currency ? [currency] : [])])];
   const hasFigures = value?.persons.some(({ orders }) => orders !== undefined) ?? false;
+  // Without the names, the list still works. It reports any failure that concerns the chosen segment.
+  const { segments = [] } = useResource<{ segments: { name: string }[] }>('segments').value ?? {};
+  const segmentNames = [...new Set([...segments.map(({ name }) => name), ...(segment ? [segment] : [])])];
+  const isBeingBuilt = list.error instanceof ApiError && list.error.isBeingBuilt;
   const isTooLarge = list.error instanceof ApiError && list.error.status === 413;
   return (
     <>
@@ -64,6 +68,22 @@ export function PersonList({ query }: { query: URLSearchParams }) {
         <Share path={path} {...listing(segment)} />
       </Heading>
       <div class="row list-controls">
+        {segmentNames.length > 0 && (
+          <label>
+            Segment
+            <select
+              value={segment ?? ''}
+              onChange={({ currentTarget }) => navigate(link({ segment: currentTarget.value || undefined }))}
+            >
+              <option value="">Everybody</option>
+              {segmentNames.map((name) => (
+                <option key={name} value={name}>
+                  {printable(name)}
+                </option>
+              ))}
+            </select>
+          </label>
+        )}
         {isByAmount(order) && currencies.length > 1 && (
           <label>
             Sort amounts in
@@ -100,7 +120,12 @@ export function PersonList({ query }: { query: URLSearchParams }) {
           </a>
         </Empty>
       ) : (
-        <Progress of={{ ...list, value }} />
+        !isBeingBuilt && <Progress of={{ ...list, value }} />
+      )}
+      {isBeingBuilt && (
+        <p class="notice warning" role="status">
+          This segment is being built. Its members appear here when it is done.
+        </p>
       )}
       {value !== undefined && value.countedAt === undefined && (
         <p class="notice warning">The count is not finished, so this list and its order are incomplete.</p>

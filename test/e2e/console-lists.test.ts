@@ -68,6 +68,25 @@ describe.skipIf(BROWSER_PATH === undefined)("the console's lists", () => {
     await firstRow(page).toEqual(['Ken', '¥5,000', '–', '1', 'Jan 1, 2018']);
   });
 
+  it('filters by a segment, and exports only its members', async () => {
+    await client.segments.define('big', { state: 'spend.EUR.placedMinor', gte: 1099 });
+    const page = await openConsole(browser, 'customers?sort=ordered&ascending', {
+      url: node.httpUrl!,
+      expectedError: /status of 503/,
+    });
+    await tabTo(page, page.getByLabel('Segment'));
+    await page.keyboard.press('ArrowDown');
+    await textsOf(page.locator('.count')).toEqual(['3 people in big']);
+    await textsOf(page.locator('tbody strong')).toEqual(['Buyer 1099', 'Buyer 1100', '=Ana Lima']);
+    expect((await exported(page)).map((line) => line.split(',')[0])).toEqual([
+      'id',
+      'c1099',
+      'c1100',
+      'guest',
+    ]);
+    await client.segments.delete('big');
+  });
+
   it('sorts and pages on a phone', async () => {
     const page = await open('customers', 390);
     await page.getByText('as of').waitFor();

@@ -85,6 +85,35 @@ describe('the list of persons', () => {
     });
   });
 
+  it('counts and sorts only the members of a segment, and checks each again for its page', async () => {
+    const { root } = guarded;
+    const members = CROWD.filter((_, at) => at % 5 < 2);
+    const consent = { purpose: 'mail' };
+    for (const { id } of members) await root.append(id, { type: 'consent-given', data: consent });
+    await root.segments.define('mail', { consent: 'mail' });
+    await expect.poll(() => root.segments.get('mail'), WAIT).toMatchObject({ status: 'live', count: 24 });
+    await recount('segment=mail');
+    const query = 'segment=mail&sort=orders&descending';
+    const ids = sorted(members, (one) => one.orders, -1);
+    expect(await allIds(query)).toEqual(ids);
+    const { count, nextPageToken } = await page(`${query}&limit=22`);
+    expect(count).toBe(24);
+    await root.append(ids[22]!, { type: 'consent-withdrawn', data: consent });
+    expect((await page(`${query}&pageToken=${nextPageToken}`)).persons).toMatchObject([{ id: ids[23] }]);
+    await root.segments.define('mail', { state: 'orders.placed', eq: 3 });
+    await expect.poll(() => page('segment=mail'), WAIT).toMatchObject({ count: 15 });
+    await root.segments.delete('mail');
+    expect((await ask('segment=mail')).status).toBe(404);
+  });
+
+  it('shares no count of a segment with an account that may not use its condition', async () => {
+    const token = await guarded.grant('prober', { read: ['customer'], masked: true });
+    await guarded.root.segments.define('nobody', { state: 'profile.name', contains: 'Zed' });
+    await expect.poll(() => page('segment=nobody'), WAIT).toMatchObject({ count: 0 });
+    expect((await ask('segment=nobody', token)).status).toBe(403);
+    await guarded.root.segments.delete('nobody');
+  });
+
   it('refuses a page token of another order, and one that is none', async () => {
     const { nextPageToken } = await page('sort=paid&limit=1');
     for (const query of ['sort=orders', 'sort=paid&descending', 'sort=paid&currency=JPY'])

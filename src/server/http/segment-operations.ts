@@ -198,7 +198,7 @@ function conditionOf({ condition = null }: { condition?: unknown }): domain.Cond
   return { condition: JSON.stringify(condition) };
 }
 
-async function orNotFound<Answer>(answer: Promise<Answer>): Promise<Answer> {
+export async function orNotFound<Answer>(answer: Promise<Answer>): Promise<Answer> {
   try {
     return await answer;
   } catch (thrown) {

@@ -1,14 +1,13 @@
 import { z } from 'zod';
 import type { CallContext } from '../../../core/customer-store.js';
 import { RingfoldError } from '../../../core/errors.js';
-import { LIMITS } from '../../../core/limits.js';
 import { momentText } from '../../../lib/moment.js';
 import { TimeSlice } from '../../../ports/time-slice.js';
 import type { HttpEnvironment } from '../environment.js';
 import { type Operation, operation } from '../operation.js';
 import { invalid } from '../request-input.js';
 import { PAGE } from '../request-parts.js';
-import type { IdSource } from './census.js';
+import { type Audience, everybody, membersOf } from './audience.js';
 import { Censuses } from './censuses.js';
 import { type Order, type Place, SORTS } from './order.js';
 import { readRow } from './person-row.js';
@@ -25,23 +24,19 @@ const PageToken = z.tuple([
 ]);
 
 export function listPersons(environment: HttpEnvironment): Operation {
-  const { uncheckedCalls, clock } = environment;
+  const { clock } = environment;
   const censuses = new Censuses(environment);
-  const everybody: IdSource = async (pageToken, context) => {
-    const all = { index: undefined, keys: {}, limit: LIMITS.pageItemsMax, isDescending: false };
-    const { customers, nextPageToken } = await uncheckedCalls.find({ ...all, pageToken }, context);
-    return { ids: customers.map(({ customerId }) => customerId), nextPageToken };
-  };
   return operation({
     id: 'listPersons',
     method: 'GET',
     path: '/v1/persons',
-    summary: 'Count and sort all persons',
+    summary: "Count and sort all persons, or a segment's",
     description:
       'The node reads every person, and reuses the count and the order for a while. The rows of a page are always current. ' +
       'To get each person once while data changes, sort by `id`.',
-    rights: '`--read customer`',
+    rights: '`--read customer`, and the rights to read the segment',
     parameters: {
+      segment: z.string().min(1).optional().describe('Only its members. Each is checked again for its page.'),
       sort: z.enum(SORTS).default('id').describe('Persons without a value come last.'),
       descending: z.boolean().default(false).describe('Start with the highest value.'),
       currency: z
@@ -58,10 +53,12 @@ export function listPersons(environment: HttpEnvironment): Operation {
     },
     answer: PersonPage,
     checkRights: (caller) => caller.need('read', 'customer'),
-    async run({ recount, partial, limit, pageToken, ...asked }, { context }) {
+    async run({ segment, recount, partial, limit, pageToken, ...asked }, { context }) {
       const earlier = pageToken === undefined ? undefined : readToken(pageToken, asked);
       const when = recount ? 'now' : earlier === undefined ? 'if-old' : 'never';
-      const { census, running } = await censuses.get('', everybody, when);
+      const audience =
+        segment === undefined ? everybody(environment) : await membersOf(environment, segment, context);
+      const { census, running } = await censuses.get(audience.key, audience.ids, when);
       const isComplete = census.end !== undefined;
       if (!isComplete && !partial) throw stillCounting(census.percent);
       const { currencies } = census;
@@ -72,7 +69,7 @@ export function listPersons(environment: HttpEnvironment): Operation {
         limit + 1,
         new TimeSlice(clock, context),
       );
-      const { persons, readCount } = await readRows(environment, places.slice(0, limit), context);
+      const { persons, readCount } = await readRows(environment, audience, places.slice(0, limit), context);
       return {
         persons,
         // The next page of an incomplete list would lack the persons that are counted later and sort earlier.
@@ -92,14 +89,21 @@ function stillCounting(percent: number): RingfoldError {
   return new RingfoldError('UNAVAILABLE', `the persons are still being counted (${percent} %); try again`);
 }
 
-/** Reads as the caller, so masks and the read log apply. Persons that were removed or linked since the count drop out. */
-async function readRows(environment: HttpEnvironment, places: readonly Place[], context: CallContext) {
+/** Reads as the caller, so masks and the read log apply. Persons that have left since the count drop out. */
+async function readRows(
+  environment: HttpEnvironment,
+  audience: Audience,
+  places: readonly Place[],
+  context: CallContext,
+) {
   const slice = new TimeSlice(environment.clock, context);
   const rows = new Map<string, ListedPerson>();
+  const read = async ({ id }: Place) =>
+    (await audience.has(id)) ? await readRow(environment, id, context) : undefined;
   let [readCount, sizeBytes] = [0, 0];
   while (readCount < places.length && sizeBytes < environment.limits.pageBytesMax) {
     const wave = places.slice(readCount, readCount + READS_AT_ONCE);
-    for (const row of await Promise.all(wave.map(({ id }) => readRow(environment, id, context)))) {
+    for (const row of await Promise.all(wave.map(read))) {
       if (row === undefined) continue;
       rows.set(row.id, row);
       sizeBytes += JSON.stringify(row).length;
