@@ -5,6 +5,7 @@ import { type Query, withQuery } from './route.js';
 export type * from '../src/server/http/people-schemas.js';
 export type * from '../src/server/http/person-list/schemas.js';
 export type * from '../src/server/http/schemas.js';
+export type * from '../src/server/http/segment-schemas.js';
 
 const TOKEN_ITEM = 'ringfold-token';
 /** Longer than the node's own deadline, whose problem says more. */
@@ -66,6 +67,10 @@ export function streamPath({ customerId, aggregate }: Stream, resource: string, 
 
 export function personPath(id: string): string {
   return `persons/${encodeURIComponent(id)}`;
+}
+
+export function segmentPath(name: string): string {
+  return `segments/${encodeURIComponent(name)}`;
 }
 
 /** Relative to the page, so that the console also works below a path of a proxy. */

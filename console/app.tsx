@@ -13,12 +13,14 @@ import { HistoryView } from './views/history.js';
 import { LiveView } from './views/live.js';
 import { PersonView } from './views/person/person.js';
 import { ProjectionsView } from './views/projections.js';
+import { SegmentsView } from './views/segments/segments.js';
 import { SignIn } from './views/sign-in.js';
 
 /** Rights can change while the page is open. */
 const SESSION_REFRESH_MS = 30_000;
 const SECTIONS = {
   customers: 'Customers',
+  segments: 'Segments',
   live: 'Live',
   projections: 'Projections',
   consumers: 'Consumers',
@@ -58,6 +60,7 @@ function Shell() {
   const place = JSON.stringify([
     route.view,
     route.subject,
+    route.query.has('new') || route.query.has('edit'),
     isHistory(route) && (route.query.get('aggregate') ?? 'customer'),
   ]);
   useLayoutEffect(() => {
@@ -122,6 +125,8 @@ function View({ route }: { route: Route }) {
     case 'customers':
       if (route.subject === '') return <CustomersView route={route} />;
       return isHistory(route) ? <HistoryView route={route} /> : <PersonView customerId={route.subject} />;
+    case 'segments':
+      return <SegmentsView route={route} />;
     case 'live':
       return <LiveView route={route} />;
     case 'projections':

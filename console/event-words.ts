@@ -51,6 +51,14 @@ const changed =
 
 const LOWERING_TYPES = new Set(['order-cancelled', 'payment-refunded', 'refund-corrected']);
 
+const BACKFILL_CAUSES = new Map<string | undefined, string>([
+  ['definition', 'The segment was made or changed'],
+  ['import', 'Because of an import'],
+  ['restore', 'Because of a restore'],
+  ['link', 'Because links have changed'],
+  ['removal', 'Because data was erased'],
+]);
+
 /** By aggregate and event type. */
 const WORDINGS: Record<string, Record<string, Wording>> = {
   customer: {
@@ -100,6 +108,14 @@ const WORDINGS: Record<string, Record<string, Wording>> = {
   $segments: {
     entered: (field) => [phrase('Entered the segment', field('segment'))],
     left: (field) => [phrase('Left the segment', field('segment'))],
+    'backfill-entered': (field) => [
+      phrase('Added to the segment', field('segment')),
+      BACKFILL_CAUSES.get(field('cause')),
+    ],
+    'backfill-left': (field) => [
+      phrase('Taken out of the segment', field('segment')),
+      BACKFILL_CAUSES.get(field('cause')),
+    ],
   },
 };
 

@@ -106,6 +106,10 @@ export function inWords(name: string): string {
   return printable(words.charAt(0).toUpperCase() + words.slice(1) || name);
 }
 
+export function peopleText(count: number): string {
+  return `${count.toLocaleString()} ${count === 1 ? 'person' : 'people'}`;
+}
+
 export function numberText(value: number): string {
   return value.toLocaleString(
     undefined,

@@ -2,6 +2,8 @@ import type { ComponentChildren } from 'preact';
 import { useLayoutEffect, useRef, useState } from 'preact/hooks';
 import { Failure } from './page.js';
 
+export const NO_RIGHT = 'Your account lacks the right to do this';
+
 interface DialogProps {
   title: string;
   onClose(): void;
@@ -54,7 +56,7 @@ export function Change<Result>(props: ChangeProps<Result>) {
         class={[short && 'link', isDangerous && 'danger'].filter(Boolean).join(' ')}
         aria-label={short && label}
         disabled={!isAllowed}
-        title={isAllowed ? undefined : 'Your account lacks the right to do this'}
+        title={isAllowed ? undefined : NO_RIGHT}
         onClick={() => setOpen(true)}
       >
         {short ?? label}

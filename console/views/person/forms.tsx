@@ -5,6 +5,7 @@ import { printable, valueAt } from '../../format.js';
 import { Change } from '../../parts/dialog.js';
 import type { Outcome } from '../../parts/outcome.js';
 import { may, useSession } from '../../session.js';
+import { COMMON_PURPOSES } from '../segments/choices.js';
 import { knownIds, type LoadedPerson, loadOwnState } from './load-person.js';
 
 export interface PersonProps {
@@ -12,8 +13,6 @@ export interface PersonProps {
   /** Reports a change, and loads the person again. */
   onDone(outcome?: Outcome): void;
 }
-
-export const COMMON_PURPOSES = ['email-marketing', 'sms-marketing'];
 
 function useEvents(person: LoadedPerson) {
   const append = useAppend();

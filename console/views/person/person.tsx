@@ -10,6 +10,7 @@ import { Share, type Shared } from '../../parts/share.js';
 import { useResource } from '../../resource.js';
 import { hasBuiltInCustomer, may, useSession } from '../../session.js';
 import { AppendEvent } from '../history-changes.js';
+import { Membership } from '../segments/membership.js';
 import { Erase } from './erasure.js';
 import { AddNote, type PersonProps } from './forms.js';
 import { LinkedCustomers } from './links.js';
@@ -91,6 +92,9 @@ function Overview({ progress, ...props }: PersonProps & { progress: ComponentChi
             </>
           ) : (
             <OwnState person={person} />
+          )}
+          {may(session, 'read', 'customer') && !person.problem?.needsUpgrade && (
+            <Membership person={person} />
           )}
           <LinkedCustomers {...props} />
           <Values person={person} />

@@ -12,7 +12,10 @@ import { MergedStreams } from './merged-streams.js';
 
 const EVENTS_PER_STEP = 50;
 const PAGE_EVENTS = 100;
-const RESERVED = new Map([['$identity', 'links']]);
+const RESERVED = new Map([
+  ['$identity', 'links'],
+  ['$segments', 'segments'],
+]);
 
 function aggregatesOf(session: Session, { linked }: LoadedPerson): string[] {
   const seesReserved = linked !== undefined && !session.rights?.masked;

@@ -86,7 +86,7 @@ export function checkEventRule({ aggregate, type, where, sum, place }: EventRule
 }
 
 /** An empty shape allows anything. */
-function shapeOf(schema: z.ZodType | undefined): Shape {
+export function shapeOf(schema: z.ZodType | undefined): Shape {
   try {
     return schema === undefined ? {} : z.toJSONSchema(schema, { unrepresentable: 'any' });
   } catch {

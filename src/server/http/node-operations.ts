@@ -1,7 +1,7 @@
-import { isBuiltIn } from '../../core/model/built-in-versions.js';
 import type { Index, Projection } from '../../core/model/derived.js';
 import { whyPageCannotWrite } from './browser-guard.js';
 import type { HttpEnvironment } from './environment.js';
+import { describeAggregate } from './model-fields.js';
 import { type Operation, operation } from './operation.js';
 import * as schemas from './schemas.js';
 
@@ -14,6 +14,7 @@ export function nodeOperations({
   origins,
   softwareVersion,
 }: HttpEnvironment): Operation[] {
+  const aggregates = model.aggregates.map(describeAggregate);
   return [
     operation({
       id: 'getCaller',
@@ -47,11 +48,7 @@ export function nodeOperations({
       answer: schemas.ModelNames,
       isLookup: true,
       run: async () => ({
-        aggregates: model.aggregates.map((aggregate) => ({
-          name: aggregate.type,
-          builtIn: isBuiltIn(aggregate),
-          eventTypes: aggregate.eventTypes,
-        })),
+        aggregates,
         indexes: namesOf(model.indexes),
         projections: namesOf(model.projections),
       }),

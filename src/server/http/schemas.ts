@@ -306,6 +306,10 @@ export const Caller = named(
 );
 
 const derived = listOf(z.object({ name: z.string(), aggregate: z.string() }));
+export const ModelField = named(
+  'ModelField',
+  z.object({ path: z.string(), kind: z.enum(['text', 'number', 'boolean', 'any']) }),
+);
 export const ModelNames = named(
   'ModelNames',
   z.object({
@@ -314,6 +318,8 @@ export const ModelNames = named(
         name: z.string(),
         builtIn: z.boolean().describe('No model file has replaced it.'),
         eventTypes: names,
+        stateFields: listOf(ModelField).describe('The fields of its initial state.'),
+        eventFields: z.record(z.string(), listOf(ModelField)).describe('By event type.'),
       }),
     ),
     indexes: derived,
@@ -404,6 +410,7 @@ export type FailedEvent = z.output<typeof FailedEvent>;
 export type Consumer = z.output<typeof Consumer>;
 export type ConsumerList = z.output<typeof ConsumerList>;
 export type Caller = z.output<typeof Caller>;
+export type ModelField = z.output<typeof ModelField>;
 export type ModelNames = z.output<typeof ModelNames>;
 export type Member = z.output<typeof Member>;
 export type Partition = z.output<typeof Partition>;

@@ -1,84 +1,25 @@
-import { z } from 'zod';
 import type { Calls } from '../../api/calls.js';
 import { RingfoldError } from '../../core/errors.js';
-import * as domain from '../../core/segments.js';
+import type * as domain from '../../core/segments.js';
 import { type Operation, operation } from './operation.js';
 import { HttpRefusal } from './problem.js';
 import { CUSTOMER, PAGE } from './request-parts.js';
-import { AnyJson, count, listOf, named, names, nextPageToken, time } from './schemas.js';
+import {
+  Definition,
+  name,
+  Segment,
+  SegmentExplanation,
+  SegmentList,
+  SegmentMembers,
+  SegmentNames,
+  SegmentPreview,
+  type SegmentReason,
+} from './segment-schemas.js';
 
 const PATH = '/v1/segments/{name}';
 const READING =
   '`--read customer`, and `--read` for what the condition names. Masked fields need `--unmasked`';
 const CHANGING = 'as for reading a segment, and `--append customer`';
-const name = z.string().min(1).describe("The segment's name.");
-const condition = AnyJson.describe('A condition, such as `{"consent":"newsletter"}`.');
-
-export const Segment = named(
-  'Segment',
-  z.object({
-    name,
-    version: z.int().describe('Each new condition raises it.'),
-    condition,
-    definedAt: time,
-    status: z.enum(domain.SEGMENT_STATUSES),
-    builtPercent: z.int(),
-    count: count.describe('Persons. It is too low while the segment is `building`.'),
-    asOf: time.describe('The count and the members have every change up to this time.'),
-    problem: z.string().optional().describe('Why it has failed, or which persons could not be evaluated.'),
-  }),
-);
-export const SegmentList = named('SegmentList', z.object({ segments: z.array(Segment) }));
-const Definition = named('SegmentDefinition', z.strictObject({ condition }));
-export const SegmentMember = named(
-  'SegmentMember',
-  z.object({
-    personId: z.string(),
-    customerIds: names,
-    name: z.string().optional(),
-    email: z.string().optional(),
-  }),
-);
-export const SegmentMembers = named(
-  'SegmentMembers',
-  z.object({ members: z.array(SegmentMember), nextPageToken }),
-);
-export const SegmentNames = named('SegmentNames', z.object({ segments: names }));
-const EventReference = named(
-  'EventReference',
-  z.object({
-    customerId: z.string(),
-    aggregate: z.string(),
-    revision: count,
-    type: z.string(),
-    occurredAt: time,
-  }),
-);
-export const SegmentReason = z.object({
-  kind: z.enum(domain.REASON_KINDS),
-  text: z.string().describe('The condition in words.'),
-  holds: z.boolean(),
-  value: AnyJson.optional().describe("The state's value, or the count or sum of the events."),
-  events: listOf(EventReference).describe('The latest events behind the value, newest first.'),
-  get parts(): z.ZodArray<typeof SegmentReason> {
-    return z.array(SegmentReason);
-  },
-});
-named('SegmentReason', SegmentReason);
-export const SegmentExplanation = named(
-  'SegmentExplanation',
-  z.object({ segment: z.string(), personId: z.string(), isMember: z.boolean(), reason: SegmentReason }),
-);
-export const SegmentPreview = named(
-  'SegmentPreview',
-  z.object({
-    sampled: count.describe('The customers in the sample.'),
-    matching: count.describe('The matching persons in the sample.'),
-    customers: count.describe('All customers.'),
-    estimate: count.describe('All matching persons.'),
-    isExact: z.boolean().describe('The sample has all customers.'),
-  }),
-);
 
 export function segmentOperations(calls: Calls): Operation[] {
   return [
@@ -207,21 +148,14 @@ export async function orNotFound<Answer>(answer: Promise<Answer>): Promise<Answe
   }
 }
 
-function segmentJson({ definedAtMs, asOfMs, ...segment }: domain.Segment): z.output<typeof Segment> {
+function segmentJson({ definedAtMs, asOfMs, ...segment }: domain.Segment): Segment {
   return {
     ...{ ...segment, condition: JSON.parse(segment.condition), problem: segment.problem || undefined },
     ...{ definedAt: new Date(definedAtMs).toISOString(), asOf: new Date(asOfMs).toISOString() },
   };
 }
 
-function reasonJson({
-  kind,
-  text,
-  holds,
-  value,
-  events,
-  parts,
-}: domain.Reason): z.output<typeof SegmentReason> {
+function reasonJson({ kind, text, holds, value, events, parts }: domain.Reason): SegmentReason {
   return {
     ...{ kind, text, holds, value, parts: parts.map(reasonJson) },
     events: events.map(({ aggregateType: aggregate, occurredAtMs, ...event }) => ({

@@ -1,0 +1,132 @@
+/** What the builder offers: the values and events of the model, in words. */
+import { parsePath } from '../../../src/core/model/path-text.js';
+import type { ModelNames } from '../../../src/server/http/schemas.js';
+import { inWords, leavesOf, pathText, valueAt } from '../../format.js';
+import type { Kind } from './operands.js';
+
+export interface Choice {
+  /** In the path of a state, `*` stands for a currency. */
+  readonly path: string;
+  readonly label: string;
+  readonly kind: Kind;
+  /** Values that customers have. */
+  readonly examples?: readonly string[];
+}
+
+export interface AggregateChoices {
+  readonly name: string;
+  readonly values: readonly Choice[];
+  /** The fields of each event type. */
+  readonly events: ReadonlyMap<string, readonly Choice[]>;
+}
+
+export interface Choices {
+  readonly aggregates: readonly AggregateChoices[];
+  /** Undefined if the model has no consents. */
+  readonly purposes?: readonly string[];
+  /** The most common first. Never empty. */
+  readonly currencies: readonly string[];
+}
+
+type ModelAggregate = ModelNames['aggregates'][number];
+
+export const COMMON_PURPOSES = ['email-marketing', 'sms-marketing'];
+const SAMPLED_VALUES_MAX = 100;
+const EXAMPLES_MAX = 30;
+
+const CUSTOMER_VALUES: readonly (readonly [path: string, label: string, kind: Kind])[] = [
+  ['spend.*.paidMinor', 'Sum of payments', 'money'],
+  ['spend.*.refundedMinor', 'Sum of refunds', 'money'],
+  ['spend.*.placedMinor', 'Value of all orders', 'money'],
+  ['spend.*.cancelledMinor', 'Value of cancelled orders', 'money'],
+  ['orders.placed', 'Number of orders', 'number'],
+  ['orders.cancelled', 'Number of cancelled orders', 'number'],
+  ['orders.itemsPlaced', 'Number of items ordered', 'number'],
+  ['orders.firstAtMs', 'First order', 'date'],
+  ['orders.lastAtMs', 'Last order', 'date'],
+  ['registeredAtMs', 'Registration', 'date'],
+  ['points', 'Loyalty points', 'number'],
+  ['tags', 'Tags', 'list'],
+  ['profile.name', 'Name', 'text'],
+  ['profile.email', 'Email', 'text'],
+  ['profile.phone', 'Phone', 'text'],
+  ['profile.address.country', 'Country', 'text'],
+  ['profile.address.city', 'City', 'text'],
+  ['profile.address.postalCode', 'Postal code', 'text'],
+  ['closed.atMs', 'Closing of the account', 'date'],
+];
+const PATHS_WITH_EXAMPLES = ['tags', 'profile.address.country', 'profile.address.city'];
+
+/** @param states a sample of states of `customer`. It shows the currencies, purposes and tags that are in use. */
+export function choicesOf(aggregates: readonly ModelAggregate[], states: readonly unknown[]): Choices {
+  const isBuiltInCustomer = ({ name, builtIn }: ModelAggregate) => name === 'customer' && builtIn;
+  const keysAt = (name: string) => states.flatMap((state) => Object.keys(valueAt(state, name) ?? {}));
+  const hasConsents = aggregates.some(isBuiltInCustomer);
+  return {
+    aggregates: aggregates.map((aggregate) => ({
+      name: aggregate.name,
+      values: isBuiltInCustomer(aggregate) ? customerValues(states) : ownValues(aggregate, states),
+      events: new Map(
+        aggregate.eventTypes.map((type) => [type, (aggregate.eventFields[type] ?? []).map(choiceOf)]),
+      ),
+    })),
+    purposes: hasConsents ? byFrequency([...keysAt('consents'), ...COMMON_PURPOSES]) : undefined,
+    currencies: byFrequency([...(hasConsents ? keysAt('spend') : []), 'EUR', 'USD', 'GBP']),
+  };
+}
+
+function customerValues(states: readonly unknown[]): Choice[] {
+  return CUSTOMER_VALUES.map(([path, label, kind]) => {
+    const sampled = PATHS_WITH_EXAMPLES.includes(path) ? states : [];
+    const examples = sampled.flatMap((state) => valueAt(state, ...parsePath(path)) ?? []).map(String);
+    return { path, label, kind, examples: byFrequency(examples) };
+  });
+}
+
+/** A state has no schema, and the initial state may lack fields. So the sample adds to them. */
+function ownValues({ name, stateFields }: ModelAggregate, states: readonly unknown[]): Choice[] {
+  const fields = new Map(stateFields.map((field) => [field.path, choiceOf(field)]));
+  for (const state of name === 'customer' ? states : [])
+    for (const { path, value } of leavesOf({ path: [], value: state })) {
+      const text = pathText(path);
+      const kind = typeof value === 'string' ? 'text' : typeof value;
+      const isNew = (fields.get(text)?.kind ?? 'any') === 'any' && !/\[\d+\]/.test(text);
+      if (
+        isNew &&
+        fields.size < SAMPLED_VALUES_MAX &&
+        (kind === 'text' || kind === 'number' || kind === 'boolean')
+      )
+        fields.set(text, choiceOf({ path: text, kind }));
+    }
+  return [...fields.values()];
+}
+
+function choiceOf({ path, kind }: { path: string; kind: Kind }): Choice {
+  const isNumeric = kind === 'number' || kind === 'any';
+  if (isNumeric && /(^a|\.a|A)tMs$/.test(path))
+    return { path, kind: 'date', label: labelOf(path.slice(0, -2)) };
+  if (isNumeric && /.\.amountMinor$/.test(path))
+    return { path, kind: 'money', label: labelOf(path.replace(/\.amountMinor$/, '')) };
+  return { path, kind, label: labelOf(path) };
+}
+
+function labelOf(path: string): string {
+  return inWords(path.replaceAll('.', ': '));
+}
+
+/** A path that the model does not list stands for itself. */
+export function choiceAt(choices: readonly Choice[] | undefined, path: string): Choice {
+  return choices?.find((choice) => choice.path === path) ?? { path, label: path, kind: 'any' };
+}
+
+export function choicesFor({ aggregates }: Choices, aggregate: string): AggregateChoices | undefined {
+  return aggregates.find(({ name }) => name === aggregate);
+}
+
+function byFrequency(texts: readonly string[]): string[] {
+  const counts = new Map<string, number>();
+  for (const text of texts) counts.set(text, (counts.get(text) ?? 0) + 1);
+  return [...counts.keys()]
+    .sort((one, other) => counts.get(other)! - counts.get(one)!)
+    .slice(0, EXAMPLES_MAX);
+}

@@ -1,0 +1,241 @@
+/** A condition while it is being edited. Its operands are texts, as they were typed. */
+import { decimalsOf } from '../../../src/lib/money.js';
+import { type Choice, type Choices, choiceAt, choicesFor } from './choices.js';
+import { checkedDecimals, Incomplete, type Kind, operandOf, typedText, type Unit } from './operands.js';
+
+/** As in docs/reference/segments.md. The node has checked it, or will. */
+export type Condition = Readonly<Record<string, unknown>>;
+
+const OPERATORS = ['eq', 'ne', 'gt', 'gte', 'lt', 'lte', 'in', 'contains', 'exists'] as const;
+/** `missing` is `exists: false`, and `lacks` is `not` around `contains`. */
+export type Operator = (typeof OPERATORS)[number] | 'missing' | 'lacks';
+
+export interface Test {
+  readonly operator: Operator;
+  readonly kind: Kind;
+  /** For `in`, separated by commas. */
+  readonly text: string;
+}
+
+export interface GroupDraft {
+  readonly kind: 'all' | 'any';
+  readonly isNegated: boolean;
+  readonly parts: readonly Draft[];
+}
+
+export interface StateDraft {
+  readonly kind: 'state';
+  readonly aggregate: string;
+  /** `*` stands for the currency. */
+  readonly path: string;
+  readonly currency: string;
+  readonly tests: readonly Test[];
+}
+
+export interface ConsentDraft {
+  readonly kind: 'consent';
+  readonly isNegated: boolean;
+  readonly purpose: string;
+}
+
+export interface Filter {
+  readonly path: string;
+  readonly test: Test;
+}
+
+export interface EventDraft {
+  readonly kind: 'did';
+  readonly isNegated: boolean;
+  readonly aggregate: string;
+  readonly type: string;
+  /** Undefined: at any time. */
+  readonly within?: { readonly text: string; readonly unit: string };
+  readonly filters: readonly Filter[];
+  /** The path to sum. Undefined: the tests apply to the number of events. */
+  readonly sum?: string;
+  /** Empty: at least one event. */
+  readonly tests: readonly Test[];
+  /** Applies to every amount in the filters and in the sum. */
+  readonly currency: string;
+}
+
+export type Draft = GroupDraft | StateDraft | ConsentDraft | EventDraft;
+
+const AMOUNT = /amountMinor$/;
+
+/** @throws Incomplete */
+export function conditionOf(draft: Draft): Condition {
+  const negated = (isNegated: boolean, condition: Condition) => (isNegated ? { not: condition } : condition);
+  switch (draft.kind) {
+    case 'state':
+      return negated(draft.tests[0]?.operator === 'lacks', stateCondition(draft));
+    case 'consent':
+      return negated(draft.isNegated, { consent: filled(draft.purpose) });
+    case 'did':
+      return negated(draft.isNegated, eventCondition(draft));
+    default:
+      if (draft.parts.length === 0) throw new Incomplete('add a condition to every group');
+      return negated(draft.isNegated, { [draft.kind]: draft.parts.map(conditionOf) });
+  }
+}
+
+function filled(text: string): string {
+  return String(operandOf(text, { kind: 'text', currency: '' }));
+}
+
+export function hasCurrency({ path }: StateDraft): boolean {
+  return path.includes('.*.');
+}
+
+function stateCondition(draft: StateDraft): Condition {
+  const { aggregate, path, currency, tests } = draft;
+  if (hasCurrency(draft) && tests.some(({ kind }) => kind === 'money')) checkedDecimals(currency);
+  return {
+    state: filled(path).replace('.*.', `.${currency}.`),
+    ...(aggregate !== 'customer' && { aggregate }),
+    ...comparisonOf(tests, currency),
+  };
+}
+
+/** The paths of the currencies that belong to the draft's amounts. */
+export function currencyPaths({
+  filters,
+  sum,
+  tests,
+}: Pick<EventDraft, 'filters' | 'sum' | 'tests'>): string[] {
+  const tested = [...filters, ...tests.map((test) => ({ path: sum ?? '', test }))];
+  const amounts = tested.filter(({ test }) => test.kind === 'money');
+  return [...new Set(amounts.map(({ path }) => path.replace(AMOUNT, 'currency')))];
+}
+
+function eventCondition(draft: EventDraft): Condition {
+  const { type, aggregate, within, sum, tests, currency } = draft;
+  // A sum over several currencies would mean nothing.
+  const ofCurrency: Test = { operator: 'eq', kind: 'text', text: currency };
+  const filters = [...draft.filters, ...currencyPaths(draft).map((path) => ({ path, test: ofCurrency }))];
+  const where = [...new Set(filters.map(({ path }) => path))].map((path) => {
+    const comparison = comparisonOf(
+      filters.filter((one) => one.path === path).map(({ test }) => test),
+      currency,
+    );
+    const isPlain = Object.keys(comparison).join() === 'eq';
+    return [filled(path), isPlain ? comparison.eq : comparison];
+  });
+  return {
+    did: filled(type),
+    ...(aggregate !== 'customer' && { aggregate }),
+    ...(within && { within: `${filled(within.text)}${within.unit}` }),
+    ...(where.length > 0 && { where: Object.fromEntries(where) }),
+    ...(sum !== undefined && { sum: filled(sum) }),
+    ...comparisonOf(tests, currency),
+  };
+}
+
+function comparisonOf(tests: readonly Test[], currency: string): Condition {
+  const comparison: Record<string, unknown> = {};
+  for (const test of tests) {
+    const name =
+      test.operator === 'missing' ? 'exists' : test.operator === 'lacks' ? 'contains' : test.operator;
+    const operand = testOperand(test, currency);
+    if (name in comparison && comparison[name] !== operand)
+      throw new Incomplete('two filters compare one field in the same way: remove one, or use “is one of”');
+    comparison[name] = operand;
+  }
+  return comparison;
+}
+
+/** @throws Incomplete */
+export function testOperand({ operator, kind, text }: Test, currency: string): unknown {
+  if (operator === 'exists' || operator === 'missing') return operator === 'exists';
+  const operand = (typed: string) => operandOf(typed, { kind, currency });
+  if (operator !== 'in') return operand(text);
+  const whole = kind === 'any' && operand(text);
+  return Array.isArray(whole) ? whole : text.replace(/,\s*$/, '').split(',').map(operand);
+}
+
+/** The inverse of `conditionOf`: a condition that was written by hand keeps its meaning. */
+export function draftOf(condition: Condition, choices: Choices): Draft {
+  if ('not' in condition) return negation(draftOf(condition.not as Condition, choices));
+  if ('state' in condition) return stateDraft(condition, choices);
+  if ('did' in condition) return eventDraft(condition, choices);
+  if ('consent' in condition)
+    return { kind: 'consent', isNegated: false, purpose: String(condition.consent) };
+  const kind = 'all' in condition ? 'all' : 'any';
+  return {
+    kind,
+    isNegated: false,
+    parts: (condition[kind] as Condition[]).map((part) => draftOf(part, choices)),
+  };
+}
+
+function negation(draft: Draft): Draft {
+  if (draft.kind !== 'state') return { ...draft, isNegated: !draft.isNegated };
+  const [test, other] = draft.tests;
+  if (test?.operator === 'contains' && other === undefined)
+    return { ...draft, tests: [{ ...test, operator: 'lacks' }] };
+  return { kind: 'any', isNegated: true, parts: [draft] };
+}
+
+function stateDraft(condition: Condition, choices: Choices): StateDraft {
+  const aggregate = String(condition.aggregate ?? 'customer');
+  const values = choicesFor(choices, aggregate)?.values;
+  const given = String(condition.state);
+  const code = /\.([A-Z]{3})\./.exec(given)?.[1];
+  const inCurrency = choiceAt(values, given.replace(`.${code}.`, '.*.'));
+  const isMoney = code !== undefined && decimalsOf(code) !== undefined && inCurrency.kind === 'money';
+  const { path, kind } = isMoney ? inCurrency : choiceAt(values, given);
+  const currency = isMoney ? code : choices.currencies[0]!;
+  // Without a known currency, an amount stays in minor units.
+  const unit = { kind: kind === 'money' && !isMoney ? 'number' : kind, currency };
+  return { kind: 'state', aggregate, path, currency, tests: testsOf(condition, unit) };
+}
+
+function eventDraft(condition: Condition, choices: Choices): EventDraft {
+  const [aggregate, type] = [String(condition.aggregate ?? 'customer'), String(condition.did)];
+  const fields = choicesFor(choices, aggregate)?.events.get(type);
+  const where = (condition.where ?? {}) as Condition;
+  const sum = condition.sum as string | undefined;
+  const currencyAt = (path: string) =>
+    AMOUNT.test(path) ? where[path.replace(AMOUNT, 'currency')] : undefined;
+  const codes = [sum ?? '', ...Object.keys(where)].map(currencyAt).filter((code) => typeof code === 'string');
+  const currency = codes[0] ?? choices.currencies[0]!;
+  const unitAt = (path: string): Unit => {
+    const { kind } = choiceAt(fields, path);
+    const isKnown = currencyAt(path) === currency && decimalsOf(currency) !== undefined;
+    return { kind: kind === 'money' && !isKnown ? 'number' : kind, currency };
+  };
+  const filters = Object.entries(where).flatMap(([path, value]) => {
+    const comparison = Array.isArray(value)
+      ? { in: value }
+      : typeof value === 'object'
+        ? value
+        : { eq: value };
+    return testsOf(comparison as Condition, unitAt(path)).map((test) => ({ path, test }));
+  });
+  const tests = testsOf(condition, sum === undefined ? { kind: 'number', currency } : unitAt(sum));
+  const implied = currencyPaths({ filters, sum, tests });
+  const [, text, unit] = /^([\d.]+) ?(\w*)$/.exec(String(condition.within ?? '').trim()) ?? [];
+  return {
+    ...{ kind: 'did', isNegated: false, aggregate, type, sum, tests, currency },
+    within: text === undefined ? undefined : { text, unit: unit || 'ms' },
+    filters: filters.filter(({ path }) => !implied.includes(path)),
+  };
+}
+
+function testsOf(comparison: Condition, unit: Unit): Test[] {
+  return OPERATORS.filter((operator) => operator in comparison).map((operator): Test => {
+    const operand = comparison[operator];
+    if (operator === 'exists') return { operator: operand ? 'exists' : 'missing', kind: unit.kind, text: '' };
+    const operands = operator === 'in' ? (operand as unknown[]) : [operand];
+    const texts = operands.map((one) => typedText(one, unit));
+    const isExact = (text?: string) => text !== undefined && (operator !== 'in' || !/[,[]/.test(text));
+    if (texts.length > 0 && texts.every(isExact))
+      return { operator, kind: unit.kind, text: texts.join(', ') };
+    return { operator, kind: 'any', text: typedText(operand, { ...unit, kind: 'any' })! };
+  });
+}
+
+export function newTest({ kind }: Pick<Choice, 'kind'>): Test {
+  const operator = kind === 'list' ? 'contains' : ['number', 'money', 'date'].includes(kind) ? 'gte' : 'eq';
+  return { operator, kind, text: kind === 'boolean' ? 'true' : '' };
+}

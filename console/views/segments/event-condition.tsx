@@ -1,0 +1,150 @@
+import { type Choices, choiceAt, choicesFor } from './choices.js';
+import { TIME_UNITS } from './condition-words.js';
+import { Currency, FieldChoice, Input, RemoveButton, Select, TestFields, TestList } from './controls.js';
+import { currencyPaths, type EventDraft, newTest } from './draft.js';
+
+const OFFERED_TIME_UNITS = ['d', 'h'];
+
+interface EventProps {
+  draft: EventDraft;
+  choices: Choices;
+  onChange(draft: EventDraft): void;
+}
+
+function fieldsOf({ draft: { aggregate, type }, choices }: EventProps) {
+  return choicesFor(choices, aggregate)?.events.get(type) ?? [];
+}
+
+/** Follows the choice of the event's type: how often, when, and with which data. */
+export function EventCondition(props: EventProps) {
+  const { draft, choices, onChange } = props;
+  const { filters, currency } = draft;
+  const fields = fieldsOf(props);
+  const filterAt = (path: string) => ({ path, test: newTest(choiceAt(fields, path)) });
+  const setFilters = (changed: EventDraft['filters']) => onChange({ ...draft, filters: changed });
+  // An amount of the sum comes first, so the one field for the currency stands beside it.
+  const firstAmountAt =
+    currencyPaths({ ...draft, filters: [] }).length > 0
+      ? -1
+      : filters.findIndex(({ test }) => test.kind === 'money');
+  const currencyField = (
+    <Currency
+      choices={choices}
+      value={currency}
+      onChange={(code) => onChange({ ...draft, currency: code })}
+    />
+  );
+  return (
+    <>
+      <Measure {...props} />
+      {draft.tests.some(({ kind }) => kind === 'money') && currencyField}
+      <Window {...props} />
+      {filters.map(({ path, test }, at) => (
+        <div key={at} class="sentence filter-line">
+          <span>{at === 0 ? 'where' : 'and'}</span>
+          <FieldChoice
+            label="Field"
+            fields={fields}
+            value={path}
+            onChange={(chosen) => setFilters(filters.with(at, filterAt(chosen)))}
+          />
+          <TestFields
+            test={test}
+            onChange={(changed) => setFilters(filters.with(at, { path, test: changed }))}
+          />
+          {test.kind === 'money' && (at === firstAmountAt ? currencyField : <span>{currency}</span>)}
+          <RemoveButton label="Remove filter" onClick={() => setFilters(filters.toSpliced(at, 1))} />
+        </div>
+      ))}
+      <button
+        type="button"
+        class="link"
+        onClick={() => setFilters([...filters, filterAt(fields[0]?.path ?? '')])}
+      >
+        Add filter
+      </button>
+    </>
+  );
+}
+
+function Measure(props: EventProps) {
+  const { draft, onChange } = props;
+  const { isNegated, sum, tests } = draft;
+  const fields = fieldsOf(props);
+  const numbers = fields.filter(({ kind }) => kind === 'number' || kind === 'money');
+  const sumOf = (path: string) => {
+    const kind = choiceAt(numbers, path).kind === 'money' ? 'money' : 'number';
+    return { sum: path, tests: [newTest({ kind })] };
+  };
+  const measures = {
+    some: { sum: undefined, tests: [] },
+    none: { sum: undefined, tests: [] },
+    count: { sum: undefined, tests: [newTest({ kind: 'number' })] },
+    sum: sumOf((numbers.find(({ kind }) => kind === 'money') ?? numbers[0])?.path ?? ''),
+  };
+  const compared = sum === undefined ? 'count' : 'sum';
+  const mayHaveSum = numbers.length > 0 || fields.length === 0 || sum !== undefined;
+  return (
+    <>
+      {isNegated && tests.length > 0 && <strong>not true:</strong>}
+      <Select<keyof typeof measures>
+        label="How often"
+        options={[
+          ['some', 'happened'],
+          ['none', 'did not happen'],
+          ['count', 'number of times'],
+          ...(mayHaveSum ? [['sum', 'sum of'] as const] : []),
+        ]}
+        value={tests.length > 0 ? compared : isNegated ? 'none' : 'some'}
+        onChange={(measure) => onChange({ ...draft, ...measures[measure], isNegated: measure === 'none' })}
+      />
+      {sum !== undefined && (
+        <FieldChoice
+          label="Field to sum"
+          fields={numbers}
+          value={sum}
+          onChange={(path) => onChange({ ...draft, ...sumOf(path) })}
+        />
+      )}
+      <TestList tests={tests} onChange={(changed) => onChange({ ...draft, tests: changed })} />
+    </>
+  );
+}
+
+function Window({ draft, onChange }: EventProps) {
+  const { within } = draft;
+  const setWithin = (changed: EventDraft['within']) => onChange({ ...draft, within: changed });
+  return (
+    <>
+      <Select
+        label="When"
+        options={[
+          ['ever', 'at any time'],
+          ['within', 'in the last'],
+        ]}
+        value={within ? 'within' : 'ever'}
+        onChange={(when) => setWithin(when === 'ever' ? undefined : { text: '30', unit: 'd' })}
+      />
+      {within && (
+        <>
+          <Input
+            label="Length of time"
+            type="number"
+            isShort
+            value={within.text}
+            onChange={(text) => setWithin({ ...within, text })}
+          />
+          <Select
+            label="Unit of time"
+            options={[...new Set([...OFFERED_TIME_UNITS, within.unit])].map((unit) => [
+              unit,
+              `${TIME_UNITS[unit]}s`,
+            ])}
+            value={within.unit}
+            onChange={(unit) => setWithin({ ...within, unit })}
+          />
+        </>
+      )}
+    </>
+  );
+}

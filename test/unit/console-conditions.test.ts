@@ -1,0 +1,105 @@
+import fc from 'fast-check';
+import { describe, expect, it } from 'vitest';
+import { choicesOf } from '../../console/views/segments/choices.js';
+import { draftSummary } from '../../console/views/segments/condition-words.js';
+import { type Condition, conditionOf, draftOf } from '../../console/views/segments/draft.js';
+import { operandOf } from '../../console/views/segments/operands.js';
+import { builtInModel } from '../../src/core/model/built-in-model.js';
+import { describeAggregate } from '../../src/server/http/model-fields.js';
+
+const choices = choicesOf(builtInModel.aggregates.map(describeAggregate), []);
+
+describe("the console's builder", () => {
+  it.each([
+    ['19.99', 'EUR', 1999],
+    ['500', 'JPY', 500],
+    ['1.005', 'KWD', 1005],
+  ])('takes %s %s as money', (text, currency, amountMinor) => {
+    expect(operandOf(text, { kind: 'money', currency })).toBe(amountMinor);
+  });
+
+  it.each([
+    ['1.005', 'EUR', 'has 2 decimals'],
+    ['1,000', 'EUR', 'not an amount'],
+    ['5', 'EURO', 'not a currency'],
+    [' ', 'EUR', 'fill in'],
+  ])('refuses %j %s as money', (text, currency, message) => {
+    expect(() => operandOf(text, { kind: 'money', currency })).toThrow(message);
+  });
+
+  it.each<[Condition, string]>([
+    [{ state: 'spend.GBP.placedMinor', gt: 100_000 }, 'Value of all orders is more than £1,000.00'],
+    [{ not: { state: 'tags', contains: 'VIP' } }, 'Tags do not include “VIP”'],
+    [
+      { any: [{ not: { consent: 'post' } }, { not: { did: 'order-placed', within: '90d' } }] },
+      'Has no consent to post or No “Order placed” in the last 90 days',
+    ],
+    [
+      {
+        did: 'order-placed',
+        where: { 'items.sku': ['A', 'B'], 'total.currency': 'JPY' },
+        sum: 'total.amountMinor',
+        gte: 500,
+      },
+      'For “Order placed” where items: sku is one of “A”, “B”, the sum of total is at least ¥500',
+    ],
+  ])('puts %j into words', (condition, words) => {
+    expect(draftSummary(draftOf(condition, choices), choices)).toBe(words);
+  });
+
+  it('saves a condition that was written by hand as it was', () => {
+    const scalar = fc.oneof(
+      fc.integer(),
+      fc.boolean(),
+      fc.string(),
+      fc.constantFrom(0.5, 1e21, '12', 'true', 'a, b', ' a', '[1]'),
+    );
+    const operands = {
+      ne: scalar,
+      gte: fc.integer(),
+      lt: fc.integer(),
+      in: fc.array(scalar, { minLength: 1 }),
+      exists: fc.boolean(),
+    };
+    const comparison = fc.record(operands, { requiredKeys: [] }).filter((one) => Object.keys(one).length > 0);
+    const path = fc.constantFrom(
+      'spend.JPY.paidMinor',
+      'spend.XYZ.paidMinor',
+      'orders.lastAtMs',
+      'profile.name',
+      'tags',
+      'notes.count',
+    );
+    const currency = fc.oneof(fc.constantFrom('EUR', 'JPY', 'XYZ'), comparison);
+    const where = fc.record(
+      {
+        'total.amountMinor': comparison,
+        'total.currency': currency,
+        'items.price.amountMinor': comparison,
+        'items.price.currency': currency,
+        orderId: scalar,
+      },
+      { requiredKeys: ['orderId'] },
+    );
+    const events = fc.record(
+      {
+        did: fc.constant('order-placed'),
+        where,
+        sum: fc.constantFrom('total.amountMinor', 'itemCount'),
+        within: fc.constantFrom('90d', '1.5h'),
+        gte: fc.integer(),
+      },
+      { requiredKeys: ['did', 'gte'] },
+    );
+    const states = fc.tuple(path, comparison).map(([state, compared]) => ({ state, ...compared }));
+    const conditions = fc.record({ any: fc.tuple(states, events, fc.record({ not: events })) });
+    fc.assert(
+      fc.property(conditions, (condition) => {
+        const draft = draftOf(condition, choices);
+        expect(conditionOf(draft)).toEqual(condition);
+        expect(draftSummary(draft, choices)).not.toMatch(/undefined|NaN/);
+      }),
+      { seed: 1, numRuns: 200 },
+    );
+  });
+});
