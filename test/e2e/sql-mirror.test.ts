@@ -154,6 +154,26 @@ it('loses the bytes of removed, redacted and truncated events, also behind a sym
   expect(await readdir(directory)).toEqual(['shop.duckdb']);
 });
 
+it('has the members of segments, and erases a removed one even if the query does not name them', async () => {
+  const { client, rows } = await startSqlNode();
+  const { directory, mirror } = await newMirror();
+  const consent = (type: string) => ({ type, data: { purpose: 'mail' } });
+  for (const id of ['Qzremoved', 'ana', 'bo']) await client.append(id, consent('consent-given'));
+  await client.append('guest', orderEvent('order-placed', 'a', 100));
+  await client.link('ana', 'guest');
+  await client.segments.define('mail', { consent: 'mail' });
+  const members = 'select segment, person_id from segment_members order by all';
+  expect(await rows(members)).toEqual(['Qzremoved', 'ana', 'bo'].map((id) => ['mail', id]));
+  expect(await rows('select sum(net) from segment_members join orders using (person_id)', ...mirror)).toEqual(
+    [[1]],
+  );
+  await client.remove('Qzremoved');
+  await rows('select 1', ...mirror);
+  expect(await filesWith(directory, 'Qzremoved')).toEqual([]);
+  await client.append('bo', consent('consent-withdrawn'));
+  expect(await rows(members, ...mirror)).toEqual([['mail', 'ana']]);
+});
+
 it('follows the masks and rights of its account, and refuses another account', async () => {
   const guarded = await startGuardedNode({ aggregates: [meter()] });
   onTestFinished(() => guarded.stop());

@@ -85,10 +85,13 @@ export async function applyRemovals(work: Workspace): Promise<number> {
   return await work.run(`
     create or replace temp table removed as
       select customer_id, aggregate, max(last_revision::BIGINT) as last_revision
-      from (select customer_id from events union select customer_id from ringfold_sync.links)
+      from (
+        select customer_id from events union select customer_id from ringfold_sync.links
+        union select person_id from segment_members)
       join removals on digest = left(sha256(chr(0) || customer_id), 32)
       group by all;
     insert into changed select customer_id, aggregate from removed;
+    delete from segment_members where person_id in (select customer_id from removed);
     delete from events e using removed r
       where e.customer_id = r.customer_id and e.aggregate = r.aggregate and e.revision <= r.last_revision`);
 }

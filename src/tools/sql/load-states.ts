@@ -1,6 +1,6 @@
 import { IDENTITY_AGGREGATE } from '../../core/reserved.js';
 import { groupBy } from '../../lib/group-by.js';
-import { counted, printable } from '../../lib/printable.js';
+import { counted } from '../../lib/printable.js';
 import { jsonText, type Workspace } from './workspace.js';
 
 /** Looks up the states of the changed streams. */
@@ -34,16 +34,16 @@ export async function loadStates(work: Workspace): Promise<void> {
       report(counted(count, 'state'));
     }
   });
+  await warnOfFailedFolds(work);
 }
 
-/** A warning about the states that could not be computed. Empty if there are none. */
-export async function failedFoldsText(work: Workspace): Promise<string> {
+async function warnOfFailedFolds(work: Workspace): Promise<void> {
   const [first] = await work.rows<[string, string, bigint]>(
     'select customer_id, aggregate, count(*) over () from states where revision is null limit 1',
   );
-  if (first === undefined) return '';
+  if (first === undefined) return;
   const [customerId, aggregate, count] = first;
-  return printable(
+  work.source.warn(
     `The fold fails for ${counted(Number(count), 'stream')}, such as '${aggregate}' of ${customerId}. ` +
       'Such a state is NULL, and `ringfold get` shows why.',
   );

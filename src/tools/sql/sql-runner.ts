@@ -6,16 +6,16 @@ import type { Client, ReadableModel } from '../../client/types.js';
 import { CUSTOMER } from '../../core/access/caller.js';
 import { RingfoldError } from '../../core/errors.js';
 import { syncDirectory } from '../../lib/directories.js';
+import { printable } from '../../lib/printable.js';
 import { fileError } from '../input/text-file.js';
 import { startProgress } from '../terminal/progress.js';
 import type { Session } from '../terminal/session.js';
 import { Database, resourceError } from './database.js';
-import { failedFoldsText } from './load-states.js';
 import { LocalCopy } from './local-copy.js';
 import { MIRROR, MirrorFile } from './mirror-file.js';
 import { type ResultColumn, resultColumn } from './result-values.js';
 import { quoted, splitStatements, tablesNamedIn, tablesToLoadFor } from './statements.js';
-import { CUSTOMER_TABLES, createTablesSql, TABLE_NAMES, type TableName } from './tables.js';
+import { CUSTOMER_TABLES, createTablesSql, FOLLOWING_TABLES, type TableName } from './tables.js';
 import { readsCustomers } from './update-tables.js';
 import { Workspace } from './workspace.js';
 
@@ -113,13 +113,16 @@ export class SqlRunner {
 
   private async update(client: Client, text: string, signal: AbortSignal): Promise<void> {
     const { session, file } = this;
-    const tables = file !== undefined || this.options.isPrompt ? TABLE_NAMES : tablesToLoadFor(text);
+    const isKept = file !== undefined || this.options.isPrompt;
+    const tables = [...(isKept ? FOLLOWING_TABLES : []), ...tablesToLoadFor(text)];
     if (tables.length === 0) return;
     const callOptions = { ...session.callOptions, signal };
     const model = await client.readableModel(callOptions).catch(emptyModelIfDenied);
     const progress = startProgress(session, 'sql');
     const report = (note: string) => progress.update(0, note);
-    const work = new Workspace(this.database.duckdb, this.updates, { client, callOptions, report });
+    const warnings: string[] = [];
+    const warn = (warning: string) => warnings.push(printable(warning));
+    const work = new Workspace(this.database.duckdb, this.updates, { client, callOptions, report, warn });
     try {
       // A mirror is updated even for a refused query, so that it loses what the account may no longer read.
       if (file === undefined) checkRights(model, tablesNamedIn(text));
@@ -129,8 +132,7 @@ export class SqlRunner {
     } finally {
       progress.stop();
     }
-    const warning = await failedFoldsText(work);
-    if (warning !== '') await session.notes.prose(warning);
+    for (const warning of warnings) await session.notes.prose(warning);
     if (file === undefined) return;
     // A statement that changed the mirror would make later answers wrong, or keep data that is erased later.
     await file.detach();

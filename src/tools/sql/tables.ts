@@ -84,6 +84,13 @@ export const TABLES = {
       ['amount_minor', 'BIGINT', 'in minor units, such as cents'],
     ],
   },
+  segment_members: {
+    row: 'a person in a segment',
+    columns: [
+      ['segment', 'VARCHAR', 'its name'],
+      ['person_id', 'VARCHAR', ''],
+    ],
+  },
   events: {
     row: 'an event of any aggregate, in its newest version',
     columns: [
@@ -115,8 +122,13 @@ export const TABLE_NAMES = Object.keys(TABLES) as readonly TableName[];
 
 export const SALES_TABLES: readonly TableName[] = ['orders', 'order_items', 'payments'];
 
-/** Tables that are made from the aggregate `customer`, and need the right to read it. */
-export const CUSTOMER_TABLES: readonly TableName[] = ['customers', ...SALES_TABLES];
+/** Tables that need the right to read the aggregate `customer`. */
+export const CUSTOMER_TABLES: readonly TableName[] = ['customers', 'segment_members', ...SALES_TABLES];
+
+/** Tables that follow the feed of events. */
+export const FOLLOWING_TABLES: readonly TableName[] = TABLE_NAMES.filter(
+  (name) => name !== 'segment_members',
+);
 
 /** Statements that create all tables empty, replacing existing ones. The schema `ringfold_sync` is bookkeeping. */
 export function createTablesSql(): string {

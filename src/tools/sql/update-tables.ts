@@ -6,28 +6,37 @@ import { deriveCustomers } from './derive-customers.js';
 import { deriveSales, SALE_EVENTS } from './derive-sales.js';
 import { applyRedactions, applyRemovals, applyRetention, followEvents, LINK_EVENTS } from './load-events.js';
 import { loadPersons } from './load-persons.js';
+import { loadSegments } from './load-segments.js';
 import { loadStates } from './load-states.js';
-import { CUSTOMER_TABLES, SALES_TABLES, type TableName } from './tables.js';
+import { FOLLOWING_TABLES, SALES_TABLES, type TableName } from './tables.js';
 import type { Workspace } from './workspace.js';
 
 const LISTED_ROWS_MAX = 10_000;
 
 export interface Update {
   readonly model: ReadableModel;
-  /** The tables to fill. Others stay empty or incomplete, so only an update of all tables can be continued. */
+  /** The tables to fill. Others stay empty or incomplete, so only an update of all following tables can be continued. */
   readonly tables: readonly TableName[];
   /** Undefined: the tables are empty. */
   readonly checkpoint: string | undefined;
 }
 
 export interface Updated {
-  readonly checkpoint: string;
+  readonly checkpoint: string | undefined;
   /** The tables held data that the cluster has erased. */
   readonly hasErased: boolean;
 }
 
 /** Runs in the caller's transaction. */
 export async function updateTables(work: Workspace, update: Update): Promise<Updated> {
+  const { model, tables } = update;
+  const follows = tables.some((name) => FOLLOWING_TABLES.includes(name));
+  const updated = follows ? await followFeed(work, update) : { checkpoint: undefined, hasErased: false };
+  if (tables.includes('segment_members') && readsCustomers(model)) await loadSegments(work);
+  return updated;
+}
+
+async function followFeed(work: Workspace, update: Update): Promise<Updated> {
   const { model, tables } = update;
   const isWanted = (...names: readonly TableName[]) => names.some((name) => tables.includes(name));
   // A failed fold is tried again, because the model may have been corrected.
@@ -43,7 +52,7 @@ export async function updateTables(work: Workspace, update: Update): Promise<Upd
 
   if ((await work.rows('from changed limit 1')).length > 0) {
     if (isWanted('states', 'customers')) await loadStates(work);
-    if (isWanted(...CUSTOMER_TABLES) && readsCustomers(model)) {
+    if (isWanted('customers', ...SALES_TABLES) && readsCustomers(model)) {
       await loadPersons(work, model);
       work.source.report('building the tables');
       if (isWanted('customers')) await deriveCustomers(work);

@@ -14,6 +14,8 @@ export interface Source {
   readonly callOptions: CallOptions;
   /** Reports progress. */
   report(note: string): void;
+  /** Reports that a table is incomplete. */
+  warn(text: string): void;
 }
 
 /** The connection and the client that the steps of one update share. */
