@@ -176,7 +176,7 @@ export interface PartProgress {
   readonly end: number;
   /** The segments that were defined up to this revision of the definitions are built. -1: none is. */
   readonly builtRevision: number;
-  /** The share of the range that the build of later segments has passed, from 0 to 1. */
-  readonly builtShare: number;
+  /** The build of later segments has passed the range's hashes before this one. */
+  readonly nextHash: number;
   readonly asOfMs: number;
 }

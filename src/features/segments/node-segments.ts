@@ -76,10 +76,7 @@ export class NodeSegments implements Segments {
     const listed = segments.map(async ({ revision, rule, ...definition }, at): Promise<Segment> => {
       const { members, failed } = counts[at]!;
       const unbuilt = parts.filter(({ builtRevision }) => builtRevision < revision);
-      const hashesLeft = unbuilt.reduce(
-        (sum, { start, end, builtShare }) => sum + (end - start) * (1 - builtShare),
-        0,
-      );
+      const hashesLeft = unbuilt.reduce((sum, { end, nextHash }) => sum + end - nextHash, 0);
       const isFailed = rule instanceof RingfoldError;
       return {
         ...{ ...definition, count: members, asOfMs },

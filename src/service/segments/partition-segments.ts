@@ -157,7 +157,7 @@ export class PartitionSegments {
     return {
       ...{ start, end, asOfMs: Math.min(asOfMs, this.nextDueMs, this.duePass?.sinceMs ?? NEVER) },
       builtRevision: built.modelFingerprint === this.environment.modelFingerprint ? built.revision : -1,
-      builtShare: Math.min(1, Math.max(0, ((building?.nextHash ?? 0) - start) / (end - start))),
+      nextHash: Math.min(end, Math.max(start, building?.nextHash ?? 0)),
     };
   }
 
