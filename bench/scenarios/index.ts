@@ -21,6 +21,7 @@ import { onPostgresScenario, postgresTakeoverScenario } from './on-postgres.js';
 import { oneNodeScenario } from './one-node.js';
 import { openLoopScenario } from './open-loop.js';
 import { personsScenario } from './persons.js';
+import { segmentsScenario } from './segments.js';
 import { startupScenario } from './startup.js';
 import { subscriptionScenario } from './subscription.js';
 import { summaryScenario } from './summary.js';
@@ -47,6 +48,7 @@ export const SCENARIOS: readonly Scenario[] = [
   findScenario,
   personsScenario,
   indexBuildScenario,
+  segmentsScenario,
   bulkScenario,
   updatesScenario,
   valuesScenario,
