@@ -14,7 +14,8 @@ export function nodeOperations({
   origins,
   softwareVersion,
 }: HttpEnvironment): Operation[] {
-  const aggregates = model.aggregates.map(describeAggregate);
+  // The manual's generator lists the operations without a model, so this waits for the first request.
+  let aggregates: schemas.ModelNames['aggregates'] | undefined;
   return [
     operation({
       id: 'getCaller',
@@ -47,11 +48,10 @@ export function nodeOperations({
       parameters: {},
       answer: schemas.ModelNames,
       isLookup: true,
-      run: async () => ({
-        aggregates,
-        indexes: namesOf(model.indexes),
-        projections: namesOf(model.projections),
-      }),
+      async run() {
+        aggregates ??= model.aggregates.map(describeAggregate);
+        return { aggregates, indexes: namesOf(model.indexes), projections: namesOf(model.projections) };
+      },
     }),
   ];
 }
