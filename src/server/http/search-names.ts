@@ -1,6 +1,7 @@
 import type { CallContext } from '../../core/customer-store.js';
 import { LIMITS } from '../../core/limits.js';
 import { nameWords, otherNameWords } from '../../core/model/name-keys.js';
+import { TimeSlice } from '../../ports/time-slice.js';
 import type { HttpEnvironment } from './environment.js';
 import type { FoundCustomer } from './schemas.js';
 
@@ -13,22 +14,25 @@ const FIRST_PAGE_KEYS = 100;
  * the search reads the keys of several words in turn, and is complete when the rarest word has no more.
  */
 export async function searchNames(
-  { calls, limits }: HttpEnvironment,
+  { calls, limits, clock }: HttpEnvironment,
   typed: readonly string[],
   context: CallContext,
 ): Promise<{ customers: FoundCustomer[]; isComplete: boolean }> {
   const found = new Map<string, FoundCustomer>();
   const words = [...new Set(typed)].sort((one, other) => other.length - one.length).slice(0, WORDS_ASKED_MAX);
   const pageTokens = new Map<string, string>();
+  const slice = new TimeSlice(clock, context);
   let keyCount = 0;
   while (words.length > 0 && keyCount < limits.searchedNamesMax && found.size <= limits.searchMatchesMax) {
     const limit = keyCount === 0 ? FIRST_PAGE_KEYS : LIMITS.pageItemsMax;
     for (const prefix of words) {
       const request = { keys: { prefix }, limit, pageToken: pageTokens.get(prefix) ?? '' };
       const page = await calls.find({ index: 'name', ...request, isDescending: false }, context);
-      for (const { customerId, key } of page.customers)
+      for (const { customerId, key } of page.customers) {
+        if (slice.isOver) await slice.next();
         if (hasWords(String(key), typed))
           found.set(customerId, { customerId, aggregate: 'customer', index: 'name', key });
+      }
       if (page.nextPageToken === '') return { customers: [...found.values()], isComplete: true };
       pageTokens.set(prefix, page.nextPageToken);
       keyCount += page.customers.length;
