@@ -5,6 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { brotliDecompressSync } from 'node:zlib';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import type { StartNodeOptions } from '../../src/embedded.js';
+import { askHttp } from '../support/http-api.js';
 import { runAt, startRealNode } from '../support/real-node.js';
 import { ImportedShop, shopifyOrder, stripePayment, table } from '../support/shop-exports.js';
 import { temporaryDirectory } from '../support/temporary-directory.js';
@@ -142,6 +143,20 @@ describe('a cluster that has not been upgraded', () => {
     expect(await old.import(file)).toMatchObject({ ...leftOut, events: 3 });
     expect(await old.import(file)).toMatchObject({ ...leftOut, events: 0 });
   });
+});
+
+it("lists and searches that commit's customers before the upgrade", async () => {
+  const { node, client } = await oldShop();
+  await client.append('zoe', { type: 'registered', data: { name: 'Zoë Quill' } });
+  const ask = async (path: string) => (await askHttp(node.httpUrl!, `GET /v1/${path}`)).json;
+  await expect
+    .poll(() => ask('persons?sort=orders&descending'), { timeout: 30_000 })
+    .toMatchObject({ count: (await client.list().toArray()).length });
+  expect((await ask('persons?descending')).persons[0]).toMatchObject({ name: 'Zoë Quill', orders: 0 });
+  await expect
+    .poll(() => ask('search?q=quill+zoe'), { timeout: 30_000 })
+    .toMatchObject({ customers: [{ customerId: 'zoe' }], failures: [] });
+  expect(await ask('segments')).toEqual({ segments: [] });
 });
 
 async function oldShop(options: StartNodeOptions = {}): Promise<ImportedShop> {
