@@ -9,6 +9,9 @@ export function isReserved(aggregateType: string): boolean {
 /** The reserved aggregate that holds a customer's identifiers and links. */
 export const IDENTITY_AGGREGATE = '$identity';
 
+/** Its events are a person's entering and leaving of segments. */
+export const SEGMENTS_AGGREGATE = '$segments';
+
 /** Begins the ids of hidden customers, in which Ringfold keeps data of its own. */
 export const HIDDEN_ID_PREFIX = '$ringfold/';
 

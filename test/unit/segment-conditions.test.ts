@@ -1,7 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { z } from 'zod';
 import { Caller } from '../../src/core/access/caller.js';
-import { NO_RIGHTS } from '../../src/core/access/account.js';
 import { activity } from '../../src/core/model/activity.js';
 import { createModel, customer, defineAggregate } from '../../src/core/model/index.js';
 import { evaluate, type FactEvent, type Facts } from '../../src/features/segments/evaluate.js';
@@ -12,13 +11,33 @@ import { checkEventRule, checkStateRule } from '../../src/features/segments/shap
 
 const DAY_MS = 86_400_000;
 const NOW_MS = 1000 * DAY_MS;
-const events = { seen: { schema: z.strictObject({ page: z.string() }), fold: <State>(state: State) => state } };
+const events = {
+  seen: { schema: z.strictObject({ page: z.string() }), fold: <State>(state: State) => state },
+};
 const model = createModel([
   customer,
   activity,
-  defineAggregate({ type: 'visits', stateVersion: 1, initial: { count: 0 }, events, retain: { maxAgeMs: 30 * DAY_MS } }),
-  defineAggregate({ type: 'latest', stateVersion: 1, initial: { count: 0 }, events, retain: { maxCount: 5 } }),
-  defineAggregate({ type: 'cards', stateVersion: 1, initial: { list: [], total: 0 }, events, mask: ['list.*.number'] }),
+  defineAggregate({
+    type: 'visits',
+    stateVersion: 1,
+    initial: { count: 0 },
+    events,
+    retain: { maxAgeMs: 30 * DAY_MS },
+  }),
+  defineAggregate({
+    type: 'latest',
+    stateVersion: 1,
+    initial: { count: 0 },
+    events,
+    retain: { maxCount: 5 },
+  }),
+  defineAggregate({
+    type: 'cards',
+    stateVersion: 1,
+    initial: { list: [], total: 0 },
+    events,
+    mask: ['list.*.number'],
+  }),
 ]);
 const parse = (condition: unknown) => parseRule(JSON.stringify(condition), model);
 
@@ -32,7 +51,10 @@ async function check(condition: unknown, sample: unknown[] = []): Promise<void> 
 describe('a condition is refused', () => {
   const nested = (depth: number): object => (depth === 0 ? { consent: 'a' } : { not: nested(depth - 1) });
   it.each<[unknown, string]>([
-    [{ all: [{ consent: 'a' }, { state: 'spend.EUR.payedMinor', gt: 1 }] }, "condition.all[1]: the state of 'customer' has no 'spend.EUR.payedMinor'. Did you mean 'paidMinor'?"],
+    [
+      { all: [{ consent: 'a' }, { state: 'spend.EUR.paidMinr', gt: 1 }] },
+      "condition.all[1]: the state of 'customer' has no 'spend.EUR.paidMinr'. Did you mean 'paidMinor'?",
+    ],
     [{ state: 'spend.eur.paidMinor', gt: 1 }, "Did you mean 'EUR'?"],
     [{ state: 'spend.EUR', gt: 1 }, 'Name one of its fields: placedMinor'],
     [{ state: 'points', gt: '1' }, `'points' is a number, and cannot be compared with "1"`],
@@ -60,22 +82,35 @@ describe('a condition is refused', () => {
     [[], 'a condition is an object'],
     [nested(50), 'nested more than 16 levels deep'],
     [{ any: Array.from({ length: 100 }, () => ({ consent: 'a' })) }, 'it has 101 parts'],
-    [{ state: 'profile.name', eq: 'a'.repeat(SEGMENT_LIMITS.conditionBytesMax) }, 'at most 16384 are allowed'],
+    [
+      { state: 'profile.name', eq: 'a'.repeat(SEGMENT_LIMITS.conditionBytesMax) },
+      'at most 16384 are allowed',
+    ],
   ])('%#', (condition, message) => expect(check(condition)).rejects.toThrow(message));
 
   it('unless it fits the model, or a stored state has the field', async () => {
     await check(nested(SEGMENT_LIMITS.depthMax));
     await check({ did: 'seen', aggregate: 'visits', within: '30d' });
     await check({ did: 'Product Viewed', aggregate: 'activity', where: { 'any.thing': 1 } });
-    await expect(check({ state: 'lastPage', aggregate: 'visits', eq: '/' }, [{ lastPage: '/shop' }])).resolves.toBeUndefined();
+    await expect(
+      check({ state: 'lastPage', aggregate: 'visits', eq: '/' }, [{ lastPage: '/shop' }]),
+    ).resolves.toBeUndefined();
   });
 });
 
 function factsOf(state: object, ...orders: [daysAgo: number, data?: object][]): Facts {
-  const recorded = orders.map(([daysAgo, data], revision): FactEvent => ({
-    ...{ customerId: 'ana', aggregateType: 'customer', type: 'order-placed', revision, parsedData: () => data },
-    ...{ occurredAtMs: NOW_MS - daysAgo * DAY_MS, recordedAtMs: NOW_MS },
-  }));
+  const recorded = orders.map(
+    ([daysAgo, data], revision): FactEvent => ({
+      ...{
+        customerId: 'ana',
+        aggregateType: 'customer',
+        type: 'order-placed',
+        revision,
+        parsedData: () => data,
+      },
+      ...{ occurredAtMs: NOW_MS - daysAgo * DAY_MS, recordedAtMs: NOW_MS },
+    }),
+  );
   return {
     nowMs: NOW_MS,
     states: async () => [state],
@@ -106,7 +141,15 @@ describe('a comparison', () => {
   });
 
   it('of events is about one item at a time, and sums only the matching items', async () => {
-    const facts = factsOf({}, [1, { items: [{ sku: 'a', quantity: 1 }, { sku: 'b', quantity: 7 }] }]);
+    const facts = factsOf({}, [
+      1,
+      {
+        items: [
+          { sku: 'a', quantity: 1 },
+          { sku: 'b', quantity: 7 },
+        ],
+      },
+    ]);
     const did = (more: object) => evaluate(parse({ did: 'order-placed', ...more }), facts);
     expect((await did({ where: { 'items.sku': 'a', 'items.quantity': { gt: 1 } } })).holds).toBe(false);
     expect((await did({ where: { 'items.sku': ['a', 'c'] }, sum: 'items.quantity', gt: 0 })).value).toBe(1);
@@ -119,7 +162,10 @@ it.each<[object, boolean, number]>([
   [{ eq: 2 }, false, 1],
   [{ gte: 4 }, false, Number.POSITIVE_INFINITY],
 ])('a window with %o knows when time alone changes it', async (comparison, holds, days) => {
-  const verdict = await evaluate(parse({ did: 'order-placed', within: '10d', ...comparison }), factsOf({}, [10], [9], [2], [-5]));
+  const verdict = await evaluate(
+    parse({ did: 'order-placed', within: '10d', ...comparison }),
+    factsOf({}, [10], [9], [2], [-5]),
+  );
   expect([verdict.holds, (verdict.untilMs - NOW_MS) / DAY_MS]).toEqual([holds, days]);
 });
 
@@ -135,6 +181,12 @@ it.each<[object, boolean]>([
   [{ state: 'total', aggregate: 'cards', gt: 1 }, true],
   [{ consent: 'mail' }, true],
 ])('a masked account may use %j: %s', (condition, isAllowed) => {
-  const viewer = new Caller('support', { ...NO_RIGHTS, read: ['customer', 'cards'], masked: true });
+  const none = { append: [], remove: [], indexes: [], projections: [], consumers: [], values: [] };
+  const viewer = new Caller('support', {
+    ...none,
+    operate: false,
+    read: ['customer', 'cards'],
+    masked: true,
+  });
   expect(refusalOf(viewer, parse(condition))?.code).toBe(isAllowed ? undefined : 'PERMISSION_DENIED');
 });

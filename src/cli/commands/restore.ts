@@ -2,6 +2,7 @@ import { rm } from 'node:fs/promises';
 import { type Command, Option } from 'commander';
 import type { Client } from '../../client/types.js';
 import { RingfoldError } from '../../core/errors.js';
+import { IDENTITY_AGGREGATE } from '../../core/reserved.js';
 import { counted, printable } from '../../lib/printable.js';
 import type { Backup } from '../../tools/backup/format/manifest.js';
 import type { RestoredTotals } from '../../tools/backup/restore/history-writer.js';
@@ -133,7 +134,7 @@ async function reclaimIdentifiers(
 ): Promise<void> {
   let hasIdentity = false;
   for await (const { events } of client.histories({ ...callOptions, customerId }))
-    hasIdentity ||= events.some(({ aggregateType }) => aggregateType === '$identity');
+    hasIdentity ||= events.some(({ aggregateType }) => aggregateType === IDENTITY_AGGREGATE);
   if (!hasIdentity) return;
   try {
     await client.identify({ customerId }, callOptions);

@@ -1,6 +1,7 @@
 import type { WriteRequest } from '../customer-store.js';
 import { RingfoldError } from '../errors.js';
 import type { Model } from '../model/model.js';
+import { SEGMENTS_AGGREGATE } from '../reserved.js';
 import { ALL, covers, type ListedRight, RIGHT_FLAGS, type Rights } from './account.js';
 
 /** Values and the list of customers belong to no aggregate. The rights for this aggregate apply to them. */
@@ -43,6 +44,8 @@ export class Caller {
   need(right: ListedRight, name: string): void {
     if (!this.has(right, name))
       throw this.lacks(`--${RIGHT_FLAGS[right]} ${NEEDS_QUOTES.test(name) ? `'${name}'` : name}`);
+    // Even the times of these events show who matches a condition on a masked field.
+    if (this.rights.masked && right === 'read' && name === SEGMENTS_AGGREGATE) throw this.lacks('--unmasked');
   }
 
   /** An empty list needs at least one grant, because `narrow` would leave it asking for everything. */

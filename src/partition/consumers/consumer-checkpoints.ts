@@ -4,7 +4,7 @@ import { RingfoldError } from '../../core/errors.js';
 import { FEATURE_LEVELS } from '../../core/feature-levels.js';
 import { checkEventsKnown } from '../../core/model/chosen-events.js';
 import type { Model } from '../../core/model/model.js';
-import { segmentEvents } from '../../core/model/segment-events.js';
+import { SEGMENTS_AGGREGATE } from '../../core/reserved.js';
 import type { CheckpointRecord, Checkpoints } from '../../core/stream/checkpoints.js';
 
 const CHECKPOINT_KIND = 'consumer';
@@ -79,9 +79,9 @@ export function checkAlike(settings: ConsumerSettings, recorded: ConsumerFilter)
 /** @throws UNKNOWN_AGGREGATE, UNKNOWN_EVENT unless the model has all that the filter names; INVALID_ARGUMENT */
 export function checkFilter(model: Model, { aggregateTypes, eventTypes }: ConsumerFilter): void {
   // Otherwise a handler that sends mail would get the backfill of every first build.
-  if (eventTypes.length === 0 && aggregateTypes.includes(segmentEvents.type)) {
+  if (eventTypes.length === 0 && aggregateTypes.includes(SEGMENTS_AGGREGATE)) {
     const message =
-      `a consumer of ${segmentEvents.type} must name its eventTypes: entered, left, and if it wants them ` +
+      `a consumer of ${SEGMENTS_AGGREGATE} must name its eventTypes: entered, left, and if it wants them ` +
       'backfill-entered and backfill-left';
     throw new RingfoldError('INVALID_ARGUMENT', message);
   }
