@@ -16,8 +16,7 @@ export async function deriveCustomers(work: Workspace): Promise<void> {
     delete from customers where customer_id in (from touched);
     insert into customers
     with own as (
-      select customer_id, from_json(state, '${STATE}') as s from states
-      where aggregate = 'customer' and customer_id in (from touched)
+      select customer_id, from_json(state, '${STATE}') as s from touched_states
     ), linked as (from ringfold_sync.links where customer_id in (from touched))
     select customer_id, coalesce(person_id, customer_id), s.profile.name, s.profile.email, s.profile.phone,
       s.profile.address.city, s.profile.address.postalCode, s.profile.address.country,

@@ -29,8 +29,8 @@ export async function deriveSales(work: Workspace, wanted: readonly TableName[])
       coalesce(d.total.currency, d.amount.currency) as currency,
       coalesce(d.total.amountMinor, d.amount.amountMinor) as minor
     from (
-      select *, from_json(data, '${JSON.stringify(SALE)}') as d from events
-      where aggregate = 'customer' and type in ${listOf(SALE_EVENTS)} and customer_id in (from touched)
+      select *, from_json(data, '${JSON.stringify(SALE)}') as d from touched_events
+      where type in ${listOf(SALE_EVENTS)}
     ) left join ringfold_sync.links using (customer_id)`);
   await dropCopies(work);
   const unit = await unitSql(work, 'select distinct currency from sales');
@@ -48,8 +48,8 @@ async function dropCopies(work: Workspace): Promise<void> {
   const shared = `
     select person_id, customer_id, revision, e.type, json_merge_patch(data, '{"items":null}'), metadata,
       epoch_ms(e.occurred_at), epoch_ms(recorded_at)
-    from sales join events e using (customer_id, revision)
-    where aggregate = 'customer' and person_id in (
+    from sales join touched_events e using (customer_id, revision)
+    where person_id in (
       select person_id from sales group by person_id having min(customer_id) <> max(customer_id))
     order by person_id, max(e.occurred_at) over (partition by customer_id order by revision), customer_id, revision`;
   let [personId, events]: [string, FoldedEvent[]] = ['', []];
@@ -151,8 +151,8 @@ async function deriveItems(work: Workspace): Promise<void> {
       from order_events group by all
     ), lists as (
       select head, person_id, cancelled_at, from_json(data, '${JSON.stringify({ items: [ITEM] })}').items as list
-      from latest join events e on e.customer_id = source.customer_id and e.revision = source.revision
-      where aggregate = 'customer' and e.type in ('order-placed', 'order-itemized')
+      from latest join touched_events e on e.customer_id = source.customer_id and e.revision = source.revision
+      where e.type in ('order-placed', 'order-itemized')
     )
     select head, person_id, cancelled_at, line, item.sku, item.name, item.quantity,
       item.price.currency, item.price.amountMinor as minor

@@ -72,9 +72,10 @@ function appendEvent({ duckdb }: Workspace, events: DuckDBAppender, event: Recor
   events.appendBigInt(event.revision);
   events.appendVarchar(event.type);
   events.appendVarchar(jsonText(event.data));
-  events.appendVarchar(jsonText(event.metadata));
-  events.appendTimestampTZ(duckdb.timestampTZValue(BigInt(event.occurredAt.getTime()) * 1000n));
-  events.appendTimestampTZ(duckdb.timestampTZValue(BigInt(event.recordedAt.getTime()) * 1000n));
+  events.appendVarchar(Object.keys(event.metadata).length === 0 ? '{}' : jsonText(event.metadata));
+  // `appendTimestampTZ` is several times slower. The connection's time zone is UTC, so the result is the same.
+  events.appendTimestamp(duckdb.timestampValue(BigInt(event.occurredAt.getTime()) * 1000n));
+  events.appendTimestamp(duckdb.timestampValue(BigInt(event.recordedAt.getTime()) * 1000n));
   appendText(events, event.actor);
   events.appendBoolean(event.imported === true);
   events.endRow();

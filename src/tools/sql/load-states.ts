@@ -1,40 +1,55 @@
+import type { DuckDBAppender } from '@duckdb/node-api';
 import { IDENTITY_AGGREGATE } from '../../core/reserved.js';
 import { groupBy } from '../../lib/group-by.js';
 import { counted } from '../../lib/printable.js';
 import { jsonText, type Workspace } from './workspace.js';
 
+/** A page is looked up in several batches, so that the node folds one while this process stores another. */
+const BATCH_STATES = 250;
+
 /** Looks up the states of the changed streams. */
 export async function loadStates(work: Workspace): Promise<void> {
-  const { client, report } = work.source;
+  const { report } = work.source;
   await work.run(`delete from states s using changed c
     where s.customer_id = c.customer_id and s.aggregate = c.aggregate`);
   const streams = `select distinct customer_id, aggregate from changed where aggregate <> '${IDENTITY_AGGREGATE}'`;
   let count = 0;
   await work.append('states', async (states) => {
     for await (const page of work.pages<[string, string]>(streams)) {
-      for (const [aggregate, rows] of groupBy(page, ([, type]) => type)) {
-        const ids = rows.map(([customerId]) => customerId);
-        const lookups = await client.getMany(ids, { ...work.lookupOptions, aggregate });
-        for (const [at, lookup] of lookups.entries()) {
-          if (lookup.status === 'failed' && lookup.error.code !== 'FOLD_FAILED') throw lookup.error;
-          if (lookup.status !== 'found' && lookup.status !== 'failed') continue;
-          states.appendVarchar(ids[at]!);
-          states.appendVarchar(aggregate);
-          if (lookup.status === 'found') {
-            states.appendBigInt(lookup.revision);
-            states.appendVarchar(jsonText(lookup.state));
-          } else {
-            states.appendNull();
-            states.appendNull();
-          }
-          states.endRow();
-        }
-      }
+      const batches = [...groupBy(page, ([, type]) => type)].flatMap(([aggregate, rows]) =>
+        Array.from({ length: Math.ceil(rows.length / BATCH_STATES) }, (_, at) => ({
+          aggregate,
+          ids: rows.slice(at * BATCH_STATES, (at + 1) * BATCH_STATES).map(([customerId]) => customerId),
+        })),
+      );
+      // All batches must have ended before the appender is closed.
+      const results = await Promise.allSettled(
+        batches.map(({ aggregate, ids }) => load(work, states, aggregate, ids)),
+      );
+      for (const result of results) if (result.status === 'rejected') throw result.reason;
       count += page.length;
       report(counted(count, 'state'));
     }
   });
   await warnOfFailedFolds(work);
+}
+
+async function load(work: Workspace, states: DuckDBAppender, aggregate: string, ids: readonly string[]) {
+  const lookups = await work.source.client.getMany(ids, { ...work.lookupOptions, aggregate });
+  for (const [at, lookup] of lookups.entries()) {
+    if (lookup.status === 'failed' && lookup.error.code !== 'FOLD_FAILED') throw lookup.error;
+    if (lookup.status !== 'found' && lookup.status !== 'failed') continue;
+    states.appendVarchar(ids[at]!);
+    states.appendVarchar(aggregate);
+    if (lookup.status === 'found') {
+      states.appendBigInt(lookup.revision);
+      states.appendVarchar(jsonText(lookup.state));
+    } else {
+      states.appendNull();
+      states.appendNull();
+    }
+    states.endRow();
+  }
 }
 
 async function warnOfFailedFolds(work: Workspace): Promise<void> {

@@ -55,14 +55,32 @@ async function followFeed(work: Workspace, update: Update): Promise<Updated> {
     if (isWanted('customers', ...SALES_TABLES) && readsCustomers(model)) {
       await loadPersons(work, model);
       work.source.report('building the tables');
+      for (const table of ['events', 'states'])
+        await selectTouched(work, table, update.checkpoint === undefined);
       if (isWanted('customers')) await deriveCustomers(work);
       if (isWanted(...SALES_TABLES)) await deriveSales(work, tables);
     }
   }
-  for (const [name] of await work.rows<[string]>('select table_name from duckdb_tables() where temporary'))
-    await work.run(`drop table temp.${name}`);
+  const temporary =
+    "select table_name, table_type from information_schema.tables where table_catalog = 'temp'";
+  for (const [name, type] of await work.rows<[string, string]>(temporary))
+    await work.run(`drop ${type === 'VIEW' ? 'view' : 'table'} temp.${name}`);
   // A state may be newer than the events, so it can hold erased data although no event had to change.
   return { checkpoint, hasErased: erased > 0 || (notices > 0 && update.checkpoint !== undefined) };
+}
+
+/**
+ * Makes `touched_events` or `touched_states`: the rows of the aggregate `customer` to derive from. Selecting by `rowid`
+ * lets DuckDB skip the JSON of all other rows.
+ */
+async function selectTouched(work: Workspace, table: string, isFirstLoad: boolean): Promise<void> {
+  const rows = `from ${table} where aggregate = '${CUSTOMER}'`;
+  await work.run(
+    isFirstLoad
+      ? `create temp view touched_${table} as ${rows}`
+      : `create temp table touched_${table} as
+          from ${table} where rowid in (select rowid ${rows} and customer_id in (from touched))`,
+  );
 }
 
 export function readsCustomers({ aggregates }: ReadableModel): boolean {
