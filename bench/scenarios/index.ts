@@ -22,6 +22,7 @@ import { oneNodeScenario } from './one-node.js';
 import { openLoopScenario } from './open-loop.js';
 import { personsScenario } from './persons.js';
 import { segmentsScenario } from './segments.js';
+import { sqlScenario } from './sql.js';
 import { startupScenario } from './startup.js';
 import { subscriptionScenario } from './subscription.js';
 import { summaryScenario } from './summary.js';
@@ -50,6 +51,7 @@ export const SCENARIOS: readonly Scenario[] = [
   indexBuildScenario,
   segmentsScenario,
   bulkScenario,
+  sqlScenario,
   updatesScenario,
   valuesScenario,
   subscriptionScenario,

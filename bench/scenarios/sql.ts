@@ -1,0 +1,146 @@
+import { execFile } from 'node:child_process';
+import { stat } from 'node:fs/promises';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { type Client, connect, type NewEvent } from '../../src/client/index.js';
+import { checkThat, type Measurement, measurement, type Scale, SEED, withDirectory } from '../harness.js';
+import { eachOf } from '../peers/peer.js';
+import { MAIN, withCluster } from '../ringfold-cluster.js';
+import { patiently } from '../ringfold-nodes.js';
+import type { Run, Scenario } from '../scenario.js';
+
+const CUSTOMERS: Record<Scale['name'], number> = { full: 200_000, small: 100 };
+const MIRROR_QUERIES: Record<Scale['name'], number> = { full: 3, small: 1 };
+const ORDERS_PER_CUSTOMER = 4;
+const CUSTOMERS_PER_BATCH = 100;
+/** Before each query from the mirror. */
+const NEW_ORDERS = 100;
+/** One in so many customers is linked to the next. */
+const LINK_EVERY = 50;
+const MIB = 1024 * 1024;
+
+const REVENUE = `select country, date_trunc('month', placed_at) as month, sum(net_minor) as minor
+  from orders join customers using (customer_id) group by all`;
+/** Makes the command print its peak memory in KiB. */
+const REPORT_MEMORY = `data:text/javascript,process.on('exit', () => console.error(process.resourceUsage().maxRSS))`;
+
+export const sqlScenario: Scenario = {
+  name: 'sql',
+  about: '`ringfold sql`: the first answer, answers from a mirror, and peak memory',
+  peers: [],
+
+  conditions: ({ name }) => ({
+    nodes: [1],
+    clients: 1,
+    callers: [1],
+    data: `${CUSTOMERS[name]} customers of 10 events, with ${ORDERS_PER_CUSTOMER} orders of two items; one in ${LINK_EVERY} is linked to another`,
+    warmUp: 'none',
+    duration: `each command from start to end; revenue by country and month; ${NEW_ORDERS} new orders before each query from the mirror`,
+    repetitions: 1,
+    seed: SEED,
+  }),
+
+  run: (run) =>
+    withDirectory((directory) =>
+      withCluster(
+        { directory, nodeCount: 1, partitions: run.scale.comparison.partitions },
+        async ({ nodes }) => ({
+          measurements: await measure(nodes[0]!.address, join(directory, 'mirror.duckdb'), run),
+        }),
+      ),
+    ),
+};
+
+async function measure(address: string, file: string, { scale, note }: Run): Promise<Measurement[]> {
+  await using client = connect({ address });
+  const customers = CUSTOMERS[scale.name];
+  note('appending');
+  await fill(client, customers);
+  let expectedMinor = 0;
+  for (let at = 0; at < customers; at++) expectedMinor += ORDERS_PER_CUSTOMER * amountOf(at);
+
+  const measurements: Measurement[] = [];
+  const record = async (name: string, words: string[], times = 1, before = async () => {}) => {
+    note(name);
+    const answers = [];
+    for (let count = 0; count < times; count++) {
+      await before();
+      answers.push(await ask(address, words, expectedMinor));
+    }
+    const [seconds, peaks] = [answers.map(({ seconds }) => seconds), answers.map(({ peakMiB }) => peakMiB)];
+    measurements.push(
+      measurement(`SQL, ${name}`, 's', seconds),
+      measurement(`SQL, ${name}, peak memory`, 'MiB', peaks),
+    );
+  };
+  const mirror = ['--mirror', file];
+  await record('first answer', []);
+  await record('first answer with a new mirror', mirror);
+  measurements.push(measurement('SQL, size of the mirror', 'MiB', [(await stat(file)).size / MIB]));
+  let orders = 0;
+  await record('next answer from the mirror', mirror, MIRROR_QUERIES[scale.name], async () => {
+    for (let count = 0; count < NEW_ORDERS; count++) {
+      const at = 1 + ((++orders * 7919) % (customers - 1));
+      await client.append(idOf(at), orderOf(at, `new-${orders}`, 0));
+      expectedMinor += amountOf(at);
+    }
+  });
+  await record('answer from the mirror after a removal', mirror, 1, async () => {
+    await client.remove(idOf(0));
+    expectedMinor -= ORDERS_PER_CUSTOMER * amountOf(0);
+  });
+  return measurements;
+}
+
+async function ask(address: string, words: readonly string[], expectedMinor: number) {
+  const startedAtMs = performance.now();
+  const args = ['--import', REPORT_MEMORY, MAIN, 'sql', REVENUE, '--json', '--address', address, ...words];
+  const { stdout, stderr } = await promisify(execFile)(process.execPath, args);
+  const seconds = (performance.now() - startedAtMs) / 1000;
+  const lines = stdout.trim().split('\n');
+  const minor = lines.reduce((sum, line) => sum + JSON.parse(line).minor, 0);
+  checkThat(minor === expectedMinor, `SQL found a revenue of ${minor}, not ${expectedMinor}`);
+  return { seconds, peakMiB: (Number(stderr) * 1024) / MIB };
+}
+
+const idOf = (at: number) => `customer-${at}`;
+const amountOf = (at: number) => 1000 + ((at * 7919 + SEED) % 9000);
+const euros = (amountMinor: number) => ({ amountMinor, currency: 'EUR' });
+
+function orderOf(at: number, orderId: string, number: number): NewEvent {
+  const items = [500, amountOf(at) - 500].map((price) => ({
+    ...{ sku: `SKU-${price % 997}`, name: `Article ${price % 997}` },
+    ...{ quantity: 1, price: euros(price) },
+  }));
+  return {
+    type: 'order-placed',
+    occurredAt: new Date(Date.UTC(2025, number * 3, 1 + (at % 90))),
+    data: { orderId, itemCount: 2, total: euros(amountOf(at)), items },
+  };
+}
+
+function historyOf(at: number): NewEvent[] {
+  const address = { street: `${at} Main Street`, city: 'Springfield', country: ['DE', 'FR', 'NL'][at % 3] };
+  const sales = Array.from({ length: ORDERS_PER_CUSTOMER }, (_, number) => {
+    const orderId = `${at}-${number}`;
+    return [
+      orderOf(at, orderId, number),
+      { type: 'payment-received', data: { orderId, amount: euros(amountOf(at)) } },
+    ];
+  });
+  return [
+    { type: 'registered', data: { name: `Customer ${at}`, email: `${idOf(at)}@example.com`, address } },
+    { type: 'consent-given', data: { purpose: 'email-marketing' } },
+    ...sales.flat(),
+  ];
+}
+
+async function fill(client: Client, customers: number): Promise<void> {
+  await eachOf(customers / CUSTOMERS_PER_BATCH, 4, async (part) => {
+    const numbers = Array.from({ length: CUSTOMERS_PER_BATCH }, (_, at) => part * CUSTOMERS_PER_BATCH + at);
+    const items = numbers.map((at) => ({ customerId: idOf(at), events: historyOf(at) }));
+    for (const outcome of await client.appendMany(items, patiently))
+      checkThat(outcome.ok, `an append failed: ${outcome.ok ? '' : outcome.error.message}`);
+    for (const at of numbers) if (at % LINK_EVERY === 0) await client.link(idOf(at), idOf(at + 1), patiently);
+  });
+}
