@@ -49,7 +49,7 @@ Examples:
   $ ringfold sql --output orders.parquet "from orders"
 
 The query runs in this process, on what your account may read. It needs the
-package @duckdb/node-api. docs/reference/sql.md has the rules.`;
+package @duckdb/node-api. docs/guides/sql.md has recipes.`;
 
 const invalid = (message: string) => new RingfoldError('INVALID_ARGUMENT', message);
 
