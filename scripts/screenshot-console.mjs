@@ -73,13 +73,13 @@ try {
   browser = await chromium.launch({ executablePath });
   await save('console-segment', {
     route: 'segments/lapsed-regulars?edit',
-    height: 540,
+    height: 532,
     colorScheme: 'dark',
     awaited: ['Counted among'],
   });
   await save('console', {
     route: 'customers/mia',
-    height: 800,
+    height: 888,
     colorScheme: 'light',
     awaited: ['Gooseneck', 'Why?'],
   });

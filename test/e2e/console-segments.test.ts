@@ -47,7 +47,11 @@ const HANDS: Record<string, (page: Page) => Hands> = {
     },
     async choose(target, label) {
       await tabTo(page, target);
-      await page.keyboard.type(label);
+      // Typing the label would depend on the browser's timer between keys.
+      const wanted = (await target.locator('option').allTextContents()).indexOf(label);
+      const steps = wanted - (await target.evaluate((select) => select.selectedIndex));
+      for (let step = 0; step < Math.abs(steps); step++)
+        await page.keyboard.press(steps > 0 ? 'ArrowDown' : 'ArrowUp');
     },
   }),
 };

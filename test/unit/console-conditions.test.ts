@@ -1,10 +1,12 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
+import { z } from 'zod';
 import { choicesOf } from '../../console/views/segments/choices.js';
 import { draftSummary } from '../../console/views/segments/condition-words.js';
 import { type Condition, conditionOf, draftOf } from '../../console/views/segments/draft.js';
 import { operandOf } from '../../console/views/segments/operands.js';
 import { builtInModel } from '../../src/core/model/built-in-model.js';
+import { defineAggregate } from '../../src/core/model/index.js';
 import { describeAggregate } from '../../src/server/http/model-fields.js';
 
 const choices = choicesOf(builtInModel.aggregates.map(describeAggregate), []);
@@ -32,7 +34,7 @@ describe("the console's builder", () => {
     [{ not: { state: 'tags', contains: 'VIP' } }, 'Tags do not include “VIP”'],
     [
       { any: [{ not: { consent: 'post' } }, { not: { did: 'order-placed', within: '90d' } }] },
-      'Has no consent to post or No “Order placed” in the last 90 days',
+      'Has no consent to post or no “Order placed” in the last 90 days',
     ],
     [
       {
@@ -45,6 +47,29 @@ describe("the console's builder", () => {
     ],
   ])('puts %j into words', (condition, words) => {
     expect(draftSummary(draftOf(condition, choices), choices)).toBe(words);
+  });
+
+  it("offers a model's own fields, and as money only those whose currency it can require", () => {
+    const amountMinor = z.int();
+    const schema = z.object({
+      fee: z.object({ amountMinor, currency: z.string() }),
+      tip: z.object({ amountMinor }),
+    });
+    const own = defineAggregate({
+      ...{
+        type: 'customer',
+        stateVersion: 1,
+        initial: { owed: { amountMinor: 0 }, renewsAtMs: null, plan: {} },
+      },
+      events: { renewed: { schema, fold: (state) => state } },
+    });
+    const { aggregates, purposes } = choicesOf([describeAggregate(own)], [{ plan: { isTrial: true } }]);
+    const { values, events } = aggregates[0]!;
+    expect([...values, ...events.get('renewed')!].map(({ path, kind }) => `${path} ${kind}`)).toEqual([
+      ...['owed.amountMinor number', 'renewsAtMs date', 'plan.isTrial boolean'],
+      ...['fee.amountMinor money', 'fee.currency text', 'tip.amountMinor number'],
+    ]);
+    expect(purposes).toBeUndefined();
   });
 
   it('saves a condition that was written by hand as it was', () => {

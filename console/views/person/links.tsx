@@ -1,4 +1,4 @@
-import { useState } from 'preact/hooks';
+import { useEffect, useState } from 'preact/hooks';
 import { ask, customerPath, type Linked, type Person, type SearchResult, type Unlinked } from '../../api.js';
 import { counted, dayText, printable, profileText } from '../../format.js';
 import { Change } from '../../parts/dialog.js';
@@ -171,6 +171,11 @@ function CustomerChoice({ without }: { without: readonly string[] }) {
   const found = useResource<SearchResult | null>(text, {
     load: async (q) => (q === '' ? null : await ask(withQuery('search', { q, states: true }))),
   });
+  const isBuilding = Boolean(found.value?.building.length);
+  // The node waits for an index for a while before it answers, so this needs no pause.
+  useEffect(() => {
+    if (isBuilding) found.reload();
+  }, [found.value]);
   const byId = new Map(found.value?.customers.map(({ customerId, state }) => [customerId, state]));
   const matches = [...byId].filter(([id]) => !without.includes(id));
   return (
@@ -195,7 +200,8 @@ function CustomerChoice({ without }: { without: readonly string[] }) {
               </span>
             </label>
           ))}
-          {matches.length === 0 && <p class="muted">No other customer matches.</p>}
+          {isBuilding && <p class="muted">Still searching…</p>}
+          {matches.length === 0 && !isBuilding && <p class="muted">No other customer matches.</p>}
           {matches.length > MATCHES_MAX && <p class="muted">More customers match. Keep typing.</p>}
         </div>
       )}

@@ -1,6 +1,6 @@
 /** What the builder offers: the values and events of the model, in words. */
 import { parsePath } from '../../../src/core/model/path-text.js';
-import type { ModelNames } from '../../../src/server/http/schemas.js';
+import type { ModelField, ModelNames } from '../../../src/server/http/schemas.js';
 import { inWords, leavesOf, pathText, valueAt } from '../../format.js';
 import type { Kind } from './operands.js';
 
@@ -67,7 +67,7 @@ export function choicesOf(aggregates: readonly ModelAggregate[], states: readonl
       name: aggregate.name,
       values: isBuiltInCustomer(aggregate) ? customerValues(states) : ownValues(aggregate, states),
       events: new Map(
-        aggregate.eventTypes.map((type) => [type, (aggregate.eventFields[type] ?? []).map(choiceOf)]),
+        aggregate.eventTypes.map((type) => [type, eventChoices(aggregate.eventFields[type] ?? [])]),
       ),
     })),
     purposes: hasConsents ? byFrequency([...keysAt('consents'), ...COMMON_PURPOSES]) : undefined,
@@ -101,12 +101,19 @@ function ownValues({ name, stateFields }: ModelAggregate, states: readonly unkno
   return [...fields.values()];
 }
 
-function choiceOf({ path, kind }: { path: string; kind: Kind }): Choice {
+/** An amount is money if the event has a currency beside it. */
+function eventChoices(fields: readonly ModelField[]): Choice[] {
+  return fields.map((field) => {
+    const [, owner] = /^(.+)\.amountMinor$/.exec(field.path) ?? [];
+    const isMoney = owner !== undefined && fields.some(({ path }) => path === `${owner}.currency`);
+    return isMoney ? { path: field.path, kind: 'money', label: labelOf(owner) } : choiceOf(field);
+  });
+}
+
+function choiceOf({ path, kind }: ModelField): Choice {
   const isNumeric = kind === 'number' || kind === 'any';
   if (isNumeric && /(^a|\.a|A)tMs$/.test(path))
     return { path, kind: 'date', label: labelOf(path.slice(0, -2)) };
-  if (isNumeric && /.\.amountMinor$/.test(path))
-    return { path, kind: 'money', label: labelOf(path.replace(/\.amountMinor$/, '')) };
   return { path, kind, label: labelOf(path) };
 }
 

@@ -71,9 +71,15 @@ export function draftWords(draft: Draft, choices: Choices): string {
 export function draftSummary(draft: Draft, choices: Choices, isInner = false): string {
   if (!('parts' in draft)) return draftWords(draft, choices);
   const parts = draft.parts.map((part) => draftSummary(part, choices, true));
-  const text = parts.join(draft.kind === 'all' ? ' and ' : ' or ');
+  const text = parts
+    .map((part, at) => (at > 0 || isInner || draft.isNegated ? uncapitalized(part) : part))
+    .join(draft.kind === 'all' ? ' and ' : ' or ');
   if (draft.isNegated) return `Not (${text})`;
   return isInner && parts.length > 1 ? `(${text})` : text;
+}
+
+function uncapitalized(text: string): string {
+  return text.replace(/^\p{Lu}(?=\p{Ll})/u, (first) => first.toLowerCase());
 }
 
 function inAggregate(aggregate: string): string {
@@ -92,7 +98,7 @@ function testsWords(tests: readonly Test[], currency: string): string {
 function eventWords(draft: EventDraft, choices: Choices): string {
   const { aggregate, type, within, sum, tests, currency, isNegated } = draft;
   const fields = choicesFor(choices, aggregate)?.events.get(type);
-  const nameOf = (path: string) => choiceAt(fields, path).label.replace(/^./, (first) => first.toLowerCase());
+  const nameOf = (path: string) => uncapitalized(choiceAt(fields, path).label);
   const filters = draft.filters.map(({ path, test }) => `${nameOf(path)} ${testsWords([test], currency)}`);
   const events = [
     `“${inWords(type)}”${inAggregate(aggregate)}`,

@@ -185,9 +185,7 @@ function stateDraft(condition: Condition, choices: Choices): StateDraft {
   const isMoney = code !== undefined && decimalsOf(code) !== undefined && inCurrency.kind === 'money';
   const { path, kind } = isMoney ? inCurrency : choiceAt(values, given);
   const currency = isMoney ? code : choices.currencies[0]!;
-  // Without a known currency, an amount stays in minor units.
-  const unit = { kind: kind === 'money' && !isMoney ? 'number' : kind, currency };
-  return { kind: 'state', aggregate, path, currency, tests: testsOf(condition, unit) };
+  return { kind: 'state', aggregate, path, currency, tests: testsOf(condition, { kind, currency }) };
 }
 
 function eventDraft(condition: Condition, choices: Choices): EventDraft {
@@ -201,6 +199,7 @@ function eventDraft(condition: Condition, choices: Choices): EventDraft {
   const currency = codes[0] ?? choices.currencies[0]!;
   const unitAt = (path: string): Unit => {
     const { kind } = choiceAt(fields, path);
+    // Without a known currency, an amount stays in minor units.
     const isKnown = currencyAt(path) === currency && decimalsOf(currency) !== undefined;
     return { kind: kind === 'money' && !isKnown ? 'number' : kind, currency };
   };

@@ -1,7 +1,7 @@
 import { type Choices, choiceAt, choicesFor } from './choices.js';
 import { TIME_UNITS } from './condition-words.js';
 import { Currency, FieldChoice, Input, RemoveButton, Select, TestFields, TestList } from './controls.js';
-import { currencyPaths, type EventDraft, newTest } from './draft.js';
+import { currencyPaths, type EventDraft, newTest, type Test } from './draft.js';
 
 const OFFERED_TIME_UNITS = ['d', 'h'];
 
@@ -20,7 +20,10 @@ export function EventCondition(props: EventProps) {
   const { draft, choices, onChange } = props;
   const { filters, currency } = draft;
   const fields = fieldsOf(props);
-  const filterAt = (path: string) => ({ path, test: newTest(choiceAt(fields, path)) });
+  const filterAt = (path: string, test?: Test) => {
+    const choice = choiceAt(fields, path);
+    return { path, test: test?.kind === choice.kind ? test : newTest(choice) };
+  };
   const setFilters = (changed: EventDraft['filters']) => onChange({ ...draft, filters: changed });
   // An amount of the sum comes first, so the one field for the currency stands beside it.
   const firstAmountAt =
@@ -46,7 +49,7 @@ export function EventCondition(props: EventProps) {
             label="Field"
             fields={fields}
             value={path}
-            onChange={(chosen) => setFilters(filters.with(at, filterAt(chosen)))}
+            onChange={(chosen) => setFilters(filters.with(at, filterAt(chosen, test)))}
           />
           <TestFields
             test={test}
