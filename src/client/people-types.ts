@@ -23,6 +23,8 @@ export interface IdentifyOptions extends CallOptions {
   passive?: boolean;
   /** Stores and links nothing. A customer that would get an id from Ringfold has an empty one. */
   dryRun?: boolean;
+  /** The data is history from another system. A person who enters a segment by its links does so as a backfill. */
+  imported?: boolean;
 }
 
 export interface Identified {

@@ -21,6 +21,8 @@ export interface IdentifyRequest {
   readonly isPassive?: boolean;
   /** Stores and links nothing. If the customer would be created with an id of Ringfold's, the result has no id. */
   readonly isDryRun?: boolean;
+  /** The links that it makes are marked as imported, so the changes of segments that they cause are backfills. */
+  readonly isImported?: boolean;
 }
 
 export interface IdentifyResult {

@@ -1,10 +1,10 @@
 import type { Calls } from '../api/calls.js';
 import type {
+  AppendRequest,
   CallContext,
   ExpectedRevision,
   GetRequest,
   GetResult,
-  StreamGuard,
 } from '../core/customer-store.js';
 import { RingfoldError } from '../core/errors.js';
 import type { Aggregate } from '../core/model/aggregate.js';
@@ -68,22 +68,20 @@ export class OwnStreams {
   async append<Defined extends Aggregate>(
     customerId: string,
     { type: aggregateType }: Defined,
-    change: {
+    change: Pick<AppendRequest, 'expected' | 'guards' | 'isImported'> & {
       events: readonly EventOf<Defined>[];
-      expected: ExpectedRevision;
       appendId?: Uint8Array;
-      guards?: readonly StreamGuard[];
     },
     context: CallContext,
   ): Promise<number | undefined> {
-    const { expected, guards, appendId = this.random.uuid() } = change;
+    const { expected, guards, isImported, appendId = this.random.uuid() } = change;
     const events = (change.events as readonly { type: string; data: unknown }[]).map(({ type, data }) => ({
       type,
       data: utf8Bytes(JSON.stringify(data)),
       metadata: NO_BYTES,
     }));
     try {
-      const request = { customerId, aggregateType, expected, events, appendId, guards };
+      const request = { customerId, aggregateType, expected, events, appendId, guards, isImported };
       return (await this.calls.append(request, context)).lastRevision;
     } catch (thrown) {
       return unlessConflict(thrown);

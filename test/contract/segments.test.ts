@@ -30,7 +30,7 @@ beforeEach(async () => {
 });
 afterEach(() => node.close());
 
-const { append, link, unlink } = peopleOf(() => node.store);
+const { append, identify, link, unlink } = peopleOf(() => node.store);
 const { define, get, of, why, preview, members, changes } = segmentsOf(() => node.store);
 const BIG: Condition = { state: 'spend.USD.placedMinor', gte: 1000 };
 const LAPSED: Condition = { all: [BIG, { not: { did: 'order-placed', within: '90d' } }] };
@@ -168,6 +168,25 @@ describe('linked customers', () => {
     expect([await changes('ana'), await changes('ben')]).toEqual([
       ['entered big'],
       ['entered big', 'backfill-left big: link', 'backfill-entered big: link'],
+    ]);
+  });
+
+  it('enter by a backfill if an import has linked them', async () => {
+    await built('big', BIG);
+    for (const [id, isImported] of [
+      ['ana', true],
+      ['ben', false],
+    ] as const) {
+      const email = `${id}@example.com`;
+      await append(id, anOrder('1', 600));
+      await append((await identify({ email })).customerId, anOrder('2', 600));
+      await settled('big');
+      await identify({ customerId: id, email }, { isImported });
+    }
+    await settled('big');
+    expect([await changes('ana'), await changes('ben')]).toEqual([
+      ['backfill-entered big: import'],
+      ['entered big'],
     ]);
   });
 

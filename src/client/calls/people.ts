@@ -43,7 +43,7 @@ import { callRemoval } from './removal.js';
 import { recordedEvent } from './results.js';
 
 const CALLS = CUSTOMER_STORE_SERVICE;
-const IDENTIFY_OPTIONS = [...CALL_OPTIONS, 'guest', 'occurredAt', 'passive', 'dryRun'];
+const IDENTIFY_OPTIONS = [...CALL_OPTIONS, 'guest', 'occurredAt', 'passive', 'dryRun', 'imported'];
 const LINK_OPTIONS = [...CALL_OPTIONS, 'evidence'];
 const PERSON_OPTIONS = [...CALL_OPTIONS, 'aggregate'];
 const READ_OPTIONS = [...PERSON_OPTIONS, 'direction', 'limit', 'asStored'];
@@ -70,9 +70,15 @@ export class PeopleClient implements Persons, IdentifierControl {
       const given = identifiersOf(ids);
       const customerId = given.find(({ kind }) => kind === 'customerId')?.value;
       routingKey = customerId ?? given[0]?.value ?? '';
-      const { guest: isGuest, passive: isPassive, dryRun: isDryRun, occurredAt } = options;
+      const {
+        guest: isGuest,
+        passive: isPassive,
+        dryRun: isDryRun,
+        imported: isImported,
+        occurredAt,
+      } = options;
       return CALLS.identify.requestSerialize({
-        ...{ customerId, isGuest, isPassive, isDryRun },
+        ...{ customerId, isGuest, isPassive, isDryRun, isImported },
         identifiers: given.filter(({ kind }) => kind !== 'customerId'),
         occurredAtMs: occurredAt === undefined ? undefined : timeMs(occurredAt, 'occurredAt'),
       });

@@ -41,13 +41,14 @@ export const identifyCodec = {
   request: coding(
     v1.IdentifyRequest,
     (request: IdentifyRequest) => ({ ...request, identifiers: [...request.identifiers] }),
-    ({ customerId, identifiers, isGuest, occurredAtMs, isPassive, isDryRun }) => ({
+    ({ customerId, identifiers, isGuest, occurredAtMs, isPassive, isDryRun, isImported }) => ({
       customerId: customerId === '' ? undefined : customerId,
       identifiers: identifiers.map(identifierFromWire),
       occurredAtMs: occurredAtMs ?? undefined,
       isGuest,
       isPassive,
       isDryRun,
+      isImported,
     }),
   ),
   response: coding(

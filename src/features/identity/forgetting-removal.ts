@@ -1,8 +1,7 @@
 import type { Submitter } from '../../api/call.js';
 import type { CustomerStore, RemoveRequest, RemoveResult } from '../../core/customer-store.js';
-import { segmentEvents } from '../../core/model/segment-events.js';
 import { utf8Text } from '../../lib/bytes.js';
-import { identity } from './aggregates.js';
+import { type IdentityState, identity } from './aggregates.js';
 import type { NodePeople } from './node-people.js';
 
 /**
@@ -19,26 +18,26 @@ export function forgettingRemoval(
       const { customerId } = request;
       if (request.aggregateType !== undefined || !people.hasLevel)
         return local.remove.submit(request, context, reply);
-      const lookUp = async (aggregateType: string) => {
-        const found = await local.get(
-          { customerId, aggregateType, consistency: 'eventual', sessionToken: '' },
-          { principal: context.principal, deadlineMs: context.deadlineMs },
-        );
-        return found.status === 'found' ? found.state : undefined;
+      const lookUp = async (): Promise<IdentityState | undefined> => {
+        const lookup = {
+          customerId,
+          aggregateType: identity.type,
+          consistency: 'eventual',
+          sessionToken: '',
+        } as const;
+        const found = await local.get(lookup, {
+          principal: context.principal,
+          deadlineMs: context.deadlineMs,
+        });
+        return found.status === 'found' ? JSON.parse(utf8Text(found.state)) : undefined;
       };
-      const before = Promise.all(
-        [identity, segmentEvents].map(({ type }) => lookUp(type).catch(() => undefined)),
-      );
+      const before = lookUp().catch(() => undefined);
       const finish = async (result: RemoveResult) => {
-        const states = await before;
+        const state = await before;
+        if (state === undefined) return result;
         // The removal has succeeded either way. What a failure leaves is ignored by readers, and cleared by the next claim.
-        if (states[0] !== undefined)
-          await people.forget(customerId, JSON.parse(utf8Text(states[0])), context).catch(() => undefined);
-        // Callers count only the streams that they know.
-        const reserved = states.filter((state) => state !== undefined).length;
-        return reserved === 0
-          ? result
-          : { ...result, removedStreams: Math.max(1, result.removedStreams - reserved) };
+        await people.forget(customerId, state, context).catch(() => undefined);
+        return result;
       };
       local.remove.submit(request, context, {
         resolve: (result) => void finish(result).then((finished) => reply.resolve(finished)),

@@ -180,7 +180,7 @@ export class Identification {
 
   private async join(subject: Member, other: Member, evidence: Identifier): Promise<void> {
     if (areLinked(subject, other)) return;
-    const grounds = { by: evidence.kind, evidence: '' };
+    const grounds = { by: evidence.kind, evidence: '', isImported: this.request.isImported };
     const outcome = await this.parts.links
       .join(subject.customerId, other.customerId, grounds, this.context)
       .catch(asRetryable);

@@ -18,6 +18,7 @@ export type JoinOutcome = 'linked' | 'unchanged' | RefusalReason;
 interface Grounds extends Pick<LinkHalf, 'by' | 'evidence'> {
   /** An earlier unlink refuses it. That always holds for a link by an identifier. */
   readonly yieldsToUnlink?: boolean | undefined;
+  readonly isImported?: boolean | undefined;
 }
 
 /**
@@ -114,6 +115,7 @@ export class Links {
         return verdict;
       }
       const record = {
+        isImported: grounds.isImported,
         by: grounds.by,
         evidence: grounds.evidence,
         atMs: this.clock.nowMs(),
@@ -162,11 +164,12 @@ export class Links {
   private addHalf(
     member: Member,
     other: Member,
-    record: Omit<LinkHalf, 'customerId' | 'isAnonymous'>,
+    { isImported, ...record }: Omit<LinkHalf, 'customerId' | 'isAnonymous'> & Pick<Grounds, 'isImported'>,
     context: CallContext,
   ) {
     const data = { customerId: other.customerId, isAnonymous: !isKnown(other), ...record };
-    return this.append(member, { type: 'linked', data }, unchanged(member), context);
+    const change = { events: [{ type: 'linked', data }] as const, expected: unchanged(member), isImported };
+    return this.streams.append(member.customerId, identity, change, context);
   }
 
   private drop(member: Member, customerId: string, expected: ExpectedRevision, context: CallContext) {

@@ -2,6 +2,7 @@
 import type { RecordedEvent } from '../../core/customer-store.js';
 import { RingfoldError } from '../../core/errors.js';
 import type { BackfillCause } from '../../core/model/segment-events.js';
+import { IDENTITY_AGGREGATE } from '../../core/reserved.js';
 import type { Definition } from './definitions.js';
 import { evaluate } from './evaluate.js';
 import type { PersonFacts } from './person-facts.js';
@@ -76,18 +77,20 @@ async function heldAt(rule: Rule, facts: PersonFacts): Promise<boolean | undefin
   }
 }
 
-/** Oldest first. The first stream counts too, because its first event may be all that the person needed. */
+/** Oldest first. Links count too, and so does the first stream, whose first event may be all that the person needed. */
 async function recentEvents(rule: Rule, facts: PersonFacts, sinceMs: number): Promise<RecordedEvent[]> {
   const types = new Set(leavesOf(rule).map(({ aggregate }) => aggregate.type));
   const first = await facts.firstStream();
   if (first !== undefined) types.add(first.aggregateType);
+  if (facts.members.length > 1) types.add(IDENTITY_AGGREGATE);
+  const isRecent = ({ recordedAtMs, aggregateType, type }: RecordedEvent) =>
+    recordedAtMs >= sinceMs && (aggregateType !== IDENTITY_AGGREGATE || type === 'linked');
   const all: RecordedEvent[][] = [];
   for (const { customerId } of facts.members)
     for (const type of types) {
       const recent: RecordedEvent[] = [];
       for await (const events of facts.recordedAfter(customerId, type, sinceMs - 1))
-        if (recent.push(...events.filter(({ recordedAtMs }) => recordedAtMs >= sinceMs)) >= RECENT_EVENTS_MAX)
-          break;
+        if (recent.push(...events.filter(isRecent)) >= RECENT_EVENTS_MAX) break;
       all.push(recent);
     }
   return all.flat().sort((one, other) => one.recordedAtMs - other.recordedAtMs);

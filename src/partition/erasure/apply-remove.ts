@@ -1,5 +1,6 @@
 import { encodeErasure } from '../../codec/rows.js';
 import { isActor } from '../../core/access/actor.js';
+import { isReserved } from '../../core/reserved.js';
 import { expectationFailure } from '../../core/stream/expected-revision.js';
 import type { RemoveEntry } from '../../core/stream/log-entry.js';
 import { headOf, type RemovedStream, type StreamHead, type Tombstone } from '../../core/stream/records.js';
@@ -50,7 +51,10 @@ export function applyRemove(
   const lone = (tombstone?.cuts ?? []).filter(
     (cut) => isConcerned(cut) && headOf(customer, cut.aggregateType) === undefined,
   );
-  const removedStreams = removed.length + lone.length;
+  const streams = [...removed, ...lone];
+  // Callers do not know of the reserved streams, which therefore count only if the customer has no others.
+  const removedStreams =
+    streams.filter((one) => !isReserved(one.aggregateType)).length || Math.min(1, streams.length);
   const outcome: Outcome = { kind: 'removed', removedStreams, removedValues: values.length, index };
   const isThere = removedStreams + values.length > 0;
   // Nothing is recorded for a customer that never existed.
@@ -62,12 +66,12 @@ export function applyRemove(
     customerRemovedVersion: version === index ? undefined : version,
   };
   rows.putTombstone(batch, address, {
-    ...withRemoved(tombstone, [...removed, ...lone], { index, ...audited }),
+    ...withRemoved(tombstone, streams, { index, ...audited }),
     ...ofCustomer,
   });
   if (!isThere) return { outcome, removed };
   for (const { aggregateType } of lone) batch.delete(keys.cut(address, aggregateType));
-  const erased = [...removed, ...lone, ...(values.length > 0 ? [ERASED_VALUES] : [])];
+  const erased = [...streams, ...(values.length > 0 ? [ERASED_VALUES] : [])];
   // The tombstone's earlier version has the replacements.
   if (tombstone?.redactions?.some(isConcerned)) erased.push(ERASED_BY_REDACTION);
   for (const { aggregateType, lastRevision } of erased) {

@@ -713,7 +713,8 @@ class IdentifyRequest(_Message):
     occurred_at_ms: int
     is_passive: bool
     is_dry_run: bool
-    def __init__(self, *, customer_id: str | None = ..., identifiers: Sequence[Identifier] | None = ..., is_guest: bool | None = ..., occurred_at_ms: int | None = ..., is_passive: bool | None = ..., is_dry_run: bool | None = ...) -> None: ...
+    is_imported: bool
+    def __init__(self, *, customer_id: str | None = ..., identifiers: Sequence[Identifier] | None = ..., is_guest: bool | None = ..., occurred_at_ms: int | None = ..., is_passive: bool | None = ..., is_dry_run: bool | None = ..., is_imported: bool | None = ...) -> None: ...
 
 class IdentifyResponse(_Message):
     STATUS_UNSPECIFIED: int

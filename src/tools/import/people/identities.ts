@@ -46,7 +46,13 @@ export class Identities {
   /** @param name the same for all records of a customer */
   async identify(ids: Identifiers, guest: boolean, when: Occurrence, name: string): Promise<Answer> {
     const passive = when.isPassive && !this.#begunAnew.has(name);
-    const options = { guest, passive, occurredAt: new Date(when.atMs), dryRun: this.isDryRun };
+    const options = {
+      guest,
+      passive,
+      occurredAt: new Date(when.atMs),
+      dryRun: this.isDryRun,
+      imported: true,
+    };
     const answer = await this.#identify(ids, options);
     if (this.isDryRun && isUsable(answer) && answer.removedAt !== undefined) this.#begunAnew.set(name, true);
     return answer;
