@@ -11,6 +11,8 @@ import type { Run, Scenario } from '../scenario.js';
 
 const CUSTOMERS: Record<Scale['name'], number> = { full: 200_000, small: 100 };
 const MIRROR_QUERIES: Record<Scale['name'], number> = { full: 3, small: 1 };
+const LONG_STREAM_EVENTS: Record<Scale['name'], number> = { full: 1_000_000, small: 1000 };
+const EVENTS_PER_APPEND = 1000;
 const ORDERS_PER_CUSTOMER = 4;
 const CUSTOMERS_PER_BATCH = 100;
 /** Before each query from the mirror. */
@@ -33,7 +35,7 @@ export const sqlScenario: Scenario = {
     nodes: [1],
     clients: 1,
     callers: [1],
-    data: `${CUSTOMERS[name]} customers of 10 events, with ${ORDERS_PER_CUSTOMER} orders of two items; one in ${LINK_EVERY} is linked to another`,
+    data: `${CUSTOMERS[name]} customers of 10 events, with ${ORDERS_PER_CUSTOMER} orders of two items; one in ${LINK_EVERY} is linked to another; at the end, one customer with ${LONG_STREAM_EVENTS[name]} orders`,
     warmUp: 'none',
     duration: `each command from start to end; revenue by country and month; ${NEW_ORDERS} new orders before each query from the mirror`,
     repetitions: 1,
@@ -88,6 +90,15 @@ async function measure(address: string, file: string, { scale, note }: Run): Pro
   await record('answer from the mirror after a removal', mirror, 1, async () => {
     await client.remove(idOf(0));
     expectedMinor -= ORDERS_PER_CUSTOMER * amountOf(0);
+  });
+  await record('answer from the mirror after one long stream', mirror, 1, async () => {
+    for (let at = 0; at < LONG_STREAM_EVENTS[scale.name]; at += EVENTS_PER_APPEND) {
+      const events = Array.from({ length: EVENTS_PER_APPEND }, (_, more) =>
+        orderOf(0, `long-${at + more}`, 0),
+      );
+      await client.append('long', events, patiently);
+      expectedMinor += EVENTS_PER_APPEND * amountOf(0);
+    }
   });
   return measurements;
 }
