@@ -2,7 +2,10 @@
 import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
+import { systemClock } from '../../src/adapters/system-clock.js';
+import { connect } from '../../src/client/index.js';
+import { collect } from '../support/collect.js';
 import type { RunningNode } from '../../src/embedded.js';
 import {
   hasOnlineRetail,
@@ -25,6 +28,8 @@ describe.runIf(hasOnlineRetail)('Online Retail', () => {
 
   beforeAll(async () => {
     directory = await mkdtemp(join(tmpdir(), 'ringfold-test-'));
+    const offsetMs = RETAIL_NOW_MS - Date.now();
+    vi.spyOn(systemClock, 'nowMs').mockImplementation(() => Date.now() + offsetMs);
     node = await startRealNode({ partitions: 2 });
     retail = await importOnlineRetail(node.address, directory);
   });
@@ -43,6 +48,27 @@ describe.runIf(hasOnlineRetail)('Online Retail', () => {
       order by person_id`);
     expect(found.flat()).toEqual(lapsedBigSpenders(retail));
     expect(found.length).toBeGreaterThan(50);
+  });
+
+  it('a segment has the same persons, in its list, in SQL and for each customer', async () => {
+    await using client = connect({ address: node.address });
+    const expected = lapsedBigSpenders(retail);
+    await client.segments.define('lapsed', {
+      all: [
+        { state: 'spend.GBP.placedMinor', gt: 100_000 },
+        { consent: RETAIL_CONSENT },
+        { not: { did: 'order-placed', within: '90d' } },
+      ],
+    });
+    const members = await collect(client.segments.members('lapsed'));
+    expect(members.map(({ personId }) => personId).sort()).toEqual(expected);
+    expect((await client.segments.get('lapsed')).count).toBe(expected.length);
+    expect((await rows('select person_id from segment_members order by all')).flat()).toEqual(expected);
+    const ids = [...new Set(retail.invoices.map(({ customerId }) => customerId))].sort();
+    const segments = [];
+    for (const id of ids) segments.push(await client.segmentsOf(id));
+    expect(segments).toEqual(ids.map((id) => (expected.includes(id) ? ['lapsed'] : [])));
+    console.log(`Online Retail: ${expected.length} of ${ids.length} customers are lapsed big spenders`);
   });
 
   it('SQL finds the revenue of each month, with credit notes', async () => {
