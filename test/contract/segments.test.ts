@@ -209,7 +209,7 @@ describe('a removal', () => {
     let removedStreams: number | undefined;
     Object.assign(node.ownCalls, {
       async append(...call: Parameters<typeof ownAppend>) {
-        if (call[0].customerId === 'ben')
+        if (call[0].customerId === 'ben' && removedStreams === undefined)
           ({ removedStreams } = await node.store.remove({ customerId: 'ben' }, anyCall));
         return await ownAppend(...call);
       },
