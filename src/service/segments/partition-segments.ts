@@ -81,7 +81,7 @@ export class PartitionSegments {
   private caughtUpAtMs: number;
   private rounds = 0;
   private finishedRound = 0;
-  private saved = { index: -1, atMs: Number.NEGATIVE_INFINITY };
+  private readonly saved = { index: -1, atMs: Number.NEGATIVE_INFINITY };
   private hasUnsavedWork = true;
   private isBuilding = false;
   private isEnded = false;
@@ -236,8 +236,8 @@ export class PartitionSegments {
     const intervalMs = this.hasUnsavedWork ? SAVE_MS : hasMoved ? IDLE_SAVE_MS : NEVER;
     if (scope.clock.monotonicMs() - saved.atMs < intervalMs) return;
     this.hasUnsavedWork = false;
-    const { fromIndex } = await saveCheckpoint(scope, position, this.progress);
-    this.saved = { index: fromIndex, atMs: scope.clock.monotonicMs() };
+    saved.atMs = scope.clock.monotonicMs();
+    saved.index = (await saveCheckpoint(scope, position, this.progress)).fromIndex;
   }
 
   // ---- the build
@@ -278,7 +278,7 @@ export class PartitionSegments {
       this.hasUnsavedWork = true;
     }
     this.isBuilding = false;
-    // A successor that does not know of the end would take new changes for the build's.
+    // The end is saved at once, so that the segment is not `building` again after a restart.
     this.saved.atMs = Number.NEGATIVE_INFINITY;
     this.pacer.wake();
   }
