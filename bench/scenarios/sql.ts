@@ -2,23 +2,26 @@ import { execFile } from 'node:child_process';
 import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { type Client, connect, type NewEvent } from '../../src/client/index.js';
+import { connect } from '../../src/client/index.js';
 import { checkThat, type Measurement, measurement, type Scale, SEED, withDirectory } from '../harness.js';
-import { eachOf } from '../peers/peer.js';
 import { MAIN, withCluster } from '../ringfold-cluster.js';
 import { patiently } from '../ringfold-nodes.js';
 import type { Run, Scenario } from '../scenario.js';
+import {
+  amountOf,
+  CUSTOMERS,
+  dataText,
+  fill,
+  idOf,
+  ORDERS_PER_CUSTOMER,
+  orderOf,
+} from '../shop-customers.js';
 
-const CUSTOMERS: Record<Scale['name'], number> = { full: 200_000, small: 100 };
 const MIRROR_QUERIES: Record<Scale['name'], number> = { full: 3, small: 1 };
 const LONG_STREAM_EVENTS: Record<Scale['name'], number> = { full: 1_000_000, small: 1000 };
 const EVENTS_PER_APPEND = 1000;
-const ORDERS_PER_CUSTOMER = 4;
-const CUSTOMERS_PER_BATCH = 100;
 /** Before each query from the mirror. */
 const NEW_ORDERS = 100;
-/** One in so many customers is linked to the next. */
-const LINK_EVERY = 50;
 const MIB = 1024 * 1024;
 
 const REVENUE = `select country, date_trunc('month', placed_at) as month, sum(net_minor) as minor
@@ -31,11 +34,11 @@ export const sqlScenario: Scenario = {
   about: '`ringfold sql`: the first answer, answers from a mirror, and peak memory',
   peers: [],
 
-  conditions: ({ name }) => ({
+  conditions: (scale) => ({
     nodes: [1],
     clients: 1,
     callers: [1],
-    data: `${CUSTOMERS[name]} customers of 10 events, with ${ORDERS_PER_CUSTOMER} orders of two items; one in ${LINK_EVERY} is linked to another; at the end, one customer with ${LONG_STREAM_EVENTS[name]} orders`,
+    data: `${dataText(scale)}; at the end, one customer with ${LONG_STREAM_EVENTS[scale.name]} orders`,
     warmUp: 'none',
     duration: `each command from start to end; revenue by country and month; ${NEW_ORDERS} new orders before each query from the mirror`,
     repetitions: 1,
@@ -112,46 +115,4 @@ async function ask(address: string, words: readonly string[], expectedMinor: num
   const minor = lines.reduce((sum, line) => sum + JSON.parse(line).minor, 0);
   checkThat(minor === expectedMinor, `SQL found a revenue of ${minor}, not ${expectedMinor}`);
   return { seconds, peakMiB: (Number(stderr) * 1024) / MIB };
-}
-
-const idOf = (at: number) => `customer-${at}`;
-const amountOf = (at: number) => 1000 + ((at * 7919 + SEED) % 9000);
-const euros = (amountMinor: number) => ({ amountMinor, currency: 'EUR' });
-
-function orderOf(at: number, orderId: string, number: number): NewEvent {
-  const items = [500, amountOf(at) - 500].map((price) => ({
-    ...{ sku: `SKU-${price % 997}`, name: `Article ${price % 997}` },
-    ...{ quantity: 1, price: euros(price) },
-  }));
-  return {
-    type: 'order-placed',
-    occurredAt: new Date(Date.UTC(2025, number * 3, 1 + (at % 90))),
-    data: { orderId, itemCount: 2, total: euros(amountOf(at)), items },
-  };
-}
-
-function historyOf(at: number): NewEvent[] {
-  const address = { street: `${at} Main Street`, city: 'Springfield', country: ['DE', 'FR', 'NL'][at % 3] };
-  const sales = Array.from({ length: ORDERS_PER_CUSTOMER }, (_, number) => {
-    const orderId = `${at}-${number}`;
-    return [
-      orderOf(at, orderId, number),
-      { type: 'payment-received', data: { orderId, amount: euros(amountOf(at)) } },
-    ];
-  });
-  return [
-    { type: 'registered', data: { name: `Customer ${at}`, email: `${idOf(at)}@example.com`, address } },
-    { type: 'consent-given', data: { purpose: 'email-marketing' } },
-    ...sales.flat(),
-  ];
-}
-
-async function fill(client: Client, customers: number): Promise<void> {
-  await eachOf(customers / CUSTOMERS_PER_BATCH, 4, async (part) => {
-    const numbers = Array.from({ length: CUSTOMERS_PER_BATCH }, (_, at) => part * CUSTOMERS_PER_BATCH + at);
-    const items = numbers.map((at) => ({ customerId: idOf(at), events: historyOf(at) }));
-    for (const outcome of await client.appendMany(items, patiently))
-      checkThat(outcome.ok, `an append failed: ${outcome.ok ? '' : outcome.error.message}`);
-    for (const at of numbers) if (at % LINK_EVERY === 0) await client.link(idOf(at), idOf(at + 1), patiently);
-  });
 }

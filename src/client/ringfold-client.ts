@@ -17,7 +17,7 @@ import { explain } from './calls/explain.js';
 import { getMany } from './calls/get-many.js';
 import { readHistories, restoreHistories } from './calls/histories.js';
 import { KeyedLock } from './calls/keyed-lock.js';
-import { getRequest, readRequest } from './calls/lookup-request.js';
+import { checkHedging, getRequest, isLinearizable, readRequest } from './calls/lookup-request.js';
 import { PeopleClient } from './calls/people.js';
 import { CALL_OPTIONS, checkRequest, prepareCall } from './calls/prepared-call.js';
 import { StreamReading } from './calls/read-events.js';
@@ -396,19 +396,4 @@ export class RingfoldClient implements Client {
     this.nodes.throwIfEnded(bounds);
     return bounds;
   }
-}
-
-function isLinearizable({ consistency, sessionToken = '' }: GetOptions): boolean {
-  return consistency === 'linearizable' || (consistency === undefined && sessionToken === '');
-}
-
-function checkHedging(options: GetOptions): void {
-  const { hedgeAfterMs } = options;
-  if (hedgeAfterMs === undefined) return;
-  if (!(typeof hedgeAfterMs === 'number' && hedgeAfterMs >= 0))
-    throw invalid(`hedgeAfterMs must be 0 or more, not ${shown(hedgeAfterMs)}`);
-  if (isLinearizable(options))
-    throw invalid(
-      "hedgeAfterMs is for consistency session and eventual: linearizable lookups are the owner's",
-    );
 }

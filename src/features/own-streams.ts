@@ -13,10 +13,21 @@ import { NO_BYTES, utf8Bytes, utf8Text } from '../lib/bytes.js';
 import type { Random } from '../ports/random.js';
 
 /** The calls that features are written against. They are routed to the owner, and check no rights. */
-export type FeatureCalls = Pick<
-  Calls,
-  'get' | 'append' | 'remove' | 'redact' | 'read' | 'explain' | 'subscribe' | 'find'
->;
+export type FeatureCalls = ReturnType<typeof featureCalls>;
+
+/** @param calls is asked at each call */
+export function featureCalls(calls: () => Calls) {
+  return {
+    get: (request, context) => calls().get(request, context),
+    append: (request, context) => calls().append(request, context),
+    remove: (request, context) => calls().remove(request, context),
+    redact: (request, context) => calls().redact(request, context),
+    read: (request, context) => calls().read(request, context),
+    explain: (request, context) => calls().explain(request, context),
+    subscribe: (request, context) => calls().subscribe(request, context),
+    find: (request, context) => calls().find(request, context),
+  } satisfies Partial<Calls>;
+}
 
 /** A state, and the revision that a change of it must expect. */
 export interface Revised<State> {

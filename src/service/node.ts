@@ -8,7 +8,7 @@ import type { Model } from '../core/model/model.js';
 import { summaryOf } from '../core/model/model-summary.js';
 import type { PartitionMap } from '../core/partition-map.js';
 import { NodePeople } from '../features/identity/node-people.js';
-import type { FeatureCalls } from '../features/own-streams.js';
+import { featureCalls } from '../features/own-streams.js';
 import { withReservedAggregates } from '../features/reserved-aggregates.js';
 import { WriteKeys } from '../features/tracking/write-keys.js';
 import { Semaphore } from '../lib/semaphore.js';
@@ -207,16 +207,7 @@ export class RingfoldNode {
     // ---- features
 
     // The dispatcher needs the features' handlers, so it does not exist yet.
-    const calls: FeatureCalls = {
-      get: (request, context) => this.ownCalls.get(request, context),
-      append: (request, context) => this.ownCalls.append(request, context),
-      remove: (request, context) => this.ownCalls.remove(request, context),
-      redact: (request, context) => this.ownCalls.redact(request, context),
-      read: (request, context) => this.ownCalls.read(request, context),
-      explain: (request, context) => this.ownCalls.explain(request, context),
-      subscribe: (request, context) => this.ownCalls.subscribe(request, context),
-      find: (request, context) => this.ownCalls.find(request, context),
-    };
+    const calls = featureCalls(() => this.ownCalls);
     this.people = new NodePeople({ calls, model: parts.model, clock, random }, catalog);
     const segments = new SegmentService(engine, local, this.people);
 

@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, vi } from 'vitest';
 import { systemClock } from '../../src/adapters/system-clock.js';
 import { connect } from '../../src/client/index.js';
-import { collect } from '../support/collect.js';
 import type { RunningNode } from '../../src/embedded.js';
+import { collect } from '../support/collect.js';
 import {
   hasOnlineRetail,
   importOnlineRetail,

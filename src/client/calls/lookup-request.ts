@@ -93,3 +93,18 @@ export function freshness(options: {
   checkOneOf(consistency, CONSISTENCIES, 'consistency');
   return { consistency, sessionToken };
 }
+
+export function isLinearizable({ consistency, sessionToken = '' }: GetOptions): boolean {
+  return consistency === 'linearizable' || (consistency === undefined && sessionToken === '');
+}
+
+export function checkHedging(options: GetOptions): void {
+  const { hedgeAfterMs } = options;
+  if (hedgeAfterMs === undefined) return;
+  if (!(typeof hedgeAfterMs === 'number' && hedgeAfterMs >= 0))
+    throw invalid(`hedgeAfterMs must be 0 or more, not ${shown(hedgeAfterMs)}`);
+  if (isLinearizable(options))
+    throw invalid(
+      "hedgeAfterMs is for consistency session and eventual: linearizable lookups are the owner's",
+    );
+}
