@@ -57,12 +57,12 @@ const node = await startNode({ ephemeral: true, listen: '127.0.0.1:0', logLevel:
 const client = connect(node.address);
 let browser;
 
-async function save(name, { route, height, colorScheme, awaited }) {
+async function save(path, { route, height, colorScheme, awaited }) {
   const viewport = { width: WIDTH, height };
   const page = await browser.newPage({ viewport, colorScheme, locale: 'en-US', timezoneId: 'UTC' });
   await page.goto(`${node.controlHttpUrl}/#/${route}`);
   for (const text of awaited) await page.getByText(text).first().waitFor();
-  await page.screenshot({ path: `docs/images/${name}.png`, animations: 'disabled' });
+  await page.screenshot({ path, animations: 'disabled' });
 }
 
 try {
@@ -71,13 +71,13 @@ try {
   await addPerson(client);
   for (const [name, condition] of Object.entries(SEGMENTS)) await client.segments.define(name, condition);
   browser = await chromium.launch({ executablePath });
-  await save('console-segment', {
+  await save('docs/images/console-segment.png', {
     route: 'segments/lapsed-regulars?edit',
     height: 532,
     colorScheme: 'dark',
     awaited: ['Counted among'],
   });
-  await save('console', {
+  await save('docs/images/console.png', {
     route: 'customers/mia',
     height: 888,
     colorScheme: 'light',
