@@ -27,6 +27,7 @@ import type {
 import { RingfoldError } from '../core/errors.js';
 import { isSameRange } from '../core/key-range.js';
 import type { Model } from '../core/model/model.js';
+import { withBackfills } from '../core/model/segment-events.js';
 import { checkAggregateType } from '../core/names.js';
 import type { RedactRequest, RedactResult } from '../core/redaction.js';
 import { checkHistory } from '../core/stream/check-history.js';
@@ -177,7 +178,8 @@ export class NodeCustomerStore implements Omit<CustomerStore, 'append' | 'write'
     const sizeBytes = eventsSizeBytes(history.events) + appendIds * REMOVED_APPEND_BYTES;
     this.budget.take(sizeBytes);
     try {
-      return await partition.histories.restore(withNewestStates(history, this.options.model), context);
+      const restored = withBackfills(withNewestStates(history, this.options.model));
+      return await partition.histories.restore(restored, context);
     } finally {
       this.budget.giveBack(sizeBytes);
     }

@@ -3,7 +3,9 @@ import { z } from 'zod';
 import { activity } from '../../src/core/model/activity.js';
 import { createModel, customer, defineAggregate } from '../../src/core/model/index.js';
 import type { Condition } from '../../src/core/segments.js';
+import { DEFINITIONS_ID } from '../../src/features/segments/aggregates.js';
 import { SEGMENT_LIMITS } from '../../src/features/segments/limits.js';
+import { NO_BYTES } from '../../src/lib/bytes.js';
 import type { RingfoldNode } from '../../src/service/node.js';
 import { anyCall } from '../support/open-node.js';
 import { peopleOf } from '../support/people.js';
@@ -100,14 +102,65 @@ describe('entering and leaving', () => {
     ]);
   });
 
+  it('does not mark an order between two imported ones, or after a redaction', async () => {
+    await append('ben', anEvent('note-added', { text: 'secret' }));
+    await built('big', BIG);
+    const imported = () =>
+      node.store.append(anAppend('ana', [anOrder('old', 1)], { isImported: true }), anyCall);
+    await imported();
+    await append('ana', anOrder('new', 1000));
+    await imported();
+    const note = {
+      customerId: 'ben',
+      aggregateType: 'customer',
+      revision: 0,
+      path: ['text'],
+      replacement: NO_BYTES,
+    };
+    await node.store.redact(note, anyCall);
+    await append('ben', anOrder('new', 1000));
+    await settled('big');
+    expect([await changes('ana'), await changes('ben')]).toEqual([['entered big'], ['entered big']]);
+  });
+
+  it('starts afresh when a deleted segment is defined again', async () => {
+    await append('ana', anOrder('1', 2000));
+    await append('ben', anOrder('1', 1000));
+    await built('big', BIG);
+    await node.store.deleteSegment({ name: 'big' }, anyCall);
+    expect(await built('big', { ...BIG, gte: 2000 })).toMatchObject({ version: 1, count: 1 });
+    const entered = 'backfill-entered big: definition';
+    expect([await changes('ana'), await changes('ben')]).toEqual([[entered, entered], [entered]]);
+  });
+
+  it("marks what another cluster's export brings: its changes, and what its definitions find here", async () => {
+    await built('big', BIG);
+    await append('ana', anOrder('1', 1000));
+    await settled('big');
+    const histories = [];
+    for (const customerId of ['ana', DEFINITIONS_ID])
+      for await (const chunk of node.store.export({ customerId, after: NO_BYTES }, anyCall))
+        histories.push(...chunk.customers);
+    await node.close();
+    database = newDatabase();
+    await start();
+    await append('ben', anOrder('1', 1000));
+    clock.jump(DAY_MS);
+    for (const history of histories) await node.store.restore(history, anyCall);
+    await settled('big');
+    expect([await changes('ana'), await changes('ben')]).toEqual([
+      ['backfill-entered big: restore'],
+      ['backfill-entered big: definition'],
+    ]);
+  });
+
   it('tells a new definition from an order that comes during its build', async () => {
     const ids = Array.from({ length: 400 }, (_, at) => `c${at}`);
     await Promise.all(ids.map((id, at) => append(id, anOrder('1', at % 2 === 0 ? 500 : 5))));
     const defining = [define('big', BIG)];
     await waitUntil(
       async () =>
-        (await eventsOf(node.store, '$ringfold/segments', { aggregateType: '$segment-definitions' })).length >
-        0,
+        (await eventsOf(node.store, DEFINITIONS_ID, { aggregateType: '$segment-definitions' })).length > 0,
     );
     defining.push(define('big', { ...BIG, gte: 500 }));
     await waitUntil(async () => (await of('c0')).length > 0);
@@ -235,6 +288,10 @@ describe('questions', () => {
       anyCall,
     );
     expect([first.members.length, rest.members]).toEqual([1, []]);
+    await define('mail', { consent: 'post' });
+    await expect(
+      node.store.listSegmentMembers({ name: 'mail', limit: 1, pageToken: first.nextPageToken }, anyCall),
+    ).rejects.toThrow('has changed since the first page');
   });
 
   it('explain every condition with its value and events', async () => {

@@ -107,7 +107,7 @@ describe('an export', () => {
       '--output',
       join(await temporaryDirectory(), 'all.jsonl'),
     ]);
-    expect(stdout).toMatch(/^2 events written to .*, with \d+ events of identifiers and links$/m);
+    expect(stdout).toMatch(/^2 events written to .*, with \d+ events of identifiers, links and segments$/m);
   });
 });
 

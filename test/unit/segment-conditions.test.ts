@@ -71,6 +71,7 @@ describe('a condition is refused', () => {
     [{ did: 'order-placed', eq: 'A-1' }, "into 'where'"],
     [{ did: 'order-placed', where: { 'items.skus': 'a' } }, "Did you mean 'sku'?"],
     [{ did: 'order-placed', sum: 'total.amountMinor', gt: 1 }, 'would mix currencies'],
+    [{ did: 'order-placed', where: { 'total.currency': 'eur' } }, `is never "eur". Did you mean 'EUR'?`],
     [{ did: 'order-placed', sum: 'orderId', gt: 1 }, "'orderId' is a text"],
     [{ did: 'seen', aggregate: 'visits', within: '31d' }, 'for 30 d only'],
     [{ did: 'seen', aggregate: 'visits' }, 'for 30 d only'],

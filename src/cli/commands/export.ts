@@ -69,7 +69,9 @@ async function exportEvents(session: Session, options: ExportCommandOptions): Pr
     await file.commit();
     const written = counted(events, 'event') + (values === 0 ? '' : ` and ${counted(values, 'value')}`);
     const also =
-      identityEvents === 0 ? '' : `, with ${counted(identityEvents, 'event')} of identifiers and links`;
+      identityEvents === 0
+        ? ''
+        : `, with ${counted(identityEvents, 'event')} of identifiers, links and segments`;
     await session.out.line(
       session.settings.json
         ? JSON.stringify({

@@ -1,4 +1,6 @@
 import { z } from 'zod';
+import { utf8Bytes, utf8Text } from '../../lib/bytes.js';
+import type { CustomerHistory, RecordedEvent } from '../customer-store.js';
 import { ownField } from './by-label.js';
 import { defineReserved } from './define-aggregate.js';
 
@@ -16,6 +18,8 @@ export interface MembershipState {
   readonly failed: readonly string[];
   /** The person is evaluated again at this time, because an event may leave a window. 0: never. */
   readonly dueAtMs: number;
+  /** The revision of the definitions at the last `checked`. */
+  readonly revision: number;
   /** By segment: when this stream last had a change. */
   readonly changedAtMs: Readonly<Record<string, number>>;
 }
@@ -37,7 +41,7 @@ function changed(isIn: boolean) {
 export const segmentEvents = defineReserved({
   type: 'segments',
   stateVersion: 1,
-  initial: { own: [], shared: [], failed: [], dueAtMs: 0, changedAtMs: {} } as MembershipState,
+  initial: { own: [], shared: [], failed: [], dueAtMs: 0, revision: -1, changedAtMs: {} } as MembershipState,
   events: {
     entered: { schema: change, fold: changed(true) },
     left: { schema: change, fold: changed(false) },
@@ -45,18 +49,39 @@ export const segmentEvents = defineReserved({
     'backfill-left': { schema: backfill, fold: changed(false) },
     /** Ringfold's bookkeeping. */
     checked: {
-      schema: z.strictObject({ shared: names, failed: names, dueAtMs: z.number(), deleted: names }),
-      fold: ({ own, changedAtMs }, { data: { deleted, ...checked } }) => ({
+      schema: z.strictObject({
+        shared: names,
+        failed: names,
+        dueAtMs: z.number(),
+        revision: z.int(),
+        deleted: names,
+      }),
+      fold: (state, { data: { deleted, ...checked } }) => ({
+        ...withoutSegments(state, deleted),
         ...checked,
-        own: own.filter((name) => !deleted.includes(name)),
-        changedAtMs: Object.fromEntries(
-          Object.entries(changedAtMs).filter(([name]) => !deleted.includes(name)),
-        ),
       }),
     },
   },
 });
 
+export function withoutSegments(state: MembershipState, deleted: readonly string[]): MembershipState {
+  const isKept = (name: string) => !deleted.includes(name);
+  const changedAtMs = Object.fromEntries(Object.entries(state.changedAtMs).filter(([name]) => isKept(name)));
+  return { ...state, own: state.own.filter(isKept), shared: state.shared.filter(isKept), changedAtMs };
+}
+
 export function lastChangeMs({ changedAtMs }: MembershipState, segment: string): number {
   return ownField(changedAtMs, segment) ?? Number.NEGATIVE_INFINITY;
+}
+
+/** Entering and leaving in a restored history have happened before, so consumers must not act on them again. */
+export function withBackfills(history: CustomerHistory): CustomerHistory {
+  const isChange = ({ aggregateType, type }: RecordedEvent) =>
+    aggregateType === segmentEvents.type && (type === 'entered' || type === 'left');
+  if (!history.events.some(isChange)) return history;
+  const asBackfill = (event: RecordedEvent): RecordedEvent => {
+    const data = JSON.stringify({ ...JSON.parse(utf8Text(event.data)), cause: 'restore' });
+    return { ...event, type: `backfill-${event.type}`, data: utf8Bytes(data) };
+  };
+  return { ...history, events: history.events.map((event) => (isChange(event) ? asBackfill(event) : event)) };
 }

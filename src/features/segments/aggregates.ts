@@ -19,6 +19,8 @@ export interface StoredDefinition {
   /** The revision and time of the event that has set this condition. */
   readonly revision: number;
   readonly definedAtMs: number;
+  /** The revision of version 1. What customers have stored under this name before is of a deleted segment. */
+  readonly createdRevision: number;
 }
 
 export const segmentDefinitions = defineReserved({
@@ -29,9 +31,12 @@ export const segmentDefinitions = defineReserved({
     defined: {
       schema: z.strictObject({ name: z.string(), condition: z.string() }),
       fold: ({ segments }, { data, revision, recordedAtMs: definedAtMs }) => {
-        const version = (segments.find(({ name }) => name === data.name)?.version ?? 0) + 1;
+        const { version = 0, createdRevision = revision } =
+          segments.find(({ name }) => name === data.name) ?? {};
         const others = segments.filter(({ name }) => name !== data.name);
-        return { segments: [...others, { ...data, version, revision, definedAtMs }] };
+        return {
+          segments: [...others, { ...data, version: version + 1, revision, createdRevision, definedAtMs }],
+        };
       },
     },
     deleted: {

@@ -61,10 +61,18 @@ export async function causeOf(
     facts,
     Math.min(trigger.sinceMs, build?.untilMs ?? trigger.sinceMs),
   );
-  const importedAtMs = recent.filter(({ isImported }) => isImported).map(({ recordedAtMs }) => recordedAtMs);
-  if (importedAtMs.length === 0 || !(await wasDoneAt(importedAtMs.at(-1)!))) return undefined;
-  const followsOthers = recent[0]!.recordedAtMs < importedAtMs[0]!;
-  return followsOthers && (await wasDoneAt(importedAtMs[0]! - 1)) ? undefined : 'import';
+  if (!recent.some(({ isImported }) => isImported)) return undefined;
+  // Imported and other events may alternate. A bisection finds the run of events in which the answer changed.
+  const runEnds = recent.filter(
+    (event, at) => at === recent.length - 1 || !event.isImported !== !recent[at + 1]!.isImported,
+  );
+  let [low, high] = [0, runEnds.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (await wasDoneAt(runEnds[middle]!.recordedAtMs)) high = middle;
+    else low = middle + 1;
+  }
+  return runEnds[low]?.isImported ? 'import' : undefined;
 }
 
 /** Undefined if that cannot be known, for example because the events were not retained. */

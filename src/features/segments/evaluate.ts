@@ -1,4 +1,3 @@
-import { RingfoldError } from '../../core/errors.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
 import { isJsonObject, type ValuePath } from '../../core/model/json-value.js';
 import type { EventReference, Reason } from '../../core/segments.js';
@@ -32,7 +31,7 @@ export interface Verdict extends Reason {
 const NEVER = Number.POSITIVE_INFINITY;
 const NONE: readonly never[] = [];
 
-/** @throws REQUEST_TOO_LARGE, and what the facts throw */
+/** @throws what the facts throw */
 export function evaluate(rule: Rule, facts: Facts): Promise<Verdict> {
   if ('parts' in rule) return evaluateGroup(rule, facts);
   return rule.kind === 'did' ? evaluateEvents(rule, facts) : evaluateState(rule, facts);
@@ -112,7 +111,6 @@ async function findMatches(rule: EventRule, facts: Facts) {
   const afterMs = facts.nowMs - withinMs;
   const matches: Match[] = [];
   let events: readonly EventReference[] = NONE;
-  let readCount = 0;
   for await (const batch of facts.events(aggregate, afterMs)) {
     const found: FactEvent[] = [];
     for (const event of batch) {
@@ -126,10 +124,7 @@ async function findMatches(rule: EventRule, facts: Facts) {
       if (isExplained) found.push(event);
     }
     if (found.length > 0) events = latest([...events, ...found]);
-    readCount += batch.length;
-    const isTooLong = readCount > SEGMENT_LIMITS.readEventsMax;
-    if ((!isExplained || isTooLong) && isLowerBound && compare([matches.length], comparison)) break;
-    if (isTooLong) throw tooManyEvents(rule);
+    if (!isExplained && isLowerBound && compare([matches.length], comparison)) break;
   }
   return { matches, events };
 }
@@ -145,11 +140,4 @@ function latest(events: readonly EventReference[]): readonly EventReference[] {
     .map(({ customerId, aggregateType, revision, type, occurredAtMs }) => ({
       ...{ customerId, aggregateType, revision, type, occurredAtMs },
     }));
-}
-
-function tooManyEvents({ aggregate, text }: EventRule): RingfoldError {
-  const message =
-    `'${text}' would read more than ${SEGMENT_LIMITS.readEventsMax} of this person's '${aggregate.type}' events: ` +
-    'use a shorter window, or compare a value of the state';
-  return new RingfoldError('REQUEST_TOO_LARGE', message);
 }

@@ -10,10 +10,10 @@ export const SEGMENT_LIMITS = {
   /** @limit segments Conditions in one segment, with `all`, `any` and `not`. `INVALID_ARGUMENT`. */
   conditionsMax: 100,
   /**
-   * @limit segments Events of a person that one `did` condition reads. `REQUEST_TOO_LARGE` for that person, and
-   * `ringfold segments list` reports it. Use a shorter window, or a value of the state.
+   * @limit segments Events that the `did` conditions of all segments read for one person. `REQUEST_TOO_LARGE` for that
+   * person, and `ringfold segments list` reports it. Use a shorter window, or a value of the state.
    */
-  readEventsMax: 200_000,
+  readEventsMax: 500_000,
   /** @limit segments Events that `why` lists for a condition. It lists the latest ones. */
   listedEventsMax: 20,
   /** @limit segments Customers in the sample of a preview. The count is then an estimate. */

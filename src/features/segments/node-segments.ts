@@ -73,26 +73,34 @@ export class NodeSegments implements Segments {
       context,
     );
     const asOfMs = Math.min(...parts.map((part) => part.asOfMs));
-    const listed = segments.map(async ({ revision, rule, ...definition }, at): Promise<Segment> => {
-      const { members, failed } = counts[at]!;
-      const unbuilt = parts.filter(({ builtRevision }) => builtRevision < revision);
-      const hashesLeft = unbuilt.reduce((sum, { end, nextHash }) => sum + end - nextHash, 0);
-      const isFailed = rule instanceof RingfoldError;
-      return {
-        ...{ ...definition, count: members, asOfMs },
-        status: isFailed ? 'failed' : unbuilt.length > 0 ? 'building' : 'live',
-        builtPercent:
-          unbuilt.length === 0 ? 100 : Math.min(99, Math.floor(100 - (100 * hashesLeft) / HASH_SPACE_SIZE)),
-        problem: isFailed ? rule.message : await this.failureText(definition.name, failed, context),
-      };
-    });
+    const listed = segments.map(
+      async ({ revision, createdRevision: _, rule, ...definition }, at): Promise<Segment> => {
+        const { members, failed } = counts[at]!;
+        const unbuilt = parts.filter(({ builtRevision }) => builtRevision < revision);
+        const hashesLeft = unbuilt.reduce((sum, { end, nextHash }) => sum + end - nextHash, 0);
+        const isFailed = rule instanceof RingfoldError;
+        return {
+          ...{ ...definition, count: members, asOfMs },
+          status: isFailed ? 'failed' : unbuilt.length > 0 ? 'building' : 'live',
+          builtPercent:
+            unbuilt.length === 0 ? 100 : Math.min(99, Math.floor(100 - (100 * hashesLeft) / HASH_SPACE_SIZE)),
+          problem: isFailed ? rule.message : await this.failureText(definition.name, failed, context),
+        };
+      },
+    );
     return await Promise.all(listed);
   }
 
   async listSegmentMembers(request: MembersRequest, caller: CallContext): Promise<MembersPage> {
     const { name, limit, pageToken } = request;
-    const rule = ruleOf(await this.named(request));
+    const segment = await this.named(request);
+    const rule = ruleOf(segment);
     const context = new InnerContext(caller);
+    const tokenPrefix = `${segment.revision}.`;
+    if (pageToken !== '' && !pageToken.startsWith(tokenPrefix)) {
+      const message = `the segment '${name}' has changed since the first page, or the page token is of another list: begin again`;
+      throw new RingfoldError('INVALID_ARGUMENT', message);
+    }
     if (pageToken === '') {
       const [{ status, builtPercent }] = (await this.listSegments(request, caller)) as [Segment];
       if (status === 'building') {
@@ -103,10 +111,17 @@ export class NodeSegments implements Segments {
         });
       }
     }
-    const { customers, nextPageToken } = await this.find(memberKey(name), { limit, pageToken }, context);
+    const { customers, nextPageToken } = await this.find(
+      memberKey(name),
+      { limit, pageToken: pageToken.slice(tokenPrefix.length) },
+      context,
+    );
     const check = ({ customerId }: { customerId: string }) => this.member(customerId, request, rule, context);
     const members = await inTurns(this.parts, customers, check, context);
-    return { members: members.filter((member) => member !== undefined), nextPageToken };
+    return {
+      members: members.filter((member) => member !== undefined),
+      nextPageToken: nextPageToken && tokenPrefix + nextPageToken,
+    };
   }
 
   async getPersonSegments(request: PersonSegmentsRequest, caller: CallContext): Promise<readonly string[]> {

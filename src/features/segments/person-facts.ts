@@ -3,11 +3,14 @@ import { RingfoldError } from '../../core/errors.js';
 import type { Aggregate } from '../../core/model/aggregate.js';
 import type { ValuePath } from '../../core/model/json-value.js';
 import { utf8Text } from '../../lib/bytes.js';
+import type { Clock } from '../../ports/clock.js';
+import { TimeSlice } from '../../ports/time-slice.js';
 import type { Member } from '../identity/members.js';
 import type { IdentityParts } from '../identity/parts.js';
 import { inOrder } from '../identity/person-graph.js';
 import type { PersonHistories } from '../identity/person-histories.js';
 import type { FactEvent, Facts } from './evaluate.js';
+import { SEGMENT_LIMITS } from './limits.js';
 
 export interface FactSources {
   readonly parts: IdentityParts;
@@ -33,28 +36,58 @@ export async function membersOf(
   return start.links.length === 0 ? [start] : inOrder(await parts.members.walk(start, context));
 }
 
+/** Bounds the events that one person costs, and lets other calls run between their batches. */
+class ReadBudget {
+  spentEvents = 0;
+  private readonly slices: TimeSlice;
+
+  constructor(clock: Clock, context: CallContext) {
+    this.slices = new TimeSlice(clock, context);
+  }
+
+  /** @throws REQUEST_TOO_LARGE, CANCELLED, DEADLINE_EXCEEDED */
+  async spend(eventCount: number): Promise<void> {
+    const { readEventsMax } = SEGMENT_LIMITS;
+    this.spentEvents += eventCount;
+    if (this.spentEvents > readEventsMax) {
+      const message =
+        `the conditions would read more than ${readEventsMax} events of this person: ` +
+        'use fewer or shorter windows, or compare a value of the state';
+      throw new RingfoldError('REQUEST_TOO_LARGE', message);
+    }
+    if (this.slices.isOver) await this.slices.next();
+  }
+}
+
 /** Reads a person's states and events when a condition asks for them, and only once. */
 export class PersonFacts implements Facts {
   readonly members: readonly Member[];
   readonly nowMs: number;
-  /** The cost of the evaluations so far. */
-  readEvents = 0;
+  /** The facts of earlier times share it. */
+  readonly budget: ReadBudget;
   private readonly sources: FactSources;
   private readonly context: CallContext;
   private readonly asOf: GetRequest['asOf'];
   private readonly loaded = new Map<string, unknown>();
 
-  /** @param pastMs gives the facts of an earlier time, from the events that were recorded by then */
-  constructor(sources: FactSources, members: readonly Member[], context: CallContext, pastMs?: number) {
+  /** @param past gives the facts of an earlier time, from the events that were recorded by then */
+  constructor(
+    sources: FactSources,
+    members: readonly Member[],
+    context: CallContext,
+    past?: { timeMs: number; budget: ReadBudget },
+  ) {
     this.sources = sources;
     this.members = members;
     this.context = context;
-    this.nowMs = pastMs ?? sources.parts.clock.nowMs();
-    this.asOf = pastMs === undefined ? undefined : { kind: 'time', timeMs: pastMs };
+    this.nowMs = past?.timeMs ?? sources.parts.clock.nowMs();
+    this.asOf = past && { kind: 'time', timeMs: past.timeMs };
+    this.budget = past?.budget ?? new ReadBudget(sources.parts.clock, context);
   }
 
-  at(pastMs: number): PersonFacts {
-    return this.once(`at ${pastMs}`, () => new PersonFacts(this.sources, this.members, this.context, pastMs));
+  at(timeMs: number): PersonFacts {
+    const { sources, members, context, budget } = this;
+    return this.once(`at ${timeMs}`, () => new PersonFacts(sources, members, context, { timeMs, budget }));
   }
 
   /** The same facts, for a verdict with all its reasons. */
@@ -85,7 +118,13 @@ export class PersonFacts implements Facts {
   async *events(aggregate: Aggregate, afterMs: number): AsyncIterable<readonly FactEvent[]> {
     const merged =
       aggregate.type === 'customer' && this.members.length > 1 && (await this.counted(aggregate));
-    if (merged) return yield merged;
+    if (merged) {
+      for (let end = merged.length; end > 0; end -= KEPT_EVENTS_MAX) {
+        if (end < merged.length) await this.budget.spend(KEPT_EVENTS_MAX);
+        yield merged.slice(Math.max(0, end - KEPT_EVENTS_MAX), end);
+      }
+      return;
+    }
     for (const { customerId } of this.members)
       for await (const events of this.recordedAfter(customerId, aggregate.type, afterMs))
         yield events.map(factEvent);
@@ -113,6 +152,7 @@ export class PersonFacts implements Facts {
       ALL_EVENTS,
       latest.at(-1)!.revision - 1,
     )) {
+      await this.budget.spend(events.length);
       yield events.filter(isKnown);
       if (events.length === 0 || isEnd(events.at(-1)!)) return;
     }
@@ -124,17 +164,15 @@ export class PersonFacts implements Facts {
     for await (const { events } of calls.read(
       { ...request, consistency: 'linearizable', sessionToken: '' },
       this.context,
-    )) {
-      this.readEvents += events.length;
+    ))
       yield events;
-    }
   }
 
   /** The events without the copies of orders and payments. Undefined if there can be none. */
   private counted(aggregate: Aggregate): Promise<readonly FactEvent[] | undefined> {
     return this.once('counted', async () => {
       const history = await this.sources.histories.counted(this.members, aggregate, this.context, this.asOf);
-      this.readEvents += history?.length ?? 0;
+      await this.budget.spend(history?.length ?? 0);
       return history?.map(factEvent);
     });
   }

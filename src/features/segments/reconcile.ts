@@ -6,11 +6,12 @@ import {
   lastChangeMs,
   type MembershipState,
   segmentEvents,
+  withoutSegments,
 } from '../../core/model/segment-events.js';
 import { identity } from '../identity/aggregates.js';
 import { STREAM_EXISTS, unchanged, untilDecided } from '../own-streams.js';
 import { causeOf, type Trigger } from './causes.js';
-import type { Definition, DefinitionStore } from './definitions.js';
+import type { Definition, DefinitionStore, Definitions } from './definitions.js';
 import { evaluate } from './evaluate.js';
 import { type FactSources, isDataFailure, membersOf, PersonFacts } from './person-facts.js';
 import type { Rule } from './rule.js';
@@ -25,7 +26,9 @@ interface Stream {
   readonly customerId: string;
   readonly guards: StreamGuard[];
   revision: number | undefined;
+  /** Without the deleted segments. */
   state: MembershipState;
+  deleted: readonly string[];
   readonly changes: SegmentEvent[];
   readonly wanted: { shared: string[]; failed: string[]; dueAtMs: number };
 }
@@ -41,7 +44,9 @@ export interface ReconcileParts extends FactSources {
 export function reconcile(parts: ReconcileParts, customerId: string, trigger: Trigger, context: CallContext) {
   return untilDecided('the segments of a person', async () => {
     const facts = new PersonFacts(parts, await membersOf(parts, customerId, context), context);
-    return (await new Reconciliation(parts, facts, trigger, context).run()) ? facts.readEvents : undefined;
+    return (await new Reconciliation(parts, facts, trigger, context).run())
+      ? facts.budget.spentEvents
+      : undefined;
   });
 }
 
@@ -52,13 +57,14 @@ class Reconciliation {
   private readonly context: CallContext;
   /** The person's own customer comes first. */
   private streams: Stream[] = [];
-  private segments: readonly Definition[] = [];
+  private readonly definitions: Definitions;
 
   constructor(parts: ReconcileParts, facts: PersonFacts, trigger: Trigger, context: CallContext) {
     this.parts = parts;
     this.facts = facts;
     this.trigger = trigger;
     this.context = context;
+    this.definitions = parts.definitions.latest;
   }
 
   /** Returns false if something that it has read has changed meanwhile. */
@@ -66,8 +72,7 @@ class Reconciliation {
     const { facts, parts } = this;
     // The streams are read before the facts. An evaluation of newer facts then makes the appends of this one fail.
     this.streams = await this.readStreams();
-    const { revision, segments } = parts.definitions.latest;
-    this.segments = segments;
+    const { revision, segments } = this.definitions;
     const first = await facts.firstStream();
     // A linked customer has an identity. Any other one must not come back if it is being removed.
     if (first !== undefined && this.streams.length === 1)
@@ -82,11 +87,20 @@ class Reconciliation {
       this.facts.members.map(async (member) => {
         const { customerId } = member;
         const found = await this.parts.parts.streams.get(customerId, segmentEvents, this.context);
+        const stored = found?.state ?? segmentEvents.initial;
+        const isCurrent = (name: string) =>
+          this.definitions.segments.some(
+            (one) => one.name === name && one.createdRevision <= stored.revision,
+          );
+        const deleted = [...Object.keys(stored.changedAtMs), ...stored.shared].filter(
+          (name) => !isCurrent(name),
+        );
         return {
           customerId,
           guards: [{ aggregateType: identity.type, expected: unchanged(member) }],
           revision: found?.revision,
-          state: found?.state ?? segmentEvents.initial,
+          state: deleted.length === 0 ? stored : withoutSegments(stored, deleted),
+          deleted,
           changes: [],
           wanted: { shared: [], failed: [], dueAtMs: 0 },
         };
@@ -155,19 +169,20 @@ class Reconciliation {
     return true;
   }
 
-  private eventsOf({ state, changes, wanted }: Stream): SegmentEvent[] {
-    const deleted = Object.keys(state.changedAtMs).filter(
-      (name) => !this.segments.some((one) => one.name === name),
-    );
+  private eventsOf({ state, deleted, changes, wanted }: Stream): SegmentEvent[] {
+    const { revision } = this.definitions;
     // An earlier time may stay. Otherwise every new event of a window would cost an append.
     const isDueInTime =
       state.dueAtMs > this.facts.nowMs && (wanted.dueAtMs === 0 || state.dueAtMs <= wanted.dueAtMs);
     const isSame =
       deleted.length === 0 &&
+      (changes.length === 0 || state.revision === revision) &&
       (isDueInTime || state.dueAtMs === wanted.dueAtMs) &&
       String(state.shared) === String(wanted.shared) &&
       String(state.failed) === String(wanted.failed);
-    return isSame ? changes : [...changes, { type: 'checked', data: { ...wanted, deleted } }];
+    return isSame
+      ? changes
+      : [{ type: 'checked', data: { ...wanted, revision, deleted: [...deleted] } }, ...changes];
   }
 
   private async append(stream: Stream, events: readonly SegmentEvent[]): Promise<boolean> {
@@ -175,8 +190,8 @@ class Reconciliation {
     const { customerId, guards } = stream;
     const change = { events, expected: unchanged(stream), guards };
     stream.revision = await this.parts.parts.streams.append(customerId, segmentEvents, change, this.context);
-    const last = events.at(-1)!;
-    if (last.type === 'checked') stream.state = { ...stream.state, ...last.data };
+    if (events[0]!.type === 'checked') stream.state = { ...stream.state, ...events[0]!.data };
+    stream.deleted = [];
     return stream.revision !== undefined;
   }
 }

@@ -155,11 +155,35 @@ function checkOperands(
   const wrong = Object.values(others)
     .flat()
     .find((operand) => !types.includes(TYPE_NAMES[typeof operand]));
-  if (wrong === undefined) return;
+  if (wrong === undefined) {
+    checkPossible(shapes, rule);
+    return;
+  }
   const fields = shapes.flatMap(({ properties = {} }) => Object.keys(properties));
   const problem = `'${pathText(rule.path)}' is ${types[0]}, and cannot be compared with ${shorten(JSON.stringify(wrong), 64)}`;
   throw invalid(
     rule.place,
     fields.length > 0 ? `${problem}. Name one of its fields: ${fields.join(', ')}` : problem,
+  );
+}
+
+/** A schema may rule a text out, such as a currency in lower case. */
+function checkPossible(
+  shapes: readonly Shape[],
+  { path, comparison, place }: Pick<StateRule, 'path' | 'comparison' | 'place'>,
+): void {
+  const allows = (text: string) => (shape: Shape) =>
+    (shape.enum?.includes(text) ?? true) &&
+    (shape.format !== undefined || new RegExp(shape.pattern ?? '').test(text));
+  const texts = [comparison.eq, comparison.ne, ...(comparison.in ?? [])].filter(
+    (one) => typeof one === 'string',
+  );
+  const wrong = texts.find((text) => !shapes.some(allows(text)));
+  if (wrong === undefined) return;
+  const spellings = [wrong.toUpperCase(), wrong.toLowerCase()].filter((text) => shapes.some(allows(text)));
+  const known = [...spellings, ...shapes.flatMap((shape) => shape.enum?.map(String) ?? [])];
+  throw invalid(
+    place,
+    `'${pathText(path)}' is never ${shorten(JSON.stringify(wrong), 64)}${nearest(wrong, known)}`,
   );
 }

@@ -10,7 +10,7 @@ import { type Clock, sleep } from '../../ports/clock.js';
 const AT_ONCE_MAX = 64;
 /** About two milliseconds of work, which lookups and appends have to wait for. */
 const STARTS_PER_TURN = 8;
-const DEADLINE_MS = 30_000;
+const DEADLINE_MS = 120_000;
 const RETRY_MS = 200;
 /** After reading more events than this, a person rests, so that one busy customer cannot occupy the node. */
 const LIGHT_EVENTS_MAX = 2000;

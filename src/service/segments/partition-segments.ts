@@ -21,14 +21,7 @@ import type { ViewsJob } from '../../partition/views/views-job.js';
 import { sleep } from '../../ports/clock.js';
 import { type EvaluationParts, Evaluations, failed } from './evaluations.js';
 import { dropCheckpoint, loadCheckpoint, type Progress, saveCheckpoint } from './segments-checkpoint.js';
-import {
-  afterRemoval,
-  type Concerned,
-  concernedBy,
-  dueAtMsOf,
-  endsLinks,
-  type StepTimes,
-} from './triggers.js';
+import { afterRemoval, type Concerned, concernedBy, dueAtMsOf, endsLinks } from './triggers.js';
 
 /** What the partitions of a node share. */
 export interface SegmentEnvironment extends EvaluationParts {
@@ -38,7 +31,6 @@ export interface SegmentEnvironment extends EvaluationParts {
   };
   /** Changes when the same events may give other states. */
   readonly modelFingerprint: string;
-  readonly startedAtMs: number;
   /** Limits the pages of builds and of due persons, so that new events do not wait long behind them. */
   readonly pages: Semaphore;
 }
@@ -53,6 +45,8 @@ const IDLE_SAVE_MS = 60_000;
 const UNFINISHED_MAX = 2000;
 const PAGE_CUSTOMERS = 128;
 const RETRY_MS = 500;
+/** A partition learns of a definition within this time, unless it has no leader. */
+const NOTICE_MS = 2000;
 const NEVER = Number.POSITIVE_INFINITY;
 
 /** A step of the feed. */
@@ -180,14 +174,15 @@ export class PartitionSegments {
     const definitions = await scope.wait(this.environment.definitions.current().catch(rethrowAsOthers));
     if (definitions.segments.length === 0) return 'end';
 
-    const times = { afterMs: this.caughtUpAtMs, nowMs: scope.clock.nowMs() };
+    this.continueBuild(definitions);
+    const afterMs = this.caughtUpAtMs;
     const work: Promise<unknown>[] = [];
     for (const { removal } of step?.removals ?? []) {
-      work.push(...this.evaluate(afterRemoval(removal.customerId, times)));
-      if (endsLinks(removal)) work.push(this.evaluateLinked(removal.customerHash, times));
+      work.push(...this.evaluate(afterRemoval(removal.customerId, afterMs)));
+      if (endsLinks(removal)) work.push(this.evaluateLinked(removal.customerHash, afterMs));
     }
     for (const { event } of step?.events ?? []) {
-      work.push(...this.evaluate(concernedBy(event, definitions, times)));
+      work.push(...this.evaluate(concernedBy(event, definitions, afterMs)));
       this.nextDueMs = Math.min(this.nextDueMs, dueAtMsOf(event));
     }
     const { cursor } = feed;
@@ -196,16 +191,15 @@ export class PartitionSegments {
     if (step !== undefined || this.hasRoom)
       this.track({ cursor, reached: isCaughtUp ? reached : undefined, isDone: false }, work);
 
-    this.continueBuild(definitions);
-    if (this.duePass === undefined && this.nextDueMs <= times.nowMs)
+    if (this.duePass === undefined && this.nextDueMs <= scope.clock.nowMs())
       this.evaluateDue().catch(this.pacer.fail);
     await this.saveIfDue();
     return isCaughtUp || !this.hasRoom ? 'rest' : 'read_on';
   }
 
   private evaluate(concerned: readonly Concerned[]): Promise<void>[] {
-    const { built } = this.progress;
-    const buildOf: Trigger['buildOf'] = (segment) => buildBackfill(segment, built, this.environment);
+    const { progress } = this;
+    const buildOf: Trigger['buildOf'] = (segment) => buildBackfill(segment, progress, this.environment);
     return concerned.map(({ customerId, ...trigger }) =>
       this.evaluations.add(customerId, { ...trigger, buildOf }),
     );
@@ -251,7 +245,12 @@ export class PartitionSegments {
     if (!covers(this.progress.building ?? this.progress.built))
       this.progress = {
         ...this.progress,
-        building: { revision, modelFingerprint, nextHash: this.scope.range.start },
+        building: {
+          revision,
+          modelFingerprint,
+          beganAtMs: this.scope.clock.nowMs(),
+          nextHash: this.scope.range.start,
+        },
       };
     if (this.isBuilding || this.progress.building === undefined) return;
     this.build().catch(this.pacer.fail);
@@ -271,9 +270,9 @@ export class PartitionSegments {
       const isRestarted = this.progress.building !== building;
       after = isRestarted ? undefined : rows.at(-1);
       if (isRestarted) continue;
-      const { nextHash: _, ...built } = building;
+      const built = { revision: building.revision, modelFingerprint: building.modelFingerprint };
       this.progress = hasMore
-        ? { ...this.progress, building: { ...built, nextHash: asBuffer(after!.who).readUInt32BE() } }
+        ? { ...this.progress, building: { ...building, nextHash: asBuffer(after!.who).readUInt32BE() } }
         : { ...this.progress, built, building: undefined };
       this.hasUnsavedWork = true;
     }
@@ -316,7 +315,7 @@ export class PartitionSegments {
     this.pacer.wake();
   }
 
-  private async evaluateLinked(customerHash: number, times: StepTimes): Promise<void> {
+  private async evaluateLinked(customerHash: number, afterMs: number): Promise<void> {
     const { calls } = this.environment.parts.streams;
     const request = {
       index: linksIndex.name,
@@ -330,7 +329,7 @@ export class PartitionSegments {
         calls.find({ ...request, pageToken }, context).catch(rethrowAsOthers),
       );
       await Promise.all(
-        this.evaluate(page.customers.flatMap(({ customerId }) => afterRemoval(customerId, times))),
+        this.evaluate(page.customers.flatMap(({ customerId }) => afterRemoval(customerId, afterMs))),
       );
       pageToken = page.nextPageToken;
     } while (pageToken !== '');
@@ -355,19 +354,20 @@ function rethrowAsOthers(thrown: unknown): never {
   throw failed(thrown);
 }
 
-/** Undefined if the segment is built. Otherwise what held when the build was called for is a backfill. */
+/** Undefined if the segment is built. Otherwise what held when its build was called for is a backfill. */
 function buildBackfill(
-  { revision, definedAtMs }: Definition,
-  built: Progress['built'],
+  segment: Definition,
+  { built, building }: Progress,
   environment: SegmentEnvironment,
 ): Backfill | undefined {
-  const isSameModel = built.modelFingerprint === environment.modelFingerprint;
-  if (isSameModel && built.revision >= revision) return undefined;
-  const changedAtMs = isSameModel ? definedAtMs : Math.max(definedAtMs, environment.startedAtMs);
+  const { revision, definedAtMs } = segment;
+  if (built.modelFingerprint === environment.modelFingerprint && built.revision >= revision) return undefined;
+  const beganAtMs =
+    building && building.revision >= revision ? building.beganAtMs : environment.parts.clock.nowMs();
   const restoredAtMs = environment.catalog.record?.restore?.atMs ?? 0;
-  return restoredAtMs >= changedAtMs
-    ? { cause: 'restore', untilMs: restoredAtMs }
-    : { cause: 'definition', untilMs: changedAtMs };
+  const cause = built.revision === -1 && restoredAtMs >= definedAtMs ? 'restore' : 'definition';
+  // A definition is older than its build if the model has changed, or an import has brought it from another cluster.
+  return { cause, untilMs: Math.max(definedAtMs, restoredAtMs, beganAtMs - NOTICE_MS) };
 }
 
 /** The place before all customers with this hash. */

@@ -69,7 +69,7 @@ export class SegmentService {
     this.job = new SegmentsJob(
       {
         ...{ ...shared, pace: new EvaluationPace(clock), pages: new Semaphore(PAGES_AT_ONCE_MAX) },
-        ...{ modelFingerprint: fingerprintOf(JSON.stringify(versions.sort())), startedAtMs: clock.nowMs() },
+        modelFingerprint: fingerprintOf(versions.sort()),
       },
       partitions,
     );

@@ -15,7 +15,7 @@ export interface Progress {
   /** All persons were evaluated with this revision of the definitions, and this model. */
   readonly built: BuildTarget;
   /** The build that is under way. It has passed all hashes before `nextHash`. */
-  readonly building?: (BuildTarget & { readonly nextHash: number }) | undefined;
+  readonly building?: (BuildTarget & { readonly beganAtMs: number; readonly nextHash: number }) | undefined;
   /** Every event after the cursor was appended after this time. */
   readonly asOfMs: number;
 }

@@ -15,17 +15,8 @@ export interface Concerned extends Omit<Trigger, 'buildOf'> {
   readonly customerId: string;
 }
 
-export interface StepTimes {
-  /** The step's events were appended after this time. */
-  readonly afterMs: number;
-  readonly nowMs: number;
-}
-
-export function concernedBy(
-  event: RecordedEvent,
-  definitions: Definitions,
-  { afterMs, nowMs }: StepTimes,
-): Concerned[] {
+/** @param afterMs the event was appended after this time. A restored history is older, so it counts by then */
+export function concernedBy(event: RecordedEvent, definitions: Definitions, afterMs: number): Concerned[] {
   const { customerId, aggregateType, type, recordedAtMs } = event;
   const isLink = aggregateType === identity.type && LINK_EVENTS.includes(type);
   // An append to `$segments` may rest on facts that have changed since, so its person is evaluated once more.
@@ -34,7 +25,7 @@ export function concernedBy(
     : definitions.isRelevant(event);
   if (!isRelevant) return [];
   let backfill: Backfill | undefined;
-  if (recordedAtMs < afterMs - RESTORED_AFTER_MS) backfill = { cause: 'restore', untilMs: nowMs };
+  if (recordedAtMs < afterMs - RESTORED_AFTER_MS) backfill = { cause: 'restore', untilMs: afterMs };
   else if (type === 'link-dropped' && isLink) backfill = { cause: 'removal', untilMs: recordedAtMs };
   // The first write of an unlink ends the link for both customers, and the second may never come.
   const otherId = isLink && type !== 'linked' ? JSON.parse(utf8Text(event.data)).customerId : undefined;
@@ -45,11 +36,11 @@ export function concernedBy(
   }));
 }
 
-/** After a removal or redaction. The id is empty if nothing of the customer is left. */
-export function afterRemoval(customerId: string, { afterMs, nowMs }: StepTimes): Concerned[] {
+/** After a removal or redaction, which changes the past too. The id is empty if nothing of the customer is left. */
+export function afterRemoval(customerId: string, afterMs: number): Concerned[] {
   return customerId === ''
     ? []
-    : [{ customerId, sinceMs: afterMs, backfill: { cause: 'removal', untilMs: nowMs } }];
+    : [{ customerId, sinceMs: afterMs, backfill: { cause: 'removal', untilMs: afterMs } }];
 }
 
 /** Whether other customers may have lost a link. The call that removes a customer tells them, unless its node fails. */

@@ -19,7 +19,8 @@ export function summaryText(tally: ImportTally, unit: string, colours: Colors): 
   const parts = [
     counted(lines, unit),
     colours.green(`${counted(events, 'event')} imported`),
-    tally.identityEvents > 0 && `${counted(tally.identityEvents, 'event')} of identifiers and links`,
+    tally.identityEvents > 0 &&
+      `${counted(tally.identityEvents, 'event')} of identifiers, links and segments`,
     repeatedEvents > 0 && `${counted(repeatedEvents, 'event')} already stored`,
     tally.repeatsInFile > 0 && `${counted(tally.repeatsInFile, 'repeat')} in the file`,
     tally.skippedEvents > 0 && `${counted(tally.skippedEvents, 'event')} skipped`,
@@ -106,7 +107,7 @@ export function previewLines(
     shown.push([type, counted(count, 'event'), ...amounts].join('  '));
   }
   const others: [number, string][] = [
-    [tally.identityEvents, 'of identifiers and links'],
+    [tally.identityEvents, 'of identifiers, links and segments'],
     [tally.repeatedEvents, 'already stored'],
     [tally.skippedEvents, 'to skip'],
     [tally.correctedEvents, 'to correct'],
