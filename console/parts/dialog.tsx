@@ -49,6 +49,12 @@ interface ChangeProps<Result> {
 export function Change<Result>(props: ChangeProps<Result>) {
   const { label, short, question, isAllowed = true, isDangerous } = props;
   const [isOpen, setOpen] = useState(false);
+  const [error, setError] = useState<Error>();
+  // Closing the dialog does not stop its request, so a failure opens it again.
+  const open = (failure?: Error) => {
+    setError(failure);
+    setOpen(true);
+  };
   return (
     <>
       <button
@@ -57,13 +63,13 @@ export function Change<Result>(props: ChangeProps<Result>) {
         aria-label={short && label}
         disabled={!isAllowed}
         title={isAllowed ? undefined : NO_RIGHT}
-        onClick={() => setOpen(true)}
+        onClick={() => open()}
       >
         {short ?? label}
       </button>
       {isOpen && (
         <Dialog title={question} onClose={() => setOpen(false)}>
-          <Confirmation {...props} />
+          <Confirmation {...props} error={error} onFailure={open} />
         </Dialog>
       )}
     </>
@@ -77,8 +83,9 @@ function Confirmation<Result>({
   children,
   run,
   onDone,
-}: ChangeProps<Result>) {
-  const [error, setError] = useState<Error>();
+  error,
+  onFailure,
+}: ChangeProps<Result> & { error?: Error; onFailure(error: Error): void }) {
   const [isBusy, setBusy] = useState(false);
   const submit = async (event: Event) => {
     event.preventDefault();
@@ -89,7 +96,7 @@ function Confirmation<Result>({
       closeDialog(event);
       onDone(result);
     } catch (thrown) {
-      setError(thrown as Error);
+      onFailure(thrown as Error);
       setBusy(false);
     }
   };
@@ -98,7 +105,7 @@ function Confirmation<Result>({
       {children}
       <Failure error={error} />
       <div class="row end">
-        <button type="button" onClick={closeDialog}>
+        <button type="button" disabled={isBusy} onClick={closeDialog}>
           Cancel
         </button>
         <button type="submit" class={isDangerous ? 'primary danger' : 'primary'} aria-busy={isBusy}>

@@ -133,6 +133,49 @@ describe.skipIf(BROWSER_PATH === undefined)("a person's page in the console", ()
     expect((await askHttp(node.httpUrl!, 'GET /v1/customers/di-2')).status).toBe(410);
   });
 
+  it('writes to the customers that the person has now, and not to an erased one', async () => {
+    const given = onDay(1, 'consent-given', { purpose: 'post' });
+    for (const id of ['gil', 'gil-old', 'gil-new']) await client.append(id, given);
+    await client.link('gil', 'gil-old');
+    const page = await open('gil', { expectedError: /status of 404/ });
+    await button(page, 'Unlink gil-old').waitFor();
+    await client.unlink('gil', 'gil-old');
+    await client.link('gil', 'gil-new');
+    await submit(page, 'Withdraw post');
+    expect((await stateOf('gil-old')).consents.post).not.toHaveProperty('withdrawnAtMs');
+    expect((await stateOf('gil-new')).consents.post).toHaveProperty('withdrawnAtMs');
+    await card(page, 'Consents').getByText('Withdrawn').waitFor();
+    await button(page, 'Add note').click();
+    await page.keyboard.type('Called');
+    await client.remove('gil');
+    await page.locator('dialog [type=submit]').click();
+    await textsOf(page.getByRole('dialog').getByRole('alert')).toEqual([expect.stringContaining('erased')]);
+    expect(await stateOf('gil')).toBeUndefined();
+  });
+
+  it('reports a failure that comes after its form was closed', async () => {
+    await client.append('hal', onDay(1, 'consent-given', { purpose: 'post' }));
+    const page = await open('hal', { expectedError: /ERR_FAILED/ });
+    await page.route('**/hal/events?aggregate=customer', async (route) => {
+      await page.keyboard.press('Escape');
+      await page.locator('dialog').waitFor({ state: 'detached' });
+      await route.abort();
+    });
+    await button(page, 'Withdraw post').click();
+    await page.locator('dialog [type=submit]').click();
+    await textsOf(page.getByRole('alert')).toEqual(['The node does not answer.']);
+  });
+
+  it('shows nothing of an erased person, even if the page cannot be loaded again', async () => {
+    await client.append('ida', onDay(1, 'registered', { name: 'Secret' }));
+    const page = await open('ida', { expectedError: /ERR_FAILED/ });
+    await titlesOf(page).toEqual(['Registered']);
+    await page.route('**/persons/ida?aggregate=*', (route) => route.abort());
+    await submit(page, 'Erase', { confirm: 'ida' });
+    await page.getByText('The node does not answer').waitFor();
+    expect(await page.locator('main').textContent()).not.toContain('Secret');
+  });
+
   it('reads a long history page by page', async () => {
     const views = Array.from({ length: 500 }, () => ({ type: 'page-viewed', data: {} }));
     await client.append('eve', views, { aggregate: 'activity' });

@@ -6,7 +6,7 @@ import { Change } from '../../parts/dialog.js';
 import type { Outcome } from '../../parts/outcome.js';
 import { may, useSession } from '../../session.js';
 import { COMMON_PURPOSES } from '../segments/choices.js';
-import { knownIds, type LoadedPerson, loadOwnState } from './load-person.js';
+import { knownIds, type LoadedPerson, loadOwnState, loadPerson } from './load-person.js';
 
 export interface PersonProps {
   person: LoadedPerson;
@@ -14,17 +14,25 @@ export interface PersonProps {
   onDone(outcome?: Outcome): void;
 }
 
-function useEvents(person: LoadedPerson) {
+function useEvents({ customerId, state }: LoadedPerson) {
+  const session = useSession();
   const append = useAppend();
-  const ids = knownIds(person);
-  const mainId = ids.includes(person.customerId) ? person.customerId : ids[0]!;
-  const appendTo = (customerId: string, type: string, data: object) =>
-    append({ customerId, aggregate: 'customer' }, JSON.stringify({ type, data }));
+  const appendTo = (id: string, type: string, data: object) =>
+    append({ customerId: id, aggregate: 'customer' }, JSON.stringify({ type, data }));
+  // The page may be hours old. Links may have changed, and an append would bring an erased customer back.
+  const loadIds = async () => {
+    const now = await loadPerson(customerId, session);
+    if (now === null || (now.linked === undefined && now.state === undefined && state !== undefined))
+      throw new Error('this customer was erased meanwhile, so nothing was saved');
+    const ids = knownIds(now);
+    return { ids, mainId: ids.includes(customerId) ? customerId : ids[0]! };
+  };
   return {
-    isAllowed: may(useSession(), 'append', 'customer'),
-    add: (type: string, data: object) => appendTo(mainId, type, data),
+    isAllowed: may(session, 'append', 'customer'),
+    add: async (type: string, data: object) => appendTo((await loadIds()).mainId, type, data),
     /** Indexes and consumers see single customers, and a link may end. So each customer that `has` it gets the event. */
     async takeBack(type: string, data: object, has: (state: CustomerState) => boolean) {
+      const { ids, mainId } = await loadIds();
       const states = (await Promise.all(ids.map(loadOwnState))) as (CustomerState | undefined)[];
       const holders = ids.filter((_, at) => states[at] && has(states[at]));
       for (const id of holders.length > 0 ? holders : [mainId]) await appendTo(id, type, data);

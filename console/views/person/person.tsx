@@ -28,10 +28,17 @@ export function PersonView({ customerId }: { customerId: string }) {
     setOutcome(latest);
     loaded.reload();
   };
+  // An erased person leaves the screen at once, even if the next load fails.
+  const [erased, setErased] = useState<LoadedPerson>();
+  const person = loaded.value === erased ? undefined : loaded.value;
+  const onErased = (latest?: Outcome) => {
+    setErased(person ?? undefined);
+    onDone(latest);
+  };
   return (
     <>
-      {loaded.value ? (
-        <Overview person={loaded.value} onDone={onDone} progress={<Progress of={loaded} />} />
+      {person ? (
+        <Overview {...{ person, onDone, onErased }} progress={<Progress of={loaded} />} />
       ) : (
         <>
           <Heading title={printable(customerId)}>
@@ -40,7 +47,7 @@ export function PersonView({ customerId }: { customerId: string }) {
             )}
           </Heading>
           <CustomerTabs customerId={customerId} />
-          <Progress of={loaded} />
+          <Progress of={{ ...loaded, value: person }} />
           {loaded.value === null && (
             <Empty title="No events">
               <p>There is no customer with this id, or it was erased.</p>
@@ -53,7 +60,11 @@ export function PersonView({ customerId }: { customerId: string }) {
   );
 }
 
-function Overview({ progress, ...props }: PersonProps & { progress: ComponentChildren }) {
+function Overview({
+  progress,
+  onErased,
+  ...props
+}: PersonProps & { progress: ComponentChildren; onErased: PersonProps['onDone'] }) {
   const session = useSession();
   const { person } = props;
   const { customerId, state, builtIn } = person;
@@ -72,7 +83,7 @@ function Overview({ progress, ...props }: PersonProps & { progress: ComponentChi
       >
         {hasBuiltInCustomer(session) && <AddNote {...props} />}
         <Share {...sharing(person)} tables={{ events: timeline.events }} />
-        <Erase {...props} />
+        <Erase person={person} onDone={onErased} />
       </Heading>
       <CustomerTabs customerId={customerId} />
       {progress}
